@@ -19,6 +19,13 @@ const open = () => {
 };
 const connection = new Connection(open());
 connection.on('error', () => {});
+// ShareDB 7.0.0 takes any refusal for that of the edit which is on its way, and undoes that edit in this copy alone. So a
+// refusal is dropped if ShareDB has already given up what it is about, such as a creation that another node was first with.
+connection.on('receive', (message) => {
+  const { a: action, c: collection, d: key, seq, error } = message.data;
+  if (action === 'op' && error && seq !== connection.get(collection, key).inflightOp?.seq)
+    message.data = null;
+});
 setInterval(() => {
   if (connection.state === 'disconnected') connection.bindToSocket(open());
 }, 200);
@@ -30,8 +37,8 @@ function textOf(key) {
   if (!text) {
     text = new Promise((resolve, reject) => {
       const document = connection.get('texts', key);
-      // Errors are told to whoever called; without a listener they would end the process.
-      document.on('error', () => {});
+      // Edits are acknowledged before the server has them, so only the log can tell that one was undone.
+      document.on('error', (error) => console.error(`${key}: ${error.message}`));
       document.subscribe((error) => {
         if (error) reject(new Error(`no text ${key}`, { cause: error }));
         else if (document.type) resolve(document);

@@ -1,0 +1,74 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { Duplex } from 'node:stream';
+import { promisify } from 'node:util';
+import { execa } from 'execa';
+import ShareDB from 'sharedb';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { WebSocketServer } from 'ws';
+
+const script = join(import.meta.dirname, '../../examples/collaborative-editing/sharedb-node.mjs');
+const host = '127.0.0.1';
+const patience = { timeout: 30_000 };
+
+async function freePort(): Promise<number> {
+  const probe = createServer().listen(0, host);
+  await once(probe, 'listening');
+  const { port } = probe.address() as AddressInfo;
+  await once(probe.close(), 'close');
+  return port;
+}
+
+/**
+ * Starts ShareDB's server, on which a rival creates the text `x` just before the node does. The node's creation is handled
+ * only when its first edit has come, as it happens on a busy machine.
+ */
+async function slowServer() {
+  // It would print the refusal.
+  ShareDB.logger.setMethods({ info() {} });
+  const backend = new ShareDB();
+  const rival = backend.connect().get('texts', 'x');
+  const sockets = new WebSocketServer({ host, port: 0 }).on('connection', (socket) => {
+    const stream = new Duplex({
+      objectMode: true,
+      read() {},
+      write: (message, _, done) => socket.send(JSON.stringify(message), () => done()),
+    });
+    let creation: unknown;
+    socket.on('message', (bytes: Buffer) => {
+      const message = JSON.parse(bytes.toString()) as { create?: unknown; op?: unknown };
+      if (message.create) {
+        creation = message;
+        rival.create({ text: '' });
+        return;
+      }
+      if (message.op && creation) stream.push(creation);
+      stream.push(message);
+    });
+    backend.listen(stream);
+  });
+  onTestFinished(() => sockets.close());
+  await once(sockets, 'listening');
+  return { rival, address: `${host}:${(sockets.address() as AddressInfo).port}` };
+}
+
+test('a node of ShareDB keeps its edit when the refusal of an earlier creation comes late', async () => {
+  const { rival, address } = await slowServer();
+  const port = await freePort();
+  const node = execa('node', [script, host, `${port}`, '0', address], { reject: false });
+  onTestFinished(() => void node.kill());
+  const ask = async (type: string, value?: unknown): Promise<unknown> => {
+    const body = JSON.stringify({ type, key: 'x', value });
+    return (await fetch(`http://${host}:${port}`, { method: 'POST', body })).json();
+  };
+  await vi.waitFor(() => ask('read'), patience);
+  await promisify(rival.subscribe.bind(rival))();
+
+  await ask('type', { text: 'milk ', at: 1 });
+  await vi.waitFor(() => expect(rival.data).toEqual({ text: 'milk ' }), patience);
+  // The node learns of this edit after all answers to its own.
+  rival.submitOp([{ p: ['text', 0], si: 'eggs ' }]);
+  await vi.waitFor(async () => expect(await ask('read')).toContain('eggs'), patience);
+  expect(await ask('read')).toBe('eggs milk ');
+});
