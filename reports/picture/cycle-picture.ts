@@ -1,13 +1,18 @@
 import type { Anomaly, Relation } from '../../src/checkers/checker.js';
 import type { History } from '../../src/history/operation.js';
-import { actorOf, whatOf } from '../words/describe-operation.js';
+import { actorOf, whatInLines } from '../words/describe-operation.js';
 import { Telling } from '../words/telling.js';
 import { cutText } from '../words/show-value.js';
 import { reasonClass } from './relations.js';
 import { html, type Markup } from '../html/markup.js';
 
 const MAX_NODES = 8;
-const BOX = { width: 190, height: 46 };
+/** Maximum number of characters of a line in a box. */
+const MAX_LINE = 44;
+/** Minimum width of a box, width of a character in it, and height of a line, in pixels. */
+const LEAST_WIDTH = 190;
+const CHARACTER_WIDTH = 7.3;
+const LINE_HEIGHT = 18;
 
 /**
  * Draws the cycle among an anomaly's relations, with the reason on each edge: every operation would have to come before
@@ -17,34 +22,36 @@ export function cyclePicture(anomaly: Anomaly, history: History): Markup | false
   const circle = shortestCircle(anomaly.relations);
   if (!circle || circle.length > MAX_NODES) return false;
   const telling = new Telling(anomaly, history);
-  const radius = circle.length === 2 ? 175 : 70 + circle.length * 32;
-  const [width, height] = [
-    2 * radius + BOX.width + 60,
-    circle.length === 2 ? 120 : 2 * radius + BOX.height + 40,
-  ];
+  const labels = circle.map(({ from }) => labelOf(from, telling));
+  const box = boxAround(labels);
+  const isPair = circle.length === 2;
+  const radius = 70 + circle.length * 32;
+  // The circle grows with its boxes, so that there is room for the reasons between them.
+  const [across, down] = isPair
+    ? [box.width / 2 + 80, 0]
+    : [Math.round((radius * box.width) / LEAST_WIDTH), radius + box.height - 2 * LINE_HEIGHT];
+  const [width, height] = [2 * across + box.width + 60, Math.max(120, 2 * down + box.height + 40)];
   const places = circle.map((_, at) => {
-    const angle = (at / circle.length) * 2 * Math.PI - (circle.length === 2 ? Math.PI : Math.PI / 2);
-    return { x: width / 2 + radius * Math.cos(angle), y: height / 2 + radius * Math.sin(angle) };
+    const angle = (at / circle.length) * 2 * Math.PI - (isPair ? Math.PI : Math.PI / 2);
+    return { ...box, x: width / 2 + across * Math.cos(angle), y: height / 2 + down * Math.sin(angle) };
   });
   const nodes = circle.map(({ from }, at) => {
-    const operation = telling.operation(from);
     const { x, y } = places[at] as Place;
-    const lines = operation
-      ? [actorOf(operation), cutText(whatOf(operation, { length: 16, keys: telling.keys }), 24)]
-      : [`operation ${from}`, ''];
+    const [who, ...lines] = labels[at] ?? [];
+    const top = Math.round(y - box.height / 2);
     return html`<a href="#timeline" data-operation="${from}"
       ><rect
-        x="${Math.round(x - BOX.width / 2)}"
-        y="${Math.round(y - BOX.height / 2)}"
-        width="${BOX.width}"
-        height="${BOX.height}"
+        x="${Math.round(x - box.width / 2)}"
+        y="${top}"
+        width="${box.width}"
+        height="${box.height}"
         rx="8"
-      /><text class="who" x="${Math.round(x)}" y="${Math.round(y - 5)}">${lines[0]}</text
-      ><text x="${Math.round(x)}" y="${Math.round(y + 13)}">${lines[1]}</text></a
+      /><text class="who" x="${Math.round(x)}" y="${top + LINE_HEIGHT}">${who}</text
+      >${lines.map((line, row) => html`<text x="${Math.round(x)}" y="${top + (row + 2) * LINE_HEIGHT}">${line}</text>`)}</a
     >`;
   });
   const edges = circle.map(({ reason }, at) =>
-    edge(places[at] as Place, places[(at + 1) % circle.length] as Place, reason, circle.length === 2),
+    edge(places[at] as Place, places[(at + 1) % circle.length] as Place, reason, isPair),
   );
   return html`<figure class="cycle">
     <div class="scroll" tabindex="0" role="group" aria-label="The circle that the argument makes">
@@ -56,7 +63,30 @@ export function cyclePicture(anomaly: Anomaly, history: History): Markup | false
   </figure>`;
 }
 
-interface Place {
+/** Returns the lines of an operation's box: who invoked it, then what it did. */
+function labelOf(index: number, telling: Telling): string[] {
+  const operation = telling.operation(index);
+  if (!operation) return [`operation ${index}`];
+  const lines = [actorOf(operation), ...whatInLines(operation, { length: 16, keys: telling.keys })];
+  return lines.map((line) => (line.length > MAX_LINE ? `${cutText(line, MAX_LINE - 1)}…` : line));
+}
+
+/** Returns the size of a box into which each of the labels fits. */
+function boxAround(labels: readonly (readonly string[])[]): Size {
+  const longest = Math.max(...labels.flat().map(({ length }) => length));
+  return {
+    width: Math.max(LEAST_WIDTH, Math.ceil(longest * CHARACTER_WIDTH) + 20),
+    height: Math.max(...labels.map(({ length }) => length)) * LINE_HEIGHT + 10,
+  };
+}
+
+interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** A box and its centre. */
+interface Place extends Size {
   readonly x: number;
   readonly y: number;
 }
@@ -87,10 +117,10 @@ function edge(from: Place, to: Place, reason: Relation['reason'], bent: boolean)
 }
 
 /** Returns the point where a line from the centre of a box leaves it. */
-function border({ x, y }: Place, dx: number, dy: number): Place {
+function border({ x, y, width, height }: Place, dx: number, dy: number): Pick<Place, 'x' | 'y'> {
   const share = Math.min(
-    (BOX.width / 2 + 4) / Math.max(Math.abs(dx), 1e-9),
-    (BOX.height / 2 + 4) / Math.max(Math.abs(dy), 1e-9),
+    (width / 2 + 4) / Math.max(Math.abs(dx), 1e-9),
+    (height / 2 + 4) / Math.max(Math.abs(dy), 1e-9),
   );
   return { x: x + dx * share, y: y + dy * share };
 }

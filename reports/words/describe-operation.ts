@@ -91,7 +91,7 @@ export function whatOf(operation: Operation, { length, keys }: WhatOptions = {})
         : 'inspect';
     default: {
       const steps = stepsOf(type === 'ok' ? output : input);
-      if (steps.length > 0) return stepsInWords(steps, length);
+      if (steps.length > 0) return stepsInWords(steps, length).join(', ');
       const subject = key === undefined ? '' : ` ${showKey(key)}`;
       const argument = input === null ? '' : ` ${showValue(input, length)}`;
       const result = type === 'ok' && output !== input ? ` → ${showValue(output, length)}` : '';
@@ -100,11 +100,18 @@ export function whatOf(operation: Operation, { length, keys }: WhatOptions = {})
   }
 }
 
+/** Describes an operation like `whatOf`, but a transaction with a line for each step. */
+export function whatInLines(operation: Operation, options: WhatOptions = {}): string[] {
+  const { f, type, input, output } = operation;
+  const steps = f === 'read' || f === 'write' ? [] : stepsOf(type === 'ok' ? output : input);
+  return steps.length > 0 ? stepsInWords(steps, options.length) : [whatOf(operation, options)];
+}
+
 /** Maximum number of steps of a transaction that are shown. */
 const MOST_STEPS = 4;
 
-/** Describes the steps of a transaction: `read x=[], append 1 to y`. */
-function stepsInWords(steps: readonly Step[], length: number | undefined): string {
+/** Describes each step of a transaction: `read x=[]`, `append 1 to y`. */
+function stepsInWords(steps: readonly Step[], length: number | undefined): string[] {
   const words = steps.slice(0, MOST_STEPS).map((step) => {
     const [name, , value = null] = step;
     const key = keyOfStep(step);
@@ -114,7 +121,7 @@ function stepsInWords(steps: readonly Step[], length: number | undefined): strin
     return `${isReadStep(step) ? 'read' : 'write'} ${pair(key, value, length)}`;
   });
   const more = steps.length - words.length;
-  return [...words, ...(more > 0 ? [`… ${more} more`] : [])].join(', ');
+  return [...words, ...(more > 0 ? [`… ${more} more`] : [])];
 }
 
 /** Formats a key with its value: `x=17`. */

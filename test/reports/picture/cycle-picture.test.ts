@@ -56,6 +56,18 @@ describe('cyclePicture', () => {
       expect((picture as { text: string }).text.replace(/\s*\n\s*/g, '')).toContain(words);
   });
 
+  it('gives each step of a transaction a line, in a box that is large enough', () => {
+    const steps = [
+      ['append', 'x', 3530],
+      ['r', 'a-key-with-a-long-name', [91, 92]],
+    ];
+    const operations = history.operations.map((one) => ({ ...one, f: 'txn', input: steps, output: steps }));
+    const { text } = cyclePicture(anomaly, { ...history, operations }) as { text: string };
+    const longest = 'read a-key-with-a-long-name=[91, 92]';
+    for (const line of ['append 3530 to x', longest]) expect(text).toContain(`>${line}</text`);
+    expect(Number(/<rect[^>]* width="(\d+)"/.exec(text)?.[1])).toBeGreaterThan(longest.length * 7.2);
+  });
+
   it('returns false where the relations contain no cycle', () => {
     expect(cyclePicture({ ...anomaly, relations: anomaly.relations.slice(1) }, history)).toBe(false);
   });
