@@ -24,6 +24,8 @@ export interface RunRecord {
   readonly verdict: Verdict;
   /** Absent for a history from elsewhere. */
   readonly plan?: Plan;
+  /** Names of the plan's options that differ from the target's defaults. */
+  readonly chosen?: readonly string[];
   /** Command that reproduces the run. */
   readonly replay?: string;
   readonly clusterKind?: ClusterKind;

@@ -12,6 +12,7 @@ import { executeRun } from './execute-run.js';
 import { judgeRun } from './judge-run.js';
 import { readNodeLogs } from './read-node-logs.js';
 import type { Span } from './shorten-log.js';
+import { chosenOptions } from './summarize-run.js';
 import { type TracedMoments, traceMessages } from './trace-messages.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
 import { replaceFile } from '../store/replace-file.js';
@@ -50,13 +51,15 @@ export function recordOf(
 ): RunRecord {
   // Checkpoints are for programs. People need only the hash.
   const { checkpoints: _checkpoints, ...shown } = environment ?? {};
-  const { probes } = catalogue.target(plan.target);
+  const target = catalogue.target(plan.target);
+  const { probes } = target;
   const schedule = folder.readSchedule();
   return {
     title: `${plan.target} · ${plan.workload}`,
     ...(probes && { probes }),
     ...(schedule && { schedule: schedule.steps }),
     plan,
+    chosen: chosenOptions(target, plan.nodes.length, plan.options),
     history,
     verdict,
     replay: `npx splitbrain replay ${shellWord(shortPath(folder.path))}`,

@@ -101,7 +101,8 @@ export function summarizeRun(
   };
 }
 
-function chosenOptions(
+/** Returns the names of the options that differ from a target's defaults; all of them where the target is unknown. */
+export function chosenOptions(
   target: Target | undefined,
   nodes: number,
   options: Readonly<Record<string, unknown>>,

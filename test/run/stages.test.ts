@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { verdictSection } from '../../reports/run/page/verdict-section.js';
 import { keepRun, recordOf, reportStage, storedVerdict } from '../../src/run/stages.js';
 import type { Verdict } from '../../src/checkers/verdict.js';
 import { readHistory } from '../../src/history/jsonl.js';
@@ -37,6 +38,18 @@ describe('a report', () => {
 
   test('has the messages around its anomalies', async () => {
     expect(await hasMessages()).toBe(true);
+  });
+
+  test('names in its header the options that differ from the defaults', async () => {
+    const history = await readHistory(run.historyFile);
+    const verdict = storedVerdict(run) as Verdict;
+    const subjectWith = (options: typeof plan.options): string | undefined => {
+      const changed = { ...plan, options: { ...plan.options, ...options } };
+      const { text } = verdictSection(recordOf(run, changed, history, verdict, undefined));
+      return /class="subject">([^<]*)/.exec(text)?.[1];
+    };
+    expect(subjectWith({})).toContain('leaderless · register · 5 nodes');
+    expect(subjectWith({ w: 1, quorums: 'local' })).toContain('register · w=1, quorums=local · 5 nodes');
   });
 
   test.each([

@@ -65,10 +65,15 @@ export function reasonsList(verdict: Verdict): Markup | false {
   );
 }
 
-/** Describes the target and workload, and the cluster. */
-function subject({ title, plan, clusterKind, history, verdict }: RunRecord): string {
+/** Describes the target and workload, the options that differ from the defaults, and the cluster. */
+function subject({ title, plan, chosen = [], clusterKind, history, verdict }: RunRecord): string {
+  const options = chosen.map((name) => {
+    const value = plan?.options[name];
+    return showText(`${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`, 60);
+  });
   const parts = [
     showText(title, 160),
+    options.length > 0 && options.join(', '),
     verdict.subject && `taken for ${showText(verdict.subject.title, 80)}`,
     plan &&
       `${counted(plan.nodes.length, 'node')}${clusterKind === undefined ? '' : ` (${showText(clusterKind, 30)})`}`,
