@@ -23,7 +23,7 @@ export function githubAnnotations(record: CampaignRecord): string[] {
     return [...told, ...notSeen];
   }
   const valid = campaignVerdict(record);
-  if (valid === true && !record.tally.beside) return notSeen;
+  if (valid === true && !Object.values(tally.cells).some(({ beside }) => beside)) return notSeen;
   const level = valid === true ? 'notice' : valid === false ? 'error' : 'warning';
   return [`::${level} title=splitbrain::${message(campaignAnswer(record))}`, ...notSeen];
 }

@@ -1,10 +1,11 @@
 import { thinEvidence } from '../../src/campaign/evidence.js';
 import type { CutOff } from '../../src/campaign/shrink.js';
-import { type FailureTally, newFailures, type Tally } from '../../src/campaign/tally.js';
+import { type FailureTally, newFailures, type Outcomes, type Tally } from '../../src/campaign/tally.js';
 import type { PlanSize } from '../../src/plan/shrinking/plan-size.js';
 import { guarantees } from '../../src/checkers/registry.js';
 import { violatedWords } from '../run/words/answer.js';
 import { inSentence, titleOf } from '../run/words/guarantee-words.js';
+import { groupBy } from '../words/group-by.js';
 import { counted, formatCount } from '../words/quantity.js';
 import { knownWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure, ShrunkFailure } from './record.js';
@@ -12,15 +13,16 @@ import type { CampaignRecord, KeptFailure, ShrunkFailure } from './record.js';
 /** Returns the position of a guarantee in verdicts. */
 const placeOf = (name: string): number => (guarantees as readonly string[]).indexOf(name);
 
-/** Maximum number of violated guarantees named in a campaign's answer. */
+/** Maximum number of violated guarantees named in a campaign's answer, and for each of several targets. */
 const MOST_BESIDE = 4;
+const MOST_BESIDE_EACH = 2;
 
 /** The part of a campaign's results that its answer is about. */
-type Results = Pick<CampaignRecord, 'tally' | 'complete'>;
+type Results = Pick<CampaignRecord, 'campaign' | 'tally' | 'complete'>;
 
 /** Returns a summary of a campaign in a sentence or two. */
 export function campaignAnswer(results: Results): string {
-  const { seeds, failures, cells, canaries, beside = {} } = results.tally;
+  const { seeds, failures, cells, canaries } = results.tally;
   const broken = Object.values(cells).reduce((sum, { invalid }) => sum + invalid, 0);
   const all = Object.keys(failures).length;
   const fresh = newFailures(results.tally).length;
@@ -38,10 +40,26 @@ export function campaignAnswer(results: Results): string {
   if (all > 0) return `${failed}, all in known ways${doubt}.`;
   if (!results.complete) return `None of the ${counted(seeds, 'seed')} that ended failed${doubt}.`;
   if (doubt !== '') return `No seed failed${doubt}.`;
-  const inOrder = (one: string, other: string): number => placeOf(one) - placeOf(other);
-  const violated = violatedWords(Object.keys(beside).sort(inOrder), 'promised', MOST_BESIDE);
-  if (violated !== undefined) return `Nothing promised was broken in ${counted(seeds, 'seed')}. ${violated}`;
+  const violated = besideWords(results);
+  if (violated !== '') return `Nothing promised was broken in ${counted(seeds, 'seed')}. ${violated}`;
   return seeds === 1 ? 'The seed kept every promise.' : `All ${formatCount(seeds)} seeds kept every promise.`;
+}
+
+/** Names the guarantees that were violated but not promised, for each target if there are several; empty if there are none. */
+function besideWords({ campaign, tally }: Results): string {
+  const violatedIn = (cells: readonly (Outcomes | undefined)[]): string[] =>
+    [...new Set(cells.flatMap((cell) => Object.keys(cell?.beside ?? {})))].sort(
+      (one, other) => placeOf(one) - placeOf(other),
+    );
+  const targets = groupBy(campaign.cells, ({ settings }) => settings.target);
+  if (targets.size < 2)
+    return violatedWords(violatedIn(Object.values(tally.cells)), 'promised', MOST_BESIDE) ?? '';
+  return [...targets]
+    .flatMap(([target, cells]) => {
+      const violated = violatedIn(cells.map(({ name }) => tally.cells[name]));
+      return violatedWords(violated, `promised by ${target}`, MOST_BESIDE_EACH) ?? [];
+    })
+    .join(' ');
 }
 
 /** Returns the end of a sentence that says why a campaign without new failures is unknown; empty if it is not. */

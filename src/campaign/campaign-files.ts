@@ -89,6 +89,7 @@ const tallySchema = z.looseObject({
       unknown: count,
       invalid: count,
       evidence: z.record(z.string(), z.looseObject({ met: count, needed: count })),
+      beside: counts.optional(),
     }),
   ),
   failures: z.record(
@@ -108,7 +109,6 @@ const tallySchema = z.looseObject({
   canaries: z.looseObject({ planted: count, reported: count }),
   faults: counts,
   probes: counts,
-  beside: counts.optional(),
 });
 /** Schema of `blob.json`. */
 export const blobSchema = fileSchema.extend({

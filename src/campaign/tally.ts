@@ -10,6 +10,11 @@ export interface Outcomes {
   readonly invalid: number;
   /** Evidence of all seeds together. */
   readonly evidence: EvidenceByName;
+  /**
+   * Guarantees that were violated but not promised, with the number of seeds that violated them. Only some seeds are
+   * judged by these.
+   */
+  readonly beside?: Readonly<Record<string, number>>;
 }
 
 /** A kind of failure or crash, and the seeds that showed it. It is marked as known if it is in all of them. */
@@ -45,11 +50,6 @@ export interface Tally {
   readonly faults: Readonly<Record<string, number>>;
   /** Number of times that each probe fired. */
   readonly probes: Readonly<Record<string, number>>;
-  /**
-   * Guarantees that were violated but not promised, with the number of seeds that violated them. Only some seeds are
-   * judged by these.
-   */
-  readonly beside?: Readonly<Record<string, number>>;
   readonly seeds: number;
   readonly operations: number;
   readonly simulatedMs: number;
@@ -84,10 +84,10 @@ export function withReport(tally: Tally, report: SeedReport, known?: KnownFailur
         ...before,
         [outcome]: before[outcome] + 1,
         evidence: summedEvidence(before.evidence, report.evidence),
+        ...besideOf(before.beside, Object.fromEntries((report.beside ?? []).map((name) => [name, 1]))),
       },
     },
     failures: mergedFailures(tally.failures, failuresIn(report, known)),
-    ...besideOf(tally.beside, Object.fromEntries((report.beside ?? []).map((name) => [name, 1]))),
     seeds: tally.seeds + 1,
     operations: tally.operations + operations,
     simulatedMs: tally.simulatedMs + simulatedMs,
@@ -111,13 +111,14 @@ function outcomesOf(cells: Tally['cells'], name: string): Outcomes {
 /** Merges the tallies of two parts of a campaign. */
 export function merged(one: Tally, other: Tally): Tally {
   const cells = { ...one.cells };
-  for (const [name, { valid, unknown, invalid, evidence }] of Object.entries(other.cells)) {
+  for (const [name, { valid, unknown, invalid, evidence, beside }] of Object.entries(other.cells)) {
     const known = outcomesOf(cells, name);
     cells[name] = {
       valid: known.valid + valid,
       unknown: known.unknown + unknown,
       invalid: known.invalid + invalid,
       evidence: summedEvidence(known.evidence, evidence),
+      ...besideOf(known.beside, beside),
     };
   }
   return {
@@ -129,7 +130,6 @@ export function merged(one: Tally, other: Tally): Tally {
     },
     faults: added(one.faults, other.faults),
     probes: added(one.probes, other.probes),
-    ...besideOf(one.beside, other.beside),
     seeds: one.seeds + other.seeds,
     operations: one.operations + other.operations,
     simulatedMs: one.simulatedMs + other.simulatedMs,
@@ -141,7 +141,8 @@ export function inOrder(tally: Tally): Tally {
   const sorted = <T>(record: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)));
   const cells = Object.entries(tally.cells).map(
-    ([name, outcomes]) => [name, { ...outcomes, evidence: sorted(outcomes.evidence) }] as const,
+    ([name, { evidence, beside, ...counts }]) =>
+      [name, { ...counts, evidence: sorted(evidence), ...(beside && { beside: sorted(beside) }) }] as const,
   );
   return {
     ...tally,
@@ -149,7 +150,6 @@ export function inOrder(tally: Tally): Tally {
     failures: sorted(tally.failures),
     faults: sorted(tally.faults),
     probes: sorted(tally.probes),
-    ...(tally.beside && { beside: sorted(tally.beside) }),
   };
 }
 
@@ -226,7 +226,7 @@ function least(one: KeptSeed, other: KeptSeed, by: 'operations' | 'simulatedMs')
  * Adds up guarantees violated but not promised; the field is absent where there are none, as in tallies of earlier
  * versions.
  */
-function besideOf(one: Tally['beside'] = {}, other: Tally['beside'] = {}): Pick<Tally, 'beside'> {
+function besideOf(one: Outcomes['beside'] = {}, other: Outcomes['beside'] = {}): Pick<Outcomes, 'beside'> {
   const beside = added(one, other);
   return Object.keys(beside).length > 0 ? { beside } : {};
 }

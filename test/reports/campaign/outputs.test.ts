@@ -5,12 +5,13 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { githubAnnotations } from '../../../reports/campaign/github-annotations.js';
 import { renderJunit } from '../../../reports/campaign/junit.js';
+import { campaignAnswer } from '../../../reports/campaign/words.js';
 import { renderMarkdown } from '../../../reports/campaign/markdown.js';
 import { renderCampaignPage } from '../../../reports/campaign/page.js';
 import type { CampaignRecord } from '../../../reports/campaign/record.js';
 import { renderCampaign } from '../../../reports/campaign/terminal.js';
 import { cellsOf } from '../../../src/campaign/matrix.js';
-import { type Tally, tallied } from '../../../src/campaign/tally.js';
+import { merged, type Tally, tallied } from '../../../src/campaign/tally.js';
 import type { SeedReport } from '../../../src/campaign/seed-task.js';
 import { trendOf } from '../../../src/campaign/trend.js';
 import { defaultSettings } from '../../../src/run/settings.js';
@@ -186,6 +187,25 @@ describe('known failures', () => {
     expect(renderJunit(tooLate)).toContain('failures="1"');
     expect(githubAnnotations(tooLate)[0]).toMatch(/^::error/);
   });
+});
+
+test('the answer of a campaign of several targets says which one violated what was not promised', () => {
+  const targets = ['leaderless', 'single-leader', 'multi-leader'];
+  const cells = cellsOf({ ...defaultSettings, faults: [], seed: 's' }, { targets, nodes: [3, 5] });
+  const tally = merged(
+    tallied([
+      report({ cell: 'leaderless, 3 nodes', beside: ['linearizability'] }),
+      report({ cell: 'single-leader, 3 nodes' }),
+      report({ cell: 'multi-leader, 3 nodes', beside: ['linearizability'] }),
+    ]),
+    tallied([
+      report({ cell: 'leaderless, 3 nodes' }),
+      report({ cell: 'leaderless, 5 nodes', beside: ['read-your-writes', 'linearizability'] }),
+    ]),
+  );
+  expect(campaignAnswer({ ...recordOf(tally), campaign: { seed: 's', cells, swarm: true } })).toBe(
+    'Nothing promised was broken in 5 seeds. Not promised by leaderless, and violated: read your writes, linearizability. Not promised by multi-leader, and violated: linearizability.',
+  );
 });
 
 describe('annotations', () => {
