@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import type { z } from 'zod';
 import type { Settling, Target } from '../../targets/target.js';
 import { userName } from '../../workloads/users.js';
 import type { Workload } from '../../workloads/workload.js';
@@ -13,6 +13,7 @@ import { askedInTheEnd, type Plan } from '../plan/plan.js';
 import { builtIn, type Catalogue, modulesOf } from './catalogue.js';
 import { replicaPatience } from './client-patience.js';
 import { clustersFor } from './clusters-for.js';
+import { optionProblems } from './option-problems.js';
 import { requireContainers } from './possible-containers.js';
 import { requireFaults, requirePlaces } from './possible-faults.js';
 import { SettingsError } from './settings-error.js';
@@ -179,10 +180,7 @@ export function requiring(
 function parsed<T>(schema: z.ZodType<T>, given: unknown, whose: string): T {
   const result = schema.safeParse(given);
   if (result.success) return result.data;
-  const json = z.toJSONSchema(schema, { io: 'input' }) as { properties?: object };
-  throw new SettingsError(
-    `${whose}:\n${z.prettifyError(result.error)}\nThere are: ${Object.keys(json.properties ?? {}).join(', ')}.`,
-  );
+  throw new SettingsError([`${whose}:`, ...optionProblems(schema, given)].join('\n  '));
 }
 
 /**
