@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { z } from 'zod';
 import { formatJson } from './format-json.js';
 import type { Value } from './event.js';
 import { parseJson } from './parse-json.js';
@@ -31,15 +30,26 @@ export function formatRevelation({ at, node, life, key, version, value, holds }:
   return formatJson({ at, node, life, key, version, value, holds });
 }
 
-const schema = z.looseObject({
-  at: z.number(),
-  node: z.string(),
-  life: z.number(),
-  key: z.string(),
-  version: z.array(z.union([z.number(), z.string()])),
-  value: z.unknown(),
-  holds: z.unknown(),
-});
+/** Returns a line as a revelation; undefined if it is none. A schema would take longer than the parsing. */
+function revelationIn(line: string): Revelation | undefined {
+  let parsed: unknown;
+  try {
+    parsed = parseJson(line);
+  } catch {
+    return undefined;
+  }
+  const { at, node, life, key, version, value, holds } = (parsed ?? {}) as Record<string, unknown>;
+  const isWhole =
+    Number.isFinite(at) &&
+    typeof node === 'string' &&
+    Number.isFinite(life) &&
+    typeof key === 'string' &&
+    Array.isArray(version) &&
+    version.every((part) => Number.isFinite(part) || typeof part === 'string') &&
+    value !== undefined &&
+    holds !== undefined;
+  return isWhole ? (parsed as Revelation) : undefined;
+}
 
 /**
  * Reads a `truth.jsonl` file; returns undefined if it does not exist.
@@ -51,16 +61,11 @@ export function readTruth(path: string): readonly Revelation[] | undefined {
   // Text after the last line break is a torn line, left by a controller that died.
   lines.pop();
   return lines.map((line, at) => {
-    try {
-      return schema.parse(parseJson(line)) as Revelation;
-    } catch (cause) {
-      throw new Error(
-        `${path}, line ${at + 1}: expected what a replica took in, but found ${line.slice(0, 60)}.`,
-        {
-          cause,
-        },
-      );
-    }
+    const revelation = revelationIn(line);
+    if (revelation) return revelation;
+    throw new Error(
+      `${path}, line ${at + 1}: expected what a replica took in, but found ${line.slice(0, 60)}.`,
+    );
   });
 }
 
