@@ -7,6 +7,7 @@ const results = process.env['SPLITBRAIN_TEST_RESULTS'];
 
 /** What has real time in it: processes, containers, sockets, browsers. */
 const realTime = [
+  'test/bundle/*.test.ts',
   'test/campaign/{run-alone,shrink-on-cluster}.test.ts',
   'test/cli/**/*.test.ts',
   'test/cluster/**/*.test.ts',
@@ -23,6 +24,7 @@ const realTime = [
 
 /** Files with real time in them that take no more than some seconds, and see whether the whole stands together. */
 const shortRealTime = [
+  'test/bundle/*.test.ts',
   'test/cli/{coverage-sample,guard-output,nested-values}.test.ts',
   'test/cluster/simulation/**/*.test.ts',
   'test/cluster/tcp/**/*.test.ts',

@@ -2,15 +2,15 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compiledFile } from '../src/cluster/compiled-file.js';
+import { packageFolder } from '../src/run/package-folder.js';
 import type { Group, Measurement } from './group.js';
 import { median, ms, range } from './measure.js';
 
 /** Commands, with the time in milliseconds after which each should have said something. */
 const commands = [
   { name: 'start --version', words: ['--version'], goalMs: 200 },
-  { name: 'start --help', words: ['--help'], goalMs: 500 },
-  { name: 'start test', words: ['test', '--time-limit', '100ms', '--faults', 'none'], goalMs: 500 },
+  { name: 'start --help', words: ['--help'], goalMs: 200 },
+  { name: 'start test', words: ['test', '--time-limit', '100ms', '--faults', 'none'], goalMs: 200 },
 ];
 const STARTS = 11;
 
@@ -23,10 +23,7 @@ export const startGroup: Group = {
       const node = await firstWords(['-e', 'console.log()'], cwd);
       const rows: string[][] = [];
       for (const { name, words, goalMs } of commands.filter((one) => isWanted(one.name))) {
-        const times = await firstWords(
-          [compiledFile(new URL('../bundle/cli.js', import.meta.url)), ...words],
-          cwd,
-        );
+        const times = await firstWords([join(packageFolder, 'bin', 'splitbrain.js'), ...words], cwd);
         const middle = median(times);
         const ratio = `${(middle / median(node)).toFixed(1)}×`;
         rows.push([name, ms(middle), range(times), ratio, ms(goalMs), middle <= goalMs ? 'yes' : 'no']);

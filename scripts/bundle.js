@@ -1,5 +1,7 @@
-// Joins the compiled modules into a few files, because Node needs a fifth of a second to find and read 600 of them.
-import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+// Joins the compiled modules into one script, whose bytecode V8 can keep (src/bundle). Node would need half a second to find,
+// read and compile 900 modules.
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { build } from 'esbuild';
 
@@ -7,7 +9,7 @@ import { build } from 'esbuild';
 const entries = {
   index: 'src/index.js',
   checkers: 'src/checkers/index.js',
-  vitest: 'src/vitest/index.js',
+  matchers: 'src/vitest/matchers.js',
   porcupine: 'src/porcupine.js',
   cli: 'src/cli/main.js',
   'lone-seed': 'src/campaign/lone-seed.js',
@@ -15,15 +17,87 @@ const entries = {
   'plan-worker': 'src/cli/plan-worker.js',
 };
 
-/** Packages of many modules that every command needs. Others are loaded from where they are installed. */
-const joined = ['zod', 'porcupine-ts'];
+/** Packages that most commands need. Others are loaded from where they are installed. */
+const joined = [
+  '@commander-js/extra-typings',
+  'commander',
+  'fast-check',
+  'picocolors',
+  'porcupine-ts',
+  'pure-rand',
+  'zod',
+];
 
-/** Bundles the compiled modules in `dist` into its folder `bundle`. */
+/** Bundles the compiled modules in `dist` into its folder `bundle`, with a small module for each entry. */
 export async function bundle(root) {
   const dist = join(root, 'dist');
   const out = join(dist, 'bundle');
-  const fileOf = (name) => join(dist, entries[name]);
-  const bundled = new Map(Object.keys(entries).map((name) => [fileOf(name), `./${name}.js`]));
+  const [script, exported] = await Promise.all([scriptOf(dist, out), exportsOf(dist, out)]);
+  const scriptName = `splitbrain-${createHash('sha256').update(script).digest('hex').slice(0, 12)}.js`;
+  const licenceOf = (name) => readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8');
+  const files = {
+    [scriptName]: script,
+    ...Object.fromEntries(exported.map(([name, names]) => [`${name}.js`, entryOf(scriptName, name, names)])),
+    // Only a module can import vitest.
+    'vitest.js': readFileSync(join(dist, 'src', 'vitest', 'index.js'), 'utf8').replace(/\/\/# .*/, ''),
+    LICENSES: joined.map((name) => `${name}\n\n${licenceOf(name)}`).join('\n\n'),
+  };
+  mkdirSync(out, { recursive: true });
+  // Files are replaced at once, and only those of another build go, so that a command that is running finds its own.
+  for (const [name, text] of Object.entries(files)) {
+    writeFileSync(join(out, `${name}.new`), text);
+    renameSync(join(out, `${name}.new`), join(out, name));
+  }
+  for (const name of readdirSync(out)) {
+    if (!(name in files) && !name.startsWith(scriptName)) rmSync(join(out, name));
+  }
+}
+
+/** Returns the script: a function, as `loadBundle` calls it, in ASCII, which is read fastest. */
+async function scriptOf(dist, out) {
+  const modules = Object.entries(entries).map(([name, path]) => `'${name}': () => require('./${path}')`);
+  const { outputFiles } = await build({
+    ...optionsFor(dist, out),
+    stdin: { contents: `module.exports = { ${modules.join(', ')} };`, resolveDir: dist },
+    format: 'cjs',
+    define: { 'import.meta.url': 'bundleUrl' },
+  });
+  const code = outputFiles[0].text
+    // In a script that comes from a cache, Node 20 refuses `import()`.
+    .replaceAll(/(?<![.\w])import\(/g, 'importModule(')
+    // esbuild leaves these characters in regular expressions and tagged templates.
+    .replaceAll(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return `(function (module, require, bundleUrl, importModule) {\n'use strict';\n${code}})\n`;
+}
+
+/** Returns the name of each entry with the names of its exports. */
+async function exportsOf(dist, out) {
+  const { metafile } = await build({
+    ...optionsFor(dist, out),
+    entryPoints: Object.entries(entries).map(([name, path]) => ({ in: join(dist, path), out: name })),
+    outdir: out,
+    format: 'esm',
+    splitting: true,
+    metafile: true,
+  });
+  return Object.entries(metafile.outputs)
+    .map(([path, { exports }]) => [basename(path, '.js'), exports])
+    .filter(([name]) => name in entries);
+}
+
+/** Returns a module that exports what an entry of the script exports. */
+function entryOf(scriptName, entry, names) {
+  return [
+    `import { loadBundle } from '../src/bundle/load-bundle.js';`,
+    `const entry = loadBundle(new URL('${scriptName}', import.meta.url), '${entry}');`,
+    ...names.map((name) => `export ${name === 'default' ? name : `const ${name} =`} entry.${name};`),
+    '',
+  ].join('\n');
+}
+
+/** Returns the options of esbuild with which modules are found and read. */
+function optionsFor(dist, out) {
+  const bundled = new Map(Object.entries(entries).map(([name, path]) => [join(dist, path), `./${name}.js`]));
 
   /** Returns the code of a module in which `import.meta.url` still leads to the files beside the module. */
   const withPlaces = (path) => {
@@ -39,27 +113,25 @@ export async function bundle(root) {
     );
   };
 
-  const { metafile } = await build({
-    entryPoints: Object.fromEntries(Object.keys(entries).map((name) => [name, fileOf(name)])),
-    outdir: out,
-    chunkNames: 'part-[hash]',
+  return {
     bundle: true,
-    splitting: true,
-    format: 'esm',
+    write: false,
     platform: 'node',
     target: 'node20',
+    legalComments: 'none',
     // `porcupine-ts` is a link here, and a folder of the installed package.
     preserveSymlinks: true,
     // Its paths lead to the sources of packages.
     tsconfigRaw: {},
     logLevel: 'warning',
-    metafile: true,
     plugins: [
       {
         name: 'splitbrain',
         setup(building) {
-          building.onResolve({ filter: /^[^./]/ }, ({ path }) =>
-            joined.includes(path) ? undefined : { path, external: true },
+          building.onResolve({ filter: /^[^./]/ }, ({ path, kind }) =>
+            kind === 'entry-point' || joined.some((name) => `${path}/`.startsWith(`${name}/`))
+              ? undefined
+              : { path, external: true },
           );
           // Error messages in 50 languages.
           building.onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({ contents: '' }));
@@ -67,9 +139,5 @@ export async function bundle(root) {
         },
       },
     ],
-  });
-  copyFileSync(join(root, 'node_modules', 'zod', 'LICENSE'), join(out, 'LICENSE-zod'));
-  // Only what is left from another build goes, so that a command that is running finds its files.
-  const written = new Set(['LICENSE-zod', ...Object.keys(metafile.outputs).map((path) => basename(path))]);
-  for (const name of readdirSync(out)) if (!written.has(name)) rmSync(join(out, name));
+  };
 }

@@ -32,6 +32,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/run/stages.ts': ['src', 'reports'],
   // Goes through all schedules of a small case.
   'src/exhaust': ['src', 'targets'],
+  'src/bundle': [],
   'src/threads': ['src/cluster/compiled-file.ts'],
   'src/campaign': ['src', 'targets', 'reports'],
   // Says from when on a failure was likely.

@@ -18,6 +18,10 @@ test('the package brings porcupine-ts along, so that it installs from its own fi
     expect(packed).toContain(`"${file}"`);
 });
 
+test('the package has no cache of bytecode, which fits one version of Node only', () => {
+  expect(packed).not.toContain('.cache"');
+});
+
 test('the package has the Dockerfile of each database, and what it copies', () => {
   const files = builtIn.targets.flatMap(({ nodes }) =>
     isServer(nodes) && nodes.definition.dockerfile !== undefined

@@ -15,7 +15,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {}
 process.once('message', (seed: LoneSeed) => {
   void run(seed).then(() => process.exit());
 });
-await say('ready');
+void say('ready');
 
 async function run({ task, folder, pool }: LoneSeed): Promise<void> {
   const { worker, ...options } = pool;

@@ -19,9 +19,10 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 // If errors cannot be printed, the exit code still tells that there was one.
 process.stderr.on('error', () => {});
 
-process.exitCode = await runCommand(process.argv.slice(2));
-
-// Drivers of databases may leave timers behind, which would keep the process for ever. Slow readers still get all output.
-setInterval(() => {
-  if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
-}, LINGER_MS).unref();
+void runCommand(process.argv.slice(2)).then((exitCode) => {
+  process.exitCode = exitCode;
+  // Drivers of databases may leave timers behind, which would keep the process for ever. Slow readers still get all output.
+  setInterval(() => {
+    if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
+  }, LINGER_MS).unref();
+});

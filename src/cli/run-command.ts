@@ -3,6 +3,7 @@ import pc from 'picocolors';
 import { interruption } from './interrupt.js';
 import { splitbrainProgram } from './program.js';
 import { visibleText } from '../../reports/words/visible-text.js';
+import { optimizeLater } from './optimize-later.js';
 
 /** Prints the error that ended a command, and returns the exit code. The list of known errors is loaded only then. */
 export async function sayError(error: unknown): Promise<number> {
@@ -20,7 +21,9 @@ export async function sayError(error: unknown): Promise<number> {
 export async function runCommand(words: readonly string[]): Promise<number> {
   process.exitCode = 0;
   try {
-    await (await splitbrainProgram(words)).parseAsync(words, { from: 'user' });
+    const program = await splitbrainProgram(words);
+    optimizeLater(words[0] ?? '');
+    await program.parseAsync(words, { from: 'user' });
     return interruption()?.exitCode ?? process.exitCode;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 254;

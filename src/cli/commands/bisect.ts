@@ -4,7 +4,6 @@ import { bisectExitCode } from '../bisect-exit-code.js';
 /** `splitbrain bisect` tells `git bisect run` whether a commit has a failure. */
 export function bisectCommand() {
   return new Command('bisect')
-    .summary('say whether a failure is there, for `git bisect run`')
     .description(
       'Simulates the plan of a regression or of a run, and says only what `git bisect run` wants to hear. Exit codes: 0 the failure is not there, 1 it is, 125 that cannot be told.',
     )

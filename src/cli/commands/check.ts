@@ -27,7 +27,6 @@ import { type Detail, jsonOption, printVerdict, quietOption, verboseOption } fro
 /** `splitbrain check` judges a history. */
 export function checkCommand() {
   return withJudging('check')
-    .summary('history → verdict: judge a history')
     .description(
       'Judges a history. The folder of a run is judged by what its target promised; any other history by the guarantees named, or by all; with --model by whether it is linearizable as that of such an object.',
     )

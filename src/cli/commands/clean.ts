@@ -4,7 +4,6 @@ import { counted } from '../../../reports/words/quantity.js';
 /** `splitbrain clean` removes containers and networks of controllers that were killed. */
 export function cleanCommand() {
   return new Command('clean')
-    .summary('remove containers and networks that a killed controller left behind')
     .description(
       'Removes containers and networks of runs whose controller is gone. Runs that are still going on are left alone.',
     )

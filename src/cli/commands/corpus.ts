@@ -34,7 +34,6 @@ const withFolder = (name: string) =>
 /** `splitbrain corpus`: failures that are to stay away. */
 export function corpusCommand() {
   return new Command('corpus')
-    .summary('keep failures as regressions, and replay them all')
     .description(
       'A corpus is a folder of regression files that a project commits. Each holds the plan of a failure in full, so that it outlives changes to what draws plans.',
     )

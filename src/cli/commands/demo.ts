@@ -29,7 +29,6 @@ const acts: readonly { readonly title: string; readonly settings: RunSettings }[
 /** `splitbrain demo` runs the leaderless store twice, with and without overlapping quorums. */
 export function demoCommand() {
   return new Command('demo')
-    .summary('torture the leaderless store in two configurations, in simulation')
     .description(
       'Runs the leaderless store under partitions, wrong clocks and crashes: with sound quorums, then without.',
     )

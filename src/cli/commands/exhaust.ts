@@ -11,7 +11,6 @@ import { jsonOption, quietOption, verboseOption } from '../verdict-output.js';
 /** `splitbrain exhaust`: every schedule of a small case. */
 export function exhaustCommand() {
   return withSettings('exhaust', ['target', 'workload', 'options', 'bugs', 'require', 'quietMs', 'seed'])
-    .summary('go through every schedule of a small case')
     .description(
       'Lets a few operations run on a small simulated system in every order in which messages can arrive and nodes can crash. Shows the shortest schedule that breaks a promise, or says that there is none.',
     )

@@ -14,7 +14,6 @@ const ENOUGH = 50;
 /** `splitbrain experiment` lists experiments, or runs some of them. */
 export function experimentCommand() {
   return new Command('experiment')
-    .summary('see what a replication design does under faults')
     .description(
       'Each experiment is a replication design and a fault. A directed schedule shows the anomaly at once; random plans must find it too, and must never find anomalies that the design excludes. Without a name, lists all experiments.',
     )

@@ -36,7 +36,6 @@ import { StatusLine } from '../status-line.js';
 /** `splitbrain explain` says from when on the failure of a run was likely. */
 export function explainCommand() {
   return withSettings('explain')
-    .summary('say at which moment the failure of a run became likely')
     .description(
       'Repeats a simulated run up to a moment and lets it go on with other latencies, losses and random choices, many times. Finds the moment from which on most of these futures fail like the run, and what happened then.',
     )

@@ -22,7 +22,6 @@ const BATCH = 1_000;
 /** `splitbrain export` writes a history in the format of another tool. */
 export function exportCommand() {
   return withImport('export')
-    .summary('write a history for another tool')
     .description(
       "Writes a history as Jepsen does (history.edn), for Knossos or Elle; or one from elsewhere as splitbrain's own; or a run as a trace that Perfetto opens (https://ui.perfetto.dev).",
     )

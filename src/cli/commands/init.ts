@@ -16,7 +16,6 @@ const files: readonly (readonly [file: string, example: string])[] = [
 /** `splitbrain init` writes a small project that runs at once. */
 export function initCommand() {
   return new Command('init')
-    .summary('start a project: a small store, a workload, a config and a CI job')
     .description(
       'Writes a small replicated store with a planted bug, a workload, a config file and a CI job, to begin your own with. Files that are there are never replaced.',
     )

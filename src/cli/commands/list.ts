@@ -117,7 +117,6 @@ const lists: Readonly<Record<string, (catalogue: Catalogue) => string>> = {
 /** `splitbrain list` lists targets, workloads, faults and more. */
 export function listCommand() {
   return new Command('list')
-    .summary('list targets, workloads, faults, checkers, models, formats or planted bugs')
     .description(
       'Lists the names that other commands take. Targets and workloads that are named are shown with their options and defaults.',
     )

@@ -17,7 +17,6 @@ import { parseDuration, parsePositiveCount } from '../parse-values.js';
 /** `splitbrain merge`: the shards of a campaign as one. */
 export function mergeCommand() {
   return new Command('merge')
-    .summary('put the shards of a campaign together')
     .description(
       'Makes one campaign of the shards that several machines have done: one tally, one report, one junit.xml. What the shards have kept and shrunk is taken over.',
     )

@@ -7,7 +7,6 @@ import { withSettings } from '../settings-options.js';
 /** `splitbrain plan` draws a plan from a seed. */
 export function planCommand() {
   return withSettings('plan')
-    .summary('seed → plan: print everything random about a run, without running it')
     .description('Draws a plan and writes it as JSON, without running it.')
     .option('--out <file>', 'write it there instead of to standard output')
     .addHelpText(

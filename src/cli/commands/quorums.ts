@@ -19,7 +19,6 @@ const usualFaults = ['kill', 'partition'] as const;
 /** `splitbrain quorums` compares sizes of quorums. */
 export function quorumsCommand() {
   return withSettings('quorums')
-    .summary('compare what clients get with different w and r')
     .description(
       'Runs the same plans with quorums of different sizes, and compares how many operations succeed, how long they take, and how many reads are stale. w replicas must confirm a write, and r must answer a read. Nodes are killed and cut off meanwhile, unless --faults says otherwise.',
     )

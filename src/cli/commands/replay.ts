@@ -21,7 +21,6 @@ import { testPlan } from './test.js';
 export function replayCommand() {
   return (
     withSettings('replay')
-      .summary('run a stored run again, or a seed with the same options')
       .description(
         'Runs the plan of an earlier run again: in simulation exactly, elsewhere with the same operations and faults.',
       )

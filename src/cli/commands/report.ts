@@ -22,7 +22,6 @@ import { sayLeftOut } from '../say-left-out.js';
 /** `splitbrain report` writes the HTML report of a run or of any history. */
 export function reportCommand() {
   return withJudging('report')
-    .summary('verdict → report: write the HTML report of a run, or of any history')
     .description(
       'Writes a history and its verdict as one HTML page that needs nothing else. The page of a run is index.html in its folder; that of any other history, judged as `check` judges it, lies in the current directory.',
     )

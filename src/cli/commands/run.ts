@@ -15,7 +15,6 @@ import { shellWord } from '../../../reports/words/shell-word.js';
 /** `splitbrain run` runs a plan and records its history. */
 export function runCommand() {
   return new Command('run')
-    .summary('plan → history: run a stored plan on a cluster')
     .description('Runs a plan and records its history, without judging it.')
     .argument('<plan.json>', 'a plan, as `splitbrain plan` writes it')
     .addOption(

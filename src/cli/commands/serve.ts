@@ -9,7 +9,6 @@ const DEFAULT_PORT = 4700;
 /** `splitbrain serve` shows the store in a browser. */
 export function serveCommand() {
   return new Command('serve')
-    .summary('show the store in a browser: all runs and campaigns')
     .description(
       'Serves pages of all runs and campaigns in the store to this machine: search, two runs side by side, campaigns while they run. It only reads. Ctrl-C ends it.',
     )

@@ -67,7 +67,6 @@ async function verify(plan: Plan, catalogue: Catalogue): Promise<void> {
 /** `splitbrain test` draws a plan, runs it, judges its history and writes a report. */
 export function testCommand() {
   return withSettings('test')
-    .summary('plan, run, check and report: the whole road')
     .description('Draws a plan from the seed, runs it on a cluster, checks the history and writes a report.')
     .option('--store <folder>', 'where runs are kept', 'store')
     .option(

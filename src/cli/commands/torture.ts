@@ -32,7 +32,6 @@ const threadsFor = (seeds = Infinity): number =>
 /** `splitbrain torture`: many seeds. */
 export function tortureCommand() {
   return withSettings('torture')
-    .summary('run many seeds; keep and report those that break a promise')
     .description(
       'Runs many seeds in threads, each with faults and rates of its own, and keeps the smallest run of each failure with its report. What ended is in the campaign’s folder at once: asked for again, a campaign that was cut off goes on.',
     )
