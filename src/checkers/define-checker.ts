@@ -11,6 +11,7 @@ import {
   NOT_LOOKED_FOR,
 } from './checker.js';
 import type { Parameters, ValuesOf } from './parameter.js';
+import { onceFor } from './once-for.js';
 
 /** An anomaly as a checker returns it. */
 export interface FoundAnomaly extends Partial<Omit<Anomaly, 'guarantee' | 'operations'>> {
@@ -135,21 +136,18 @@ export function knows({ operations }: Pick<Checker, 'operations'>, name: string)
   return !operations || name === INSPECT || operations.includes(name);
 }
 
-const namesIn = new WeakMap<History, readonly string[]>();
+const namesIn = onceFor((history: History): readonly string[] => {
+  const all = new Set<string>();
+  for (const { f, type } of history.operations) if (type !== 'fail' && f !== INSPECT) all.add(f);
+  return [...all];
+});
 
 /**
  * Returns the names of a history's other operations, except for those that certainly had no effect. Inspections of
  * replicas do not count, because they exist for all objects.
  */
 export function operationsBeside(known: readonly string[], history: History): readonly string[] {
-  let names = namesIn.get(history);
-  if (!names) {
-    const all = new Set<string>();
-    for (const { f, type } of history.operations) if (type !== 'fail' && f !== INSPECT) all.add(f);
-    names = [...all];
-    namesIn.set(history, names);
-  }
-  return names.filter((name) => !known.includes(name));
+  return namesIn(history).filter((name) => !known.includes(name));
 }
 
 function doesNotKnow(foreign: readonly string[], known: readonly string[]): string {

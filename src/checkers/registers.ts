@@ -3,6 +3,7 @@ import type { History, Operation } from '../history/operation.js';
 import { fieldsOf } from './fields-of.js';
 import { type Inspection, inspectionsOf } from './inspection.js';
 import { Register, RepeatedValueError, type Version } from './register.js';
+import { onceFor } from './once-for.js';
 
 /** The result of an acknowledged read for one key; a read of several keys has one for each of them. */
 export interface Read {
@@ -30,8 +31,6 @@ export interface Registers {
   readonly nodes: ReadonlySet<string>;
 }
 
-const built = new WeakMap<History, Registers>();
-
 /**
  * Returns the registers of a history, which are built once for all checkers.
  *
@@ -39,14 +38,7 @@ const built = new WeakMap<History, Registers>();
  * are matched by their values.
  * @throws HistoryError when a value is written twice, or a result does not have the form that its operation requires
  */
-export function registersOf(history: History): Registers {
-  let registers = built.get(history);
-  if (!registers) {
-    registers = buildRegisters(history.operations);
-    built.set(history, registers);
-  }
-  return registers;
-}
+export const registersOf = onceFor((history: History): Registers => buildRegisters(history.operations));
 
 /** Returns the registers of a history, or undefined if a value is written twice, so that reads do not tell of which write. */
 export function registersToldByValue(history: History): Registers | undefined {

@@ -3,6 +3,7 @@ import { CausalOrder, fillOrder } from './causal-order.js';
 import { Edges } from './edges.js';
 import { INITIAL, type Trace, traceOf } from './trace.js';
 import { WriteIndex } from './write-index.js';
+import { onceFor } from '../once-for.js';
 
 /** A read of a version although a newer write of the key was in its causal past. */
 export interface Overlooked {
@@ -36,16 +37,13 @@ const MOST_KEPT = 1_000;
 /** Maximum number of bytes for the causal order of all writes. */
 const MOST_BYTES = 2 ** 30;
 
-const analysed = new WeakMap<Registers, CausalAnalysis | undefined>();
-
 /**
  * Analyses a history once for all causal checkers, in time proportional to operations times sessions. Returns undefined
  * if the causal order of its writes would take more than a gibibyte: writes times sessions times twelve bytes.
  */
-export function causalAnalysis(registers: Registers): CausalAnalysis | undefined {
-  if (!analysed.has(registers)) analysed.set(registers, analyse(traceOf(registers)));
-  return analysed.get(registers);
-}
+export const causalAnalysis = onceFor((registers: Registers): CausalAnalysis | undefined =>
+  analyse(traceOf(registers)),
+);
 
 function analyse(trace: Trace): CausalAnalysis | undefined {
   if (CausalOrder.bytesFor(trace) > MOST_BYTES) return undefined;

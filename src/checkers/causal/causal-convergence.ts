@@ -8,6 +8,7 @@ import { type Edge, Edges } from './edges.js';
 import { INITIAL, type Trace } from './trace.js';
 import { say, strong, enumerate } from '../../../reports/words/sentence.js';
 import { conflictsIn } from './causal-story.js';
+import { onceFor } from '../once-for.js';
 
 /**
  * Causal convergence (CCv): causal consistency, and all sessions agree on one order of concurrent writes. It is checked
@@ -60,8 +61,6 @@ export function isConvergent(analysis: CausalAnalysis): boolean {
   return trace.impossible.length === 0 && overlookingReads.length === 0 && !conflictCycle(analysis);
 }
 
-const conflictCycles = new WeakMap<CausalAnalysis, Edge[] | undefined>();
-
 /** Label of an edge within a session. */
 export const SESSION_ORDER = -1;
 /** Label of an edge from a write to a read that returned its value. */
@@ -70,10 +69,7 @@ export const READS_FROM = -2;
 export const OVERWRITTEN_BY = -3;
 
 /** Returns a shortest cycle of session order, reads-from and conflicts. The search runs only once. */
-function conflictCycle(analysis: CausalAnalysis): Edge[] | undefined {
-  if (!conflictCycles.has(analysis)) conflictCycles.set(analysis, findConflictCycle(analysis));
-  return conflictCycles.get(analysis);
-}
+const conflictCycle = onceFor(findConflictCycle);
 
 function findConflictCycle(analysis: CausalAnalysis): Edge[] | undefined {
   if (canOrderWrites(analysis)) return undefined;

@@ -1,5 +1,6 @@
 import type { Registers } from '../registers.js';
 import { INITIAL, type Trace, traceOf } from './trace.js';
+import { onceFor } from '../once-for.js';
 
 /**
  * Minimum number of events for which the plain order is tried. Shorter histories are analysed in full within milliseconds, so
@@ -7,14 +8,11 @@ import { INITIAL, type Trace, traceOf } from './trace.js';
  */
 const MANY_EVENTS = 20_000;
 
-const proven = new WeakMap<Registers, boolean>();
-
 /** Returns true if a long history fits the plain order, so that all causal guarantees hold. False proves nothing. */
-export function isPlainlySequential(registers: Registers): boolean {
-  if (registers.reads.length + registers.versions.length < MANY_EVENTS) return false;
-  if (!proven.has(registers)) proven.set(registers, fitsPlainOrder(traceOf(registers)));
-  return proven.get(registers) === true;
-}
+export const isPlainlySequential = onceFor(
+  (registers: Registers): boolean =>
+    registers.reads.length + registers.versions.length >= MANY_EVENTS && fitsPlainOrder(traceOf(registers)),
+);
 
 /**
  * Returns whether a history is sequentially consistent with the _plain order_ of each key's writes: that in which they were first

@@ -1,6 +1,7 @@
 import type { Operation } from '../../history/operation.js';
 import type { Read, Registers } from '../registers.js';
 import type { Version } from '../register.js';
+import { onceFor } from '../once-for.js';
 
 /** The source of a read that returned the initial value. */
 export const INITIAL = -1;
@@ -35,13 +36,8 @@ export interface Trace {
   readonly writesBySight: () => readonly number[];
 }
 
-const traces = new WeakMap<Registers, Trace>();
-
 /** Sorts the registers of a history by session, once for all callers. */
-export function traceOf(registers: Registers): Trace {
-  if (!traces.has(registers)) traces.set(registers, sortedBySession(registers));
-  return traces.get(registers) as Trace;
-}
+export const traceOf = onceFor(sortedBySession);
 
 function sortedBySession({ byKey, versions, reads }: Registers): Trace {
   const { merged, sessionOf, sessions, impossible } = inOrder(versions, reads);

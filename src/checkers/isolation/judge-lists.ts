@@ -26,20 +26,16 @@ import { type SessionGuarantee, sessionGuarantees } from './session-guarantees.j
 import { type Tangle, tanglesIn } from './tangles.js';
 import { APPEND, READ, stepsOf, type Transactions } from './transactions.js';
 import { cyclesInAllOrders } from './unread-orders.js';
+import { onceFor } from '../once-for.js';
 
 type Cycles = readonly (readonly Dependency[])[];
 
 const NO_ORDER = 'No order of the appends that nobody has read was found in which all would fit.';
 
-const tangles = new WeakMap<Transactions, readonly Tangle[]>();
-
 /** Returns the tangles of a history of lists; computed once. */
-function tanglesOf(transactions: Transactions): readonly Tangle[] {
-  let known = tangles.get(transactions);
-  if (!known)
-    tangles.set(transactions, (known = tanglesIn(transactions, analyseLists(transactions).dependencies)));
-  return known;
-}
+const tanglesOf = onceFor((transactions: Transactions): readonly Tangle[] =>
+  tanglesIn(transactions, analyseLists(transactions).dependencies),
+);
 
 /** Returns cycles that prove that a history of lists lacks a session guarantee. */
 export function judgeSessionsOfLists(transactions: Transactions, guarantee: SessionGuarantee): Judgement {

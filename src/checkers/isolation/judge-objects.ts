@@ -7,6 +7,7 @@ import { judgeRegisters, judgeSessionsOfRegisters } from './registers/judge-regi
 import { oddReadsOfRegisters } from './registers/odd-reads.js';
 import type { SessionGuarantee } from './session-guarantees.js';
 import { ADD, chancesIn, REMOVE, type Transactions, WRITE } from './transactions.js';
+import { onceFor } from '../once-for.js';
 
 /** Judges the transactions of a history by levels of isolation. */
 export interface Judge {
@@ -26,15 +27,11 @@ export interface Judge {
   readonly witnessOf?: (step: number, from: number, members: readonly number[]) => number | undefined;
 }
 
-const known = new WeakMap<Transactions, Judge>();
-
 /** Returns the judge for the objects on which transactions act; made once. */
-export function judgeObjects(transactions: Transactions): Judge {
-  let judge = known.get(transactions);
-  if (!judge)
-    known.set(transactions, (judge = { chances: chancesIn(transactions), ...judgeFor(transactions) }));
-  return judge;
-}
+export const judgeObjects = onceFor((transactions: Transactions): Judge => ({
+  chances: chancesIn(transactions),
+  ...judgeFor(transactions),
+}));
 
 function judgeFor(transactions: Transactions): Omit<Judge, 'chances'> {
   const { does } = transactions;

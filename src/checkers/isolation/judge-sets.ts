@@ -8,6 +8,7 @@ import { ranksIn } from './ranks.js';
 import { analyseSets, type SetAnalysis } from './sets.js';
 import { type Tangle, tanglesIn } from './tangles.js';
 import { ADD, identityOf, READ, stepsOf, type Transactions } from './transactions.js';
+import { onceFor } from '../once-for.js';
 
 type Cycles = readonly (readonly Dependency[])[];
 
@@ -30,7 +31,7 @@ interface Known extends SetAnalysis {
 }
 
 /** Analyses of histories: of what is certain, and for each choice of orders that was tried. */
-const known = new WeakMap<Transactions, Map<number | 'certain', Known>>();
+const choicesOf = onceFor(() => new Map<number | 'certain', Known>());
 
 /** Maximum number of open orders of which all combinations are tried, and maximum number of transactions. */
 const MOST_OPEN = 10;
@@ -41,8 +42,7 @@ const MOST_TRIED = 60;
  * @param choice bits of the open orders that are not the likelier ones; `certain` leaves them open
  */
 export function setsIn(transactions: Transactions, choice: number | 'certain' = 'certain'): Known {
-  let choices = known.get(transactions);
-  if (!choices) known.set(transactions, (choices = new Map<number | 'certain', Known>()));
+  const choices = choicesOf(transactions);
   let found = choices.get(choice);
   if (!found) {
     const analysis = analyseSets(

@@ -4,6 +4,7 @@ import { Dependencies, MISSES, OVERWRITES, READS } from './dependencies.js';
 import type { OddRead } from './judgement.js';
 import { APPEND, identityOf, READ, stepsByObject, type Transactions } from './transactions.js';
 import { addUnread } from './unread-appends.js';
+import { onceFor } from '../once-for.js';
 
 /** The dependencies between transactions that follow from the lists of a history, and the reads that no order explains. */
 export interface ListAnalysis {
@@ -21,17 +22,11 @@ export interface ListAnalysis {
   readonly why?: string;
 }
 
-const known = new WeakMap<Transactions, ListAnalysis>();
-
 /**
  * Finds the order of the elements of each list, which is that of the longest read, and from it the dependencies (Kingsbury and
  * Alvaro, "Elle: inferring isolation anomalies from experimental observations", VLDB 2020). Computed once.
  */
-export function analyseLists(transactions: Transactions): ListAnalysis {
-  let found = known.get(transactions);
-  if (!found) known.set(transactions, (found = analyse(transactions)));
-  return found;
-}
+export const analyseLists = onceFor(analyse);
 
 function analyse(transactions: Transactions): ListAnalysis {
   const dependencies = new Dependencies(transactions.operations.length);

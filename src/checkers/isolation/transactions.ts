@@ -4,6 +4,7 @@ import type { History, Operation } from '../../history/operation.js';
 import { stepsOf as stepsIn } from '../../history/steps.js';
 import { INSPECT } from '../inspection.js';
 import { Numbers, zeros } from '../numbers.js';
+import { onceFor } from '../once-for.js';
 
 /** Kinds of steps, as they are kept in `Transactions.does`. */
 export const READ = 0;
@@ -45,14 +46,8 @@ export interface Transactions {
   readonly values: readonly Value[];
 }
 
-const known = new WeakMap<History, Transactions>();
-
 /** Returns the transactions of a history in the order of their invocations; computed once. */
-export function transactionsIn(history: History): Transactions {
-  let found = known.get(history);
-  if (!found) known.set(history, (found = flatten(history)));
-  return found;
-}
+export const transactionsIn = onceFor(flatten);
 
 function flatten({ operations: all }: History): Transactions {
   const operations = all.filter(({ f }) => f !== INSPECT);

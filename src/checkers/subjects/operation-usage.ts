@@ -2,6 +2,7 @@ import type { Value } from '../../history/event.js';
 import type { History } from '../../history/operation.js';
 import { isListOfSteps } from '../../history/steps.js';
 import { INSPECT } from '../inspection.js';
+import { onceFor } from '../once-for.js';
 
 /**
  * The kinds of values by which subjects of histories are distinguished. `gaps` is a list that contains null, and
@@ -21,17 +22,8 @@ export interface OperationUsage {
   readonly steps: ReadonlySet<string>;
 }
 
-const usages = new WeakMap<History, readonly OperationUsage[]>();
-
 /** Returns the operations of a history by name, except for inspections of replicas, which any subject can have. */
-export function operationUsage(history: History): readonly OperationUsage[] {
-  let found = usages.get(history);
-  if (!found) {
-    found = summarise(history);
-    usages.set(history, found);
-  }
-  return found;
-}
+export const operationUsage = onceFor(summarise);
 
 interface Summary {
   readonly name: string;

@@ -1,23 +1,22 @@
 import { compareVersions, type Revelation } from '../../history/revelation.js';
 import type { Register, Version } from '../register.js';
 import type { Registers } from '../registers.js';
+import { onceFor } from '../once-for.js';
 
 /** The position of each version of a key in the replicas' own order; the initial one has 0. */
 export type Ranks = ReadonlyMap<Version, number>;
 
-const known = new WeakMap<Registers, { truth: readonly Revelation[]; order: ReadonlyMap<Register, Ranks> }>();
+const ordersOf = onceFor(() => new Map<readonly Revelation[], ReadonlyMap<Register, Ranks>>());
 
 /**
  * Returns the replicas' own order of each key's versions, computed once for all callers. Keys without a total order are
  * left out: two of their writes have the same version, or one write has two.
  */
 export function trueOrder(registers: Registers, truth: readonly Revelation[]): ReadonlyMap<Register, Ranks> {
-  let found = known.get(registers);
-  if (found?.truth !== truth) {
-    found = { truth, order: orderOf(registers, truth) };
-    known.set(registers, found);
-  }
-  return found.order;
+  const orders = ordersOf(registers);
+  const order = orders.get(truth) ?? orderOf(registers, truth);
+  orders.set(truth, order);
+  return order;
 }
 
 function orderOf({ byKey }: Registers, truth: readonly Revelation[]): ReadonlyMap<Register, Ranks> {

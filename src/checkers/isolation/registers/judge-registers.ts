@@ -17,6 +17,7 @@ import type { SessionGuarantee } from '../session-guarantees.js';
 import { proveFrom } from './smallest-proof.js';
 import { type PlainLevel, suspectsIn } from './suspects.js';
 import { findVersionOrders } from './version-orders.js';
+import { onceFor } from '../../once-for.js';
 
 type Cycles = readonly (readonly Dependency[])[];
 
@@ -40,7 +41,12 @@ interface Known {
   readonly judged: Map<string, Cycles | 'unknown'>;
 }
 
-const known = new WeakMap<Transactions, Known>();
+const knownOf = onceFor((transactions: Transactions): Known => {
+  const held = new HeldLevels(transactions);
+  // From the strongest level all others follow, and most histories have it.
+  if (schedule(transactions, 'serializable', 'time') === 'holds') held.add('serializable', 'time');
+  return { held, judged: new Map() };
+});
 
 /**
  * Returns cycles that prove that a history of registers lacks a level of isolation. Nobody has seen the order of versions, so some
@@ -69,13 +75,7 @@ function cyclesOf(transactions: Transactions, level: Level, order: Order): Cycle
   if (level === 'read-uncommitted') return [];
   // They differ only in reads of many objects by a condition.
   if (level === 'repeatable-read') return cyclesOf(transactions, 'serializable', order);
-  let found = known.get(transactions);
-  if (!found) {
-    known.set(transactions, (found = { held: new HeldLevels(transactions), judged: new Map() }));
-    // From the strongest level all others follow, and most histories have it.
-    if (schedule(transactions, 'serializable', 'time') === 'holds') found.held.add('serializable', 'time');
-  }
-  const { held, judged } = found;
+  const { held, judged } = knownOf(transactions);
   if (held.has(level, order)) return [];
   let cycles = judged.get(`${level} ${order}`);
   if (!cycles) {

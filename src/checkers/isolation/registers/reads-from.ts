@@ -1,6 +1,7 @@
 import { zeros } from '../../numbers.js';
 import type { Value } from '../../../history/event.js';
 import { identityOf, READ, type Transactions, WRITE } from '../transactions.js';
+import { onceFor } from '../../once-for.js';
 
 /** Instead of the step that wrote a value that was read: the object had it at first. */
 export const INITIAL = -1;
@@ -23,14 +24,8 @@ export interface ReadsFrom {
   readonly unclear?: number;
 }
 
-const known = new WeakMap<Transactions, ReadsFrom>();
-
 /** Returns who read from whom; computed once. */
-export function readsFrom(transactions: Transactions): ReadsFrom {
-  let found = known.get(transactions);
-  if (!found) known.set(transactions, (found = findSources(transactions)));
-  return found;
-}
+export const readsFrom = onceFor(findSources);
 
 function findSources(transactions: Transactions): ReadsFrom {
   const { by, does, object, operations, values } = transactions;

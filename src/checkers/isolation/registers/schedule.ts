@@ -7,6 +7,7 @@ import { type Lesson, Lessons } from './lessons.js';
 import { certain, type Obstacle, RegisterStore } from './register-store.js';
 import { type Rules, rulesOf } from './rules.js';
 import { timelineOf } from './timeline.js';
+import { onceFor } from '../../once-for.js';
 
 /** Maximum number of times that the average transaction is looked at. */
 const MOST_LOOKS = 50;
@@ -17,7 +18,7 @@ const MOST_SUSPECTS = 2_000;
 /** The answer that there is a schedule, transactions that are probably the reason why there is none, or `unknown`. */
 type Outcome = 'holds' | 'unknown' | ReadonlySet<number>;
 
-const known = new WeakMap<Transactions, Map<string, Outcome>>();
+const outcomesOf = onceFor(() => new Map<string, Outcome>());
 
 /** Searches a schedule in which each transaction reads what it has read, and with which a level of isolation holds; only once. */
 export function schedule(
@@ -25,8 +26,7 @@ export function schedule(
   level: Exclude<Level, 'read-uncommitted'>,
   order: Order,
 ): Outcome {
-  let outcomes = known.get(transactions);
-  if (!outcomes) known.set(transactions, (outcomes = new Map<string, Outcome>()));
+  const outcomes = outcomesOf(transactions);
   const name = `${level} ${order}`;
   const outcome = outcomes.get(name) ?? search(transactions, rulesOf[level], order);
   outcomes.set(name, outcome);

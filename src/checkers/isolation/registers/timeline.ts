@@ -1,6 +1,7 @@
 import { zeros } from '../../numbers.js';
 import type { Transactions } from '../transactions.js';
 import { readsFrom } from './reads-from.js';
+import { onceFor } from '../../once-for.js';
 
 /** The times of the transactions of a history, in flat arrays. */
 export interface Timeline {
@@ -13,14 +14,8 @@ export interface Timeline {
   readonly previous: Int32Array;
 }
 
-const known = new WeakMap<Transactions, Timeline>();
-
 /** Returns the times of transactions; computed once. */
-export function timelineOf(transactions: Transactions): Timeline {
-  let found = known.get(transactions);
-  if (!found) known.set(transactions, (found = findTimes(transactions)));
-  return found;
-}
+export const timelineOf = onceFor(findTimes);
 
 function findTimes(transactions: Transactions): Timeline {
   const { operations } = transactions;

@@ -1,6 +1,7 @@
 import { zeros } from '../../numbers.js';
 import type { Transactions } from '../transactions.js';
 import { INITIAL, type ReadsFrom, readsFrom } from './reads-from.js';
+import { onceFor } from '../../once-for.js';
 
 /**
  * The versions of all registers with the transactions that read them, in flat arrays. A version has the number of the step that wrote
@@ -17,16 +18,15 @@ export interface Versions {
   readonly readers: Int32Array;
 }
 
-const known = new WeakMap<Transactions, { all?: Versions; updated?: Versions }>();
+const ofAll = onceFor((transactions: Transactions) => sortReaders(transactions, false));
+const ofUpdates = onceFor((transactions: Transactions) => sortReaders(transactions, true));
 
 /**
  * Returns the versions of a history's registers; computed once.
  * @param onlyUpdates true if versions are kept only for those readers that wrote the register, too
  */
 export function versionsIn(transactions: Transactions, onlyUpdates = false): Versions {
-  let found = known.get(transactions);
-  if (!found) known.set(transactions, (found = {}));
-  return (found[onlyUpdates ? 'updated' : 'all'] ??= sortReaders(transactions, onlyUpdates));
+  return onlyUpdates ? ofUpdates(transactions) : ofAll(transactions);
 }
 
 function sortReaders(transactions: Transactions, onlyUpdates: boolean): Versions {
