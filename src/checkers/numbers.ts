@@ -1,13 +1,18 @@
+/** Length from which on an array of zeros is large. */
+const LARGE = 2 ** 14;
+
 /**
- * Returns an array of zeros. Its memory is of the kind that threads can share, because V8 collects garbage again and again while
- * much of the other kind is in use, which takes seconds beside a history of a million operations.
+ * Returns an array of zeros. The memory of a large one is of the kind that threads can share, because V8 collects garbage again
+ * and again while much of the other kind is in use, which takes seconds beside a history of a million operations.
  */
-export const zeros = (length: number): Int32Array<SharedArrayBuffer> =>
-  new Int32Array(new SharedArrayBuffer(length * Int32Array.BYTES_PER_ELEMENT));
+export const zeros = (length: number): Int32Array =>
+  length < LARGE
+    ? new Int32Array(length)
+    : new Int32Array(new SharedArrayBuffer(length * Int32Array.BYTES_PER_ELEMENT));
 
 /** A list of whole numbers in a flat array that grows, so that millions take little memory. */
 export class Numbers {
-  #items: Int32Array<SharedArrayBuffer>;
+  #items: Int32Array;
   length = 0;
 
   /** @param capacity number of items for which there is room at first */
@@ -33,7 +38,7 @@ export class Numbers {
   }
 
   /** The items, in the same memory until the next one is added. */
-  get items(): Int32Array<SharedArrayBuffer> {
+  get items(): Int32Array {
     return this.#items.subarray(0, this.length);
   }
 }

@@ -3,7 +3,7 @@ import { type HistoryEvent, QUORUM_READERS } from '../history/event.js';
 import { type FinalRound, type Plan, type PlannedOperation, askedInTheEnd } from '../plan/plan.js';
 import type { KnownFaults } from '../nemesis/fault.js';
 import { builtInFaults } from '../nemesis/registry.js';
-import type { Client, Target } from '../../targets/target.js';
+import type { Client, Completion, Target } from '../../targets/target.js';
 import { firstFinalProcess } from './client-name.js';
 import { askQuorum, type QuorumQuestions } from './ask-quorum.js';
 import { Nemesis } from './nemesis.js';
@@ -100,6 +100,7 @@ function driveClients(
   recorder: Recorder,
   done: () => void,
 ): void {
+  const limits = { timeoutMs: plan.operationTimeoutMs };
   let waiting = plan.clients.length + 1;
   const arrive = (): void => {
     if (--waiting === 0) done();
@@ -115,25 +116,19 @@ function driveClients(
       plan.clients.length,
       user,
     );
-    const next = (position: number, found: boolean): void => {
-      const operation = operations[position];
-      if (!operation || clock.elapsedMs >= plan.timeLimitMs) {
-        arrive();
-        return;
-      }
-      if (operation.ifFound && !found) {
-        next(position + 1, false);
-        return;
-      }
-      const invoke = (): void =>
-        session.invoke(operation, { timeoutMs: plan.operationTimeoutMs }, ({ type, value }) =>
-          next(position + 1, type === 'ok' && value !== null),
-        );
-      const waitMs = operation.atMs - clock.elapsedMs;
-      if (waitMs > 0) clock.after(waitMs, invoke);
+    // These functions serve all operations of the client, so that none is made for each.
+    let position = -1;
+    const invoke = (): void => session.invoke(operations[position] as PlannedOperation, limits, ended);
+    const ended = ({ type, value }: Completion): void => next(type === 'ok' && value !== null);
+    const next = (found: boolean): void => {
+      const operation = operations[++position];
+      const { elapsedMs } = clock;
+      if (!operation || elapsedMs >= plan.timeLimitMs) arrive();
+      else if (operation.ifFound && !found) next(false);
+      else if (operation.atMs > elapsedMs) clock.after(operation.atMs - elapsedMs, invoke);
       else invoke();
     };
-    next(0, false);
+    next(false);
   }
 }
 

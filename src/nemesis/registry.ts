@@ -53,5 +53,9 @@ export const builtInFaults: KnownFaults = knownFaults(faults);
 
 /** Makes a collection in which faults are found by their kinds. */
 export function knownFaults(all: readonly Fault[]): KnownFaults {
-  return { faults: all, fault: (kind) => findNamed('fault', all, kind, (one) => one.kind) };
+  const byKind = new Map(all.map((one) => [one.kind, one]));
+  return {
+    faults: all,
+    fault: (kind) => byKind.get(kind) ?? findNamed('fault', all, kind, (one) => one.kind),
+  };
 }

@@ -6,7 +6,7 @@ import { completionOf } from '../completion-of.js';
 import { askFirst } from '../parts/ask-first.js';
 import { placeOf } from '../parts/place-of.js';
 import type { Ask, Client, Completion, Session } from '../target.js';
-import { cartClient, type Send } from './carts.js';
+import { cartClient } from './carts.js';
 import { type Context, changeNames } from './changes.js';
 import { gatherThrough } from './client-gather.js';
 import { Coordinator } from './coordinator.js';
@@ -38,21 +38,18 @@ export function connect(session: Session): Client {
 
   const ownCoordinator = options.coordinator === 'client' ? coordinatorOf(session, options) : undefined;
 
-  /** Returns the nodes that a request is sent to, one after the other, until one can be reached. */
-  const ableNodes = (node: string, { type, key }: Body): readonly string[] => {
-    if (!changeNames.includes(type)) return [node];
+  /** Returns the nodes that a change is sent to, one after the other, until one can be reached. */
+  const ableNodes = (node: string, { key }: Body): readonly string[] => {
     const { homes } = quorums.placementOf(key as string);
     if (!homes.includes(node)) return homes;
     // Without a coordinator of its own, a client depends on its node.
     return ownCoordinator ? [node, ...homes.filter((home) => home !== node)] : [node];
   };
 
-  const sendThrough = (ask: Ask): Send => {
-    const alone = ownCoordinator?.(ask);
-    return (node, request, done) => {
-      if (alone?.(node, request, done)) return;
-      askFirst(ableNodes(node, request), request, ask, done);
-    };
+  const send = (ask: Ask, node: string, request: Body, done: (answer: RequestResult) => void): void => {
+    if (ownCoordinator?.(ask, node, request, done)) return;
+    if (changeNames.includes(request.type)) askFirst(ableNodes(node, request), request, ask, done);
+    else ask(node, request, done);
   };
 
   const requestOf = ({ f, key, value }: PlannedOperation): Body => {
@@ -89,12 +86,12 @@ export function connect(session: Session): Client {
     return { ...answer, body: { ...answer.body, value } };
   };
 
-  const carts = options.carts === 'observed' ? undefined : cartClient(options.carts);
+  const carts =
+    session.workload === 'cart' && options.carts !== 'observed' ? cartClient(options.carts) : undefined;
   return {
     invoke(operation, ask, done: (completion: Completion) => void) {
-      const send = sendThrough(ask);
-      if (session.workload === 'cart' && carts?.(operation, send, done)) return;
-      send(operation.node, requestOf(operation), (answer) => {
+      if (carts?.(operation, (...request) => send(ask, ...request), done)) return;
+      send(ask, operation.node, requestOf(operation), (answer) => {
         remember(operation, answer);
         done(completionOf(operation, operation.f === 'inspect' ? inspected(operation.node, answer) : answer));
       });
@@ -109,21 +106,20 @@ export function connect(session: Session): Client {
 function coordinatorOf({ nodes, process, nowMs }: Session, options: LeaderlessOptions) {
   const near = new Map<string, Quorums>();
   let writes = 0;
-  return (ask: Ask) =>
-    (node: string, request: Body, done: (answer: RequestResult) => void): boolean => {
-      const place = placeOf(node);
-      const quorums = near.get(place) ?? new Quorums(options, () => nodes, node);
-      near.set(place, quorums);
-      const coordinator = new Coordinator({
-        options,
-        bugs: new Set(),
-        quorums,
-        gather: gatherThrough(ask),
-        epoch: () => 0,
-        isReady: () => true,
-        nextTag: () => `c${process}.${++writes}`,
-        wallMs: nowMs,
-      });
-      return serveRequest(coordinator, request, (body) => done({ kind: 'reply', body }));
-    };
+  return (ask: Ask, node: string, request: Body, done: (answer: RequestResult) => void): boolean => {
+    const place = placeOf(node);
+    const quorums = near.get(place) ?? new Quorums(options, () => nodes, node);
+    near.set(place, quorums);
+    const coordinator = new Coordinator({
+      options,
+      bugs: new Set(),
+      quorums,
+      gather: gatherThrough(ask),
+      epoch: () => 0,
+      isReady: () => true,
+      nextTag: () => `c${process}.${++writes}`,
+      wallMs: nowMs,
+    });
+    return serveRequest(coordinator, request, (body) => done({ kind: 'reply', body }));
+  };
 }

@@ -177,8 +177,8 @@ export class Coordinator {
 
   /** Asks all leaders to be ready for a commit, and calls back when they are, or with the reason why one is not. */
   #prepare({ transaction, steps }: Run, done: (refused?: string) => void): void {
-    const asked = [...steps].slice(0, this.#has('ask-one') ? 1 : undefined);
-    let missing = asked.length;
+    const asked = this.#has('ask-one') ? new Map([...steps].slice(0, 1)) : steps;
+    let missing = asked.size;
     for (const [leader, count] of asked) {
       this.#ask(leader, { type: 'prepare', transaction, steps: count, msg_id: undefined }, (answer) => {
         if (missing === 0) return;

@@ -47,8 +47,8 @@ export class Partition {
   /** Transactions that have ended, of which late requests may still come. */
   readonly #ended = new Set<string>();
   #position = 0;
-  /** Tries again what has to wait for other transactions; returns whether that is over. */
-  #waiting: (() => boolean)[] = [];
+  /** Steps that wait for other transactions. */
+  #waiting: { readonly party: Party; readonly step: Step; readonly reply: Reply }[] = [];
 
   constructor(host: Host, options: ReplicaOptions, journal: Journal) {
     this.#host = host;
@@ -83,8 +83,8 @@ export class Partition {
    */
   step(transaction: Transaction, number: number, step: Step, reply: Reply): void {
     const { id } = transaction;
-    if (this.#ended.has(id)) return;
     let party = this.#parties.get(id);
+    if (!party && this.#ended.has(id)) return;
     if (!party && number === 0) this.#parties.set(id, (party = newParty(transaction)));
     if (!party || party.answers.length < number) {
       reply({ refused: RESTARTED });
@@ -93,17 +93,17 @@ export class Partition {
     const known = party.answers[number];
     if (known !== undefined) reply({ value: known });
     if (known !== undefined || party.isWaiting) return;
-    const open = party;
-    const attempt = (): boolean => {
-      if (this.#parties.get(id) !== open) return true;
-      const answer = this.#attempt(open, step);
-      open.isWaiting = answer === undefined;
-      if (!answer) return false;
-      if ('value' in answer) open.answers.push(answer.value);
-      reply(answer);
-      return true;
-    };
-    if (!attempt()) this.#waiting.push(attempt);
+    if (!this.#try(party, step, reply)) this.#waiting.push({ party, step, reply });
+  }
+
+  /** Carries out a step and answers, unless it has to wait. Returns whether it is over. */
+  #try(party: Party, step: Step, reply: Reply): boolean {
+    const answer = this.#attempt(party, step);
+    party.isWaiting = answer === undefined;
+    if (!answer) return false;
+    if ('value' in answer) party.answers.push(answer.value);
+    reply(answer);
+    return true;
   }
 
   /**
@@ -111,8 +111,8 @@ export class Partition {
    * @param steps number of steps that it has had here
    */
   prepare({ id }: Transaction, steps: number, reply: Reply): void {
-    if (this.#ended.has(id)) return;
     const party = this.#parties.get(id);
+    if (!party && this.#ended.has(id)) return;
     if (!party || (party.answers.length < steps && !party.isDurable)) {
       reply({ refused: RESTARTED });
       return;
@@ -141,8 +141,10 @@ export class Partition {
    */
   end(id: string, at?: number): void {
     const party = this.#parties.get(id);
-    this.#ended.add(id);
-    if (!party) return;
+    if (!party) {
+      this.#ended.add(id);
+      return;
+    }
     const [first] = party.changes;
     if (first && at === undefined && this.#bugs.has('keep-half')) {
       party.changes.length = 1;
@@ -181,10 +183,10 @@ export class Partition {
   }
 
   #tryAgain(): void {
-    const waiting = this.#waiting;
-    if (waiting.length === 0) return;
-    this.#waiting = [];
-    this.#waiting = [...waiting.filter((attempt) => !attempt()), ...this.#waiting];
+    if (this.#waiting.length === 0) return;
+    this.#waiting = this.#waiting.filter(
+      ({ party, step, reply }) => this.#parties.has(party.transaction.id) && !this.#try(party, step, reply),
+    );
   }
 
   /** Carries out a step, unless it has to wait: then it returns undefined. */
@@ -228,15 +230,15 @@ export class Partition {
    */
   #lock(party: Party, lock: string, mode: LockMode): 'held' | Answer | undefined {
     const { id, age } = party.transaction;
-    const rivals = this.#locks.rivals(id, lock, mode).map((rival) => this.#parties.get(rival) as Party);
-    const takesAnyway = mode === 'exclusive' && party.reads.has(lock) && this.#bugs.has('upgrade-alone');
+    const rivals = this.#locks.rivals(id, lock, mode);
+    const takesAnyway = this.#bugs.has('upgrade-alone') && mode === 'exclusive' && party.reads.has(lock);
     if (rivals.length === 0 || takesAnyway) {
       this.#locks.take(id, lock, mode);
       return 'held';
     }
     const isOlder = (rival: Party): boolean =>
       rival.transaction.age < age && !rival.isPrepared && !this.#rules.isEachStepAlone;
-    if (!rivals.some(isOlder)) return undefined;
+    if (!rivals.some((rival) => isOlder(this.#parties.get(rival) as Party))) return undefined;
     this.#host.probe?.('a transaction gives way to an older one');
     return { refused: `an older transaction has locked ${lock}` };
   }

@@ -35,19 +35,18 @@ export class Puller {
   receive(body: Body): void {
     const after = body['after'] as number;
     const commits = body['commits'] as readonly Commit[];
-    if (after > this.#position || commits.length === 0) return;
-    for (const commit of commits.slice(this.#position - after)) {
-      this.#position++;
-      this.#take(commit);
-    }
+    if (after > this.#position) return;
+    while (this.#position < after + commits.length) this.#take(commits[this.#position++ - after] as Commit);
   }
 
   #pullLater(): void {
-    this.#host.after(2 * this.#pullMs * this.#host.random(), () => {
-      this.#host.send(this.#leader, { type: 'pull', after: this.#position });
-      this.#pullLater();
-    });
+    this.#host.after(2 * this.#pullMs * this.#host.random(), this.#pull);
   }
+
+  readonly #pull = (): void => {
+    this.#host.send(this.#leader, { type: 'pull', after: this.#position });
+    this.#pullLater();
+  };
 }
 
 /** Returns the answer of a leader to a request for its commits after a position. */

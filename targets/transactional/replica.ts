@@ -62,20 +62,14 @@ class Node implements Replica {
   }
 
   receive(from: string, body: Body): void {
-    if (body.in_reply_to !== undefined) {
-      this.#gather.answer(from, body);
-      return;
-    }
-    const reply = (answer: Body): void => this.#host.send(from, answering(body, answer));
-    const answered = (answer: Answer): void =>
-      this.#host.send(from, { type: 'answer', answer, in_reply_to: body.msg_id });
-    const transaction = body['transaction'] as Transaction;
     switch (body.type) {
-      case 'step':
-        this.#partition.step(transaction, body['number'] as number, body['step'] as Step, answered);
+      case 'answer':
+      case 'position_ok':
+        this.#gather.answer(from, body);
         break;
+      case 'step':
       case 'prepare':
-        this.#partition.prepare(transaction, body['steps'] as number, answered);
+        this.#takePart(from, body);
         break;
       case 'end':
         this.#end(body['id'] as string, body['at'] as number | undefined);
@@ -87,22 +81,36 @@ class Node implements Replica {
         this.#host.send(from, pulled(this.#partition.commits, body['after'] as number));
         break;
       case 'pulled':
-        this.#copies?.receive(from, body);
-        this.#pullers.get(from)?.receive(body);
+        if (this.#copies) this.#copies.receive(from, body);
+        else this.#pullers.get(from)?.receive(body);
         break;
       case 'position':
-        reply({ type: 'position_ok', position: this.#partition.position });
+        this.#reply(from, body, { type: 'position_ok', position: this.#partition.position });
         break;
       case 'inspect':
-        reply({ type: 'inspect_ok', value: this.#state() });
+        this.#reply(from, body, { type: 'inspect_ok', value: this.#state() });
         break;
       default:
-        this.#serve(body, reply);
+        if (body.in_reply_to === undefined) this.#serve(from, body);
     }
   }
 
+  /** Carries out a coordinator's request in the partition of this node. */
+  #takePart(from: string, body: Body): void {
+    const transaction = body['transaction'] as Transaction;
+    const reply = (answer: Answer): void =>
+      this.#host.send(from, { type: 'answer', answer, in_reply_to: body.msg_id });
+    if (body.type === 'prepare') this.#partition.prepare(transaction, body['steps'] as number, reply);
+    else this.#partition.step(transaction, body['number'] as number, body['step'] as Step, reply);
+  }
+
+  #reply(to: string, request: Body, answer: Body): void {
+    this.#host.send(to, answering(request, answer));
+  }
+
   /** Runs the transaction of a client. */
-  #serve(body: Body, reply: (answer: Body) => void): void {
+  #serve(from: string, body: Body): void {
+    const reply = (answer: Body): void => this.#reply(from, body, answer);
     const { type, value = null } = body;
     const procedure = procedureOf(type, value as Value);
     if (!procedure) {

@@ -42,7 +42,7 @@ function analyse(transactions: Transactions): ListAnalysis {
       orders.push(undefined);
       continue;
     }
-    orders.push(Int32Array.from(list.order(oddReads)));
+    orders.push(new Int32Array(list.order(oddReads)));
     list.connect(dependencies, oddReads);
   }
   const unread = addUnread(dependencies, transactions, orders, place, stepsOn);

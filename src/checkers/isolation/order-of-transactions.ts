@@ -73,10 +73,10 @@ function addTime(
 /** Returns the transactions that were answered, in the order of their ends. */
 function byEnd(members: Int32Array, operationOf: (transaction: number) => Operation): Int32Array {
   const answered = members.filter((one) => operationOf(one).type === 'ok');
-  // Numbers are sorted much faster than by a function: an end and a place in one number.
-  const ends = Float64Array.from(
-    answered,
-    (one, at) => operationOf(one).completedIndex * answered.length + at,
-  ).sort();
-  return Int32Array.from(ends, (end) => answered[end % answered.length] as number);
+  // Numbers are sorted much faster than by a function: an end and a place in one number. `from` would take longer than that.
+  const { length } = answered;
+  const ends = new Float64Array(length)
+    .map((_, at) => operationOf(answered[at] as number).completedIndex * length + at)
+    .sort();
+  return answered.map((_, at) => answered[(ends[at] as number) % length] as number);
 }

@@ -63,7 +63,7 @@ export class Tangle {
 export function tanglesIn(transactions: Transactions, dependencies: Dependencies): readonly Tangle[] {
   const { size } = dependencies;
   const { operations } = transactions;
-  const everyone = Int32Array.from(operations, (_, at) => at);
+  const everyone = new Int32Array(operations.length).map((_, at) => at);
   // In a history without real times nothing ends before the last transaction begins, but sessions still have an order.
   const lastBegin = operations.at(-1)?.index ?? 0;
   const isTimed = operations.some(({ completedIndex }) => completedIndex < lastBegin);

@@ -55,7 +55,8 @@ function flatten({ operations: all }: History): Transactions {
   const [by, does, object] = [new Numbers(all.length), new Numbers(all.length), new Numbers(all.length)];
   const values: Value[] = [];
   const objects = new Objects();
-  for (const [transaction, { type, input, output }] of operations.entries()) {
+  for (let transaction = 0; transaction < operations.length; transaction++) {
+    const { type, input, output } = operations[transaction] as Operation;
     const answered = type === 'ok' ? stepsIn(output) : [];
     // Of an answer without steps nobody knows what was read.
     const isAnswered = answered.length > 0;
@@ -112,7 +113,7 @@ export function stepsByObject({ object, names }: Transactions): (object: number)
   for (let one = 0; one < names.length; one++) (first[one + 1] as number) += first[one] as number;
   const next = first.slice();
   const steps = zeros(object.length);
-  for (const [step, one] of object.entries()) steps[(next[one] as number)++] = step;
+  for (let step = 0; step < object.length; step++) steps[(next[object[step] as number] as number)++] = step;
   return (one) => steps.subarray(first[one], first[one + 1]);
 }
 

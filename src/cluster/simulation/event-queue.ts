@@ -49,7 +49,7 @@ export class EventQueue<E extends Scheduled<E>> {
     }
     const place = (event.at / STRETCH_NS) & MASK;
     const first = this.#lists[place];
-    if (!first) this.#filled++;
+    if (first === undefined) this.#filled++;
     event.next = first;
     this.#lists[place] = event;
   }
@@ -65,12 +65,14 @@ export class EventQueue<E extends Scheduled<E>> {
     return first;
   }
 
-  /** Moves the next slot's events to the heap. */
+  /** Moves the events of the next slot that has any to the heap. */
   #advance(): void {
-    const place = (this.#until / STRETCH_NS) & MASK;
-    this.#until += STRETCH_NS;
+    const next = (this.#until / STRETCH_NS) & MASK;
+    let skipped = 0;
+    while (this.#lists[(next + skipped) & MASK] === undefined) skipped++;
+    const place = (next + skipped) & MASK;
+    this.#until += (skipped + 1) * STRETCH_NS;
     let event = this.#lists[place];
-    if (!event) return;
     this.#lists[place] = undefined;
     this.#filled--;
     while (event) {

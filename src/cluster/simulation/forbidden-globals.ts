@@ -27,7 +27,7 @@ function trap(name: string, remedy: string): unknown {
   return new Proxy(function forbidden() {}, { get: refuse, apply: refuse, construct: refuse });
 }
 
-const traps = new Map(Object.entries(remedies).map(([name, remedy]) => [name, trap(name, remedy)]));
+const traps = Object.entries(remedies).map(([name, remedy]) => [name, trap(name, remedy)] as const);
 const forbiddenRandom = (): never => {
   throw new NondeterminismError('Math.random', 'host.random()');
 };
@@ -37,21 +37,27 @@ const forbiddenRandom = (): never => {
  * globals are restored when it returns.
  */
 export function withForbiddenGlobals<T>(action: () => T): T {
-  const scope = globalThis as unknown as Record<string, unknown>;
-  const saved = [...traps.keys()].map(
-    (name) => [name, Object.getOwnPropertyDescriptor(scope, name)] as const,
-  );
+  const saved = traps.map(([name, value]) => replaceGlobal(name, value));
   const { random } = Math;
-  for (const [name, value] of traps) {
-    Object.defineProperty(scope, name, { value, configurable: true, enumerable: false, writable: true });
-  }
   Math.random = forbiddenRandom;
   try {
     return action();
   } finally {
     Math.random = random;
-    for (const [name, descriptor] of saved) {
-      if (descriptor) Object.defineProperty(scope, name, descriptor);
-    }
+    for (const restore of saved) restore();
   }
+}
+
+/** Gives a global another value. Returns a function that restores it. */
+function replaceGlobal(name: string, value: unknown): () => void {
+  const scope = globalThis as unknown as Record<string, unknown>;
+  const before = Object.getOwnPropertyDescriptor(scope, name);
+  // An assignment takes a fraction of the time of a new definition.
+  if (before?.writable) {
+    scope[name] = value;
+    return () => void (scope[name] = before.value);
+  }
+  Object.defineProperty(scope, name, { value, configurable: true, writable: true });
+  return () =>
+    void (before ? Object.defineProperty(scope, name, before) : Reflect.deleteProperty(scope, name));
 }

@@ -7,6 +7,8 @@ import type { UnsyncedFate } from '../cluster.js';
 import { EventGroup, type EventNode } from './simulated-event.js';
 import type { SimulatedClock } from './simulated-clock.js';
 import { SimulatedDisk } from './simulated-disk.js';
+import type { Timeline } from './timeline.js';
+import { freezeDeep } from './freeze-deep.js';
 
 /** The parts of a simulation that a node uses. */
 export interface NodeWorld {
@@ -15,18 +17,17 @@ export interface NodeWorld {
   readonly disk: { readonly minSyncMs: number; readonly maxSyncMs: number };
   /** Number of messages that a node can process in a second; undefined for no limit. */
   readonly capacity: number | undefined;
-  /** Runs `action` on this node after `delayNs`, unless the node has crashed by then. */
-  onNode(node: SimulatedNode, kind: 'timer' | 'sync' | 'work', delayNs: number, action: () => void): Timer;
+  readonly timeline: Pick<Timeline, 'schedule'>;
   /** Wraps an action that a node postpones because it is paused or slow. */
   putOff(action: () => void): () => void;
-  send(from: SimulatedNode, to: string, body: Body): void;
+  readonly messages: { send(from: SimulatedNode, to: string, body: Body): void };
   log(node: string, text: string): void;
-  /** True to freeze every record on a disk. */
+  /** True to freeze every message, and every record on a disk. */
   readonly freezes: boolean;
   /** True if the nodes' logs are read. */
   readonly isRead: boolean;
   reveal(node: SimulatedNode, arrival: Arrival): void;
-  probe(name: string): void;
+  readonly probe: (name: string) => void;
 }
 
 const NS_PER_MS = 1_000_000;
@@ -47,7 +48,7 @@ export class SimulatedNode implements EventNode {
   readonly disk: SimulatedDisk;
   readonly #diskRandom: Draws;
   /** Events that the node plans for itself, by their kind. */
-  readonly own: Readonly<Record<'timer' | 'sync' | 'work', EventGroup>>;
+  readonly #own: Readonly<Record<'timer' | 'sync' | 'work', EventGroup>>;
   /** Messages that the node sends, by the name of their receiver. */
   readonly messagesTo = new Map<string, EventGroup>();
   /** Requests that the node receives, by the name of their client. */
@@ -82,7 +83,7 @@ export class SimulatedNode implements EventNode {
     this.#usualMs = 1000 / (world.capacity ?? Infinity);
     this.#messageMs = this.#usualMs;
     this.id = id;
-    this.own = {
+    this.#own = {
       timer: new EventGroup('timer', { node: this }),
       sync: new EventGroup('sync', { node: this }),
       work: new EventGroup('work', { node: this }),
@@ -152,8 +153,14 @@ export class SimulatedNode implements EventNode {
     if (this.#inbox.length === 1) this.#workOn();
   }
 
+  /** Runs `action` on this node later, unless the node has crashed by then. */
+  #after(group: EventGroup, delayMs: number, action: () => void): Timer {
+    const delayNs = Math.max(0, Math.round(delayMs * NS_PER_MS));
+    return this.#world.timeline.schedule(delayNs, group, action, undefined, this.incarnation);
+  }
+
   #workOn(): void {
-    this.#world.onNode(this, 'work', Math.round(this.#messageMs * NS_PER_MS), () => {
+    this.#after(this.#own.work, this.#messageMs, () => {
       const next = this.#inbox.shift();
       if (this.#inbox.length > 0) this.#workOn();
       next?.();
@@ -174,7 +181,7 @@ export class SimulatedNode implements EventNode {
     const now = this.clock.monotonic();
     const latency = minSyncMs + (maxSyncMs - minSyncMs) * this.#diskRandom.unit('sync');
     this.#lastSyncMs = Math.max(this.#lastSyncMs, now + latency + this.disk.moreSyncMs);
-    this.#world.onNode(this, 'sync', Math.round((this.#lastSyncMs - now) * NS_PER_MS), done);
+    this.#after(this.#own.sync, this.#lastSyncMs - now, done);
   }
 
   /** Returns functions that write probes and metrics into the node's log, as a node of a real cluster does. */
@@ -198,13 +205,12 @@ export class SimulatedNode implements EventNode {
       nodes: world.nodes,
       clock: this.clock,
       disk: this.disk,
-      after: (delayMs, action) =>
-        world.onNode(this, 'timer', Math.max(0, Math.round(delayMs * NS_PER_MS)), action),
-      send: (to, body) => world.send(this, to, body),
+      after: (delayMs, action) => this.#after(this.#own.timer, delayMs, action),
+      send: (to, body) => world.messages.send(this, to, world.freezes ? freezeDeep(body) : body),
       random: random.unit,
       log: (text) => world.log(this.id, text),
       reveal: (arrival) => world.reveal(this, arrival),
-      probe: (name) => world.probe(name),
+      probe: world.probe,
       ...(world.isRead && this.#noted()),
     };
   }

@@ -3,7 +3,7 @@ import type { Plan } from '../../plan/plan.js';
 import { type DrawsOf, stream } from '../../plan/stream.js';
 import { DiskError } from '../../replica/disk-error.js';
 import { checkedStart } from '../../replica/checked-start.js';
-import type { Arrival, StartReplica, Timer } from '../../replica/host.js';
+import type { Arrival, StartReplica } from '../../replica/host.js';
 import type { Body } from '../../replica/message.js';
 import type { Cluster, FaultPort, RequestResult, RunOptions, UnsyncedFate } from '../cluster.js';
 import { ReplicaError } from '../../replica/replica-error.js';
@@ -82,7 +82,6 @@ export class Simulation implements Cluster {
   readonly #timeline: Timeline;
   readonly #network: Network<SimulatedEvent>;
   readonly #requests: ClientRequests;
-  readonly #sent: NodeMessages;
   readonly #byName = new Map<string, SimulatedNode>();
   readonly #options: SimulationOptions;
   readonly #controller = new EventGroup('controller');
@@ -97,7 +96,7 @@ export class Simulation implements Cluster {
     const { drawsOf = (label) => stream(plan.seed, label) } = options;
     this.#network = new Network(drawsOf, plan.network, plan.nodes, distancesIn(plan));
     this.#requests = new ClientRequests(timeline, this.#network, options.messages);
-    this.#sent = new NodeMessages({
+    const messages = new NodeMessages({
       timeline,
       network: this.#network,
       requests: this.#requests,
@@ -109,8 +108,8 @@ export class Simulation implements Cluster {
       nodes: plan.nodes,
       disk: plan.disk,
       capacity: plan.capacity,
-      onNode: this.#onNode.bind(this),
-      send: (from: SimulatedNode, to: string, body: Body) => this.#sent.send(from, to, this.#message(body)),
+      timeline,
+      messages,
       log: (node: string, text: string) => options.onLog?.(node, timeline.now / NS_PER_MS, text),
       freezes: options.freeze ?? false,
       isRead: options.onLog !== undefined,
@@ -186,7 +185,8 @@ export class Simulation implements Cluster {
     timeoutMs: number,
     done: (result: RequestResult) => void,
   ): void {
-    const message = this.#message(numbered(body, this.#requests.nextId));
+    const message = numbered(body, this.#requests.nextId);
+    if (this.#options.freeze) freezeDeep(message);
     this.#requests.send(client, this.#node(node), message, timeoutMs, done);
   }
 
@@ -273,14 +273,6 @@ export class Simulation implements Cluster {
     const node = this.#byName.get(id);
     if (!node) throw new Error(`There is no node ${id}. Nodes: ${this.nodes.join(', ')}.`);
     return node;
-  }
-
-  #message(body: Body): Body {
-    return this.#options.freeze ? freezeDeep(body) : body;
-  }
-
-  #onNode(node: SimulatedNode, kind: 'timer' | 'sync' | 'work', delayNs: number, action: () => void): Timer {
-    return this.#timeline.schedule(delayNs, node.own[kind], action, undefined, node.incarnation);
   }
 
   /**
