@@ -1,22 +1,12 @@
-import { builtIn } from '../src/run/catalogue.js';
-import { EventQueue, type Scheduled } from '../src/cluster/simulation/event-queue.js';
-import { simulate } from '../src/controller/simulate.js';
-import { pair } from '../src/history/pair.js';
-import { defaultFaults } from '../src/run/possible-faults.js';
-import { drawPlan } from '../src/run/draw-plan.js';
-import { judgeRun } from '../src/run/judge-run.js';
-import { defaultSettings, type RunSettings } from '../src/run/settings.js';
+import { defaultSettings } from '../src/run/settings.js';
+import { startThreads } from '../src/threads/thread-pool.js';
 import { targets } from '../targets/registry.js';
+import type { Measured, Pass, Seeds } from './campaign-case.js';
 import type { Group, Measurement } from './group.js';
-import { measure, median, ms, RUNS } from './measure.js';
+import { median, ms } from './measure.js';
 
 /** Seeds of one size, run as in a campaign, and the rate that one core should reach. */
-interface Case {
-  readonly name: string;
-  readonly target: string;
-  readonly workload: string;
-  readonly seeds: number;
-  readonly settings: Pick<RunSettings, 'timeLimitMs' | 'rate'>;
+interface Case extends Seeds {
   readonly goal: { readonly perSecond: number; readonly of: 'seeds' | 'operations' };
 }
 
@@ -53,66 +43,6 @@ const cases: readonly Case[] = targets
     })),
   );
 
-/** Results of a case. Times are in milliseconds for all seeds together. */
-interface Pass {
-  readonly drawMs: number;
-  readonly simulateMs: number;
-  readonly judgeMs: number;
-  readonly totalMs: number;
-  readonly operations: number;
-  readonly events: number;
-  /** Seeds that broke a promise, which must not happen. */
-  readonly failed: readonly string[];
-}
-
-/** Returns settings with five nodes, ten clients, majority quorums (w = r = 3) and all faults. */
-const settingsOf = ({ settings, name, target, workload }: Case, number: number): RunSettings => ({
-  ...defaultSettings,
-  ...settings,
-  target,
-  workload,
-  faults: defaultFaults('simulation'),
-  seed: `${name} ${number}`,
-});
-
-async function pass(one: Case): Promise<Pass> {
-  let [drawMs, simulateMs, judgeMs, operations, events] = [0, 0, 0, 0, 0];
-  const failed: string[] = [];
-  for (let number = 0; number < one.seeds; number++) {
-    const settings = settingsOf(one, number);
-    const began = performance.now();
-    const plan = drawPlan(settings);
-    const drawn = performance.now();
-    const run = await simulate(plan, builtIn.target(plan.target));
-    const simulated = performance.now();
-    const history = pair(run.events);
-    const { valid } = judgeRun(history, plan, run.revealed, { promisedOnly: true });
-    judgeMs += performance.now() - simulated;
-    simulateMs += simulated - drawn;
-    drawMs += drawn - began;
-    operations += history.operations.length;
-    events += run.happenings;
-    if (valid === false) failed.push(settings.seed);
-  }
-  return { drawMs, simulateMs, judgeMs, totalMs: drawMs + simulateMs + judgeMs, operations, events, failed };
-}
-
-interface BareEvent extends Scheduled<BareEvent> {
-  readonly action: () => void;
-}
-
-/** Runs a number of events that do nothing: the minimum time of a simulation on this machine at this hour. */
-function bareEvents(count: number): void {
-  const queue = new EventQueue<BareEvent>();
-  let sequence = 0;
-  const schedule = (now: number): void => {
-    const at = now + 1 + (Math.imul(sequence, 0x9e3779b9) >>> 12);
-    queue.push({ at, sequence: sequence++, action: () => schedule(at) });
-  };
-  for (let waiting = 0; waiting < 100; waiting++) schedule(0);
-  for (let event = 0; event < count; event++) queue.pop()?.action();
-}
-
 const columns = [
   'campaign, one core',
   'median rate',
@@ -128,10 +58,12 @@ const columns = [
 
 async function rowOf(one: Case): Promise<{ row: string[]; failures: string[] }> {
   const { name, seeds, goal } = one;
-  const { operations, events, failed } = await pass(one);
-  const passes: Pass[] = [];
-  while (passes.length < RUNS) passes.push(await pass(one));
-  const bareMs = median(await measure(() => bareEvents(events)));
+  const pool = startThreads<Seeds, Measured>({
+    module: new URL('campaign-case.js', import.meta.url),
+    count: 1,
+  });
+  const { passes, bareMs } = await pool.run(one).finally(() => pool.destroy());
+  const { operations, failed } = passes[0] as Pass;
   const of = (milliseconds: (pass: Pass) => number): number => median(passes.map(milliseconds));
   const totalMs = of((each) => each.totalMs);
   const share = (milliseconds: (pass: Pass) => number): string =>

@@ -3,6 +3,9 @@ import { pathToFileURL } from 'node:url';
 import type { Piscina } from 'piscina';
 import { compiledFile } from '../cluster/compiled-file.js';
 
+/** Memory for new objects in a thread, in mebibytes. Most runs fit into it, so that their objects are never copied. */
+const YOUNG_MB = 192;
+
 /** A pool of threads, and the module that they run. */
 export interface Threads {
   /** Module that the threads run: its export `default`, and `reproduce` if it has one. */
@@ -25,6 +28,9 @@ export function startThreads<Task, Answer>(threads: Threads): Piscina<Task, Answ
     workerData: { module: pathToFileURL(compiledFile(module)).href, given },
     minThreads: count,
     maxThreads: count,
-    ...(memoryMb !== undefined && { resourceLimits: { maxOldGenerationSizeMb: memoryMb } }),
+    resourceLimits: {
+      maxYoungGenerationSizeMb: Math.min(YOUNG_MB, (memoryMb ?? Infinity) / 4),
+      ...(memoryMb !== undefined && { maxOldGenerationSizeMb: memoryMb }),
+    },
   });
 }

@@ -61,7 +61,7 @@ function causalityViolation(
   addCausalPath(witness, trace, newer, read);
   if (returned !== INITIAL) addStep(witness, trace, returned, read, 'reads from');
   addStep(witness, trace, read, newer, 'older version');
-  const key = trace.operation[newer]?.key;
+  const key = trace.operationOf(newer).key;
   return {
     ...witness.anomaly({
       kind: 'causality-violation',
@@ -73,5 +73,5 @@ function causalityViolation(
   };
 }
 
-const valueOf = ({ operation }: Trace, write: number): Value =>
-  write === INITIAL ? null : (operation[write]?.input ?? null);
+const valueOf = ({ operationOf }: Trace, write: number): Value =>
+  write === INITIAL ? null : operationOf(write).input;

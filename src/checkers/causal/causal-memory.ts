@@ -106,6 +106,6 @@ function disorder(trace: Trace, session: number, { edges, contradiction }: Happe
     addWay(contradiction.newer, contradiction.read, edges.count);
     addStep(witness, trace, contradiction.read, contradiction.newer, 'older version');
   }
-  const reader = trace.operation[trace.sessionStart[session] as number]?.process ?? null;
+  const reader = trace.operationOf(trace.sessionStart[session] as number).process;
   return witness.anomaly({ kind: 'disordered-memory', guarantee: 'causal-memory', facts: { reader } });
 }

@@ -1,4 +1,3 @@
-import type { Operation } from '../../history/operation.js';
 import type { Reason } from '../checker.js';
 import { Witness } from '../witness.js';
 import { causalPath } from './causal-path.js';
@@ -12,6 +11,6 @@ export function addCausalPath(witness: Witness, trace: Trace, from: number, to: 
 
 /** Relates the operations of two events. */
 export function addStep(witness: Witness, trace: Trace, from: number, to: number, reason: Reason): void {
-  const [first, second] = [trace.operation[from], trace.operation[to]] as [Operation, Operation];
+  const [first, second] = [trace.operationOf(from), trace.operationOf(to)];
   witness.add(first, second).relate(first, second, reason);
 }

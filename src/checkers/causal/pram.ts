@@ -127,15 +127,15 @@ function violation(trace: Trace, read: number, newer: number): Anomaly {
   addSight(witness, trace, newer, read);
   if (returned !== INITIAL) addStep(witness, trace, returned, read, 'reads from');
   addStep(witness, trace, read, newer, 'older version');
-  const key = trace.operation[newer]?.key;
+  const key = trace.operationOf(newer).key;
   return {
     ...witness.anomaly({
       kind: 'causality-violation',
       guarantee: 'pram',
       versionOrder: 'session order',
       facts: {
-        returned: returned === INITIAL ? null : (trace.operation[returned]?.input ?? null),
-        expected: trace.operation[newer]?.input ?? null,
+        returned: returned === INITIAL ? null : trace.operationOf(returned).input,
+        expected: trace.operationOf(newer).input,
       },
     }),
     ...(key !== undefined && { key }),

@@ -144,7 +144,7 @@ class Search {
    * them, so the first choice is usually right.
    */
   #pick(options: number[]): number {
-    const completed = (event: number): number => this.#trace.operation[event]?.completedIndex ?? Infinity;
+    const completed = (event: number): number => this.#trace.operationOf(event).completedIndex;
     const first = options.reduce((a, b) => (completed(b) < completed(a) ? b : a));
     options.splice(options.indexOf(first), 1);
     return first;

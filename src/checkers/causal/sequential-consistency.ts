@@ -1,3 +1,4 @@
+import type { Operation } from '../../history/operation.js';
 import { deltaDebug } from 'porcupine-ts';
 import type { Anomaly } from '../checker.js';
 import { isLinearizable } from '../linearizability.js';
@@ -84,8 +85,8 @@ function orderCycle(analysis: CausalAnalysis): Edge[] | undefined {
  * theirs.
  */
 function nextWrites({ trace, writes, order }: CausalAnalysis, key: number, returned: number): number[] {
-  const { session, operation } = trace;
-  const invoked = (event: number): number => operation[event]?.index ?? Infinity;
+  const { session, operationOf } = trace;
+  const invoked = (event: number): number => operationOf(event).index;
   const { writer, cellStart } = writes;
   let candidates: number[] = [];
   let earliest = INITIAL;
@@ -127,7 +128,7 @@ const nonSequential = (witness: Witness): Anomaly =>
 
 /** Finds a small set of operations that do not fit into one order. */
 function fewOf(trace: Trace): Witness {
-  const operations = [...new Set(trace.operation)].sort((a, b) => a.index - b.index);
+  const operations = [...new Set(operationsIn(trace))].sort((a, b) => a.index - b.index);
   let checks = 0;
   let unknown = 0;
   const few = deltaDebug(
@@ -144,9 +145,13 @@ function fewOf(trace: Trace): Witness {
   return told(traceOf(buildRegisters(byThemselves(few))));
 }
 
+const operationsIn = ({ events, operationOf }: Trace): Operation[] =>
+  Array.from({ length: events }, (_, event) => operationOf(event));
+
 function told(trace: Trace): Witness {
   const witness = new Witness();
-  const { events, session, source, isWrite, operation } = trace;
+  const { events, session, source, isWrite } = trace;
+  const operation = operationsIn(trace);
   witness.add(...operation);
   for (let event = 0; event < events; event++) {
     if (event > 0 && session[event - 1] === session[event]) {

@@ -159,15 +159,15 @@ function violation(
   if (seer !== read) addStep(witness, trace, seer, read, 'session order');
   if (returned !== INITIAL && returned !== seen) addStep(witness, trace, returned, read, 'reads from');
   addStep(witness, trace, read, missed.write, 'older version');
-  const key = trace.operation[missed.write]?.key;
+  const key = trace.operationOf(missed.write).key;
   return {
     ...witness.anomaly({
       kind,
       guarantee,
       versionOrder: 'causality',
       facts: {
-        returned: returned === INITIAL ? null : (trace.operation[returned]?.input ?? null),
-        expected: trace.operation[missed.write]?.input ?? null,
+        returned: returned === INITIAL ? null : trace.operationOf(returned).input,
+        expected: trace.operationOf(missed.write).input,
       },
     }),
     ...(key !== undefined && { key }),

@@ -27,7 +27,8 @@ export interface Trace {
   /** The first and the last event of the same operation. Except for reads of several keys, this is the event itself. */
   readonly firstOfOperation: Int32Array;
   readonly lastOfOperation: Int32Array;
-  readonly operation: readonly Operation[];
+  /** Returns the operation that an event belongs to. */
+  readonly operationOf: (event: number) => Operation;
   /** Reads of values that no write can have produced; they are not among the events. */
   readonly impossible: readonly Read[];
   /** Number of reads of keys that another session writes: only these can overlook a write. */
@@ -47,7 +48,7 @@ function sortedBySession({ byKey, versions, reads }: Registers): Trace {
   const key = new Int32Array(events);
   const isWrite = new Uint8Array(events);
   const source = new Int32Array(events).fill(INITIAL);
-  const operation = new Array<Operation>(events);
+  const entries = new Int32Array(events);
   const firstOfOperation = new Int32Array(events);
   const eventOf = new Int32Array(versions.length).fill(INITIAL);
   const firstSeen = new Float64Array(versions.length);
@@ -62,7 +63,7 @@ function sortedBySession({ byKey, versions, reads }: Registers): Trace {
     next[mine] = event + 1;
     session[event] = mine;
     const of = operationAt(entry, versions, reads);
-    operation[event] = of;
+    entries[event] = entry;
     firstOfOperation[event] = of === previous ? (firstOfOperation[event - 1] as number) : event;
     previous = of;
     if (entry < 0) {
@@ -90,7 +91,7 @@ function sortedBySession({ byKey, versions, reads }: Registers): Trace {
     source,
     firstOfOperation,
     lastOfOperation: lastOfOperations(firstOfOperation),
-    operation,
+    operationOf: (event) => operationAt(entries[event] as number, versions, reads),
     impossible,
     chances: chancesIn({ events, keys: byKey.size, key, session, isWrite }),
     writesBySight: () => bySight(eventOf, firstSeen),

@@ -1,0 +1,97 @@
+// Measures one case of campaigns, in a thread like theirs.
+import { EventQueue, type Scheduled } from '../src/cluster/simulation/event-queue.js';
+import { simulate } from '../src/controller/simulate.js';
+import { pair } from '../src/history/pair.js';
+import { builtIn } from '../src/run/catalogue.js';
+import { drawPlan } from '../src/run/draw-plan.js';
+import { judgeRun } from '../src/run/judge-run.js';
+import { defaultFaults } from '../src/run/possible-faults.js';
+import { defaultSettings, type RunSettings } from '../src/run/settings.js';
+import { measure, median, RUNS } from './measure.js';
+
+/** Seeds of one target and one size. */
+export interface Seeds {
+  readonly name: string;
+  readonly target: string;
+  readonly workload: string;
+  readonly seeds: number;
+  readonly settings: Pick<RunSettings, 'timeLimitMs' | 'rate'>;
+}
+
+/** Measurements of one case. */
+export interface Measured {
+  readonly passes: readonly Pass[];
+  /** Milliseconds that the events of a pass would take if they did nothing. */
+  readonly bareMs: number;
+}
+
+/** Number of passes before the measurement. V8 compiles during the first 200 seeds, and a night has a million. */
+const WARM_UPS = 5;
+
+/** Runs the seeds again and again. */
+export default async function measureSeeds(one: Seeds): Promise<Measured> {
+  const all: Pass[] = [];
+  while (all.length < WARM_UPS + RUNS) all.push(await pass(one));
+  const { events } = all[0] as Pass;
+  return { passes: all.slice(WARM_UPS), bareMs: median(await measure(() => bareEvents(events))) };
+}
+
+/** Results of a pass through the seeds of a case. Times are in milliseconds for all seeds together. */
+export interface Pass {
+  readonly drawMs: number;
+  readonly simulateMs: number;
+  readonly judgeMs: number;
+  readonly totalMs: number;
+  readonly operations: number;
+  readonly events: number;
+  /** Seeds that broke a promise, which must not happen. */
+  readonly failed: readonly string[];
+}
+
+/** Returns settings with five nodes, ten clients, majority quorums (w = r = 3) and all faults. */
+const settingsOf = ({ settings, name, target, workload }: Seeds, number: number): RunSettings => ({
+  ...defaultSettings,
+  ...settings,
+  target,
+  workload,
+  faults: defaultFaults('simulation'),
+  seed: `${name} ${number}`,
+});
+
+async function pass(one: Seeds): Promise<Pass> {
+  let [drawMs, simulateMs, judgeMs, operations, events] = [0, 0, 0, 0, 0];
+  const failed: string[] = [];
+  for (let number = 0; number < one.seeds; number++) {
+    const settings = settingsOf(one, number);
+    const began = performance.now();
+    const plan = drawPlan(settings);
+    const drawn = performance.now();
+    const run = await simulate(plan, builtIn.target(plan.target));
+    const simulated = performance.now();
+    const history = pair(run.events);
+    const { valid } = judgeRun(history, plan, run.revealed, { promisedOnly: true });
+    judgeMs += performance.now() - simulated;
+    simulateMs += simulated - drawn;
+    drawMs += drawn - began;
+    operations += history.operations.length;
+    events += run.happenings;
+    if (valid === false) failed.push(settings.seed);
+  }
+  return { drawMs, simulateMs, judgeMs, totalMs: drawMs + simulateMs + judgeMs, operations, events, failed };
+}
+
+interface BareEvent extends Scheduled<BareEvent> {
+  readonly action: () => void;
+}
+
+/** Runs a number of events that do nothing: the minimum time of a simulation on this machine at this hour. */
+function bareEvents(count: number): void {
+  const queue = new EventQueue<BareEvent>();
+  let sequence = 0;
+  const schedule = (now: number): void => {
+    const at = now + 1 + (Math.imul(sequence, 0x9e3779b9) >>> 12);
+    queue.push({ at, sequence: sequence++, action: () => schedule(at) });
+  };
+  for (let waiting = 0; waiting < 100; waiting++) schedule(0);
+  for (let event = 0; event < count; event++) queue.pop()?.action();
+}
