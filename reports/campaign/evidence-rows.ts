@@ -1,4 +1,4 @@
-import { type Evidence, thinEvidence } from '../../src/campaign/evidence.js';
+import { type Evidence, impliedIn, thinEvidence } from '../../src/campaign/evidence.js';
 import type { Tally } from '../../src/campaign/tally.js';
 import { formatCount } from '../words/quantity.js';
 
@@ -13,6 +13,8 @@ export interface EvidenceRow {
   readonly least: Evidence & { readonly cell: string };
   /** True if some cell has too little evidence, both for this guarantee and for every promise that implies it. */
   readonly isThin: boolean;
+  /** A promise from which it follows in the cell with the fewest chances. Most seeds are then judged only by that one. */
+  readonly impliedBy?: string;
 }
 
 /** Number of times that a kind of fault struck, and of client operations during such faults. */
@@ -22,10 +24,15 @@ export interface FaultRow {
   readonly operations: number;
 }
 
-/** Returns the evidence for each promise, the thinnest first. */
+/** Returns the evidence for each promise, the thinnest first, and those that follow from others last. */
 export function evidenceRows({ cells }: Tally): EvidenceRow[] {
-  const rows = evidenceByName(cells).filter(({ name }) => !name.startsWith(UNDER));
-  return rows.sort((a, b) => a.least.met - b.least.met);
+  const rows = evidenceByName(cells).flatMap((row): EvidenceRow[] => {
+    if (row.name.startsWith(UNDER)) return [];
+    const impliedBy = row.isThin ? undefined : impliedIn(cells[row.least.cell]?.evidence ?? {}, row.name);
+    return [impliedBy === undefined ? row : { ...row, impliedBy }];
+  });
+  const rank = ({ impliedBy }: EvidenceRow): number => (impliedBy === undefined ? 0 : 1);
+  return rows.sort((a, b) => rank(a) - rank(b) || a.least.met - b.least.met);
 }
 
 /** Returns the faults of a campaign, the rarest first. */

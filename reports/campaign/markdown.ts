@@ -82,8 +82,8 @@ function evidenceLines(tally: Tally): string[] {
           '| promise | chances to fail | fewest in a cell | needed in each |',
           '| --- | ---: | ---: | ---: |',
           ...rows.map(
-            ({ name, all, least: { met, needed } }) =>
-              `| ${escapeMarkdown(name)} | ${formatCount(all)} | ${formatCount(met)} | ${formatCount(needed)} |`,
+            ({ name, all, least: { met, needed }, impliedBy }) =>
+              `| ${escapeMarkdown(impliedBy === undefined ? name : `${name} (follows from ${impliedBy})`)} | ${formatCount(all)} | ${formatCount(met)} | ${formatCount(needed)} |`,
           ),
         ]),
   ];

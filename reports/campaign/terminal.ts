@@ -74,6 +74,7 @@ function answerLines(record: CampaignRecord, palette: Palette, width: number): s
     palette.dim(`  ${figures.join(' · ')}`),
   ];
   const least = evidenceRows(tally)
+    .filter(({ impliedBy }) => impliedBy === undefined)
     .slice(0, 4)
     .map(({ name, least: { met } }) => `${name} ${formatCount(met)}`);
   if (valid === true && seeds >= 3) lines.push(...indent(wrap(`${ruleOfThree(seeds)}.`, width - 4), '  '));

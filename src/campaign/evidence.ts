@@ -44,14 +44,20 @@ export function summedEvidence(one: EvidenceByName, other: EvidenceByName): Evid
   return sum;
 }
 
+/** Returns the strongest promise with enough evidence from which a guarantee follows; undefined if there is none. */
+export function impliedIn(evidence: EvidenceByName, guarantee: string): string | undefined {
+  const stronger = Object.entries(evidence).flatMap(([name, { met, needed }]) =>
+    met >= needed && weakerThan(name).has(guarantee) ? [name] : [],
+  );
+  return stronger.sort((a, b) => weakerThan(b).size - weakerThan(a).size)[0];
+}
+
 /**
  * Lists the guarantees and kinds of faults with too little evidence, except guarantees implied by a promise that has
  * enough.
  */
 export function thinEvidence(evidence: EvidenceByName): string[] {
-  const enough = Object.entries(evidence).filter(([, { met, needed }]) => met >= needed);
-  const implied = new Set<string>(enough.flatMap(([name]) => [...weakerThan(name)]));
   return Object.entries(evidence).flatMap(([name, { met, needed }]) =>
-    met < needed && !implied.has(name) ? [name] : [],
+    met < needed && impliedIn(evidence, name) === undefined ? [name] : [],
   );
 }

@@ -19,7 +19,7 @@ export function coverageSection(record: CampaignRecord): Markup | false {
     ['Kinds of faults that struck', faults.filter(({ struck }) => struck > 0).length, faults.length],
     [
       'Promises with enough evidence in each cell',
-      promises.filter(({ least }) => least.met >= least.needed).length,
+      promises.filter(({ isThin }) => !isThin).length,
       promises.length,
     ],
   ] as const;

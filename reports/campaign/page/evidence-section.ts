@@ -29,9 +29,11 @@ export function evidenceSection({ tally }: CampaignRecord): Markup | false {
           </thead>
           <tbody>
             ${promises.map(
-              ({ name, all, least, isThin }) =>
+              ({ name, all, least, isThin, impliedBy }) =>
                 html`<tr>
-                  <td>${titleOf(name)}</td>
+                  <td>
+                    ${titleOf(name)}${impliedBy !== undefined && ` (follows from ${titleOf(impliedBy)})`}
+                  </td>
                   <td>${formatCount(all)}×</td>
                   <td>
                     ${formatCount(least.met)}× in

@@ -25,10 +25,10 @@ test('evidenceRows adds up the evidence of all cells, and names the cell with th
   ]);
 });
 
-test('a promise that is implied by one with enough evidence is not thin', () => {
+test('a promise that is implied by one with enough evidence is not thin, names that one, and comes after it', () => {
   const evidence = { pram: { met: 1, needed: 10 }, linearizability: { met: 30, needed: 10 } };
-  const [pram] = evidenceRows({ ...tally, cells: { a: { ...cell(0, 0, 0), evidence } } });
-  expect(pram).toMatchObject({ name: 'pram', isThin: false });
+  const [, pram] = evidenceRows({ ...tally, cells: { a: { ...cell(0, 0, 0), evidence } } });
+  expect(pram).toMatchObject({ name: 'pram', isThin: false, impliedBy: 'linearizability' });
 });
 
 test('faults that never struck come first', () => {
