@@ -62,7 +62,8 @@ async function rowOf(one: Case): Promise<{ row: string[]; failures: string[] }> 
     module: new URL('campaign-case.js', import.meta.url),
     count: 1,
   });
-  const { passes, bareMs } = await pool.run(one).finally(() => pool.destroy());
+  const { passes, bareMs } = await pool.run(one);
+  await pool.destroy();
   const { operations, failed } = passes[0] as Pass;
   const of = (milliseconds: (pass: Pass) => number): number => median(passes.map(milliseconds));
   const totalMs = of((each) => each.totalMs);

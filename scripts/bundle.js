@@ -37,7 +37,9 @@ export async function bundle(root) {
   const licenceOf = (name) => readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8');
   const files = {
     [scriptName]: script,
-    ...Object.fromEntries(exported.map(([name, names]) => [`${name}.js`, entryOf(scriptName, name, names)])),
+    ...Object.fromEntries(
+      exported.map(({ name, names }) => [`${name}.js`, entryOf(scriptName, name, names)]),
+    ),
     // Only a module can import vitest.
     'vitest.js': readFileSync(join(dist, 'src', 'vitest', 'index.js'), 'utf8').replace(/\/\/# .*/, ''),
     LICENSES: joined.map((name) => `${name}\n\n${licenceOf(name)}`).join('\n\n'),
@@ -81,8 +83,8 @@ async function exportsOf(dist, out) {
     metafile: true,
   });
   return Object.entries(metafile.outputs)
-    .map(([path, { exports }]) => [basename(path, '.js'), exports])
-    .filter(([name]) => name in entries);
+    .map(([path, { exports }]) => ({ name: basename(path, '.js'), names: exports }))
+    .filter(({ name }) => name in entries);
 }
 
 /** Returns a module that exports what an entry of the script exports. */

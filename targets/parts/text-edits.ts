@@ -6,14 +6,14 @@ export type Edit =
 /** Position of an erasure that another one has done already. */
 const GONE = -1;
 
+/** Returns how far an edit moves the letters behind it. */
+const shiftOf = ({ letter }: Edit): number => (letter === undefined ? -1 : 1);
+
 /**
- * Returns the position of an edit after another one that was made to the same text; each has been moved to a position already. Of two
- * letters typed at one place that of the smaller name comes first (inclusion transformation; Ellis and Gibbs,
- * "Concurrency control in groupware systems", SIGMOD 1989).
+ * Returns the position of an edit after another one that was made at the same position. Of two letters typed there that of the
+ * smaller name comes first.
  */
-function positionAfter(edit: Edit, at: number, other: Edit, otherAt: number): number {
-  if (at < otherAt) return at;
-  if (at > otherAt) return other.letter === undefined ? at - 1 : at + 1;
+function afterTie(edit: Edit, other: Edit, at: number): number {
   if (other.letter === undefined) return edit.letter === undefined ? GONE : at;
   return edit.letter !== undefined && edit.by < other.by ? at : at + 1;
 }
@@ -25,7 +25,8 @@ function movedTo(edit: Edit, at: number): Edit {
 
 /**
  * Returns two lists of edits that were made to the same text, each as it must be after the other one. Every edit meets every other
- * one, so only their positions change until all have met.
+ * one, so only their positions change until all have met (inclusion transformation; Ellis and Gibbs, "Concurrency control in
+ * groupware systems", SIGMOD 1989).
  */
 export function transformedLists(
   ours: readonly Edit[],
@@ -33,14 +34,18 @@ export function transformedLists(
 ): readonly [ours: readonly Edit[], theirs: readonly Edit[]] {
   if (ours.length === 0 || theirs.length === 0) return [ours, theirs];
   const theirPositions = theirs.map(({ at }) => at);
+  const theirShifts = theirs.map(shiftOf);
   const ourPositions = ours.map((edit) => {
+    const shift = shiftOf(edit);
     let { at } = edit;
     for (let index = 0; index < theirs.length && at !== GONE; index++) {
-      const other = theirs[index] as Edit;
       const otherAt = theirPositions[index] as number;
-      if (otherAt === GONE) continue;
-      theirPositions[index] = positionAfter(other, otherAt, edit, at);
-      at = positionAfter(edit, at, other, otherAt);
+      if (otherAt > at) theirPositions[index] = otherAt + shift;
+      else if (otherAt === at) {
+        const other = theirs[index] as Edit;
+        theirPositions[index] = afterTie(other, edit, at);
+        at = afterTie(edit, other, at);
+      } else if (otherAt !== GONE) at += theirShifts[index] as number;
     }
     return at;
   });

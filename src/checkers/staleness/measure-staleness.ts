@@ -109,7 +109,8 @@ function predict(
 ): Prediction | undefined {
   const legs = legsOf(history, { n, w, r });
   if (legs.write.length === 0 || legs.read.length === 0) return undefined;
-  const missedAfter = simulateVisibility({ n, w, r }, legs, random);
+  // Quorums that overlap never miss a write, so nothing has to be drawn.
+  const missedAfter = w + r > n ? () => 0 : simulateVisibility({ n, w, r }, legs, random);
   return {
     ...{ n, w, r },
     missAtLeast: Array.from({ length: PREDICTED_VERSIONS }, (_, at) => missProbability({ n, w, r }, at + 1)),
