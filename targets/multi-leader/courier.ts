@@ -12,6 +12,7 @@ export interface Parcel extends Body {
 
 /** The state of what a neighbour gets from this node. */
 interface Link {
+  readonly node: string;
   /** Writes that the neighbour said to have; undefined before its first answer. */
   known: VersionVector | undefined;
   /** The message that is on its way; undefined if there is none. */
@@ -22,7 +23,7 @@ interface Link {
 /** Brings news to a node's neighbours: one message at a time to each, again and again until it answers. */
 export class Courier {
   readonly #host: Host;
-  readonly #links = new Map<string, Link>();
+  #links: readonly Link[] = [];
   readonly #next: (node: string, known: VersionVector | undefined) => Parcel | undefined;
   readonly #mostResendMs: number;
 
@@ -43,29 +44,25 @@ export class Courier {
 
   /** Sends to these neighbours from now on. */
   connect(neighbours: readonly string[]): void {
-    for (const [node, link] of this.#links) {
-      if (neighbours.includes(node)) continue;
-      link.resend?.cancel();
-      this.#links.delete(node);
-    }
-    for (const node of neighbours) {
-      if (!this.#links.has(node))
-        this.#links.set(node, { known: undefined, sent: undefined, resend: undefined });
-    }
+    for (const link of this.#links) if (!neighbours.includes(link.node)) link.resend?.cancel();
+    const kept = this.#links.filter(({ node }) => neighbours.includes(node));
+    const added = [...new Set(neighbours)].filter((node) => !this.#linkTo(node));
+    this.#links = [
+      ...kept,
+      ...added.map((node) => ({ node, known: undefined, sent: undefined, resend: undefined })),
+    ];
     this.send();
   }
 
   /** Sends news to all neighbours that are not busy. */
   send(): void {
-    this.#links.forEach((link, node) => {
-      if (!link.sent) this.#sendTo(node, link);
-    });
+    for (const link of this.#links) if (!link.sent) this.#sendOn(link);
   }
 
   /** Handles a neighbour's answer. Returns the message that it answers, or undefined if that is an old one. */
   answer(from: string, { upTo, received }: Body): Parcel | undefined {
-    const link = this.#links.get(from);
-    const { sent } = link ?? {};
+    const link = this.#linkTo(from);
+    const sent = link?.sent;
     if (!link || !sent || sent.upTo !== upTo) return undefined;
     link.resend?.cancel();
     link.known = received as VersionVector;
@@ -75,20 +72,24 @@ export class Courier {
 
   /** Returns whether all neighbours have said that they have a write. */
   isEverywhere(write: WriteId): boolean {
-    return [...this.#links.values()].every(({ known }) => known !== undefined && includes(known, write));
+    return this.#links.every(({ known }) => known !== undefined && includes(known, write));
   }
 
-  #sendTo(node: string, link: Link): void {
-    const parcel = this.#next(node, link.known);
+  #linkTo(node: string): Link | undefined {
+    return this.#links.find((link) => link.node === node);
+  }
+
+  #sendOn(link: Link): void {
+    const parcel = this.#next(link.node, link.known);
     if (!parcel) return;
     link.sent = parcel;
-    this.#attempt(node, link, parcel, RESEND_MS);
+    this.#attempt(link, parcel, RESEND_MS);
   }
 
-  #attempt(node: string, link: Link, parcel: Parcel, waitMs: number): void {
-    this.#host.send(node, parcel);
+  #attempt(link: Link, parcel: Parcel, waitMs: number): void {
+    this.#host.send(link.node, parcel);
     link.resend = this.#host.after(waitMs, () =>
-      this.#attempt(node, link, parcel, Math.min(2 * waitMs, this.#mostResendMs)),
+      this.#attempt(link, parcel, Math.min(2 * waitMs, this.#mostResendMs)),
     );
   }
 }

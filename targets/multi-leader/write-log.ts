@@ -22,18 +22,10 @@ function toLine({ write, via, hops }: Carried): Line {
   return [origin, number, key, f, value, stamp, after, via, hops, { replaces, base }];
 }
 
-function fromLine([
-  origin,
-  number,
-  key,
-  f,
-  value,
-  stamp,
-  after,
-  via,
-  hops,
-  { replaces, base },
-]: Line): Carried {
+function fromLine(line: Line): Carried {
+  // By index, because taking a list apart takes several times as long.
+  const { 0: origin, 1: number, 2: key, 3: f, 4: value, 5: stamp, 6: after, 7: via, 8: hops } = line;
+  const { replaces, base } = line[9];
   return { write: { origin, number, key, f, value, stamp, after, replaces, base }, via, hops };
 }
 
