@@ -1,17 +1,11 @@
+import { before, EventHeap, type Timed } from './event-heap.js';
+
 /** An event with a virtual time, as the queue needs it. */
-export interface Scheduled<Self> {
-  /** Virtual time at which the event happens, in nanoseconds. */
-  readonly at: number;
-  /** Number of the event in the order of scheduling. It decides the order of events at the same time. */
-  readonly sequence: number;
+export interface Scheduled<Self> extends Timed {
   /** The event's action; undefined once the event was cancelled. */
   readonly action: unknown;
   /** Next event of the same list. Only the queue sets it. */
   next?: Self | undefined;
-}
-
-function before(a: Scheduled<unknown>, b: Scheduled<unknown>): boolean {
-  return a.at < b.at || (a.at === b.at && a.sequence < b.sequence);
 }
 
 /** Length of one slot of the timing wheel in nanoseconds: about two milliseconds, in which few events happen. */
@@ -21,102 +15,96 @@ export const STRETCHES = 1024;
 /** Bits of a number that are its remainder when divided by `STRETCHES`; `&` is faster than `%`. */
 const MASK = STRETCHES - 1;
 
+/** Maximum number of events that a new one passes in the sorted list, so that crowded slots do not take quadratic time. */
+export const MOST_PASSED = 24;
+
 /**
- * A priority queue by time, then by order of scheduling. A heap holds the events of the present slot. The events of
- * each later slot are in an unordered list, which is moved to the heap when time reaches the slot (a timing wheel;
- * Varghese and Lauck, "Hashed and hierarchical timing wheels", SOSP 1987).
+ * A priority queue by time, then by order of scheduling. The events of the present slot are in a sorted list. Those of each
+ * later slot are in an unordered one, which is sorted when time reaches the slot (a timing wheel; Varghese and Lauck, "Hashed
+ * and hierarchical timing wheels", SOSP 1987). Most timers are cancelled before that, and are never sorted.
  *
- * Most timers are cancelled before their time and never enter the heap, which therefore stays small. The heap is 4-ary,
- * because that is shallower than a binary one. Time never runs backwards: no event may be added before the last one
- * removed.
+ * Time never runs backwards: no event may be added before the last one removed.
  */
 export class EventQueue<E extends Scheduled<E>> {
-  /** Events before `#until`, and events too far ahead for the wheel. */
-  readonly #heap: E[] = [];
+  /** First event of the present slot's list. */
+  #first: E | undefined;
   /** Lists of the later slots, each at its slot's number modulo `STRETCHES`. */
   readonly #lists = new Array<E | undefined>(STRETCHES).fill(undefined);
-  /** Number of lists that are not empty. */
+  /** Number of these lists that are not empty. */
   #filled = 0;
   /** End of the present slot, in virtual nanoseconds. */
   #until = STRETCH_NS;
+  /** Events that are too far ahead for the wheel, or too far back in the present slot's list. */
+  readonly #others = new EventHeap<E>();
 
   /** Adds an event. */
   push(event: E): void {
     const ahead = event.at - this.#until;
-    if (ahead < 0 || ahead >= STRETCH_NS * (STRETCHES - 1)) {
-      this.#rise(event);
-      return;
+    if (ahead < 0) this.#insert(event);
+    else if (ahead >= STRETCH_NS * (STRETCHES - 1)) this.#others.push(event);
+    else {
+      const place = (event.at / STRETCH_NS) & MASK;
+      event.next = this.#lists[place];
+      if (event.next === undefined) this.#filled++;
+      this.#lists[place] = event;
     }
-    const place = (event.at / STRETCH_NS) & MASK;
-    const first = this.#lists[place];
-    if (first === undefined) this.#filled++;
-    event.next = first;
-    this.#lists[place] = event;
   }
 
   /** Removes and returns the earliest event, which may have been cancelled. Returns undefined if the queue is empty. */
   pop(): E | undefined {
-    const heap = this.#heap;
-    while (this.#filled > 0 && !(heap.length > 0 && (heap[0] as E).at < this.#until)) this.#advance();
-    const first = heap[0];
-    if (first && first.at >= this.#until) this.#until = (Math.floor(first.at / STRETCH_NS) + 1) * STRETCH_NS;
-    const last = heap.pop();
-    if (last && heap.length > 0) this.#sink(last);
+    while (
+      this.#first === undefined &&
+      this.#filled > 0 &&
+      (this.#others.top?.at ?? Infinity) >= this.#until
+    ) {
+      this.#advance();
+    }
+    const first = this.#first;
+    const other = this.#others.top;
+    if (other !== undefined && (first === undefined || before(other, first))) {
+      if (other.at >= this.#until) this.#until = (Math.floor(other.at / STRETCH_NS) + 1) * STRETCH_NS;
+      this.#others.removeTop();
+      return other;
+    }
+    if (first === undefined) return undefined;
+    this.#first = first.next;
+    // Otherwise a dead event would keep later ones from early garbage collection.
+    first.next = undefined;
     return first;
   }
 
-  /** Moves the events of the next slot that has any to the heap. */
+  /** Goes on to the next slot that has events, and sorts them. */
   #advance(): void {
-    const next = (this.#until / STRETCH_NS) & MASK;
+    const from = (this.#until / STRETCH_NS) & MASK;
     let skipped = 0;
-    while (this.#lists[(next + skipped) & MASK] === undefined) skipped++;
-    const place = (next + skipped) & MASK;
+    while (this.#lists[(from + skipped) & MASK] === undefined) skipped++;
+    const place = (from + skipped) & MASK;
     this.#until += (skipped + 1) * STRETCH_NS;
     let event = this.#lists[place];
     this.#lists[place] = undefined;
     this.#filled--;
-    while (event) {
+    while (event !== undefined) {
       const { next }: { next?: E | undefined } = event;
-      // Otherwise a dead event would keep later ones from early garbage collection.
       event.next = undefined;
-      if (event.action !== undefined) this.#rise(event);
+      if (event.action !== undefined) this.#insert(event);
       event = next;
     }
   }
 
-  /** Adds an event to the heap: puts it at the end and moves it up. */
-  #rise(event: E): void {
-    const heap = this.#heap;
-    let hole = heap.length;
-    heap.push(event);
-    while (hole > 0) {
-      const parent = (hole - 1) >> 2;
-      const above = heap[parent] as E;
-      if (!before(event, above)) break;
-      heap[hole] = above;
-      hole = parent;
-    }
-    heap[hole] = event;
-  }
-
-  /** Puts an event at the top of the heap and moves it down. */
-  #sink(event: E): void {
-    const heap = this.#heap;
-    const size = heap.length;
-    let hole = 0;
-    for (;;) {
-      const firstChild = (hole << 2) + 1;
-      if (firstChild >= size) break;
-      let least = firstChild;
-      const end = Math.min(firstChild + 4, size);
-      for (let child = firstChild + 1; child < end; child++) {
-        if (before(heap[child] as E, heap[least] as E)) least = child;
+  /** Adds an event of the present slot. */
+  #insert(event: E): void {
+    let earlier: E | undefined;
+    let later = this.#first;
+    for (let passed = 0; later !== undefined && before(later, event); passed++) {
+      if (passed === MOST_PASSED) {
+        this.#others.push(event);
+        return;
       }
-      const candidate = heap[least] as E;
-      if (!before(candidate, event)) break;
-      heap[hole] = candidate;
-      hole = least;
+      earlier = later;
+      later = later.next;
     }
-    heap[hole] = event;
+    event.next = later;
+    if (earlier === undefined) this.#first = event;
+    else earlier.next = event;
   }
 }

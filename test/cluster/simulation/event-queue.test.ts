@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   EventQueue,
+  MOST_PASSED,
   type Scheduled,
   STRETCH_NS,
   STRETCHES,
@@ -20,11 +21,16 @@ const delay = fc.oneof(
   fc.nat({ max: 6 }).map((count) => (STRETCHES + count - 3) * STRETCH_NS),
 );
 
-/** A step with the queue: adds an event after a delay, cancels one, or removes the next. */
+/** A step with the queue: adds an event after a delay, or a crowd of them within a slot; cancels one, or removes some. */
 const step = fc.oneof(
-  fc.record({ push: delay }),
+  fc.record({ push: delay.map((one) => [one]) }),
+  fc.record({
+    push: fc
+      .tuple(delay, fc.array(fc.nat({ max: 50 }), { minLength: MOST_PASSED, maxLength: 2 * MOST_PASSED }))
+      .map(([first, more]) => more.map((one) => first + one)),
+  }),
   fc.record({ callOff: fc.nat({ max: 20 }) }),
-  fc.constant({ pop: true as const }),
+  { arbitrary: fc.nat({ max: 30 }).map((count) => ({ pop: count })), weight: 2 },
 );
 
 test('the queue returns events by time, then by order of scheduling, and may leave out cancelled ones', () => {
@@ -40,15 +46,18 @@ test('the queue returns events by time, then by order of scheduling, and may lea
         expect(event).toBe(waiting.shift());
         now = event?.at ?? now;
       };
-      for (const [sequence, one] of steps.entries()) {
-        if ('pop' in one) pop();
+      let sequence = 0;
+      for (const one of steps) {
+        if ('pop' in one) for (let left = one.pop; left > 0; left--) pop();
         else if ('callOff' in one) {
           const [event] = waiting.splice(one.callOff, 1);
           if (event) event.action = undefined;
         } else {
-          const event: Event = { at: now + one.push, sequence, action: true };
-          waiting.push(event);
-          queue.push(event);
+          for (const after of one.push) {
+            const event: Event = { at: now + after, sequence: sequence++, action: true };
+            waiting.push(event);
+            queue.push(event);
+          }
         }
       }
       while (waiting.length > 0) pop();
