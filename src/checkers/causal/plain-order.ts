@@ -1,6 +1,7 @@
 import type { Registers } from '../registers.js';
 import { INITIAL, type Trace, traceOf } from './trace.js';
 import { onceFor } from '../once-for.js';
+import { zeros } from '../numbers.js';
 
 /**
  * Minimum number of events for which the plain order is tried. Shorter histories are analysed in full within milliseconds, so
@@ -28,13 +29,13 @@ export function fitsPlainOrder(trace: Trace): boolean {
     source[read] === INITIAL ? events + (key[read] as number) : (source[read] as number);
   const replaced = replacedVersions(trace);
   /** For each version, the number of its reads that have not happened yet. */
-  const unread = new Int32Array(events + keys);
+  const unread = zeros(events + keys);
   for (let event = 0; event < events; event++) if (!isWrite[event]) (unread[versionOf(event)] as number)++;
   const holds = Int32Array.from({ length: keys }, (_, one) => events + one);
   const next = sessionStart.slice(0, -1);
   /** For each version, a linked list of the sessions that wait until it is written, or read by all. */
-  const firstWaiting = new Int32Array(events + keys).fill(-1);
-  const nextWaiting = new Int32Array(next.length);
+  const firstWaiting = zeros(events + keys).fill(-1);
+  const nextWaiting = zeros(next.length);
   const ready = [...next.keys()];
   let left = events;
   for (let session = ready.pop(); session !== undefined; session = ready.pop()) {
@@ -60,7 +61,7 @@ export function fitsPlainOrder(trace: Trace): boolean {
 
 /** Returns, for the event of each write, the version before it in the plain order. */
 function replacedVersions({ events, keys, key, writesBySight }: Trace): Int32Array {
-  const replaced = new Int32Array(events);
+  const replaced = zeros(events);
   const last = Int32Array.from({ length: keys }, (_, one) => events + one);
   for (const write of writesBySight()) {
     replaced[write] = last[key[write] as number] as number;

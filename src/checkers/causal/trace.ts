@@ -2,6 +2,7 @@ import type { Operation } from '../../history/operation.js';
 import type { Read, Registers } from '../registers.js';
 import type { Version } from '../register.js';
 import { onceFor } from '../once-for.js';
+import { zeros } from '../numbers.js';
 
 /** The source of a read that returned the initial value. */
 export const INITIAL = -1;
@@ -44,13 +45,13 @@ function sortedBySession({ byKey, versions, reads }: Registers): Trace {
   const { merged, sessionOf, sessions, impossible } = inOrder(versions, reads);
   const events = merged.length;
   const sessionStart = startsOf(sessionOf, sessions);
-  const session = new Int32Array(events);
-  const key = new Int32Array(events);
+  const session = zeros(events);
+  const key = zeros(events);
   const isWrite = new Uint8Array(events);
-  const source = new Int32Array(events).fill(INITIAL);
-  const entries = new Int32Array(events);
-  const firstOfOperation = new Int32Array(events);
-  const eventOf = new Int32Array(versions.length).fill(INITIAL);
+  const source = zeros(events).fill(INITIAL);
+  const entries = zeros(events);
+  const firstOfOperation = zeros(events);
+  const eventOf = zeros(versions.length).fill(INITIAL);
   const firstSeen = new Float64Array(versions.length);
   const next = sessionStart.slice();
   // The value of a read was written before the read ended, but possibly invoked after the read was. So sources are
@@ -106,7 +107,7 @@ function chancesIn({
   isWrite,
 }: Pick<Trace, 'events' | 'keys' | 'key' | 'session' | 'isWrite'>): number {
   const [NOBODY, SEVERAL] = [-1, -2];
-  const writer = new Int32Array(keys).fill(NOBODY);
+  const writer = zeros(keys).fill(NOBODY);
   const isWrittenByOther = (event: number): boolean =>
     writer[key[event] as number] !== NOBODY && writer[key[event] as number] !== session[event];
   for (let event = 0; event < events; event++) {
@@ -137,8 +138,8 @@ interface InOrder extends Pick<Trace, 'impossible'> {
 }
 
 function inOrder(versions: readonly Version[], reads: readonly Read[]): InOrder {
-  const merged = new Int32Array(versions.length + reads.length);
-  const sessionOf = new Int32Array(merged.length);
+  const merged = zeros(versions.length + reads.length);
+  const sessionOf = zeros(merged.length);
   const numbers = new Map<number, number>();
   const impossible: Read[] = [];
   let length = 0;
@@ -174,7 +175,7 @@ const operationAt = (entry: number, versions: readonly Version[], reads: readonl
   entry < 0 ? ((versions[~entry] as Version).write as Operation) : (reads[entry] as Read).operation;
 
 function startsOf(sessionOf: Int32Array, sessions: number): Int32Array {
-  const start = new Int32Array(sessions + 1);
+  const start = zeros(sessions + 1);
   for (let at = 0; at < sessionOf.length; at++) (start[(sessionOf[at] as number) + 1] as number)++;
   for (let session = 0; session < sessions; session++) {
     start[session + 1] = (start[session + 1] as number) + (start[session] as number);
@@ -183,7 +184,7 @@ function startsOf(sessionOf: Int32Array, sessions: number): Int32Array {
 }
 
 function lastOfOperations(firstOfOperation: Int32Array): Int32Array {
-  const last = new Int32Array(firstOfOperation.length);
+  const last = zeros(firstOfOperation.length);
   for (let at = last.length - 1; at >= 0; at--) {
     const isLast = at === last.length - 1 || firstOfOperation[at + 1] !== firstOfOperation[at];
     last[at] = isLast ? at : (last[at + 1] as number);
