@@ -108,7 +108,9 @@ export function judgePromises(history: History, options: JudgeOptions): Verdict 
   const broken = judged.filter(({ holds }) => holds === false);
   const told = withoutVariants(broken.map(({ guarantee }) => guarantee));
   const doubts = [
-    ...(promises.length > 0 || asked ? doubtsAbout(judged, asked) : [options.notJudged ?? NOTHING_PROMISED]),
+    ...(promises.length > 0 || asked
+      ? doubtsAbout(judged, asked)
+      : [options.notJudged ?? whyNoPromise(suspended)]),
     ...unmetFaults(faults, faultKinds),
   ];
   const failures = ownFailures(history);
@@ -254,8 +256,12 @@ function breach({ guarantee, anomalyCount, promise }: Judgement, asked: boolean)
 const claim = (promise: GuaranteePromise | undefined): string =>
   promise?.required ? 'required' : 'promised';
 
-const NOTHING_PROMISED =
-  'Nothing was promised, so nothing could be broken. What must hold all the same can be required (--require).';
+function whyNoPromise(suspended: readonly SuspendedPromises[]): string {
+  const reasons = [...new Set(suspended.map(({ because }) => because))];
+  return reasons.length > 0
+    ? `All promises are suspended, because ${reasons.join(', and because ')}.`
+    : 'Nothing was promised, so nothing could be broken. What must hold all the same can be required (--require).';
+}
 
 function doubtsAbout(judged: readonly Judgement[], asked: boolean): string[] {
   if (judged.length === 0) return [`Nothing that was ${asked ? 'asked for' : 'promised'} could be judged.`];

@@ -28,6 +28,7 @@ export function promisesSection({ verdict }: RunRecord): Markup {
     <h2>${verdict.asked ? 'Guarantees' : 'Promises'}</h2>
     ${
       promised.length === 0 &&
+      !verdict.suspended?.length &&
       html`<p class="empty">
         ${verdict.asked ? 'Nothing could be judged.' : 'Nothing was promised under these options.'}
       </p>`

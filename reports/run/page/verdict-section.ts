@@ -14,6 +14,8 @@ import { icon } from '../../html/icon.js';
 import { html, type Markup } from '../../html/markup.js';
 
 const MAX_REASONS = 20;
+/** Maximum number of names of violated guarantees that were not promised. A section further down has all. */
+const MOST_BESIDE = 6;
 /** Maximum number of characters shown of a paragraph of notes. */
 const MAX_NOTE = 10_000;
 
@@ -49,7 +51,7 @@ export const brokenIn = (verdict: Verdict): readonly Judgement[] =>
 /** Lists further reasons why the verdict is not `true`, and other violations. */
 export function reasonsList(verdict: Verdict): Markup | false {
   const broken = brokenIn(verdict);
-  const beside = besideWords(verdict);
+  const beside = besideWords(verdict, MOST_BESIDE);
   const reasons = [
     ...verdict.reasons
       .filter((reason) => !broken.some(({ guarantee }) => reason.startsWith(`${guarantee} `)))

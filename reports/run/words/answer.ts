@@ -15,7 +15,11 @@ export function answer(verdict: Verdict): string {
     const isPromised = judgements.some(({ promise }) => promise && !promise.required);
     return isPromised ? 'Every promise held' : 'Every required guarantee holds';
   }
-  if (!asked && !judgements.some(({ promise }) => promise)) return 'Nothing was promised under these options';
+  if (!asked && !judgements.some(({ promise }) => promise)) {
+    return verdict.suspended?.length
+      ? 'No promise counts in this run'
+      : 'Nothing was promised under these options';
+  }
   return judgements.length === 0 ? 'Nothing could be judged' : 'Not enough evidence to tell';
 }
 

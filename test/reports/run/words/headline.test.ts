@@ -8,6 +8,7 @@ import { renderVerdict } from '../../../../reports/run/terminal.js';
 import { violatedBeside } from '../../../../src/checkers/violated-beside.js';
 import type { Operation } from '../../../../src/history/operation.js';
 import { sampleRun } from '../../sample-run.js';
+import { judgePromises } from '../../../../src/checkers/judge.js';
 
 const plain = (text: string): string => text.replace(/\s+/g, ' ');
 /** All reports of a run. */
@@ -40,6 +41,24 @@ describe('where nothing promised was broken, but other guarantees were violated'
 test.each(shown)('%s says that nothing was promised', (_where, render) => {
   const text = render(sampleRun({ promises: [] }));
   expect(text).toContain('Nothing was promised under these options');
+});
+
+test.each(shown)('%s says why no promise counts, if all were suspended', (_where, render) => {
+  const run = sampleRun({ promises: [] });
+  const suspended = [
+    { fault: 'standstill', guarantees: ['convergence'], because: 'the machine was too busy' },
+  ];
+  const verdict = judgePromises(run.history, {
+    promises: [],
+    suspended,
+    guarantees: [],
+    minEvidence: 1,
+    maxAnomalies: 1,
+  });
+  const text = render({ ...run, verdict });
+  expect(text).toContain('No promise counts in this run');
+  expect(text).not.toContain('Nothing was promised');
+  expect(verdict.reasons).toEqual(['All promises are suspended, because the machine was too busy.']);
 });
 
 test.each(shown)('%s distinguishes required guarantees from promises', (_where, render) => {
