@@ -9,7 +9,8 @@ import { type CandidateRunner, shrink } from '../src/campaign/shrink.js';
 import type { Plan } from '../src/plan/plan.js';
 import { planSize } from '../src/plan/shrinking/plan-size.js';
 import { defaultFaultsWith } from '../src/run/possible-faults.js';
-import { drawPlan, serves } from '../src/run/draw-plan.js';
+import { drawPlan } from '../src/run/draw-plan.js';
+import { serves } from '../src/run/possible-settings.js';
 import { defaultSettings } from '../src/run/settings.js';
 import { workloads } from '../workloads/registry.js';
 

@@ -11,12 +11,12 @@ import type { Fault } from '../nemesis/fault.js';
 import type { Plan } from '../plan/plan.js';
 import { stream } from '../plan/stream.js';
 import { builtIn, type Catalogue } from './catalogue.js';
-import { needsTruth, withAllOptions } from './draw-plan.js';
+import { withAllOptions } from './draw-plan.js';
+import { needsTruth, withRequired } from './required-guarantees.js';
 import { defaultSettings } from './settings.js';
 import { guaranteesShownBy } from './shown-guarantees.js';
 import type { Standstills } from './standstills.js';
 import { suspendPromises } from './suspend-promises.js';
-import { withRequired } from './with-required.js';
 
 /** Guarantees that are judged by the final state and answers of replicas. */
 const seenInTheEnd: readonly Guarantee[] = checkers.flatMap(({ guarantee, isAboutEnd }: DefinedChecker) =>

@@ -3,7 +3,8 @@ import { originOf } from '../../src/campaign/origin.js';
 import { reproduce } from '../../src/campaign/reproduce.js';
 import { runSeed } from '../../src/campaign/run-seed.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
-import { drawPlan, requiring } from '../../src/run/draw-plan.js';
+import { drawPlan } from '../../src/run/draw-plan.js';
+import { requiring } from '../../src/run/required-guarantees.js';
 import { judgeSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { z } from 'zod';
 import type { Value } from '../../src/history/event.js';
 import { builtIn } from '../../src/run/catalogue.js';
-import { serves } from '../../src/run/draw-plan.js';
+import { serves } from '../../src/run/possible-settings.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import type { Target } from '../../targets/target.js';
 import { judgedSeeds } from '../run/judged-seeds.js';

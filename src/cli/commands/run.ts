@@ -4,7 +4,7 @@ import { clusterKinds } from '../../cluster/cluster.js';
 import { parsePlan } from '../../plan/parse-plan.js';
 import { catalogueOfFile } from '../../run/catalogue-of-file.js';
 import { clustersFor } from '../../run/clusters-for.js';
-import { requiring } from '../../run/draw-plan.js';
+import { requiring } from '../../run/required-guarantees.js';
 import { interruptible } from '../interrupt.js';
 import { parseList } from '../parse-values.js';
 import { REQUIRE_HELP } from '../settings-options.js';
