@@ -1,4 +1,5 @@
 import type { History } from '../history/operation.js';
+import { type GivenEvent, pair } from '../history/pair.js';
 import type { Checker } from './checker.js';
 import { operationsBeside } from './define-checker.js';
 import { joinVerdicts } from './join-verdicts.js';
@@ -6,6 +7,15 @@ import { judgePromises } from './judge.js';
 import { type HistoryOptions, judgeHistory, type JudgedHistory } from './judge-history.js';
 import { isBuiltIn } from './registry.js';
 import type { Verdict } from './verdict.js';
+
+/** A history, or its events. */
+export type Judged = History | readonly GivenEvent[];
+
+/**
+ * Returns a history as it is, and joins events to one.
+ * @throws HistoryError when events do not fit together
+ */
+export const historyOf = (given: Judged): History => ('operations' in given ? given : pair(given));
 
 /** Options of `judgeHistory`, and a project's own checkers. */
 export interface OwnHistoryOptions extends HistoryOptions {
@@ -38,13 +48,13 @@ export interface JudgingOptions extends HistoryOptions {
 }
 
 /**
- * Judges a history like `splitbrain check`: by all guarantees that it can show, or by those that were requested, and by
+ * Judges a history, or its events, like `splitbrain check`: by all guarantees that it can show, or by those that were requested, and by
  * the given checkers.
  * @throws CheckerError when a given checker throws or gives an invalid answer; otherwise as `judgeHistory`
  */
-export function judge(history: History, { checkers = [], ...options }: JudgingOptions = {}): Verdict {
+export function judge(given: Judged, { checkers = [], ...options }: JudgingOptions = {}): Verdict {
   const own = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee));
-  return judgeBeside(own, history, options).verdict;
+  return judgeBeside(own, historyOf(given), options).verdict;
 }
 
 /** Judges a history by a project's own checkers and by the guarantees of splitbrain. */

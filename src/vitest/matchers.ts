@@ -1,11 +1,11 @@
 import type { Checker } from '../checkers/checker.js';
+import type { HistoryOptions } from '../checkers/judge-history.js';
+import { historyOf, type Judged, judgeWithOwn } from '../checkers/judge-with-own.js';
 import { checkerOf, guaranteesNamed } from '../checkers/registry.js';
 import { explainAnomaly } from '../../reports/run/words/explain-anomaly.js';
-import type { History } from '../history/operation.js';
-import { type GivenEvent, pair } from '../history/pair.js';
 
-/** A history, or its events. */
-export type Judged = History | readonly GivenEvent[];
+/** Known facts about a history, as the options of `splitbrain check` give them: `{ as: 'register', initial: 0 }`. */
+export type MatcherOptions = Omit<HistoryOptions, 'guarantees' | 'maxAnomalies'>;
 
 /** Result of a matcher. */
 export interface MatcherResult {
@@ -19,9 +19,10 @@ const MOST_TOLD = 3;
 /**
  * `expect(history).toSatisfy('causal')` passes if a history keeps guarantees. With a function it is vitest's own matcher of
  * this name, which passes if a value meets a condition.
- * @param wanted guarantees or groups of them, as `--guarantee` takes them, and checkers; or a condition and a message
+ * @param wanted guarantees or groups of them, as `--guarantee` takes them, and checkers, and last any options; or a condition and a message
  * @throws UnknownNameError that lists all names
  * @throws HistoryError if the value is not a history
+ * @throws Error if the verdict is unknown
  */
 export function toSatisfy(received: unknown, ...wanted: readonly unknown[]): MatcherResult {
   const [condition, message] = wanted;
@@ -30,47 +31,55 @@ export function toSatisfy(received: unknown, ...wanted: readonly unknown[]): Mat
     const told = typeof message === 'string' ? message : 'the value to satisfy the condition';
     return { pass, message: () => `expected ${pass ? 'not ' : ''}${told}` };
   }
-  const checkers = wanted.flatMap((one) =>
+  const last = wanted.at(-1);
+  const options = typeof last === 'object' && !isChecker(last) ? (last as MatcherOptions) : undefined;
+  const checkers = (options ? wanted.slice(0, -1) : wanted).flatMap((one) =>
     isChecker(one) ? one : guaranteesNamed([String(one)]).map((name) => checkerOf(name)),
   );
-  return satisfies(received as Judged, [...new Set(checkers)]);
+  return satisfies(received as Judged, [...new Set(checkers)], options);
 }
 
-/** `expect(history).toBeLinearizable()` passes if each key of a history behaves like one register. */
-export function toBeLinearizable(received: Judged): MatcherResult {
-  return satisfies(received, [checkerOf('linearizability')]);
+/** `expect(history).toBeLinearizable()` passes if each object of a history behaves like a single copy. */
+export function toBeLinearizable(received: Judged, options?: MatcherOptions): MatcherResult {
+  return satisfies(received, [checkerOf('linearizability')], options);
 }
 
 const isChecker = (one: unknown): one is Checker => typeof one === 'object' && one !== null && 'check' in one;
 
-function satisfies(received: Judged, checkers: readonly Checker[]): MatcherResult {
-  const named = checkers.map(({ guarantee }) => guarantee);
-  const history = isEvents(received) ? pair(received) : received;
-  const results = checkers.map((checker) =>
-    checker.check(history, { minEvidence: 0, maxAnomalies: MOST_TOLD }),
-  );
-  const anomalies = results.flatMap((result) => result.anomalies).slice(0, MOST_TOLD);
-  const undecided = results.filter(({ holds, anomalyCount, evidence }) => {
-    // A guarantee without a chance to fail passes.
-    return holds === 'unknown' && anomalyCount === 0 && evidence.chances > 0;
+/**
+ * Judges a history as `splitbrain check` does.
+ * @throws Error if the verdict is unknown, so that the test fails with and without `.not`
+ */
+function satisfies(
+  received: Judged,
+  checkers: readonly Checker[],
+  options: MatcherOptions = {},
+): MatcherResult {
+  const guarantees = checkers.map(({ guarantee }) => guarantee);
+  const named = guarantees.join(', ');
+  const { history, verdict } = judgeWithOwn(historyOf(received), {
+    ...options,
+    guarantees,
+    checkers,
+    maxAnomalies: MOST_TOLD,
   });
-  const pass = results.every(({ holds }) => holds !== false) && undecided.length === 0;
+  if (verdict.valid === 'unknown') {
+    throw new Error([`The history could not be judged by ${named}.`, ...verdict.reasons].join('\n  '));
+  }
+  const anomalies = new Set(verdict.judgements.flatMap((judgement) => judgement.anomalies));
+  const told = (): string[] =>
+    [...anomalies].slice(0, MOST_TOLD).map((anomaly) => {
+      const { headline, sentence } = explainAnomaly(anomaly, history);
+      return `${headline}: ${sentence.map(({ text }) => text).join('')}`;
+    });
   return {
-    pass,
+    pass: verdict.valid,
     message: () =>
-      pass
-        ? `expected the history to violate ${named.join(', ')}, but it does not`
+      verdict.valid
+        ? `expected the history to violate ${named}, but it does not`
         : [
-            `expected the history to satisfy ${named.join(', ')}`,
-            ...anomalies.map((anomaly) => {
-              const { headline, sentence } = explainAnomaly(anomaly, history);
-              return `  ${headline}: ${sentence.map(({ text }) => text).join('')}`;
-            }),
-            ...undecided.map(({ guarantee, why }) => `  ${guarantee} could not be judged: ${why ?? ''}`),
-          ].join('\n'),
+            `expected the history to satisfy ${named}`,
+            ...(anomalies.size > 0 ? told() : verdict.reasons),
+          ].join('\n  '),
   };
-}
-
-function isEvents(received: Judged): received is readonly GivenEvent[] {
-  return Array.isArray(received);
 }

@@ -17,7 +17,7 @@ describe('expect(history)', () => {
   });
 
   it('.toSatisfy() names of guarantees and groups', () => {
-    expect(stale).toSatisfy('causal', 'session');
+    expect(stale).toSatisfy('causal', 'monotonic-writes');
     expect(stale).not.toSatisfy('linearizability');
     expect(() => expect(stale).toSatisfy('causl')).toThrow(/no guarantee "causl".*causal/);
   });
@@ -32,7 +32,7 @@ describe('expect(history)', () => {
           .map((one) => ({ operations: [one], text: 'Somebody read.' })),
       }),
     });
-    expect(makeHistory(w(1, 'x', 1, 0, 5))).toSatisfy(noReads, 'causal');
+    expect(makeHistory(w(1, 'x', 1, 0, 5))).toSatisfy(noReads);
     expect(() => expect(fresh).toSatisfy('causal', noReads)).toThrow('No reads violated: Somebody read.');
   });
 
@@ -42,7 +42,35 @@ describe('expect(history)', () => {
       { ...about, type: 'invoke', time: 0 },
       { ...about, type: 'ok', time: 1 },
     ] as const;
-    expect(events).not.toSatisfy('integrity');
+    expect(events).not.toSatisfy('integrity', { as: 'register', initial: null });
+    expect(() => expect(events).toSatisfy('integrity')).toThrow('do not tell what was read');
+  });
+
+  /** Returns the events of a write, and of a later read of this name that misses it. */
+  const missedBy = (f: string) =>
+    [
+      { process: 0, type: 'invoke', f: 'write', key: 'x', value: 1, time: 0 },
+      { process: 0, type: 'ok', f: 'write', key: 'x', value: 1, time: 5 },
+      { process: 1, type: 'invoke', f, key: 'x', value: null, time: 10 },
+      { process: 1, type: 'ok', f, key: 'x', value: null, time: 15 },
+    ] as const;
+
+  it('knows the names of operations that `splitbrain check` knows', () => {
+    expect(() => expect(missedBy('get')).toBeLinearizable()).toThrow("client 1's get x");
+  });
+
+  it.each([
+    ['no events', [], /could not be judged/],
+    ['operations that nobody knows', missedBy('fetch'), /could not be judged.*fetch/s],
+    [
+      'no chance to fail',
+      missedBy('read').map((one) => (one.type === 'ok' ? { ...one, type: 'fail' } : one)),
+      /could not be judged/,
+    ],
+  ])('fails with %s, also after .not', (_, events, why) => {
+    expect(() => expect(events).toBeLinearizable()).toThrow(why);
+    expect(() => expect(events).not.toBeLinearizable()).toThrow(why);
+    expect(() => expect(events).toSatisfy('causal')).toThrow(why);
   });
 
   it('.toSatisfy() a condition, as always', () => {
