@@ -5,7 +5,7 @@ on: [push, pull_request]
 jobs:
   torture:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 20
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

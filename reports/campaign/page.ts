@@ -14,6 +14,7 @@ import { trendSection } from './page/trend-section.js';
 import type { CampaignRecord } from './record.js';
 import { campaignTone } from './tone.js';
 import {
+  besideHint,
   campaignAnswer,
   failuresByFrequency,
   kindsByFrequency,
@@ -64,6 +65,7 @@ function answerSection(record: CampaignRecord, answer: string) {
     ],
     shard.count > 1 && ['Shard', `${shard.index} of ${shard.count}`, ''],
   ];
+  const hint = valid === true && besideHint(record);
   return html`<header class="verdict ${tone}">
     <p class="subject">Campaign</p>
     <h1>${icon(tone)}<span>${answer}</span></h1>
@@ -75,7 +77,7 @@ function answerSection(record: CampaignRecord, answer: string) {
       </ul>`
     }
     ${valid === true && seeds >= 3 && html`<p class="lead">${ruleOfThree(seeds)}.</p>`}
-    ${figuresList(figures)}
+    ${hint && html`<p>${hint}</p>`} ${figuresList(figures)}
   </header>`;
 }
 

@@ -3,6 +3,7 @@ import { evidenceRows, faultWords } from './evidence-rows.js';
 import { knownWords, notSeenWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from './record.js';
 import {
+  besideHint,
   campaignAnswer,
   shrinkingWords,
   failuresByFrequency,
@@ -80,6 +81,7 @@ function answerLines(record: CampaignRecord, palette: Palette, width: number): s
   if (valid === true && seeds >= 3) lines.push(...indent(wrap(`${ruleOfThree(seeds)}.`, width - 4), '  '));
   const faults = faultWords(tally);
   const told = [
+    valid === true && (besideHint(record) ?? false),
     least.length > 0 && `Least evidence: ${least.join(' · ')}.`,
     faults !== '' && `Faults: ${faults}.`,
   ].filter((sentence) => sentence !== false);

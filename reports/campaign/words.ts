@@ -9,6 +9,7 @@ import { groupBy } from '../words/group-by.js';
 import { counted, formatCount } from '../words/quantity.js';
 import { knownWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure, ShrunkFailure } from './record.js';
+import { showName } from '../words/show-value.js';
 
 /** Returns the position of a guarantee in verdicts. */
 const placeOf = (name: string): number => (guarantees as readonly string[]).indexOf(name);
@@ -47,10 +48,6 @@ export function campaignAnswer(results: Results): string {
 
 /** Names the guarantees that were violated but not promised, for each target if there are several; empty if there are none. */
 function besideWords({ campaign, tally }: Results): string {
-  const violatedIn = (cells: readonly (Outcomes | undefined)[]): string[] =>
-    [...new Set(cells.flatMap((cell) => Object.keys(cell?.beside ?? {})))].sort(
-      (one, other) => placeOf(one) - placeOf(other),
-    );
   const targets = groupBy(campaign.cells, ({ settings }) => settings.target);
   if (targets.size < 2)
     return violatedWords(violatedIn(Object.values(tally.cells)), 'promised', MOST_BESIDE) ?? '';
@@ -61,6 +58,21 @@ function besideWords({ campaign, tally }: Results): string {
     })
     .join(' ');
 }
+
+/** Says how to get the runs that violate a guarantee which was not promised; undefined if there are none. */
+export function besideHint({ tally }: Results): string | undefined {
+  const [first] = violatedIn(Object.values(tally.cells));
+  return (
+    first &&
+    `What was not promised is looked for in few seeds, which are not kept. To get such a run, add --require ${showName(first)}.`
+  );
+}
+
+/** Returns the guarantees that were violated in some cells but not promised, in the order of verdicts. */
+const violatedIn = (cells: readonly (Outcomes | undefined)[]): string[] =>
+  [...new Set(cells.flatMap((cell) => Object.keys(cell?.beside ?? {})))].sort(
+    (one, other) => placeOf(one) - placeOf(other),
+  );
 
 /** Returns the end of a sentence that says why a campaign without new failures is unknown; empty if it is not. */
 function doubtWords({ tally: { cells, seeds }, complete }: Results): string {

@@ -11,6 +11,7 @@ import { writeCommand } from './guard-output.js';
 import { cutShort } from './interrupt.js';
 import { printing } from './printing.js';
 import { commandLine } from './resolve-settings.js';
+import { StatusLine } from './status-line.js';
 
 /**
  * Concludes a campaign, prints a summary, and annotates the job on GitHub. After Ctrl-C, failures are not made smaller.
@@ -20,12 +21,13 @@ export async function printConclusion(
   about: Omit<Conclusion, 'commandFor' | 'signal' | 'onStep'>,
 ): Promise<boolean | 'unknown'> {
   const { folder, blob, catalogue } = about;
+  const line = new StatusLine();
   const record = await cutShort((signal) =>
     concludeCampaign({
       ...about,
       commandFor: (settings) => commandLine('test', settings, catalogue),
       signal,
-      onStep: showStep,
+      onStep: (words) => (words === '' ? line.clear() : line.show(() => pc.dim(words))),
     }),
   );
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env;
@@ -34,9 +36,4 @@ export async function printConclusion(
   process.stdout.write(`${renderCampaign(record, path, printing)}\n\n${pc.dim(`  ${path}/index.html`)}\n`);
   if (GITHUB_ACTIONS === 'true') for (const line of githubAnnotations(record)) writeCommand(line);
   return campaignVerdict(blob);
-}
-
-/** Shows the present step on a line that the next one replaces; prints nothing in a log. */
-function showStep(words: string): void {
-  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[2K${pc.dim(words)}`);
 }

@@ -113,8 +113,7 @@ Examples:
   $ npx splitbrain demo
   $ npx splitbrain test --workload session --seed 42
   $ npx splitbrain replay store/latest
-  $ npx splitbrain check examples/histories/register.jsonl --guarantee linearizability
-  $ npx splitbrain check examples/histories/cas-register.edn --model cas-register
+  $ npx splitbrain check store/latest/history.jsonl --guarantee linearizability
   $ npx splitbrain list targets
 
 Exit codes: 0 true, 1 false, 2 unknown, 254 bad arguments, 255 crash, 130 Ctrl-C, 143 SIGTERM.`,

@@ -8,6 +8,9 @@ const SIZE = { width: 420, height: 270, radius: 96 };
 /** Height in pixels above the topmost node for its notes. */
 const ABOVE = 34;
 const LINE = 12;
+/** Horizontal middle of the circle of nodes, and the usual width of a letter of a note, in pixels. */
+const MIDDLE = SIZE.width / 2 + 40;
+const LETTER = 5.6;
 
 /**
  * Shows the cluster at the pointer's time: which nodes are up, which can reach each other, which lead, and whose clocks
@@ -63,7 +66,7 @@ export class ClusterPanel {
     if (at === names.length - 1) return { x: 52, y: SIZE.height / 2 };
     const angle = (at / (names.length - 1)) * 2 * Math.PI - Math.PI / 2;
     return {
-      x: SIZE.width / 2 + 40 + SIZE.radius * Math.cos(angle),
+      x: MIDDLE + SIZE.radius * Math.cos(angle),
       y: SIZE.height / 2 + SIZE.radius * Math.sin(angle),
     };
   }
@@ -97,11 +100,17 @@ export class ClusterPanel {
       // Beside the links, which lead down from the topmost node.
       const first = y < SIZE.height / 2 - SIZE.radius / 2 ? y - 30 - (notes.length - 1) * LINE : y + 38;
       notes.forEach((note, line) =>
-        parts.push(made('text', { x, y: first + line * LINE, class: 'note' }, note)),
+        parts.push(made('text', { x: onOwnSide(x, note), y: first + line * LINE, class: 'note' }, note)),
       );
     }
     this.#picture.replaceChildren(...parts);
   }
+}
+
+/** Returns the middle of a note such that it stays on its node's side, and does not run into that of the node opposite. */
+function onOwnSide(x: number, note: string): number {
+  const side = Math.sign(Math.round(x - MIDDLE));
+  return MIDDLE + side * Math.max(Math.abs(x - MIDDLE), (note.length * LETTER) / 2 + 4);
 }
 
 function made(tag: string, attributes: Readonly<Record<string, string | number>>, text?: string): SVGElement {

@@ -36,7 +36,7 @@ export async function testPlan(
     const operations = plan.clients.reduce((sum, client) => sum + client.operations.length, 0);
     process.stderr.write(
       pc.dim(
-        `${plan.target} on ${counted(plan.nodes.length, 'node')} (${cluster}), workload ${plan.workload}: ${counted(operations, 'operation')} of ${counted(plan.clients.length, 'client')}, ${counted(plan.faults.length, 'fault')}, seed ${showName(plan.seed, 60)}\n`,
+        `${plan.target} on ${counted(plan.nodes.length, 'node')} (${cluster}), workload ${plan.workload}: ${counted(operations, 'planned operation')} of ${counted(plan.clients.length, 'client')}, ${counted(plan.faults.length, 'fault')}, seed ${showName(plan.seed, 60)}\n`,
       ),
     );
     const { folder, environment } = await runStage(plan, cluster, store, signal, catalogue);

@@ -36,7 +36,11 @@ export function tortureCommand() {
       'Runs many seeds in threads, each with faults and rates of its own, and keeps the smallest run of each failure with its report. What ended is in the campaign’s folder at once: asked for again, a campaign that was cut off goes on.',
     )
     .option('--seeds <count>', 'how many seeds (default: 100, or what --budget allows)', parsePositiveCount)
-    .option('--budget <duration>', 'how long to go on', parseDuration)
+    .option(
+      '--budget <duration>',
+      'for how long to begin seeds; making failures smaller comes on top',
+      parseDuration,
+    )
     .option(
       '--max-failures <count>',
       'stop after this many different failures, known ones aside',
@@ -76,7 +80,7 @@ export function tortureCommand() {
     .addOption(
       new Option(
         '--shrink-budget <duration>',
-        'for how long to make a failure smaller; 0 to leave it as it is',
+        'for how long to make each of the first ten failures smaller; 0 to leave them as they are',
       )
         .argParser(parseDuration)
         .default(30_000, '30s'),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { githubAnnotations } from '../../../reports/campaign/github-annotations.js';
 import { renderJunit } from '../../../reports/campaign/junit.js';
-import { campaignAnswer } from '../../../reports/campaign/words.js';
+import { besideHint, campaignAnswer } from '../../../reports/campaign/words.js';
 import { renderMarkdown } from '../../../reports/campaign/markdown.js';
 import { renderCampaignPage } from '../../../reports/campaign/page.js';
 import type { CampaignRecord } from '../../../reports/campaign/record.js';
@@ -206,6 +206,8 @@ test('the answer of a campaign of several targets says which one violated what w
   expect(campaignAnswer({ ...recordOf(tally), campaign: { seed: 's', cells, swarm: true } })).toBe(
     'Nothing promised was broken in 5 seeds. Not promised by leaderless, and violated: read your writes, linearizability. Not promised by multi-leader, and violated: linearizability.',
   );
+  expect(besideHint(recordOf(tally))).toContain('add --require read-your-writes.');
+  expect(besideHint(recordOf(tallied(good)))).toBeUndefined();
 });
 
 describe('annotations', () => {
