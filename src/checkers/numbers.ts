@@ -1,4 +1,4 @@
-/** Length from which on an array of zeros is large. */
+/** Minimum length of a large array. */
 const LARGE = 2 ** 14;
 
 /**

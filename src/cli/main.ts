@@ -1,3 +1,4 @@
+import { ExitCode } from './exit-code.js';
 import { guardOutput } from './guard-output.js';
 import { runCommand, sayError } from './run-command.js';
 
@@ -19,7 +20,17 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 // If errors cannot be printed, the exit code still tells that there was one.
 process.stderr.on('error', () => {});
 
+// Node ends when nothing is left to do, with 0, even if the command still waits.
+const neverEnds = (): void => {
+  process.stderr.write(
+    'error: The command waits for a promise that can never be settled, perhaps in a module of yours.\n',
+  );
+  process.exitCode = ExitCode.crash;
+};
+process.once('beforeExit', neverEnds);
+
 void runCommand(process.argv.slice(2)).then((exitCode) => {
+  process.off('beforeExit', neverEnds);
   process.exitCode = exitCode;
   // Drivers of databases may leave timers behind, which would keep the process for ever. Slow readers still get all output.
   setInterval(() => {

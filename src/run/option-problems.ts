@@ -29,10 +29,16 @@ export function optionProblems(schema: z.ZodType, given: unknown): string[] {
       return expected && `expected ${expected}, but got ${JSON.stringify(issue.input) ?? 'nothing'}.`;
     },
   });
-  const lines = error?.issues.map(({ path, message }) =>
-    path.length === 0 ? message : `${path.join('.')}: ${message}`,
+  // Further issues of an option mostly follow from its first.
+  const first = error?.issues.filter(
+    ({ path }, at, all) =>
+      path.length === 0 || all.findIndex((one) => one.path.join() === path.join()) === at,
   );
-  return [...new Set(lines)];
+  return [
+    ...new Set(
+      first?.map(({ path, message }) => (path.length === 0 ? message : `${path.join('.')}: ${message}`)),
+    ),
+  ];
 }
 
 /** Describes the values that an option takes; undefined for those that a few words cannot describe, such as lists. */
@@ -76,5 +82,6 @@ function rangeOf({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: Prope
     .join(' and');
 }
 
+/** Joins alternatives: `a, b or c`. */
 const anyOf = (words: readonly string[]): string =>
   words.length < 2 ? words.join() : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`;

@@ -3,7 +3,10 @@ import { pathToFileURL } from 'node:url';
 import type { Piscina } from 'piscina';
 import { compiledFile } from '../cluster/compiled-file.js';
 
-/** Memory for new objects in a thread, in mebibytes. Most runs fit into it, so that their objects are never copied. */
+/**
+ * Memory for new objects in a thread, in mebibytes. Most runs fit into it, so that their objects are never copied. It comes on
+ * top of a limit, and is at most a quarter of that.
+ */
 const YOUNG_MB = 192;
 
 /** A pool of threads, and the module that they run. */

@@ -1,5 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -19,7 +28,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 /** Runs the script in a new process; returns its result, and what became of the cache. */
 function start(keeps: boolean, ...options: readonly string[]): string {
   const code = `
-    const script = (await import('${module.href}')).cachedScript('script.js', ${keeps});
+    const script = (await import('${module.href}')).cachedScript(${JSON.stringify(join(folder, 'script.js'))}, ${keeps});
     const cache = { true: 'refused', false: 'used', undefined: 'none' }[script.cachedDataRejected];
     console.log(\`\${script.runInThisContext()} \${cache}\`);`;
   const words = [...options, '--input-type=module', '-e', code];
@@ -48,10 +57,20 @@ test('other options of V8 have a cache of their own', () => {
   ]);
 });
 
-test('a cache that is cut off is replaced', () => {
+test.each([
+  ['cut off', (bytes: Buffer) => bytes.subarray(0, 1000)],
+  ['empty', () => Buffer.alloc(0)],
+  ['damaged in the middle', (bytes: Buffer) => bytes.fill(0, 5000, 9000)],
+])('a cache that is %s is replaced', (_, damage) => {
   start(true);
-  for (const file of caches()) truncateSync(file, 1000);
-  expect([start(true), start(true), start(true)]).toEqual(['42 refused', '42 none', '42 used']);
+  for (const file of caches()) writeFileSync(file, damage(readFileSync(file)));
+  expect([start(false), start(true), start(true)]).toEqual(['42 none', '42 none', '42 used']);
+});
+
+test('the cache of another folder, which stack traces would name, is replaced', () => {
+  start(true);
+  renameSync(folder, (folder = `${folder}-moved`));
+  expect([start(true), start(true)]).toEqual(['42 none', '42 used']);
 });
 
 test('the script runs, and nothing is left, if the cache cannot be written', () => {

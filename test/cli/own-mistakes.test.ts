@@ -17,6 +17,7 @@ const cwd = projectFolder({
   'invoke.ts': target(`connect: () => ({ invoke: () => undefined.boom })`),
   'elsewhere.ts': target(`connect: () => ({ invoke: (_, ask) => ask('boom', { type: 'read' }, () => {}) })`),
   'promises.ts': target(`promises() { throw new Error('boom'); }`),
+  'never.mjs': 'await new Promise(() => {});',
   'timer.ts': `${target('')}\nsetInterval(() => {}, 1000);`,
   'fault.ts': `import { defineFault } from 'splitbrain';
 export default defineFault({ kind: 'odd', inject: (port) => (port.pause(['n9']), () => {}) });`,
@@ -71,4 +72,10 @@ test('a command ends with its own exit code although a driver has left a timer b
   });
   expect(out).toContain('UNKNOWN');
   expect(code).toBe(2);
+});
+
+test('a command that waits for what can never happen does not end as if all were well', async () => {
+  const { code, err } = await splitbrain(['test', '--target', './never.mjs'], { cwd });
+  expect(code).toBe(255);
+  expect(err).toContain('waits for a promise that can never be settled');
 });

@@ -76,7 +76,12 @@ export function tortureCommand() {
         .argParser(parseDuration)
         .default(60_000, '60s'),
     )
-    .option('--max-memory <MiB>', 'a thread that needs more is ended', parsePositive, 1024)
+    .option(
+      '--max-memory <MiB>',
+      'a thread that keeps more is ended; it has up to a quarter more for new objects',
+      parsePositive,
+      1024,
+    )
     .addOption(
       new Option(
         '--shrink-budget <duration>',

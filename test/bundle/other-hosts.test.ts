@@ -1,0 +1,45 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { expect, test } from 'vitest';
+import { projectFolder } from '../examples/project-folder.js';
+
+const cwd = projectFolder({
+  // States are compared by their class, which is another one in each context of `node:vm`.
+  'set.test.mjs': `import { checkOperations } from 'splitbrain/porcupine';
+const model = {
+  name: 'set',
+  init: () => new Set(),
+  step: (set, { add, has }, output) => (add ? [new Set([...set, add])] : set.has(has) === output ? [set] : []),
+};
+test.each([true, false])('has %s', (seen) => {
+  const operations = [
+    { input: { add: 'a' }, output: null, call: 0, return: 1, outcome: 'ok' },
+    { input: { has: 'a' }, output: seen, call: 2, return: 3, outcome: 'ok' },
+  ];
+  expect(checkOperations(model, operations).verdict).toBe(seen);
+});`,
+  'program.mjs': `import { judge } from 'splitbrain/checkers';
+import { checkOperations } from 'splitbrain/porcupine';
+console.log(judge([]).valid, typeof checkOperations);`,
+});
+
+const printed = (...words: readonly string[]): string =>
+  execFileSync(process.execPath, words, { cwd, encoding: 'utf8' });
+
+test('the package works in a context of its own, as some pools of vitest make', () => {
+  const vitest = join(import.meta.dirname, '..', '..', 'node_modules', 'vitest', 'vitest.mjs');
+  expect(printed(vitest, 'run', '--globals', '--pool', 'vmThreads')).toMatch(/Tests +2 passed/);
+});
+
+test('a program that uses the checkers can be bundled', async () => {
+  const outfile = join(cwd, 'elsewhere', 'program.mjs');
+  await build({
+    entryPoints: [join(cwd, 'program.mjs')],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+  });
+  expect(printed(outfile)).toBe('unknown function\n');
+});
