@@ -15,13 +15,13 @@ export class RepeatedValueError extends HistoryError {}
  * A value of a register: its initial one, or one that a write gave it. All times are indexes of events, which decide
  * the order of operations.
  */
-export class Version {
+export interface Version {
   readonly register: Register;
   /** The write; undefined for the initial value. */
   readonly write: Operation | undefined;
   readonly value: Value;
   /** Index among the versions of all registers, in order of invocation; -1 for the initial value and failed writes. */
-  place = -1;
+  place: number;
   /** Time at which the write was invoked; -Infinity for the initial value. */
   readonly invoked: number;
   /** Time at which the write was acknowledged; -Infinity for the initial value, Infinity if it never was. */
@@ -36,29 +36,39 @@ export class Version {
   lastAsked: number;
   /** The read that was invoked at `lastAsked`, if it is a read. */
   lastReader: Operation | undefined;
+}
 
-  constructor(register: Register, write: Operation | undefined) {
-    this.register = register;
-    this.write = write;
-    this.value = write ? write.input : null;
-    this.invoked = write ? write.index : -Infinity;
-    this.acknowledged = write ? write.completedIndex : -Infinity;
-    this.firstSeen = this.acknowledged;
-    this.firstReader = undefined;
-    this.lastAsked = this.invoked;
-    this.lastReader = undefined;
+/** First value of the times of a version. In a field that has held only numbers, Infinity makes V8 store each one separately. */
+const UNSET = undefined as unknown as number;
+
+/** Makes a version. V8 learns that such literals live long, whereas it would copy each instance of a class twice. */
+function newVersion(register: Register, write: Operation | undefined): Version {
+  const version = {
+    register,
+    write,
+    value: write ? write.input : null,
+    place: -1,
+    invoked: UNSET,
+    acknowledged: UNSET,
+    firstSeen: UNSET,
+    firstReader: undefined,
+    lastAsked: UNSET,
+    lastReader: undefined,
+  };
+  version.invoked = version.lastAsked = write ? write.index : -Infinity;
+  version.acknowledged = version.firstSeen = write ? write.completedIndex : -Infinity;
+  return version;
+}
+
+/** Records a read that returned a version. Reads must come in order of invocation. */
+export function noteRead(version: Version, read: Operation): void {
+  if (read.completedIndex < version.firstSeen) {
+    version.firstSeen = read.completedIndex;
+    version.firstReader = read;
   }
-
-  /** Records a read that returned this version. Reads must come in order of invocation. */
-  seenBy(read: Operation): void {
-    if (read.completedIndex < this.firstSeen) {
-      this.firstSeen = read.completedIndex;
-      this.firstReader = read;
-    }
-    if (read.index > this.lastAsked) {
-      this.lastAsked = read.index;
-      this.lastReader = read;
-    }
+  if (read.index > version.lastAsked) {
+    version.lastAsked = read.index;
+    version.lastReader = read;
   }
 }
 
@@ -92,7 +102,7 @@ export class Register {
   readonly key: string | undefined;
   /** Index among the registers of the history. */
   readonly number: number;
-  readonly initial = new Version(this, undefined);
+  readonly initial: Version = newVersion(this, undefined);
   /** Versions of writes that may have taken effect, in order of invocation, without the initial one. */
   readonly versions: Version[] = [];
   /** Versions by value, including those of failed writes. */
@@ -137,7 +147,7 @@ export class Register {
         }. Reads are matched with writes by their values, so each value must be written only once per key.`,
       );
     }
-    const version = new Version(this, operation);
+    const version = newVersion(this, operation);
     this.#byValue.add(input, version);
     if (operation.type === 'fail') return version;
     this.versions.push(version);

@@ -2,7 +2,7 @@ import type { Value } from '../history/event.js';
 import type { History, Operation } from '../history/operation.js';
 import { fieldsOf } from './fields-of.js';
 import { type Inspection, inspectionsOf } from './inspection.js';
-import { Register, RepeatedValueError, type Version } from './register.js';
+import { noteRead, Register, RepeatedValueError, type Version } from './register.js';
 import { onceFor } from './once-for.js';
 
 /** The result of an acknowledged read for one key; a read of several keys has one for each of them. */
@@ -110,7 +110,7 @@ class Builder implements Registers {
     const write = found?.write;
     const possible = !write || (write.type !== 'fail' && write.index < operation.completedIndex);
     const version = possible ? found : undefined;
-    version?.seenBy(operation);
+    if (version) noteRead(version, operation);
     this.reads.push({ operation, register, value, version, write });
   }
 }
