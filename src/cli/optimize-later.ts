@@ -5,7 +5,7 @@ const short = ['test', 'replay', 'plan', 'run', 'report'];
 
 /** V8's option for it, by version of Node. */
 const options: Readonly<Record<number, string>> = {
-  20: '--interrupt-budget=600000',
+  20: '--interrupt-budget=1200000',
   22: '--invocation-count-for-turbofan=30000',
   24: '--invocation-count-for-turbofan=30000',
 };
