@@ -25,7 +25,7 @@ export interface Measured {
   readonly bareMs: number;
 }
 
-/** Number of passes before the measurement. V8 compiles during the first 200 seeds, and a night has a million. */
+/** Number of passes before the measurement. V8 still compiles during them, which counts little in a night. */
 const WARM_UPS = 5;
 
 /** Runs the seeds again and again. */

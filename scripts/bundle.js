@@ -1,8 +1,9 @@
-// Joins the compiled modules into one script, whose bytecode V8 can keep (src/bundle). Node would need half a second to find,
-// read and compile 900 modules.
+// Joins the compiled modules into one script, whose bytecode V8 can keep (src/bundle). Otherwise every command would wait
+// while Node finds, reads and compiles hundreds of modules.
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 
 /** Modules that programs begin with: what package.json exports, the command, and the threads and processes of campaigns. */
@@ -46,10 +47,8 @@ export async function bundle(root) {
   };
   mkdirSync(out, { recursive: true });
   // Files are replaced at once, and only those of another build go, so that a command that is running finds its own.
-  for (const [name, text] of Object.entries(files)) {
-    writeFileSync(join(out, `${name}.new`), text);
-    renameSync(join(out, `${name}.new`), join(out, name));
-  }
+  const { replaceFile } = await import(pathToFileURL(join(dist, 'src', 'store', 'replace-file.js')).href);
+  for (const [name, text] of Object.entries(files)) replaceFile(join(out, name), text);
   for (const name of readdirSync(out)) {
     if (!(name in files) && !name.startsWith(scriptName)) rmSync(join(out, name));
   }

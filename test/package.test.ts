@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { isServer } from '../src/cluster/servers/server.js';
@@ -6,6 +7,8 @@ import { builtIn } from '../src/run/catalogue.js';
 
 const home = join(import.meta.dirname, '..');
 const npm = process.platform === 'win32' ? 'npm.cmd' : 'npm';
+// The command writes its cache, which must not be packed.
+execFileSync(process.execPath, [join(home, 'bin', 'splitbrain.js'), '--version']);
 const packed = execFileSync(npm, ['pack', '--dry-run', '--json'], {
   cwd: home,
   encoding: 'utf8',
@@ -19,6 +22,7 @@ test('the package brings porcupine-ts along, so that it installs from its own fi
 });
 
 test('the package has no cache of bytecode, which fits one version of Node only', () => {
+  expect(readdirSync(join(home, 'dist', 'bundle')).join(' ')).toContain('.cache');
   expect(packed).not.toContain('.cache"');
 });
 

@@ -18,8 +18,8 @@ import { arrowMarkup, badgeMarkup, relationArrows } from './relations.js';
 import { type ReplicaStep, replicaSteps } from './replica-steps.js';
 import type { Scene } from './scene.js';
 import { compareNames } from '../../src/history/name-order.js';
+import { CHARACTER } from './character-width.js';
 
-const CHARACTER = 7.3;
 const ROW = 58;
 const TOP = 26;
 const RIGHT = 26;

@@ -5,13 +5,13 @@ import { Telling } from '../words/telling.js';
 import { cutText } from '../words/show-value.js';
 import { reasonClass } from './relations.js';
 import { html, type Markup } from '../html/markup.js';
+import { CHARACTER } from './character-width.js';
 
 const MAX_NODES = 8;
 /** Maximum number of characters of a line in a box. */
 const MAX_LINE = 44;
-/** Minimum width of a box, width of a character in it, and height of a line, in pixels. */
+/** Minimum width of a box, and height of a line, in pixels. */
 const LEAST_WIDTH = 190;
-const CHARACTER_WIDTH = 7.3;
 const LINE_HEIGHT = 18;
 
 /**
@@ -75,7 +75,7 @@ function labelOf(index: number, telling: Telling): string[] {
 function boxAround(labels: readonly (readonly string[])[]): Size {
   const longest = Math.max(...labels.flat().map(({ length }) => length));
   return {
-    width: Math.max(LEAST_WIDTH, Math.ceil(longest * CHARACTER_WIDTH) + 20),
+    width: Math.max(LEAST_WIDTH, Math.ceil(longest * CHARACTER) + 20),
     height: Math.max(...labels.map(({ length }) => length)) * LINE_HEIGHT + 10,
   };
 }

@@ -6,6 +6,7 @@ import { cutText } from '../words/show-value.js';
 import { type Arrow, arrowAlong, placeBadges } from './arrows.js';
 import { type BarLook, operationClass } from './bars.js';
 import { arrowMarkup, badgeMarkup } from './relations.js';
+import { CHARACTER } from './character-width.js';
 
 /** Width in pixels, that of an anomaly's text on a phone. */
 const WIDTH = 324;
@@ -16,7 +17,6 @@ const LANE = 18;
 /** Maximum width of all bars together. */
 const LANES = 90;
 const BAR = 10;
-const CHARACTER = 7.3;
 /** Minimum distance from one operation's words to the next. */
 const WORDS = 42;
 /** Minimum distance from one time to the next. */

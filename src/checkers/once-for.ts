@@ -2,7 +2,7 @@
  * Returns a function that computes its result once for each object, such as the index of a history that all checkers share.
  *
  * The object itself keeps the result, in a hidden field. In a `WeakMap` it would outlive the object until V8 collects all
- * garbage, and copying such results took a tenth of a campaign. Only frozen objects need one.
+ * garbage, and be copied meanwhile. Only frozen objects need one.
  */
 export function onceFor<Given extends object, Result>(
   compute: (given: Given) => Result,

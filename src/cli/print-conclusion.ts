@@ -27,7 +27,7 @@ export async function printConclusion(
       ...about,
       commandFor: (settings) => commandLine('test', settings, catalogue),
       signal,
-      onStep: (words) => (words === '' ? line.clear() : line.show(() => pc.dim(words))),
+      onStep: (words) => (words === '' ? line.clear() : line.show(() => words)),
     }),
   );
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env;

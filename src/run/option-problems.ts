@@ -84,4 +84,4 @@ function rangeOf({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: Prope
 
 /** Joins alternatives: `a, b or c`. */
 const anyOf = (words: readonly string[]): string =>
-  words.length < 2 ? words.join() : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`;
+  new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(words);

@@ -2,8 +2,8 @@
 // `require`, and a thread that is ended while it requires an ES module takes the whole process with it (Node 20).
 const run = import('node:worker_threads').then(async ({ workerData }) => {
   const exported = (await import((workerData as { module: string }).module)) as Record<string, unknown>;
-  // All objects of a run die together. V8 would take those of histories for long-lived, and its full collections would take a
-  // tenth of the time. This comes after the import, because V8 refuses cached bytecode after a change of options.
+  // All objects of a run die together. V8 would take those of histories for long-lived, and keep all that they point to
+  // until a full collection. This comes after the import, because V8 refuses cached bytecode after a change of options.
   (await import('node:v8')).setFlagsFromString('--no-allocation-site-pretenuring');
   return exported;
 });

@@ -23,7 +23,7 @@ function toLine({ write, via, hops }: Carried): Line {
 }
 
 function fromLine(line: Line): Carried {
-  // By index, because taking a list apart takes several times as long.
+  // By index, because taking a list apart needs an iterator.
   const { 0: origin, 1: number, 2: key, 3: f, 4: value, 5: stamp, 6: after, 7: via, 8: hops } = line;
   const { replaces, base } = line[9];
   return { write: { origin, number, key, f, value, stamp, after, replaces, base }, via, hops };

@@ -18,6 +18,13 @@ describe('expect(history)', () => {
 
   it('.toSatisfy() names of guarantees and groups', () => {
     expect(stale).toSatisfy('causal', 'monotonic-writes');
+    expect(
+      makeHistory(w(1, 'x', 1, 0, 5), r(1, 'x', 1, 6, 7), r(1, 'x', 1, 8, 9), r(2, 'x', null, 10, 15)),
+    ).toSatisfy('causal', 'session');
+    // No session of it reads what it wrote.
+    expect(() => expect(stale).toSatisfy('causal', 'session')).toThrow(
+      'read-your-writes could not be judged',
+    );
     expect(stale).not.toSatisfy('linearizability');
     expect(() => expect(stale).toSatisfy('causl')).toThrow(/no guarantee "causl".*causal/);
   });
@@ -33,6 +40,9 @@ describe('expect(history)', () => {
       }),
     });
     expect(makeHistory(w(1, 'x', 1, 0, 5))).toSatisfy(noReads);
+    expect(() => expect(makeHistory(w(1, 'x', 1, 0, 5))).toSatisfy(noReads, 'causal')).toThrow(
+      'could not be judged',
+    );
     expect(() => expect(fresh).toSatisfy('causal', noReads)).toThrow('No reads violated: Somebody read.');
   });
 

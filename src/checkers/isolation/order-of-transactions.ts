@@ -73,7 +73,7 @@ function addTime(
 /** Returns the transactions that were answered, in the order of their ends. */
 function byEnd(members: Int32Array, operationOf: (transaction: number) => Operation): Int32Array {
   const answered = members.filter((one) => operationOf(one).type === 'ok');
-  // Numbers are sorted much faster than by a function: an end and a place in one number. `from` would take longer than that.
+  // Numbers are sorted much faster than by a function: an end and a place in one number.
   const { length } = answered;
   const ends = new Float64Array(length)
     .map((_, at) => operationOf(answered[at] as number).completedIndex * length + at)

@@ -52,7 +52,7 @@ export function withForbiddenGlobals<T>(action: () => T): T {
 function replaceGlobal(name: string, value: unknown): () => void {
   const scope = globalThis as unknown as Record<string, unknown>;
   const before = Object.getOwnPropertyDescriptor(scope, name);
-  // An assignment takes a fraction of the time of a new definition.
+  // Only globals with a getter need a new definition.
   if (before?.writable) {
     scope[name] = value;
     return () => void (scope[name] = before.value);
