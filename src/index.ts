@@ -19,6 +19,7 @@ export { guarantees } from './checkers/registry.js';
 export { AmbiguousHistoryError } from './checkers/ambiguous-history.js';
 export type { HistoryOptions } from './checkers/judge-history.js';
 export { judge, type JudgingOptions } from './checkers/judge-with-own.js';
+export type { Cause } from './checkers/cause.js';
 export type { GuaranteePromise, Judgement, Verdict } from './checkers/verdict.js';
 export type { Plan } from './plan/plan.js';
 export { drawPlan } from './run/draw-plan.js';

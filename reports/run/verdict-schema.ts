@@ -112,6 +112,19 @@ export const verdictSchema = z
       'false: a promise was broken. unknown: one could not be judged, or evidence is thin.',
     ),
     reasons: z.array(z.string()).describe('Why it is not true, a sentence each.'),
+    causes: z
+      .array(
+        z.looseObject({
+          kind: name.describe('Such as violation, crash, unsupported or timeout; later versions know more.'),
+          valid: z
+            .union([z.literal(false), z.literal('unknown')])
+            .describe('The verdict that this cause alone gives.'),
+          text: z.string(),
+          guarantee: guarantee.optional(),
+        }),
+      )
+      .optional()
+      .describe('The reasons as tagged data, in the same order. Further fields depend on the kind.'),
     judgements: z.array(judgement),
     subject: z
       .object({ name, title: z.string() })

@@ -67,7 +67,7 @@ export class ClusterRunner {
       });
       const { history, verdict } = await checkStage(folder, plan, catalogue);
       const wallMs = performance.now() - began;
-      const [crash] = ownFailures(history);
+      const crash = ownFailures(history)[0]?.text;
       const report: SeedReport = {
         ...seedReport(task, plan, { history, verdict, wallMs, crash }),
         probes: probesOf(plan.target, {

@@ -27,7 +27,7 @@ export async function runSeed(task: SeedTask, catalogue: Catalogue = builtIn): P
       promisedOnly: !twice,
       catalogue,
     });
-    let [crash] = ownFailures(history);
+    let crash = ownFailures(history)[0]?.text;
     if (twice || verdict.valid === false) {
       const again = await simulate(plan, catalogue.target(plan.target), { faults: catalogue });
       if (again.hash !== run.hash) {

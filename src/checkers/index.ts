@@ -11,6 +11,7 @@ export type {
   Reason,
   Relation,
 } from './checker.js';
+export type { Cause } from './cause.js';
 export { ContradictionError } from './contradiction.js';
 export { AmbiguousHistoryError } from './ambiguous-history.js';
 export type { HistoryOptions } from './judge-history.js';

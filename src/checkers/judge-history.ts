@@ -1,11 +1,12 @@
 import type { Value } from '../history/event.js';
 import type { History } from '../history/operation.js';
 import { askForInitial, askForKeys, askForLocks, askForNullReads, askForOrder } from './ambiguous-history.js';
+import { outcomeOf } from './cause.js';
 import type { Guarantee } from './checker.js';
 import { asIfFromZero, countsSeenFirst, withInitialCounts } from './initial-counts.js';
 import { withIndependentKeys } from './independent-keys.js';
 import { type InitialValues, valuesSeenFirst } from './initial-values.js';
-import { countOutcomes, judgePromises } from './judge.js';
+import { countOutcomes, judgePromises, nothingChecked } from './judge.js';
 import { everywhere, isToldByValue, type Means, meansFor, meansFrom } from './means.js';
 import { hasNullReads, type NullReads, withEmptyReads, withoutNullReads } from './null-reads.js';
 import { withReadsTogether } from './read-together.js';
@@ -185,15 +186,16 @@ function withoutIdle(verdict: Verdict): Verdict {
   const judgements = verdict.judgements.filter(
     ({ holds, evidence }) => holds !== 'unknown' || evidence.chances > 0,
   );
-  if (judgements.length === 0) {
-    return { ...verdict, judgements, reasons: ['Nothing in it could have been seen to fail.'] };
-  }
   const isUnclear = judgements.every(({ holds }) => holds === 'unknown');
-  const reasons = verdict.reasons.filter((reason) =>
-    judgements.some(({ guarantee }) => reason.startsWith(guarantee)),
+  const causes = verdict.causes.filter(
+    (cause) =>
+      cause.valid === false ||
+      ((verdict.valid === false || isUnclear) &&
+        'guarantee' in cause &&
+        judgements.some(({ guarantee }) => guarantee === cause.guarantee)),
   );
-  if (verdict.valid === false || isUnclear) return { ...verdict, judgements, reasons };
-  return { ...verdict, judgements, valid: true, reasons: [] };
+  if (judgements.length === 0) causes.push(nothingChecked('Nothing in it could have been seen to fail.'));
+  return { ...verdict, judgements, ...outcomeOf(causes) };
 }
 
 /** Returns the verdict on a history that cannot be judged. */
@@ -205,5 +207,6 @@ function unknown(history: History, { guarantees = [] }: HistoryOptions, why: str
     minEvidence: 1,
     maxAnomalies: 0,
   });
-  return { ...verdict, valid: 'unknown', reasons: [why] };
+  const failures = verdict.causes.filter(({ valid }) => valid === false);
+  return { ...verdict, ...outcomeOf([...failures, nothingChecked(why)]) };
 }

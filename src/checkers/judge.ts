@@ -1,6 +1,7 @@
 import type { History } from '../history/operation.js';
 import type { Revelation } from '../history/revelation.js';
 import { placeOf } from '../history/source-place.js';
+import { type Cause, outcomeOf } from './cause.js';
 import {
   type Checker,
   type CheckResult,
@@ -109,19 +110,17 @@ export function judgePromises(history: History, options: JudgeOptions): Verdict 
   const told = withoutVariants(broken.map(({ guarantee }) => guarantee));
   const doubts = [
     ...(promises.length > 0 || asked
-      ? doubtsAbout(judged, asked)
-      : [options.notJudged ?? whyNoPromise(suspended)]),
+      ? doubtsAbout(judged, options)
+      : [nothingChecked(options.notJudged ?? whyNoPromise(suspended))]),
     ...unmetFaults(faults, faultKinds),
   ];
-  const failures = ownFailures(history);
   return {
     version: 1,
-    valid: broken.length > 0 || failures.length > 0 ? false : doubts.length > 0 ? 'unknown' : true,
-    reasons: [
-      ...failures,
+    ...outcomeOf([
+      ...ownFailures(history),
       ...broken.filter(({ guarantee }) => told.includes(guarantee)).map((one) => breach(one, asked)),
       ...doubts,
-    ],
+    ]),
     ...(asked && { asked }),
     ...(suspended.length > 0 && { suspended }),
     judgements,
@@ -249,8 +248,9 @@ function notShown(guarantee: Guarantee): CheckResult {
   };
 }
 
-function breach({ guarantee, anomalyCount, promise }: Judgement, asked: boolean): string {
-  return `${guarantee} ${asked ? '' : `was ${claim(promise)}, but `}is violated (${anomalyCount} ${anomalyCount === 1 ? 'anomaly' : 'anomalies'}).`;
+function breach({ guarantee, anomalyCount, promise }: Judgement, asked: boolean): Cause {
+  const text = `${guarantee} ${asked ? '' : `was ${claim(promise)}, but `}is violated (${anomalyCount} ${anomalyCount === 1 ? 'anomaly' : 'anomalies'}).`;
+  return { kind: 'violation', valid: false, guarantee, text };
 }
 
 const claim = (promise: GuaranteePromise | undefined): string =>
@@ -263,23 +263,37 @@ function whyNoPromise(suspended: readonly SuspendedPromises[]): string {
     : 'Nothing was promised, so nothing could be broken. What must hold all the same can be required (--require).';
 }
 
-function doubtsAbout(judged: readonly Judgement[], asked: boolean): string[] {
-  if (judged.length === 0) return [`Nothing that was ${asked ? 'asked for' : 'promised'} could be judged.`];
+/** Returns the cause of a verdict for which no guarantee was checked. */
+export const nothingChecked = (text: string): Cause => ({ kind: 'nothing-checked', valid: 'unknown', text });
+
+function doubtsAbout(judged: readonly Judgement[], { asked, minEvidence }: JudgeOptions): Cause[] {
+  if (judged.length === 0)
+    return [nothingChecked(`Nothing that was ${asked ? 'asked for' : 'promised'} could be judged.`)];
   return judged
     .filter(({ holds }) => holds === 'unknown')
-    .map(({ guarantee, why, promise }) =>
-      `${guarantee} ${asked ? '' : `was ${claim(promise)}, but `}could not be judged. ${why ?? ''}`.trimEnd(),
-    );
+    .map(({ guarantee, why, promise, evidence }) => {
+      const isThin = evidence.chances < Math.max(1, minEvidence);
+      return {
+        kind: evidence.what === NOT_LOOKED_FOR ? 'unsupported' : isThin ? 'too-little-evidence' : 'undecided',
+        valid: 'unknown',
+        guarantee,
+        text: `${guarantee} ${asked ? '' : `was ${claim(promise)}, but `}could not be judged. ${why ?? ''}`.trimEnd(),
+      };
+    });
 }
 
-function unmetFaults(faults: readonly FaultEvidence[], planned: readonly string[]): string[] {
+function unmetFaults(faults: readonly FaultEvidence[], planned: readonly string[]): Cause[] {
   return faults
     .filter(({ kind, operations }) => operations === 0 && planned.includes(kind))
-    .map(({ kind, injected, failed }) =>
-      injected === 0 && failed
-        ? `Faults of kind ${kind} were planned, but none came to pass: ${failed.why.replace(/\.$/, '')}. Mend that, or run without them.`
-        : `Faults of kind ${kind} were planned, but no operation met one.`,
-    );
+    .map(({ kind, injected, failed }) => ({
+      kind: 'unmet-fault',
+      valid: 'unknown',
+      fault: kind,
+      text:
+        injected === 0 && failed
+          ? `Faults of kind ${kind} were planned, but none came to pass: ${failed.why.replace(/\.$/, '')}. Mend that, or run without them.`
+          : `Faults of kind ${kind} were planned, but no operation met one.`,
+    }));
 }
 
 /** Returns the number of operations with each outcome. */

@@ -1,35 +1,38 @@
 import { MALFORMED_ANSWER, NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH } from '../history/event.js';
 import type { History } from '../history/operation.js';
 import { compareNames } from '../history/name-order.js';
+import type { Cause } from './cause.js';
 
 /** Maximum number of protocol violations described; all are counted. */
 const MOST_TOLD = 5;
 
 /**
- * Returns failures of nodes that no fault explains and no system may have, a sentence each: nodes that ended by
+ * Returns failures of nodes that no fault explains and no system may have: nodes that ended by
  * themselves, did not recover after the faults, or violated the protocol.
  */
-export function ownFailures(history: History): string[] {
+export function ownFailures(history: History): Cause[] {
   return [...crashes(history), ...notJoined(history), ...breaches(history)];
 }
 
 const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
-function crashes({ faults }: History): string[] {
+function crashes({ faults }: History): Cause[] {
   return faults
     .filter(({ kind }) => kind === REPLICA_CRASH)
     .map(({ value, from }) => {
       const { nodes, why } = value as { readonly nodes: readonly string[]; readonly why: string };
-      return `Replica ${nodes.join(', ')} crashed by itself at ${seconds(from)}: ${why}`;
+      const text = `Replica ${nodes.join(', ')} crashed by itself at ${seconds(from)}: ${why}`;
+      return { kind: 'crash', valid: false, nodes, time: from, text };
     });
 }
 
-function notJoined({ faults }: History): string[] {
+function notJoined({ faults }: History): Cause[] {
   return faults
     .filter(({ kind }) => kind === NOT_JOINED)
     .map(({ value }) => {
       const { nodes, why } = value as { readonly nodes: readonly string[]; readonly why: string };
-      return `Node ${nodes.join(', ')} ${why} after all faults had healed`;
+      const text = `Node ${nodes.join(', ')} ${why} after all faults had healed`;
+      return { kind: 'no-recovery', valid: false, nodes, text };
     });
 }
 
@@ -44,7 +47,7 @@ interface Breach {
  * Returns protocol violations that the cluster noticed, and malformed answers; for each node and kind of operation the
  * first.
  */
-function breaches({ faults, operations }: History): string[] {
+function breaches({ faults, operations }: History): Cause[] {
   const all = new Map<string, Breach>();
   const add = (what: string, node: string, at: number): void => {
     const breach = all.get(what) ?? { what, nodes: new Set(), firstAt: at };
@@ -64,15 +67,17 @@ function breaches({ faults, operations }: History): string[] {
     told.add(name);
     add(error.text ?? 'gave no answer of its kind.', node, endedAt);
   }
-  const sentences = [...all.values()].map(({ what, nodes, firstAt }) => {
+  const causes = [...all.values()].map(({ what, nodes, firstAt }): Cause => {
     const names = [...nodes].sort(compareNames);
     const list = new Intl.ListFormat('en-GB').format(names);
-    return names.length === 1
-      ? `Node ${list} broke the protocol at ${seconds(firstAt)}: it ${what}`
-      : `Nodes ${list} broke the protocol, first at ${seconds(firstAt)}: each ${what}`;
+    const text =
+      names.length === 1
+        ? `Node ${list} broke the protocol at ${seconds(firstAt)}: it ${what}`
+        : `Nodes ${list} broke the protocol, first at ${seconds(firstAt)}: each ${what}`;
+    return { kind: 'protocol-violation', valid: false, nodes: names, time: firstAt, text };
   });
-  const more = sentences.length - MOST_TOLD;
-  return more > 0
-    ? [...sentences.slice(0, MOST_TOLD), `The protocol was broken in ${more} more ways.`]
-    : sentences;
+  const count = causes.length - MOST_TOLD;
+  if (count <= 0) return causes;
+  const text = `The protocol was broken in ${count} more ways.`;
+  return [...causes.slice(0, MOST_TOLD), { kind: 'more-protocol-violations', valid: false, count, text }];
 }

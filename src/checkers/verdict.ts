@@ -1,4 +1,5 @@
 import type { SourcePlace } from '../history/event.js';
+import type { Cause } from './cause.js';
 import type { CheckResult, Guarantee } from './checker.js';
 import type { Lattice } from './lattice.js';
 import type { ParameterValues } from './registry.js';
@@ -54,6 +55,8 @@ export interface Verdict {
   readonly valid: boolean | 'unknown';
   /** The reasons why it is not `true`, a sentence each. */
   readonly reasons: readonly string[];
+  /** The same reasons as tagged data, in the same order. Empty exactly if `valid` is `true`. */
+  readonly causes: readonly Cause[];
   readonly judgements: readonly Judgement[];
   /** The recognised subject of a history from a file; absent for runs, because their plan names the workload. */
   readonly subject?: { readonly name: string; readonly title: string };

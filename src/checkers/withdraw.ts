@@ -1,3 +1,4 @@
+import { type Cause, outcomeOf } from './cause.js';
 import { latticeOf } from './lattice.js';
 import type { Judgement, Verdict } from './verdict.js';
 
@@ -16,13 +17,15 @@ export function withdraw(
   const judgements = verdict.judgements.map((judgement) =>
     doubtful.includes(judgement) ? { ...judgement, holds: 'unknown' as const, why } : judgement,
   );
+  const causes = doubtful.map(({ guarantee }): Cause => ({
+    kind: 'undecided',
+    valid: 'unknown',
+    guarantee,
+    text: `${guarantee} could not be judged. ${why}`,
+  }));
   return {
     ...verdict,
-    valid: verdict.valid === true ? 'unknown' : verdict.valid,
-    reasons: [
-      ...verdict.reasons,
-      ...doubtful.map(({ guarantee }) => `${guarantee} could not be judged. ${why}`),
-    ],
+    ...outcomeOf([...verdict.causes, ...causes]),
     judgements,
     lattice: latticeOf(judgements),
   };

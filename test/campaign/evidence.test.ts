@@ -17,6 +17,7 @@ const verdict = (valid: Verdict['valid'], ...judgements: readonly Judgement[]): 
   version: 1,
   valid,
   reasons: [],
+  causes: [],
   judgements,
   operations: { ok: 1, fail: 0, info: 0 },
   faults: [{ kind: 'kill', injected: 1, operations: 0 }],

@@ -44,6 +44,7 @@ describe('judge', () => {
       version: 1,
       valid: true,
       reasons: [],
+      causes: [],
       operations: { ok: 2, fail: 0, info: 0 },
       judgements: [{ guarantee: 'regular-register', holds: true, promise: { because: 'the test says so' } }],
     });

@@ -115,7 +115,7 @@ test('a probe that the target does not name ends the replica that marks it', asy
     return replica;
   };
   const { events } = await simulate(plan, { ...leaderless, start: careless });
-  expect(ownFailures(pair(events))[0]).toMatch(
+  expect(ownFailures(pair(events))[0]?.text).toMatch(
     /crashed by itself at 0\.010 s: There is no probe "no such thing"/,
   );
 });
