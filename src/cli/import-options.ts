@@ -1,4 +1,5 @@
 import { Command, Option } from '@commander-js/extra-typings';
+import { eventOrders } from '../history/import/event-order.js';
 import { formats } from '../history/import/format.js';
 import type { ImportOptions } from '../history/import/import-history.js';
 import { type TimeUnit, timeUnits } from '../history/import/mapping.js';
@@ -22,6 +23,12 @@ export function withImport(name: string) {
       new Option('--time-unit <unit>', 'unit of times (default: ns)').choices(
         Object.keys(timeUnits) as TimeUnit[],
       ),
+    )
+    .addOption(
+      new Option(
+        '--order <source>',
+        'what to trust if timestamps decrease in the file (default: time, if sorting is unambiguous)',
+      ).choices(eventOrders),
     )
     .option(
       '--independent',
@@ -47,6 +54,7 @@ export function importOptions({
   timeUnit,
   independent,
   failedCas,
+  order,
 }: GivenImport): ImportOptions {
   const mapping = { ...(columns && { columns }), ...(words && { words }), ...(timeUnit && { timeUnit }) };
   return {
@@ -54,6 +62,8 @@ export function importOptions({
     ...(Object.keys(mapping).length > 0 && { mapping }),
     ...(independent !== undefined && { independent }),
     ...(failedCas && { failedCas }),
+    ...(order && { order }),
+    onNote: (note) => process.stderr.write(`${note}\n`),
   };
 }
 

@@ -14,3 +14,6 @@ export class HistoryError extends Error {
     this.line = where.line;
   }
 }
+
+/** Thrown when an event has an earlier timestamp than the event before it. */
+export class TimeOrderError extends HistoryError {}

@@ -1,6 +1,6 @@
 import { type HistoryEvent, NEMESIS, type OperationError, type Value } from './event.js';
 import { eventOf } from './event-of.js';
-import { HistoryError } from './history-error.js';
+import { HistoryError, TimeOrderError } from './history-error.js';
 import { faultsOfNemesis } from './import/nemesis/faults.js';
 import type { FailedFault, History, Operation } from './operation.js';
 import { describePlace, placeOf } from './source-place.js';
@@ -60,7 +60,7 @@ export class HistoryBuilder {
       );
     }
     if (event.time < this.#endedAt) {
-      throw new HistoryError(
+      throw new TimeOrderError(
         placeOf(event),
         `time runs backwards: ${event.time} ns comes after ${this.#endedAt} ns.`,
       );

@@ -4,10 +4,12 @@ import { createGunzip, gunzipSync } from 'node:zlib';
 import type { HistoryEvent } from '../event.js';
 import { readEvents, readHistory } from '../jsonl.js';
 import type { History, Notations } from '../operation.js';
+import { TimeOrderError } from '../history-error.js';
 import { HistoryBuilder, HistoryError } from '../pair.js';
 import { isTooDeep, TOO_DEEP } from '../nesting.js';
 import { placeOf } from '../source-place.js';
 import { columnsOf, readCsv } from './csv.js';
+import { type EventOrder, orderEvents } from './event-order.js';
 import { withFamiliarValues } from './familiar-values.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { detectFormat, type FormatName, formats } from './format.js';
@@ -37,6 +39,13 @@ export interface ImportOptions {
    * happen.
    */
   readonly failedCas?: SourceRules['failedCas'];
+  /**
+   * What determines real-time order if timestamps decrease in the file. By default the events are sorted by timestamp
+   * if that is unambiguous, and the file is rejected otherwise.
+   */
+  readonly order?: EventOrder;
+  /** Called with a sentence for the user when events were sorted, or their timestamps were ignored. */
+  readonly onNote?: (note: string) => void;
 }
 
 /** Thrown when a file cannot be read as a history; the message says where, what was expected, and what there is. */
@@ -65,7 +74,15 @@ export async function importHistory(
   options: ImportOptions = {},
 ): Promise<{ readonly format: FormatName; readonly history: History }> {
   const format = await formatOf(path, options);
-  if (format === 'jsonl') return { format, history: await readHistory(path) };
+  if (format === 'jsonl') {
+    try {
+      return { format, history: await readHistory(path) };
+    } catch (error) {
+      // The streaming reader cannot sort. The general one, which holds all events in memory, can.
+      if (!(error instanceof TimeOrderError)) throw error;
+      return importHistory(path, { ...options, format: 'json' });
+    }
+  }
   const builder = new HistoryBuilder();
   const { events, notations } = await foreignEvents(path, format, options);
   for (const event of events) builder.add(event);
@@ -99,9 +116,11 @@ interface Parsed {
 function parseText(
   text: string,
   format: Exclude<FormatName, 'jsonl'>,
-  { mapping = {}, independent, failedCas }: ImportOptions,
+  { mapping = {}, independent, failedCas, order, onNote }: ImportOptions,
 ): Parsed {
-  const familiar = withFamiliarValues(readForeign(text, format, mapping));
+  const ordered = orderEvents(readForeign(text, format, mapping), order);
+  for (const note of ordered.notes) onNote?.(note);
+  const familiar = withFamiliarValues(ordered.events);
   const events = withInvocations(withProcesses(familiar.events));
   if (events.length === 0 && format === 'csv') requireColumns(columnsOf(text), mapping);
   if (events.length === 0 && format === 'jepsen-log' && text.trim() !== '') {
@@ -129,14 +148,17 @@ function readForeign(text: string, format: Exclude<FormatName, 'jsonl'>, mapping
   }
 }
 
-async function formatOf(path: string, { format, mapping, independent }: ImportOptions): Promise<FormatName> {
+async function formatOf(
+  path: string,
+  { format, mapping, independent, order }: ImportOptions,
+): Promise<FormatName> {
   if (format && format !== 'jsonl') return format;
   const beginning = await readBeginning(path);
   if (format) return /^\{[^\n]*"edn":\{/.test(beginning) ? 'json' : format;
   const isNamedOurs = beginning.trim() === '' || /\.jsonl(\.gz)?$/.test(path);
   const found = detectFormat(beginning) ?? (isNamedOurs ? 'jsonl' : undefined);
   if (!found) throw new ImportError(path, undefined, 'cannot tell what kind of history this is.');
-  return found === 'jsonl' && (mapping ?? independent) ? 'json' : found;
+  return found === 'jsonl' && (mapping ?? order ?? independent) ? 'json' : found;
 }
 
 async function readBeginning(path: string): Promise<string> {

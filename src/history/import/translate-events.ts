@@ -37,8 +37,9 @@ interface Open {
 }
 
 /**
- * Converts the events of a source to a history: indexes from 0, times that never run backwards, numbers for processes,
- * and a new number when a process continues after an unknown outcome.
+ * Converts the events of a source to a history: indexes from 0, numbers for processes, and a new number when a
+ * process continues after an unknown outcome. An event without a timestamp gets that of the event before it.
+ * @param given events in real-time order (see `orderEvents`)
  * @throws HistoryError when the events cannot be a history, with the line in the source
  */
 export function* translateEvents(
@@ -51,10 +52,9 @@ export function* translateEvents(
   const hasTimes = events.some(({ time }) => time !== undefined);
   const open = new Map<number, Open>();
   let index = 0;
-  let last = 0;
+  let time = 0;
   for (const event of events) {
-    last = Math.max(last, hasTimes ? Math.min(Math.round(event.time ?? 0), Number.MAX_SAFE_INTEGER) : index);
-    const time = last;
+    time = hasTimes ? Math.min(Math.round(event.time ?? time), Number.MAX_SAFE_INTEGER) : index;
     const place = sourceOf(event);
     const about = {
       ...(event.isUntimed && { untimed: true as const }),

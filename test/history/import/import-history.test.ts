@@ -56,7 +56,8 @@ describe('files', () => {
   ] as const)('events of a large %s file may have several lines', async (format, text) => {
     const header = format === 'csv' ? text.slice(0, text.indexOf('\n') + 1) : '';
     const path = file('lines', header + text.slice(header.length).repeat(3_000));
-    expect((await importHistory(path, { format })).history.operations).toHaveLength(3_000);
+    // The repeated events repeat their timestamps, too.
+    expect((await importHistory(path, { format, order: 'file' })).history.operations).toHaveLength(3_000);
   });
 
   test('events one by one', async () => {

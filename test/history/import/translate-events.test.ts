@@ -43,12 +43,9 @@ describe('Jepsen EDN', () => {
     expect(found).toEqual(operations);
   });
 
-  test('without times, positions are times; times that run backwards are held', () => {
-    const op = (type: string, time: string) => `{:type :${type}, :f :read, :value nil, :process 0${time}}`;
-    expect(read(op('invoke', '') + op('ok', '')).events.map(({ time }) => time)).toEqual([0, 1]);
-    expect(read(op('invoke', ' :time 9') + op('ok', ' :time 7')).events.map(({ time }) => time)).toEqual([
-      9, 9,
-    ]);
+  test('without times, positions are times', () => {
+    const op = (type: string) => `{:type :${type}, :f :read, :value nil, :process 0}`;
+    expect(read(op('invoke') + op('ok')).events.map(({ time }) => time)).toEqual([0, 1]);
   });
 
   test('the nemesis, with any value', () => {
