@@ -46,6 +46,8 @@ jobs:
       - run: node scripts/setup.js
       - uses: actions/download-artifact@v4
         with:
+          # The other jobs' artifacts are not shards of this campaign.
+          pattern: shard-*
           path: shards
       - run: npx splitbrain merge shards/*/* --out nightly
       - uses: actions/upload-artifact@v4

@@ -42,6 +42,7 @@ jobs:
       - run: npm ci
       - uses: actions/download-artifact@v4
         with:
+          pattern: shard-*
           path: shards
       # What earlier nights came to: of each its blob.json, which is all that the trend needs. The first night there is none.
       - uses: actions/cache/restore@v4
