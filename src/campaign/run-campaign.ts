@@ -1,5 +1,6 @@
 import { builtIn, type Catalogue } from '../run/catalogue.js';
 import type { Campaign, Shard } from './campaign.js';
+import { ReplicaError } from '../replica/replica-error.js';
 import { BegunSeeds } from './begun-seeds.js';
 import { hasSeed, taskNumber, tasksOf } from './campaign.js';
 import type { CampaignFolder } from './campaign-folder.js';
@@ -54,6 +55,7 @@ export interface CampaignResult {
  *
  * Seeds that were running when an earlier process ended come first, one at a time: most processes are killed from
  * outside, but one of these seeds may have crashed it.
+ * @throws ReplicaError if the target's code cannot be simulated, which says nothing about its guarantees
  */
 export async function runCampaign(options: RunCampaignOptions): Promise<CampaignResult> {
   const { campaign, shard, folder, runner, budgetMs = Infinity, signal, onReport } = options;
@@ -80,6 +82,11 @@ export async function runCampaign(options: RunCampaignOptions): Promise<Campaign
     if (signal?.aborted) {
       complete = false;
       return;
+    }
+    if (report.replicaError !== undefined) {
+      // The seed did not crash this process, so a resumed campaign need not run it in isolation.
+      begun.keepOnly([]);
+      throw new ReplicaError(`Seed ${report.seed}: ${report.replicaError}`);
     }
     folder.note(report);
     done.add(task.number);

@@ -41,7 +41,10 @@ export async function runSeed(task: SeedTask, catalogue: Catalogue = builtIn): P
       probes: probesOf(plan.target, run.probes),
     };
   } catch (error) {
-    return crashed(task, (error as Error).message, performance.now() - began);
+    const { name, message } = error as Error;
+    const report = crashed(task, message, performance.now() - began);
+    // By name, because a project's module may have another copy of the class.
+    return name === 'ReplicaError' ? { ...report, replicaError: message } : report;
   }
 }
 

@@ -30,6 +30,8 @@ export interface SeedReport {
   readonly beside?: readonly Guarantee[];
   /** The crash in a sentence: the run threw, took too long, ran out of memory, or differed when repeated. */
   readonly crash?: string;
+  /** Present if the target's code cannot be simulated: the message of the error, which ends the campaign. */
+  readonly replicaError?: string;
   /** The simulation's rolling hash over everything that happened; absent after a crash. */
   readonly hash?: string;
   /** Evidence for the promised guarantees and for faults, which the campaign adds up. */

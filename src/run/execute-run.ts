@@ -1,4 +1,5 @@
 import type { ClusterKind } from '../cluster/cluster.js';
+import { discardNodeFiles } from '../cluster/log-file.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
 import { runPlan, type Progress } from '../controller/run-plan.js';
@@ -101,6 +102,8 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
         );
         paced = { ...plan, quietMs, options: { ...plan.options, ...timeouts } };
         await cluster.stop();
+        // Nothing that the discarded cluster logged or stored is evidence about this run.
+        discardNodeFiles(folder.path);
         cluster = await create(paced);
         await cluster.start(signal);
       }

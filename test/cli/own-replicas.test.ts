@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
@@ -13,6 +15,25 @@ export default defineFault({ kind: 'own', ${inject} });`;
 const cwd = projectFolder({
   'right.ts': replica(''),
   'wrong.ts': replica('host.reveal({ key: "x" });'),
+  'awaits.ts': replica('void (async () => { await null; host.send("n1", { type: "copy" }); })();'),
+  // Blocks its event loop, so that the cluster is restarted with longer timeouts.
+  'slow.ts': `import { defineTarget, z } from 'splitbrain';
+const target = defineTarget({
+  name: 'slow',
+  options: z.strictObject({ timeoutMs: z.number().default(100) }),
+  start(host, { timeoutMs }) {
+    host.log('timeout ' + timeoutMs + (host.disk.read('data') === '' ? ' on an empty disk' : ' on a used disk'));
+    host.disk.append('data', 'used');
+    host.disk.sync('data', () => {});
+    const block = () => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 40);
+      host.after(1, block);
+    };
+    if (timeoutMs === 100) block();
+    return { receive: (from, { msg_id }) => host.send(from, { type: 'done', in_reply_to: msg_id, value: null }) };
+  },
+});
+export default { ...target, timeouts: ['timeoutMs'] };`,
   'async-inject.ts': fault('async inject() { return () => {}; }'),
   'async-heal.ts': fault('inject: () => async () => {}'),
 });
@@ -32,4 +53,25 @@ test.each([
   expect(err).toContain(`The fault "own" cannot be simulated: ${why}`);
   expect(err).toContain('--cluster processes');
   expect(code).toBe(254);
+});
+
+test.each([
+  ['test', '--seed', '1'],
+  ['torture', '--seeds', '4', '--workers', '1'],
+])('%s stops at an await in a simulated replica instead of blaming the replica', async (...command) => {
+  const { err, code } = await splitbrain([...command, '--target', './awaits.ts', '--faults', 'none'], {
+    cwd,
+  });
+  expect(err).toMatch(/used await or then\(\) at .*awaits\.ts:\d+.*--cluster processes/);
+  expect(code).toBe(254);
+});
+
+test('logs and data of a cluster that was discarded for being slow are not part of the run', async () => {
+  const options = '--cluster processes --nodes 1 --faults none --time-limit 200ms --settle 0ms --store slow';
+  const { err } = await splitbrain(['test', '--target', './slow.ts', ...options.split(' ')], { cwd });
+  expect(err).toContain('start again with longer timeouts');
+  const log = readFileSync(join(cwd, 'slow', 'latest', 'logs', 'n1.log'), 'utf8');
+  expect(log.match(/timeout \d+ .*/g)).toEqual([
+    expect.stringMatching(/^timeout (?!100 )\d+ on an empty disk/),
+  ]);
 });

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { logFileOf } from '../log-file.js';
-import { fileNameFor } from '../../file-name.js';
+import { dataDirOf, logFileOf } from '../log-file.js';
 import { type Cluster, CLIENTS, type FaultPort } from '../cluster.js';
 import { OPERATIONS_BEGIN, RealTime } from '../real-time.js';
 import type { Addresses } from '../relay/relay-network.js';
@@ -132,7 +131,7 @@ export function createLocalCluster(options: LocalClusterOptions): LocalCluster {
     }
   };
 
-  const folderOf = (node: string): string => join(dir, 'nodes', fileNameFor(node));
+  const folderOf = (node: string): string => dataDirOf(dir, node);
 
   const eachFolder = async (
     ids: readonly string[],

@@ -1,3 +1,4 @@
+import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
 import {
   NondeterminismError,
@@ -35,4 +36,33 @@ test('withForbiddenGlobals restores the globals if the action throws', () => {
     }),
   ).toThrow(RangeError);
   expect(Date.now()).toBeGreaterThan(0);
+});
+
+const deferrals: Record<string, () => unknown> = {
+  'await of a value': async () => await (1 as unknown as Promise<number>),
+  'await of a promise that a callback resolves': async () => await new Promise(() => {}),
+  'then()': () => Promise.resolve().then(() => {}),
+  'finally()': () => Promise.resolve().finally(() => {}),
+  'Promise.all()': () => Promise.all([1].map((value) => Promise.resolve(value))),
+  'for await': async () => {
+    for await (const value of [Promise.resolve(1)]) void value;
+  },
+  'process.nextTick()': () => process.nextTick(() => {}),
+};
+
+test.each(Object.entries(deferrals))('%s is an error that names the call site', (_name, defer) => {
+  const nextTick = Reflect.get(process, 'nextTick');
+  expect(() => withForbiddenGlobals(defer)).toThrow(/forbidden-globals\.test\.ts:\d+.*--cluster processes/);
+  expect(Reflect.get(process, 'nextTick')).toBe(nextTick);
+  expect(withForbiddenGlobals(() => 'unaffected')).toBe('unaffected');
+});
+
+test('code that runs to its end is allowed: an async function without await, and writing to a stream', () => {
+  const calls: string[] = [];
+  const stream = new Writable({ write: (chunk: Buffer, _, done) => (calls.push(chunk.toString()), done()) });
+  withForbiddenGlobals(() => {
+    void (async () => calls.push('async'))();
+    stream.write('written', () => {});
+  });
+  expect(calls).toEqual(['async', 'written']);
 });

@@ -195,10 +195,12 @@ async function crashOf(simulation: Simulation): Promise<string> {
 }
 
 describe('replicas', () => {
-  test('a replica that uses a source of nondeterminism fails with an error that names the replacement', async () => {
+  test('a replica that uses a source of nondeterminism stops the run with an error that names the replacement', async () => {
     const cheat: StartReplica = () => ({ receive: () => void Date.now() });
     const simulation = started({}, cheat);
-    expect(await crashOf(simulation)).toMatch(/^n1: Date is not available.*host\.clock\.wall\(\)/);
+    await expect(tell(simulation, 'n1', 'x')).rejects.toThrow(
+      /^Date is not available.*host\.clock\.wall\(\)/,
+    );
   });
 
   test('a replica that changes a message fails if messages are frozen', async () => {
