@@ -36,7 +36,7 @@ const shortRealTime = [
 const large = [
   'packages/porcupine-ts/test/{explain,larger-histories,planted-violations,queue-order,set-order}.test.ts',
   'packages/porcupine-ts/test/models/*.test.ts',
-  'test/campaign/{run-campaign,run-seed,search-simulation,shrink}.test.ts',
+  'test/campaign/{known-failures,preconditions,run-campaign,run-seed,search-simulation,shrink}.test.ts',
   'test/checkers/{lattice,planted-anomalies,reference,witness}.test.ts',
   'test/checkers/collections/set-full.test.ts',
   'test/checkers/staleness/reference.test.ts',

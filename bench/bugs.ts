@@ -81,7 +81,15 @@ function shortfalls(findsByBug: ReadonlyMap<Bug, readonly Find[]>): string[] {
     median(shrunk.map(([, finds]) => middle(finds, at))),
   );
   const slow = shrunk.filter(([, finds]) => middle(finds, 2) >= GOAL.seconds).map(([bug]) => nameOf(bug));
+  const unsound = shrunk.flatMap(([bug, finds]) =>
+    shrunkOf(finds)
+      .filter(({ withoutBug }) => withoutBug.length > 0)
+      .map(
+        ({ withoutBug }) => `${nameOf(bug)}: a shrunk plan fails without the bug: ${withoutBug.join(' ')}`,
+      ),
+  );
   return [
+    ...unsound,
     ...(operations > GOAL.operations || faults > GOAL.faults
       ? [`the minima have ${operations} operations and ${faults} faults, in the median over bugs`]
       : []),

@@ -1,6 +1,6 @@
-// Runs searches for planted bugs, one at a time, in a process of its own, because CPU time is measured for each process.
+// Finds a planted bug with a campaign, shrinks the failure, and checks that the result is a true counterexample.
 import { builtIn } from '../src/run/catalogue.js';
-import { type Campaign, tasksOf } from '../src/campaign/campaign.js';
+import { type Campaign, taskNumber } from '../src/campaign/campaign.js';
 import type { Failure } from '../src/campaign/failure.js';
 import { cellsOf } from '../src/campaign/matrix.js';
 import { reproduce } from '../src/campaign/reproduce.js';
@@ -10,6 +10,7 @@ import type { Plan } from '../src/plan/plan.js';
 import { planSize } from '../src/plan/shrinking/plan-size.js';
 import { defaultFaultsWith } from '../src/run/possible-faults.js';
 import { drawPlan } from '../src/run/draw-plan.js';
+import { judgeSimulated } from '../src/run/judge-simulated.js';
 import { serves } from '../src/run/possible-settings.js';
 import { defaultSettings } from '../src/run/settings.js';
 import { workloads } from '../workloads/registry.js';
@@ -26,13 +27,23 @@ export interface Search {
   readonly campaign: number;
   /** True if the failure that is found is also shrunk. */
   readonly shrinks: boolean;
+  /** Number of the first seed to try, from 0. */
+  readonly firstSeed?: number;
+  /** Maximum number of runs for shrinking. */
+  readonly maxRuns?: number;
 }
 
 /** A planted bug that a campaign found, and the size of its shrunk failure. */
 export interface Find {
   readonly seeds: number;
   readonly kind: string;
-  readonly shrunk?: { readonly operations: number; readonly faults: number; readonly seconds: number };
+  readonly shrunk?: {
+    readonly operations: number;
+    readonly faults: number;
+    readonly seconds: number;
+    /** Why the shrunk plan fails without the bug; empty for a true counterexample. */
+    readonly withoutBug: readonly string[];
+  };
 }
 
 const inline: CandidateRunner = { workers: 1, reproduce };
@@ -51,38 +62,44 @@ function campaignOf({ target, bug, campaign }: Search): Campaign {
     { ...settings, faults: defaultFaultsWith(settings) },
     { workloads: served.map((workload) => workload.name) },
   );
-  return { seed: `planted ${campaign}`, cells, seeds: MOST_SEEDS, swarm: true };
+  return { seed: `planted ${campaign}`, cells, swarm: true };
 }
 
 /** Returns the first seed that breaks a promise, with the number of seeds until then. */
 async function firstFailure(
   campaign: Campaign,
+  firstSeed = 0,
 ): Promise<{ readonly seeds: number; readonly plan: Plan; readonly failure: Failure } | undefined> {
-  let seeds = 0;
-  for (const task of tasksOf(campaign, { index: 1, count: 1 })) {
-    seeds++;
+  for (let number = firstSeed; number < firstSeed + MOST_SEEDS; number++) {
+    const task = taskNumber(campaign, number);
     const [failure] = (await runSeed(task)).failures;
-    if (failure) return { seeds, plan: drawPlan(task.settings), failure };
+    if (failure) return { seeds: number + 1, plan: drawPlan(task.settings), failure };
   }
   return undefined;
 }
 
-async function find(search: Search): Promise<Find | null> {
-  const found = await firstFailure(campaignOf(search));
+/**
+ * Runs a search; resolves to `null` if no seed shows the bug.
+ * @throws Error if the failing plan or the shrunk plan does not fail when it is run again
+ */
+export async function find(search: Search): Promise<Find | null> {
+  const found = await firstFailure(campaignOf(search), search.firstSeed);
   if (!found) return null;
   const { seeds, plan, failure } = found;
   if (!search.shrinks) return { seeds, kind: failure.kind };
   const began = process.cpuUsage();
-  const shrunk = await shrink({ plan, failure, runner: inline, maxRuns: MOST_RUNS });
+  const shrunk = await shrink({ plan, failure, runner: inline, maxRuns: search.maxRuns ?? MOST_RUNS });
   if (!shrunk) throw new Error(`${search.bug}: seed ${plan.seed} did not fail a second time`);
   const { user, system } = process.cpuUsage(began);
   const { operations, faults } = planSize(shrunk.plan);
-  return { seeds, kind: failure.kind, shrunk: { operations, faults, seconds: (user + system) / 1e6 } };
+  if (!(await reproduce({ plan: shrunk.plan, failure, neighbours: [0] }))) {
+    throw new Error(`${search.bug}: the shrunk plan of seed ${plan.seed} does not show ${failure.kind}`);
+  }
+  const { verdict } = await judgeSimulated({ ...shrunk.plan, bugs: [] }, { promisedOnly: true });
+  const withoutBug = verdict.valid === false ? verdict.reasons : [];
+  return {
+    seeds,
+    kind: failure.kind,
+    shrunk: { operations, faults, seconds: (user + system) / 1e6, withoutBug },
+  };
 }
-
-process.on('message', (search: Search) => {
-  find(search).then(
-    (found) => process.send?.({ found }),
-    (error: Error) => process.send?.({ error: error.message }),
-  );
-});

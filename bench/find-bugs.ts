@@ -38,7 +38,7 @@ export async function findBugs(
     return found === undefined;
   });
   const work = async (): Promise<void> => {
-    const child = fork(fileURLToPath(new URL('find-bug.js', import.meta.url)));
+    const child = fork(fileURLToPath(new URL('find-bug-worker.js', import.meta.url)));
     const end = (): void => void child.kill();
     signal.addEventListener('abort', end);
     try {

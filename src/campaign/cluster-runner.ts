@@ -1,6 +1,5 @@
 import { rmSync } from 'node:fs';
 import type { CampaignFolder } from './campaign-folder.js';
-import { ownFailures } from '../checkers/own-failures.js';
 import { crashed, probesOf, seedReport } from './run-seed.js';
 import type { SeedReport, SeedTask } from './seed-task.js';
 import { ExistingClusterError } from '../cluster/existing/existing-error.js';
@@ -67,9 +66,8 @@ export class ClusterRunner {
       });
       const { history, verdict } = await checkStage(folder, plan, catalogue);
       const wallMs = performance.now() - began;
-      const crash = ownFailures(history)[0]?.text;
       const report: SeedReport = {
-        ...seedReport(task, plan, { history, verdict, wallMs, crash }),
+        ...seedReport(task, plan, { history, verdict, wallMs }),
         probes: probesOf(plan.target, {
           ...Object.fromEntries((catalogue.target(plan.target).probes ?? []).map((name) => [name, 0])),
           ...countProbes(readNodeLogs(folder.logs).map(({ text }) => text)),

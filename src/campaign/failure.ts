@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { fileNameSchema } from '../file-name.js';
 import type { Anomaly, AnomalyKind, Guarantee } from '../checkers/checker.js';
 import { guaranteeSchema } from '../checkers/guarantee-schema.js';
+import { weakerThan } from '../checkers/lattice.js';
 import type { Verdict } from '../checkers/verdict.js';
 import type { History, Operation } from '../history/operation.js';
 
@@ -14,6 +15,8 @@ export interface Failure {
    * Shape of the smallest anomaly: its operations by name and the number of processes, such as `2 write, 1 read by 2`.
    */
   readonly shape: string;
+  /** Other claims that anomalies of this kind violated, except those whose violation follows from one that is listed. */
+  readonly alsoViolates?: readonly Guarantee[];
 }
 
 /** Schema of a failure in a file. */
@@ -21,6 +24,7 @@ export const failureSchema = z.looseObject({
   guarantee: guaranteeSchema,
   kind: fileNameSchema,
   shape: z.string(),
+  alsoViolates: z.array(guaranteeSchema).optional(),
 });
 
 /** Maximum number of operations that are counted by name; larger anomalies are distinguished by their size alone. */
@@ -33,7 +37,16 @@ export function failuresOf({ judgements }: Verdict, { operations }: History): Fa
   for (const { guarantee, promise, holds, anomalies } of judgements) {
     if (!promise || holds !== false) continue;
     for (const anomaly of anomalies) {
-      if (kinds.has(anomaly.kind)) continue;
+      const first = kinds.get(anomaly.kind);
+      if (first) {
+        const { alsoViolates = [] } = first;
+        const follows = (listed: Guarantee): boolean =>
+          listed === guarantee || weakerThan(guarantee).has(listed);
+        if (![first.guarantee, ...alsoViolates].some(follows)) {
+          kinds.set(anomaly.kind, { ...first, alsoViolates: [...alsoViolates, guarantee] });
+        }
+        continue;
+      }
       if (byIndex.size === 0) for (const operation of operations) byIndex.set(operation.index, operation);
       kinds.set(anomaly.kind, { guarantee, kind: anomaly.kind, shape: shapeOf(anomaly, byIndex) });
     }

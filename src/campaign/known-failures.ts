@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Failure } from './failure.js';
+import type { SeedReport } from './seed-task.js';
 
 /** Schema of a known failure, in a config file and in the files of a campaign. */
 export const knownFailureSchema = z
@@ -33,10 +34,10 @@ export interface KnownFailure {
 }
 
 /** The properties of a failure that tell whether it is a known one. */
-interface Occurrence {
+export interface Occurrence {
   readonly cell: string;
-  readonly failure?: Failure | undefined;
-  readonly crash?: string | undefined;
+  readonly failure?: Failure;
+  readonly crash?: string;
 }
 
 /** Returns whether an entry of the list describes this failure, whatever the day. */
@@ -55,23 +56,35 @@ export interface KnownFailures {
 
 /** The entry of the list that covers a failure. */
 export interface KnownMark {
-  /** Entry that describes a failure of the same seed; absent for a new failure. */
+  /** Entry that describes the failure; absent for a new failure. */
   readonly known?: KnownFailure;
   /** Such an entry whose last day was before the campaign; absent where `known` is set. */
   readonly overdue?: KnownFailure;
 }
 
-/**
- * Returns the mark of all failures that one seed showed. One bug breaks several guarantees, some of them rarely, so a
- * failure counts as known in every seed that shows a known one.
- */
-export function markOf(
-  occurrences: readonly Occurrence[],
-  { knownFailures = [], startedAt }: KnownFailures,
-): KnownMark {
-  const entries = knownFailures.filter((one) => occurrences.some((occurrence) => describes(one, occurrence)));
+/** Returns the mark of one failure or crash. An entry covers nothing else, not even in the same seed. */
+function markOf(occurrence: Occurrence, { knownFailures = [], startedAt }: KnownFailures): KnownMark {
+  const entries = knownFailures.filter((entry) => describes(entry, occurrence));
   const known = entries.find(({ until }) => startedAt.slice(0, 10) <= until);
   if (known) return { known };
   const [overdue] = entries;
   return overdue ? { overdue } : {};
+}
+
+/**
+ * Lists the failures and crashes of a seed, each with its mark. A kind of anomaly is normally listed under one guarantee. If
+ * the entry for it names that guarantee, the unrelated guarantees that it also violates are listed as failures of their own.
+ */
+export function markedOccurrences(
+  { cell, failures, crash, otherCrashes = [] }: SeedReport,
+  known: KnownFailures = { startedAt: '' },
+): (Occurrence & KnownMark)[] {
+  const marked = (occurrence: Occurrence) => ({ ...occurrence, ...markOf(occurrence, known) });
+  const anomalies = failures.flatMap(({ alsoViolates = [], ...failure }) => {
+    const first = marked({ cell, failure });
+    const others = first.known?.guarantee === undefined ? [] : alsoViolates;
+    return [first, ...others.map((guarantee) => marked({ cell, failure: { ...failure, guarantee } }))];
+  });
+  const crashes = crash === undefined ? [] : [crash, ...otherCrashes];
+  return [...anomalies, ...crashes.map((message) => marked({ cell, crash: message }))];
 }

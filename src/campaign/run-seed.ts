@@ -1,4 +1,3 @@
-import { ownFailures } from '../checkers/own-failures.js';
 import type { Verdict } from '../checkers/verdict.js';
 import { violatedBeside } from '../checkers/violated-beside.js';
 import type { History } from '../history/operation.js';
@@ -27,7 +26,7 @@ export async function runSeed(task: SeedTask, catalogue: Catalogue = builtIn): P
       promisedOnly: !twice,
       catalogue,
     });
-    let crash = ownFailures(history)[0]?.text;
+    let crash: string | undefined;
     if (twice || verdict.valid === false) {
       const again = await simulate(plan, catalogue.target(plan.target), { faults: catalogue });
       if (again.hash !== run.hash) {
@@ -52,8 +51,14 @@ export async function runSeed(task: SeedTask, catalogue: Catalogue = builtIn): P
 export function seedReport(
   { number, cell, settings, canary }: SeedTask,
   plan: Plan,
-  { history, verdict, wallMs, crash }: JudgedRun,
+  { history, verdict, wallMs, crash: outsideVerdict }: JudgedRun,
 ): SeedReport {
+  const [crash, ...otherCrashes] = [
+    ...(outsideVerdict === undefined ? [] : [outsideVerdict]),
+    ...verdict.causes
+      .filter(({ valid, kind }) => valid === false && kind !== 'violation')
+      .map(({ text }) => text),
+  ];
   const { valid, evidence } = seedOutcome(verdict, plan.minEvidence);
   const beside = violatedBeside(verdict).map(({ guarantee }) => guarantee);
   return {
@@ -66,6 +71,7 @@ export function seedReport(
     ...(beside.length > 0 && { beside }),
     evidence,
     ...(crash !== undefined && { crash }),
+    ...(otherCrashes.length > 0 && { otherCrashes }),
     operations: history.operations.length,
     simulatedMs: Math.round(history.endedAt / 1e6),
     wallMs,
@@ -78,7 +84,7 @@ interface JudgedRun {
   readonly history: History;
   readonly verdict: Verdict;
   readonly wallMs: number;
-  /** The reason why the run counts as crashed, if it does. */
+  /** A reason why the run counts as crashed that its verdict does not have. */
   readonly crash?: string | undefined;
 }
 

@@ -12,6 +12,7 @@ export const seedReportSchema = z.looseObject({
   canary: z.literal(true).optional(),
   failures: z.array(failureSchema),
   crash: z.string().optional(),
+  otherCrashes: z.array(z.string()).optional(),
   evidence: z.record(z.string(), z.looseObject({ met: count, needed: count })),
   operations: count,
   simulatedMs: count,

@@ -32,6 +32,8 @@ export interface SeedReport {
   readonly crash?: string;
   /** Present if the target's code cannot be simulated: the message of the error, which ends the campaign. */
   readonly replicaError?: string;
+  /** Further crashes in the same run, so that a known crash does not hide them. */
+  readonly otherCrashes?: readonly string[];
   /** The simulation's rolling hash over everything that happened; absent after a crash. */
   readonly hash?: string;
   /** Evidence for the promised guarantees and for faults, which the campaign adds up. */

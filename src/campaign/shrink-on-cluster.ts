@@ -68,7 +68,7 @@ export async function shrinkOnCluster(options: ClusterShrinkOptions): Promise<Sh
     return undefined;
   };
   const search = (from: Plan): Promise<Shrunk | undefined> =>
-    shrink({ ...options, plan: from, runner: { workers, reproduce }, patience: TRIES });
+    shrink({ ...options, plan: from, runner: { workers, reproduce }, patience: TRIES, realTime: true });
   try {
     const untilMs = momentOf(failure, options.seen) + AFTERMATH_MS;
     const shorter =

@@ -7,6 +7,7 @@ import { simplifications } from '../plan/shrinking/simplifications.js';
 import { tidyPlan } from '../plan/shrinking/tidy-plan.js';
 import { varyPlan } from '../plan/vary-plan.js';
 import { optionsFor } from './options-for.js';
+import { preconditionsOf } from './preconditions.js';
 import { smallerTunings } from './smaller-tunings.js';
 import type { FailureKind, ReproduceTask, Sighting } from './reproduce.js';
 
@@ -27,6 +28,8 @@ export interface ShrinkOptions {
    * since simulations are cheap.
    */
   readonly patience?: number;
+  /** True if candidates run on a real cluster. */
+  readonly realTime?: boolean;
   /** Maximum number of runs, approximately. Unlike a time limit it gives the same result on every machine. */
   readonly maxRuns?: number;
   /**
@@ -89,7 +92,7 @@ const ROUNDS_OF_NUMBERS = 3;
 /**
  * Searches for a simpler plan that fails in the same way: large cuts first, then simpler settings, then fast-check's
  * shrinking of each part, in rounds until nothing helps. Without a time limit the result depends on plan and failure
- * alone, not on the number of threads.
+ * alone, not on the number of threads. Candidates that break a precondition of the violated claim are never run.
  * @returns undefined when the plan itself does not fail in this way under its own seed
  */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk | undefined> {
@@ -120,6 +123,7 @@ class Search {
   #hash = '';
   readonly #options: ShrinkOptions;
   readonly #began = performance.now();
+  readonly #keepsPreconditions: (candidate: Plan) => boolean;
   #plan: Plan;
   #runs = 0;
   /** Plans that did not fail, as text without their seeds, with the number of neighbours tried. */
@@ -128,7 +132,9 @@ class Search {
 
   constructor(options: ShrinkOptions) {
     this.#options = options;
-    this.#plan = options.plan;
+    const { plan, failure, realTime = false, catalogue = builtIn } = options;
+    this.#plan = plan;
+    this.#keepsPreconditions = preconditionsOf({ plan, guarantee: failure.guarantee, realTime }, catalogue);
   }
 
   /** Continues from the neighbour of a plan that showed the failure. */
@@ -246,7 +252,7 @@ class Search {
         if (!candidate) continue;
         const plan = tidyPlan(candidate);
         const text = textOf(plan);
-        if (text === ownText || plan.clients.length === 0) continue;
+        if (text === ownText || plan.clients.length === 0 || !this.#keepsPreconditions(plan)) continue;
         const neighbours = this.#untried(text);
         if (neighbours.length === 0) continue;
         const task = { plan, failure, neighbours };

@@ -1,6 +1,6 @@
 import { type EvidenceByName, summedEvidence, thinEvidence } from './evidence.js';
 import type { Failure } from './failure.js';
-import { type KnownFailures, type KnownMark, markOf } from './known-failures.js';
+import { type KnownFailures, type KnownMark, markedOccurrences } from './known-failures.js';
 import type { SeedReport } from './seed-task.js';
 
 /** Number of seeds by outcome. */
@@ -183,17 +183,21 @@ export function campaignVerdict({
 }
 
 function failuresIn(report: SeedReport, knownFailures?: KnownFailures): Record<string, FailureTally> {
-  const { cell, failures, crash, number, seed, operations, simulatedMs } = report;
+  const { cell, number, seed, operations, simulatedMs } = report;
   const kept: KeptSeed = { number, seed, operations, simulatedMs };
-  const occurrences = [...failures.map((failure) => ({ cell, failure })), { cell, crash }];
-  const mark = knownFailures && markOf(occurrences, knownFailures);
-  const about = { cell, seeds: 1, first: number, smallest: kept, fastest: kept, ...mark };
   const found: Record<string, FailureTally> = {};
-  for (const failure of failures) {
-    found[[cell, failure.guarantee, failure.kind, failure.shape].join(' | ')] = { ...about, failure };
+  for (const occurrence of markedOccurrences(report, knownFailures)) {
+    const { failure, crash = '', known } = occurrence;
+    // Messages of the same crash differ only in numbers, such as times.
+    const parts = failure
+      ? [failure.guarantee, failure.kind, failure.shape]
+      : ['crash', crash.replace(/\d+/g, '#')];
+    const name = [cell, ...parts].join(' | ');
+    const earlier = found[name];
+    // Of two crashes that differ only in numbers, an entry may describe just one.
+    if (earlier && (known || !earlier.known)) continue;
+    found[name] = { seeds: 1, first: number, smallest: kept, fastest: kept, ...occurrence };
   }
-  // Messages of the same crash differ only in numbers, such as times.
-  if (crash !== undefined) found[`${cell} | crash | ${crash.replace(/\d+/g, '#')}`] = { ...about, crash };
   return found;
 }
 

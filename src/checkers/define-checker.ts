@@ -98,7 +98,7 @@ export function defineChecker<
       const anomalies = findings.anomalies.map((one) => completed(one, guarantee));
       const found = {
         guarantee,
-        anomalies: smallestFirst(anomalies).slice(0, settings.maxAnomalies),
+        anomalies: limited(smallestFirst(anomalies), settings.maxAnomalies),
         anomalyCount: findings.count ?? anomalies.length,
         evidence: { chances, what: foreign.length > 0 ? NOT_LOOKED_FOR : what },
         ...(facts && { facts }),
@@ -167,4 +167,13 @@ function tooLittle(chances: number, what: string, { minEvidence }: CheckSettings
 function smallestFirst(anomalies: readonly Anomaly[]): Anomaly[] {
   const end = ({ operations }: Anomaly): number => operations.at(-1) ?? 0;
   return [...anomalies].sort((a, b) => a.operations.length - b.operations.length || end(a) - end(b));
+}
+
+/** Keeps at most `max` anomalies, in order. The first of each kind takes precedence, so that a frequent kind hides no other. */
+function limited(anomalies: readonly Anomaly[], max: number): readonly Anomaly[] {
+  if (anomalies.length <= max) return anomalies;
+  const firsts = new Map<AnomalyKind, Anomaly>();
+  for (const anomaly of anomalies) if (!firsts.has(anomaly.kind)) firsts.set(anomaly.kind, anomaly);
+  const kept = new Set([...new Set([...firsts.values(), ...anomalies.slice(0, max)])].slice(0, max));
+  return anomalies.filter((anomaly) => kept.has(anomaly));
 }

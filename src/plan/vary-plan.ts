@@ -1,5 +1,5 @@
 import { mapOperations } from './shrinking/map-operations.js';
-import type { Plan } from './plan.js';
+import type { Plan, PlannedFault } from './plan.js';
 import { stream } from './stream.js';
 
 /**
@@ -32,6 +32,20 @@ function withOtherTimes(plan: Plan): Plan {
     const wanted = Math.round((atMs + (2 * unit() - 1) * scaleMs) * 10) / 10;
     return Math.max(leastMs, Math.min(wanted, Math.max(atMs, plan.timeLimitMs - 1)));
   };
+  /** End of the latest fault of each kind, after its shift. */
+  const freeFrom = new Map<string, number>();
+  /** Faults of one kind stay apart and within the time limit, and a final fault stays at the end: claims rely on that. */
+  const movedFault = (fault: PlannedFault): PlannedFault => {
+    const { kind, atMs, durationMs } = fault;
+    const wantedMs = moved(atMs);
+    if (atMs >= plan.timeLimitMs) return fault;
+    const later = plan.faults.filter((other) => other.kind === kind && other.atMs > atMs);
+    const latestMs = Math.min(plan.timeLimitMs, ...later.map((other) => other.atMs)) - durationMs;
+    const fits = wantedMs >= (freeFrom.get(kind) ?? 0) && wantedMs <= latestMs;
+    const startMs = fits ? wantedMs : atMs;
+    freeFrom.set(kind, startMs + durationMs);
+    return { ...fault, atMs: startMs };
+  };
   let lastMs = 0;
   const firsts = new Set(plan.clients.map(({ operations }) => operations[0]));
   return {
@@ -39,6 +53,6 @@ function withOtherTimes(plan: Plan): Plan {
       lastMs = moved(operation.atMs, firsts.has(operation) ? 0 : lastMs);
       return { ...operation, atMs: lastMs };
     }),
-    faults: plan.faults.map((fault) => ({ ...fault, atMs: moved(fault.atMs) })),
+    faults: plan.faults.map(movedFault),
   };
 }

@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
+import { tasksOf } from '../../src/campaign/campaign.js';
 import { type KnownFailure, knownFailureSchema } from '../../src/campaign/known-failures.js';
+import { cellsOf } from '../../src/campaign/matrix.js';
+import { runSeed } from '../../src/campaign/run-seed.js';
 import type { SeedReport } from '../../src/campaign/seed-task.js';
 import { merged, newFailures, type Tally, tallied, verdictOf } from '../../src/campaign/tally.js';
+import { defineChecker } from '../../src/checkers/define-checker.js';
+import { defaultFaultsWith } from '../../src/run/possible-faults.js';
+import { defaultSettings } from '../../src/run/settings.js';
+import { makeHistory } from '../checkers/make-history.js';
 
 const issue = 'https://example.org/issues/12';
 const until = '2027-01-31';
@@ -53,13 +60,72 @@ test('known failures do not fail a campaign until their last day is over', () =>
   expect(Object.values(after.failures)).toMatchObject([{ overdue: { issue } }, { overdue: { issue } }]);
 });
 
-test('a failure is known if it occurs only in seeds that show a known one, whichever shards ran them', () => {
+test('a known failure covers no other kind of anomaly in its seed, whichever shards ran it', () => {
   const known = { knownFailures: [{ kind: 'lost-write', issue, until }], startedAt };
-  const together = seed(2, 'a', { failures: [stale, lost] });
-  const alone = seed(4, 'a', { failures: [stale] });
-  expect(kindsIn(tallied([together], known))).toEqual([]);
-  expect(kindsIn(tallied([together, alone], known))).toEqual(['stale-read']);
-  expect(kindsIn(merged(tallied([alone], known), tallied([together], known)))).toEqual(['stale-read']);
+  const sameGuarantee = { ...lost, kind: 'thin-air-read' } as const;
+  const together = seed(2, 'a', { failures: [stale, lost, sameGuarantee], crash: 'n1 panicked' });
+  const expected = ['stale-read', 'thin-air-read', 'crash'];
+  expect(kindsIn(tallied([together], known))).toEqual(expected);
+  const shards = [tallied([seed(4, 'a', { failures: [lost] })], known), tallied([together], known)] as const;
+  expect(kindsIn(merged(...shards))).toEqual(expected);
+  expect(verdictOf(merged(...shards))).toBe(false);
+});
+
+test('a known crash covers no anomaly and no other crash in its seed', () => {
+  const known = { knownFailures: [{ crash: 'disk of n3', issue, until }], startedAt };
+  const crash = 'The disk of n3 is full.';
+  const newCrashes = (otherCrashes: string[]) =>
+    newFailures(tallied([seed(0, 'a', { crash, otherCrashes })], known)).map((failure) => failure.crash);
+  expect(kindsIn(tallied([seed(0, 'a', { crash, failures: [lost] })], known))).toEqual(['lost-write']);
+  expect(newCrashes([crash])).toEqual([]);
+  expect(newCrashes(['n1 panicked'])).toEqual(['n1 panicked']);
+  expect(newCrashes(['The disk of n2 is full.'])).toEqual(['The disk of n2 is full.']);
+});
+
+test('an entry that names a guarantee does not cover its kind of anomaly under an unrelated one', () => {
+  const both = [seed(0, 'a', { failures: [{ ...lost, alsoViolates: ['convergence'] }] })];
+  const newGuarantees = (...guarantees: (string | undefined)[]) => {
+    const knownFailures = guarantees.map((guarantee) => ({ kind: 'lost-write', guarantee, issue, until }));
+    return newFailures(tallied(both, { knownFailures, startedAt })).map(({ failure }) => failure?.guarantee);
+  };
+  expect(newGuarantees('durability')).toEqual(['convergence']);
+  expect(newGuarantees('durability', 'convergence')).toEqual([]);
+  expect(newGuarantees(undefined)).toEqual([]);
+});
+
+test('a frequent known anomaly does not push a rare one beyond the limit on anomalies', () => {
+  const checker = defineChecker({
+    guarantee: 'durability',
+    title: 'Two kinds',
+    meaning: 'Finds many small anomalies of one kind and a large one of another.',
+    what: 'operations',
+    find: () => ({
+      chances: 1,
+      anomalies: [
+        ...Array.from({ length: 50 }, (_, index) => ({ kind: 'stale-read', operations: [index] })),
+        { kind: 'lost-write', operations: [60, 61, 62] },
+      ],
+    }),
+  });
+  const { anomalies } = checker.check(makeHistory(), { minEvidence: 1, maxAnomalies: 3 });
+  expect(anomalies.map(({ kind }) => kind)).toEqual(['stale-read', 'stale-read', 'lost-write']);
+});
+
+test('a new lost write fails a campaign in which every seed also has a known stale read', async () => {
+  const seedsWith = (bugs: string[]): Promise<SeedReport[]> => {
+    const base = { ...defaultSettings, nodes: 3, workload: 'session', timeLimitMs: 2_000, bugs, seed: 'n3' };
+    const cells = cellsOf({ ...base, faults: defaultFaultsWith(base) });
+    const tasks = tasksOf({ seed: 'n3', cells, seeds: 8, swarm: true }, { index: 1, count: 1 });
+    return Promise.all([...tasks].map((task) => runSeed(task)));
+  };
+  const oneBug = await seedsWith(['read-one']);
+  const kinds = [...new Set(kindsIn(tallied(oneBug)))];
+  expect(kinds).toContain('stale-read');
+  const known = { knownFailures: kinds.map((kind) => ({ kind, issue, until })), startedAt };
+  expect(kindsIn(tallied(oneBug, known))).toEqual([]);
+  const twoBugs = tallied(await seedsWith(['read-one', 'local-counter']), known);
+  expect(kindsIn(twoBugs)).toContain('lost-write');
+  expect(verdictOf(twoBugs)).toBe(false);
 });
 
 test.each([

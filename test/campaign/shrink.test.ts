@@ -52,8 +52,7 @@ describe('shrink', () => {
       const least = shrunk?.plan as Plan;
       expect(planSize(least).operations).toBeLessThanOrEqual(4);
       expect(planSize(least).faults).toBeLessThanOrEqual(2);
-      // Neither failure needs a long pause before the final reads.
-      expect(least.quietMs).toBeLessThanOrEqual(100);
+      expect(least.quietMs).toBe(plan.quietMs);
       const stored = parsePlan(JSON.stringify(least));
       expect(stored).toEqual(least);
       expect((await simulate(stored, builtIn.target(stored.target))).hash).toBe(shrunk?.hash);

@@ -25,8 +25,10 @@ export function withSmallestWitnesses(find: Find): RegisterCheckerDraft['find'] 
     if (areSmallest || !findings.anomalies.some(hasDetours)) return findings;
     const operations = operationsByIndex(registers, findings.anomalies);
     const told = new Map<string, Anomaly>();
+    const kinds = new Set<string>();
     for (const anomaly of findings.anomalies) {
-      if (told.size >= settings.maxAnomalies) break;
+      if (told.size >= settings.maxAnomalies && kinds.has(anomaly.kind)) continue;
+      kinds.add(anomaly.kind);
       const given = anomaly.operations.map((index) => operations.get(index) as Operation);
       const smallest = hasDetours(anomaly) ? smallestOf(anomaly, given, find) : anomaly;
       const name = `${smallest.kind} ${[...smallest.operations].sort((a, b) => a - b).join()}`;

@@ -33,7 +33,6 @@ export type CutStep = (plan: Plan) => Iterable<Edit>;
 /** Cuts that remove an eighth or more: few enough to try each on many neighbours. */
 export function largeCuts({ optionsFor, simplerOptions, known }: AboutTarget): readonly CutStep[] {
   return [
-    quietCut,
     windowCuts,
     optionCuts(simplerOptions),
     (plan) => keyCuts(plan, EIGHTHS),
@@ -50,7 +49,6 @@ export function largeCuts({ optionsFor, simplerOptions, known }: AboutTarget): r
  */
 export function allCuts({ optionsFor, simplerOptions, known }: AboutTarget): readonly CutStep[] {
   return [
-    quietCut,
     windowCuts,
     optionCuts(simplerOptions),
     keyCuts,
@@ -62,17 +60,6 @@ export function allCuts({ optionsFor, simplerOptions, known }: AboutTarget): rea
     clientMerges,
     pairCuts,
   ];
-}
-
-/** Milliseconds that a shortened final pause leaves replicas to receive the last updates. */
-const SHORT_QUIET_MS = 100;
-
-/**
- * Shortens the pause before the final reads. It is by far the longest part of a small plan, and few failures need it:
- * without it each run is faster.
- */
-function* quietCut(): Iterable<Edit> {
-  yield (plan) => ({ ...plan, quietMs: Math.min(plan.quietMs, SHORT_QUIET_MS) });
 }
 
 /** Simplifies the target's options: what they make happen sooner shows in fewer operations. */
@@ -181,6 +168,14 @@ function* clientMerges({ clients }: Plan): Iterable<Edit> {
         const taking = plan.clients.find(({ operations }) => operations[0] === taker);
         if (!giving || !taking || giving === taking || giving.user !== taking.user) return undefined;
         const operations = [...taking.operations, ...giving.operations].sort((a, b) => a.atMs - b.atMs);
+        // A conditional operation must still follow the operation whose result it depends on.
+        const isSeparated = [taking, giving].some(({ operations: own }) =>
+          own.some(
+            (operation, index) =>
+              operation.ifFound && operations[operations.indexOf(operation) - 1] !== own[index - 1],
+          ),
+        );
+        if (isSeparated) return undefined;
         return {
           ...plan,
           clients: plan.clients.flatMap((client) =>
@@ -239,5 +234,7 @@ function withoutKeys(
     operation.key === undefined && value !== null && typeof value === 'object' && !Array.isArray(value);
   if (!isTogether || named.every((key) => gone.has(key))) return undefined;
   const kept = Object.entries(value as Record<string, Value>).filter(([key]) => !gone.has(key));
-  return { ...operation, value: Object.fromEntries(kept) };
+  const trimmed = { ...operation, value: Object.fromEntries(kept) };
+  // A transfer names its accounts in its fields' values, and cannot do without one of them.
+  return keysOf(trimmed, keys).some((key) => gone.has(key)) ? undefined : trimmed;
 }

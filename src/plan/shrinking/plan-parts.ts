@@ -1,6 +1,7 @@
 import fc, { type Arbitrary } from 'fast-check';
 import type { KnownFaults } from '../../nemesis/fault.js';
 import type { Plan, PlannedFault } from '../plan.js';
+import { mapOperations } from './map-operations.js';
 
 /** A part of a plan with an arbitrary that could have drawn it, so that fast-check can shrink it. */
 export interface PlanPart<T = unknown> {
@@ -27,12 +28,17 @@ export function planParts(plan: Plan, known: KnownFaults): PlanPart[] {
       part({
         arbitrary: fc.subarray([...operations], { minLength: 1 }),
         value: [...operations],
-        put: (now, kept) => withClient(now, client, kept),
+        put: (now, kept) => {
+          const own = new Set(now.clients[client]?.operations);
+          return mapOperations(now, (operation) =>
+            own.has(operation) && !kept.includes(operation) ? undefined : operation,
+          );
+        },
       }),
     ),
     ...plan.faults.flatMap((fault) => faultParts(fault, known)),
     ...plan.clients.flatMap((_, client) => operationTimes(plan, client)),
-    lengthPart(plan),
+    lengthPart(plan, known),
     networkPart(plan),
     ...clockParts(plan),
     diskPart(plan),
@@ -91,22 +97,20 @@ function operationTimes({ clients }: Plan, client: number): PlanPart[] {
   });
 }
 
-/** The length of the run and of the pause before the final reads. */
-function lengthPart({ timeLimitMs, quietMs }: Plan): PlanPart {
+/** The length of the run. The quiescence period after it is a precondition of claims about the final state, and stays. */
+function lengthPart({ timeLimitMs }: Plan, known: KnownFaults): PlanPart {
   return part({
-    arbitrary: fc.record({
-      limit: wholeNumber(Math.ceil(timeLimitMs), 1),
-      quiet: wholeNumber(Math.ceil(quietMs)),
-    }),
-    value: { limit: Math.ceil(timeLimitMs), quiet: Math.ceil(quietMs) },
-    put: (plan, { limit, quiet }) => {
+    arbitrary: wholeNumber(Math.ceil(timeLimitMs), 1),
+    value: Math.ceil(timeLimitMs),
+    put: (plan, limit) => {
+      const faults = plan.faults.map((fault) =>
+        known.fault(fault.kind).atEnd
+          ? { ...fault, atMs: limit }
+          : { ...fault, durationMs: Math.min(fault.durationMs, limit - fault.atMs) },
+      );
       const isLate = plan.clients.some(({ operations }) => operations.some(({ atMs }) => atMs >= limit));
-      if (isLate || plan.faults.some(({ atMs }) => atMs >= limit)) return undefined;
-      const faults = plan.faults.map((fault) => ({
-        ...fault,
-        durationMs: Math.min(fault.durationMs, limit - fault.atMs),
-      }));
-      return { ...plan, timeLimitMs: limit, quietMs: quiet, faults };
+      if (isLate || faults.some(({ durationMs }) => durationMs <= 0)) return undefined;
+      return { ...plan, timeLimitMs: limit, faults };
     },
   });
 }

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan, PlannedOperation } from '../plan.js';
 import type { Edit } from './edit.js';
 import { mapOperations } from './map-operations.js';
 
@@ -29,7 +29,10 @@ function rightClocks(plan: Plan, nodes: readonly string[]): Plan {
 }
 
 /** Replaces the numbers that are written by 1, 2, 3, … in their order, so that different numbers stay different. */
-function smallValues(plan: Plan): Plan {
+function smallValues(plan: Plan): Plan | undefined {
+  // Numbers inside other values, such as the arguments of a compare-and-set, could collide with the new ones.
+  const isNested = ({ value }: PlannedOperation): boolean => typeof value === 'object' && value !== null;
+  if (plan.clients.some(({ operations }) => operations.some(isNested))) return undefined;
   const numbers = new Set<number>();
   mapOperations(plan, (operation) => {
     if (typeof operation.value === 'number') numbers.add(operation.value);
@@ -51,6 +54,7 @@ function roundTimes(plan: Plan, stepMs: number): Plan {
     ...mapOperations(plan, (operation) => ({ ...operation, atMs: down(operation.atMs) })),
     timeLimitMs: up(plan.timeLimitMs),
     faults: plan.faults.map((fault) => {
+      if (fault.atMs >= plan.timeLimitMs) return { ...fault, atMs: up(fault.atMs) };
       const atMs = down(fault.atMs);
       return { ...fault, atMs, durationMs: up(fault.atMs + fault.durationMs) - atMs };
     }),
