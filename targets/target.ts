@@ -155,8 +155,9 @@ export interface Target<Options extends Record<string, Value> = Record<string, V
    */
   promises(options: Options, nodeCount: number, workload?: string): readonly GuaranteePromise[];
   /**
-   * Returns how soon its replicas agree under these options after faults of these kinds. If absent: within the quiet
-   * period of every run.
+   * Returns how soon its replicas agree under these options after faults of these kinds. Final reads that come earlier
+   * cannot fail a run, and replicas that disagree are polled for twice as long, at least 10 s. If absent: within the
+   * default quiescence period.
    */
   settling?(options: Options, faultKinds: readonly string[]): Settling;
   /** Returns how many replicas answer for a write and for a read; only for targets whose staleness depends on it. */

@@ -26,7 +26,14 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     'reports/words/shell-word.ts',
   ],
   'src/cluster/docker': ['src/cluster', 'src/replica', 'targets/target.ts'],
-  'src/controller': ['src/cluster', 'src/history', 'src/nemesis', 'src/plan', 'targets/target.ts'],
+  'src/controller': [
+    'src/checkers',
+    'src/cluster',
+    'src/history',
+    'src/nemesis',
+    'src/plan',
+    'targets/target.ts',
+  ],
   'src/run': ['src', 'targets', 'workloads'],
   // The last stage writes the report.
   'src/run/stages.ts': ['src', 'reports'],

@@ -18,40 +18,42 @@ export interface Matrix {
   readonly bugs?: readonly (readonly string[])[] | undefined;
 }
 
-/** Returns every combination of a matrix, in order; a single cell when the matrix is empty. */
-export function cellsOf(settings: RunSettings, matrix: Matrix = {}): Cell[] {
+/** The values that one cell takes from the dimensions of a matrix. */
+export type CellChoice = Partial<Pick<RunSettings, 'target' | 'workload' | 'nodes' | 'options' | 'bugs'>>;
+
+/**
+ * Returns every combination of a matrix, in order; a single cell when the matrix is empty.
+ * @param base the settings that all cells share, or a function that resolves the settings of a cell, so that defaults
+ * follow the cell's own target, workload and planted bugs
+ */
+export function cellsOf(
+  base: RunSettings | ((choice: CellChoice) => RunSettings),
+  matrix: Matrix = {},
+): Cell[] {
   const { targets = [], workloads = [], nodes = [], options = [], bugs = [] } = matrix;
-  let cells: { words: string[]; settings: RunSettings }[] = [{ words: [], settings }];
-  const spread = <T>(
-    choices: readonly T[],
-    words: (choice: T) => string,
-    apply: (settings: RunSettings, choice: T) => RunSettings,
-  ): void => {
-    if (choices.length === 0) return;
+  const dimensions: { readonly label: string; readonly choice: CellChoice }[][] = [
+    targets.map((target) => ({ label: target, choice: { target } })),
+    workloads.map((workload) => ({ label: workload, choice: { workload } })),
+    nodes.map((count) => ({ label: `${count} nodes`, choice: { nodes: count } })),
+    options.map((chosen) => ({ label: describeOptions(chosen), choice: { options: chosen } })),
+    bugs.map((names) => ({ label: names.join('+') || 'no bug', choice: { bugs: names } })),
+  ];
+  let cells: { labels: string[]; choice: CellChoice }[] = [{ labels: [], choice: {} }];
+  for (const values of dimensions.filter(({ length }) => length > 0)) {
     cells = cells.flatMap((cell) =>
-      choices.map((choice) => ({
-        words: [...cell.words, words(choice)],
-        settings: apply(cell.settings, choice),
+      values.map(({ label, choice }) => ({
+        labels: [...cell.labels, label],
+        choice: { ...cell.choice, ...choice },
       })),
     );
-  };
-  spread(targets, String, (all, target) => ({ ...all, target }));
-  spread(workloads, String, (all, workload) => ({ ...all, workload }));
-  spread(
-    nodes,
-    (count) => `${count} nodes`,
-    (all, count) => ({ ...all, nodes: count }),
-  );
-  spread(options, describeOptions, (all, chosen) => ({ ...all, options: { ...all.options, ...chosen } }));
-  spread(
-    bugs,
-    (names) => names.join('+') || 'no bug',
-    (all, names) => ({ ...all, bugs: names }),
-  );
-  return cells.map((cell) => ({
-    name: cell.words.join(', ') || `${settings.target}, ${settings.workload}`,
-    settings: cell.settings,
-  }));
+  }
+  return cells.map(({ labels, choice }) => {
+    const settings =
+      typeof base === 'function'
+        ? base(choice)
+        : { ...base, ...choice, options: { ...base.options, ...choice.options } };
+    return { name: labels.join(', ') || `${settings.target}, ${settings.workload}`, settings };
+  });
 }
 
 function describeOptions(options: RunSettings['options']): string {

@@ -52,6 +52,9 @@ function usualSettings(
   };
 }
 
+/** Draws the seed of a run or campaign for which none is given. */
+export const randomSeed = (): string => String(randomInt(1_000_000_000));
+
 /**
  * Returns the settings of a run: those of the command line, then those of the config file, then the defaults. The seed is
  * drawn if none is given.
@@ -80,7 +83,7 @@ export function resolveSettings(
   const programs = programOptions({ bin, topology }, chosen.target);
   const named: Partial<RunSettings> = withoutUndefined({ ...chosen, ...(programs && { target: PROGRAMS }) });
   return {
-    seed: String(randomInt(1_000_000_000)),
+    seed: randomSeed(),
     ...usualSettings(named, catalogue),
     ...named,
     options: { ...config.options, ...programs, ...preset?.options, ...given.options },

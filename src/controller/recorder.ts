@@ -14,6 +14,7 @@ export class Recorder {
   readonly #now: () => number;
   readonly #onEvent: (event: HistoryEvent) => void;
   #index = 0;
+  #held: HistoryEvent[] | undefined;
 
   /** @param now returns nanoseconds since the run began */
   constructor(now: () => number, onEvent: (event: HistoryEvent) => void) {
@@ -42,6 +43,22 @@ export class Recorder {
     if (user !== undefined) event.user = user;
     if (error) event.error = error;
     if (final) event.final = final;
-    this.#onEvent(event);
+    if (this.#held) this.#held.push(event);
+    else this.#onEvent(event);
+  }
+
+  /** Holds events back until `release`: whether a poll is the final one is known only when it is over. */
+  hold(): void {
+    this.#held ??= [];
+  }
+
+  /** Passes on the events that were held back; unless `final` is true, they lose their `final` flag. */
+  release({ final }: { readonly final: boolean }): void {
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    for (const event of held) {
+      const { final: _, ...ordinary } = event;
+      this.#onEvent(final ? event : ordinary);
+    }
   }
 }

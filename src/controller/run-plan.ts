@@ -1,11 +1,11 @@
 import type { Cluster } from '../cluster/cluster.js';
 import { type HistoryEvent, QUORUM_READERS } from '../history/event.js';
-import { type FinalRound, type Plan, type PlannedOperation, askedInTheEnd } from '../plan/plan.js';
+import type { Plan, PlannedOperation } from '../plan/plan.js';
 import type { KnownFaults } from '../nemesis/fault.js';
 import { builtInFaults } from '../nemesis/registry.js';
 import type { Client, Completion, Target } from '../../targets/target.js';
-import { firstFinalProcess } from './client-name.js';
 import { askQuorum, type QuorumQuestions } from './ask-quorum.js';
+import { type PolledTarget, runFinalPhase } from './final-phase.js';
 import { Nemesis } from './nemesis.js';
 import { PlanClock } from './plan-clock.js';
 import { Recorder } from './recorder.js';
@@ -26,7 +26,7 @@ export interface RunPlanOptions {
   readonly plan: Plan;
   /** The cluster, already started. */
   readonly cluster: Cluster;
-  readonly target: Pick<Target, 'connect'>;
+  readonly target: Pick<Target, 'connect'> & PolledTarget;
   /** Kinds of faults that the plan may have. Default: those that come with splitbrain. */
   readonly faults?: KnownFaults;
   /** Called with each event as it happens, in order. */
@@ -39,10 +39,6 @@ export interface RunPlanOptions {
   readonly untilMs?: number | undefined;
   readonly signal?: AbortSignal;
 }
-
-/** Maximum number of times that a question of the final phase is repeated, and the pause between two attempts. */
-const FINAL_TRIES = 10;
-const FINAL_PAUSE_MS = 500;
 
 /**
  * Runs a plan on a started cluster: operations under faults, then healing, a quiet period, and final reads through
@@ -58,16 +54,15 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
   cluster.onCrash((node, why) => nemesis.crashed(node, why));
   cluster.onBreach?.((node, what) => nemesis.broke(node, what));
   let phase: Phase = 'faults';
+  const openSession = (process: number): Session =>
+    new Session(cluster, connectTo(plan, cluster, target), recorder, process, plan.nodes.length);
   const questions: QuorumQuestions = {
     plan,
     clock,
-    sessionFor(node) {
-      const process = QUORUM_READERS + plan.nodes.indexOf(node);
-      return new Session(cluster, connectTo(plan, cluster, target), recorder, process, plan.nodes.length);
-    },
+    sessionFor: (node) => openSession(QUORUM_READERS + plan.nodes.indexOf(node)),
   };
 
-  await cluster.run(
+  const running = cluster.run(
     (finish) => {
       nemesis.start(plan.faults, (fault, heal) => askQuorum(questions, fault, heal));
       driveClients(plan, cluster, clock, target, recorder, () => {
@@ -77,7 +72,7 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
             phase = 'quiet';
             cluster.after(plan.quietMs, () => {
               phase = 'final reads';
-              readFinalState(plan, cluster, target, recorder, finish);
+              runFinalPhase({ plan, cluster, target, recorder, openSession }, finish);
             });
           }),
         );
@@ -89,6 +84,8 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
       onSlice: () => onProgress?.({ phase, atNs: cluster.now() - beganAt, events: recorder.count }),
     },
   );
+  // A run that is cut off during a poll keeps the events of that poll.
+  await running.finally(() => recorder.release({ final: false }));
 }
 
 /** Lets every client invoke its operations. Calls back when the time limit has passed and all clients have finished. */
@@ -130,56 +127,6 @@ function driveClients(
     };
     next(false);
   }
-}
-
-function readFinalState(
-  plan: Plan,
-  cluster: Cluster,
-  target: Pick<Target, 'connect'>,
-  recorder: Recorder,
-  done: () => void,
-): void {
-  const first = firstFinalProcess(plan);
-  const sessions = plan.nodes.map((node, at) => ({
-    node,
-    session: new Session(cluster, connectTo(plan, cluster, target), recorder, first + at, plan.nodes.length),
-  }));
-  const settings = { timeoutMs: plan.operationTimeoutMs, final: true as const };
-  const atEveryNode = (operationsFor: (node: string) => PlannedOperation[], then: () => void): void => {
-    let waiting = sessions.length;
-    for (const { node, session } of sessions) {
-      const operations = operationsFor(node);
-      const next = (position: number, triesLeft: number): void => {
-        const operation = operations[position];
-        if (!operation) {
-          if (--waiting === 0) then();
-          return;
-        }
-        session.invoke(operation, settings, ({ type }) => {
-          if (type === 'ok' || triesLeft === 0) next(position + 1, FINAL_TRIES);
-          else cluster.after(FINAL_PAUSE_MS, () => next(position, triesLeft - 1));
-        });
-      };
-      next(0, FINAL_TRIES);
-    }
-  };
-  const rounds = plan.final ?? askedInTheEnd;
-  const ask = (round: number): void => {
-    const question = rounds[round];
-    if (question)
-      atEveryNode(
-        (node) => questionsOf(question, node, plan.keys),
-        () => ask(round + 1),
-      );
-    else done();
-  };
-  ask(0);
-}
-
-/** Returns the operations that one node is asked for in a round of the final phase. */
-function questionsOf({ f, each }: FinalRound, node: string, keys: readonly string[]): PlannedOperation[] {
-  if (each === 'node') return [{ atMs: 0, node, f, value: null }];
-  return keys.map((key) => ({ atMs: 0, node, f, key, value: null }));
 }
 
 /** Returns a function that makes the client of a process. */

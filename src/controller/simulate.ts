@@ -5,6 +5,7 @@ import type { Revelation } from '../history/revelation.js';
 import type { Plan } from '../plan/plan.js';
 import type { KnownFaults } from '../nemesis/fault.js';
 import type { Target } from '../../targets/target.js';
+import type { PolledTarget } from './final-phase.js';
 import { runPlan, type Progress } from './run-plan.js';
 
 /** The result of a simulated run. */
@@ -35,7 +36,7 @@ export interface SimulateOptions extends SimulationOptions {
 /** Runs a plan on a simulated cluster. The same code and plan give the same events and the same hash. */
 export async function simulate(
   plan: Plan,
-  target: Pick<Target, 'start' | 'connect' | 'probes'>,
+  target: Pick<Target, 'start' | 'connect' | 'probes'> & PolledTarget,
   { faults, onEvent, onProgress, untilMs, signal, ...options }: SimulateOptions = {},
 ): Promise<SimulatedRun> {
   const events: HistoryEvent[] = [];

@@ -12,8 +12,8 @@ import type { Plan } from '../plan/plan.js';
 import { stream } from '../plan/stream.js';
 import { builtIn, type Catalogue } from './catalogue.js';
 import { withAllOptions } from './draw-plan.js';
+import { checkersAllowingForLag } from './quiescence.js';
 import { needsTruth, withRequired } from './required-guarantees.js';
-import { defaultSettings } from './settings.js';
 import { guaranteesShownBy } from './shown-guarantees.js';
 import type { Standstills } from './standstills.js';
 import { suspendPromises } from './suspend-promises.js';
@@ -28,21 +28,6 @@ const LEAST_PATIENCE_MS = 300;
 
 /** Maximum number of anomalies that a verdict contains for each guarantee: enough to see the pattern. */
 const MAX_ANOMALIES = 20;
-
-/**
- * Returns the combination of a run's faults as one fault, if replicas may not have settled before the final reads. The
- * default pause is enough for most targets, even in smaller plans that have a shorter one.
- */
-function unsettled(
-  { target, options, quietMs }: Plan,
-  faultKinds: readonly string[],
-  catalogue: Catalogue,
-): readonly Pick<Fault, 'kind' | 'mayBreak'>[] {
-  const settling = catalogue.target(target).settling?.(options, faultKinds);
-  if (!settling || settling.withinMs <= Math.max(quietMs, defaultSettings.quietMs)) return [];
-  const { because } = settling;
-  return [{ kind: faultKinds.join(', ') || 'none', mayBreak: { guarantees: seenInTheEnd, because } }];
-}
 
 /** Minimum duration, in milliseconds, of a standstill after which a system may not recover within the run. */
 const LONG_STANDSTILL_MS = 1_000;
@@ -59,7 +44,7 @@ function busyMachine({ controller, nodes = {} }: Standstills): readonly Pick<Fau
 function busyNodes({ capacity }: Plan): readonly Pick<Fault, 'kind' | 'mayBreak'>[] {
   if (capacity === undefined) return [];
   const because = `nodes process only ${capacity} messages per second, and others may still wait in the end`;
-  return [{ kind: 'capacity', mayBreak: { guarantees: [...seenInTheEnd, 'liveness'], because } }];
+  return [{ kind: 'capacity', mayBreak: { guarantees: ['liveness'], because } }];
 }
 
 export interface JudgeRunOptions extends Pick<JudgeOptions, 'promisedOnly'> {
@@ -114,7 +99,6 @@ export function judgeRun(
   const required = (plan.required ?? []).filter((name) => only === undefined || name === only);
   const counting = suspendPromises(promises, [
     ...faultKinds.map((kind) => catalogue.fault(kind)),
-    ...unsettled(plan, faultKinds, catalogue),
     ...busyMachine(standstills),
     ...busyNodes(plan),
   ]);
@@ -126,7 +110,7 @@ export function judgeRun(
         shows(one) &&
         (isLookedFor(one) || required.includes(one) || promises.some(({ guarantee }) => guarantee === one)),
     ),
-    checkers: catalogue.checkers,
+    checkers: checkersAllowingForLag(history, plan, catalogue),
     model: workload.model,
     ...(workload.notJudged !== undefined && { notJudged: workload.notJudged }),
     promisedOnly,

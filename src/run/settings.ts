@@ -118,7 +118,7 @@ export const settings = {
     schema: ms,
     option: '--settle <duration>',
     notation: 'duration',
-    help: 'pause between healing and the final reads',
+    help: 'quiescence period between healing and the final reads; replicas that still disagree then are polled',
   },
   containerMemoryMb: {
     schema: z.int().min(LEAST_MEMORY_MB).optional(),

@@ -21,6 +21,10 @@ export const transactional: ReplicatedTarget<TransactionalOptions> = {
     'an incomplete record is cut off after a crash',
   ],
   promises,
+  settling: ({ pullMs, pauseMs, patienceMs }) => ({
+    withinMs: 1_000 + 4 * pullMs + 20 * pauseMs + 2 * patienceMs,
+    because: `transactions may still be running (pauseMs=${pauseMs}, patienceMs=${patienceMs}), and followers pull their commits every ${pullMs} ms`,
+  }),
   quorumSize: ({ leaders }, nodeCount) => (leaders === 'all' ? 1 : nodeCount),
   usual: { workload: 'txn-list-append' },
   start,

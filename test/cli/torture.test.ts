@@ -33,6 +33,23 @@ const journalIn = (folder: string): string[] =>
   readFileSync(join(folder, 'journal.jsonl'), 'utf8').split('\n').slice(0, -1);
 
 describe('torture', () => {
+  test('resolves the defaults of each cell of a matrix from its own workload', async () => {
+    const matrix = {
+      targets: ['transactional'],
+      workloads: ['txn-list-append', 'bank'],
+      options: [{ partitions: 2 }],
+    };
+    writeFileSync(join(cwd, 'matrix.mjs'), `export default ${JSON.stringify({ matrix })};`);
+    const args = ['--config', 'matrix.mjs', '--seeds', '2', '--time-limit', '500ms', '--seed', 'mut'];
+    const { code, out } = await splitbrain(['torture', ...args]);
+    expect(code, out).not.toBe(1);
+    const { cells } = blobIn(campaigns()[0] as string).campaign;
+    expect(cells.map(({ settings }) => [settings.workload, settings.quietMs, settings.options])).toEqual([
+      ['txn-list-append', 0, { partitions: 2 }],
+      ['bank', 2_000, { partitions: 2 }],
+    ]);
+  });
+
   test('keeps a failure with its reports, shrinks it, and what is left replays as it was', async () => {
     const { code, out, err } = await splitbrain(torture(...forgetting, '--seeds', '20', '--workers', '2'));
     expect(code, err).toBe(1);

@@ -16,7 +16,7 @@ import {
   parsePositive,
   parsePositiveCount,
 } from '../parse-values.js';
-import { resolveSettings } from '../resolve-settings.js';
+import { randomSeed, resolveSettings } from '../resolve-settings.js';
 import { withSettings } from '../settings-options.js';
 import { parseShard, shardOf } from '../shard.js';
 import { runTorture } from '../run-torture.js';
@@ -143,19 +143,16 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
       }
       const { catalogue, config, given: named } = await loadProject(given);
       const several = named.target?.includes(',') ? named.target.split(',') : config.matrix?.targets;
-      const [first, ...others] = several ?? [];
-      const settings = resolveSettings(
-        first === undefined ? named : { ...named, target: first },
-        config,
-        catalogue,
+      const seed = named.seed ?? config.seed ?? randomSeed();
+      const cells = cellsOf(
+        (choice) =>
+          resolveSettings(
+            { ...named, ...choice, seed, options: { ...named.options, ...choice.options } },
+            config,
+            catalogue,
+          ),
+        { ...config.matrix, targets: several },
       );
-      // Each target has its own usual workload, cluster and faults.
-      const cells = [
-        settings,
-        ...others.map((target) =>
-          resolveSettings({ ...named, target, seed: settings.seed }, config, catalogue),
-        ),
-      ].flatMap((one) => cellsOf(one, { ...config.matrix, targets: several && [one.target] }));
       // Wrong settings are reported at once, and not by every seed.
       for (const cell of cells) drawPlan({ ...cell.settings, timeLimitMs: 1 }, catalogue);
       if (shard && shards !== undefined && shards !== shard.count) {
@@ -171,7 +168,7 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
         modules: modulesOf(catalogue),
       };
       const campaign: Campaign = {
-        seed: settings.seed,
+        seed,
         cells,
         ...(pool.modules.length > 0 && { modules: pool.modules }),
         ...(count !== undefined && { seeds: count }),
