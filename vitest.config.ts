@@ -39,6 +39,7 @@ const large = [
   'test/campaign/{known-failures,preconditions,run-campaign,run-seed,search-simulation,shrink}.test.ts',
   'test/checkers/{lattice,planted-anomalies,reference,witness}.test.ts',
   'test/checkers/collections/set-full.test.ts',
+  'test/checkers/corruption/*.test.ts',
   'test/checkers/staleness/reference.test.ts',
   'test/checkers/totals/*.test.ts',
   'test/checkers/truth/{campaign,strong-eventual-consistency}.test.ts',

@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.js';
 import type { Anomaly } from './checker.js';
 import type { Findings } from './define-checker.js';
-import { defineRegisterChecker } from './define-register-checker.js';
+import { defineReadChecker } from './define-register-checker.js';
 import { buildRegisters, type Registers } from './registers.js';
 import { Graph, stronglyConnected } from './strongly-connected.js';
 import { precedes, shortestCycle, type Snapshot, snapshotsOf, tie } from './snapshot.js';
@@ -32,7 +32,7 @@ import { prefixViolation } from './prefix-story.js';
  * A snapshot that contradicts itself counts as one anomaly, and so does each group of snapshots that contradict one
  * another.
  */
-export const consistentPrefix = defineRegisterChecker({
+export const consistentPrefix = defineReadChecker({
   guarantee: 'consistent-prefix',
   title: 'Consistent prefix',
   meaning: 'Reads of several keys see all writes up to some point, with no gap.',

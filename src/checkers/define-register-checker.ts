@@ -5,6 +5,7 @@ import {
   type DefinedChecker,
   type Findings,
 } from './define-checker.js';
+import { impossibleRead } from './impossible-read.js';
 import type { Parameters, ValuesOf } from './parameter.js';
 import { type Registers, registersOf } from './registers.js';
 
@@ -31,5 +32,32 @@ export function defineRegisterChecker<
     operations: registerOperations,
     about: ['register'],
     find: (history, settings) => find(registersOf(history), settings),
+  });
+}
+
+/**
+ * Makes a checker for a guarantee that restricts which version a read may return. A read whose value no write can
+ * have produced returns no version at all, so it violates the guarantee too. `find` only has to examine the others.
+ */
+export function defineReadChecker<
+  const Name extends Guarantee,
+  Kind extends AnomalyKind = never,
+  Known extends Parameters = Record<never, never>,
+>({ find, ...draft }: RegisterCheckerDraft<Name, Kind, Known>): DefinedChecker<Name, Kind, Known> {
+  return defineRegisterChecker<Name, Kind, Known>({
+    ...draft,
+    find(registers, settings) {
+      const found = find(registers, settings);
+      const impossible = registers.reads
+        .filter(({ version }) => !version)
+        .map(({ operation, register, value, write }) =>
+          impossibleRead(draft.guarantee, operation, register, value, write),
+        );
+      return {
+        ...found,
+        anomalies: found.anomalies.concat(impossible),
+        count: (found.count ?? found.anomalies.length) + impossible.length,
+      };
+    },
   });
 }

@@ -3,11 +3,13 @@ import { defineRegisterChecker } from './define-register-checker.js';
 import {
   type FinalSight,
   finalReads,
+  impossibleAmong,
   inspectedVersions,
+  lacks,
   lastCandidates,
   nodesNotInspected,
 } from './final-versions.js';
-import { isOlder, type Version } from './register.js';
+import type { Version } from './register.js';
 import { Witness } from './witness.js';
 import { say, strong } from '../../reports/words/sentence.js';
 import { openingActor, theActor } from '../../reports/words/telling.js';
@@ -16,7 +18,7 @@ import { counted } from '../../reports/words/quantity.js';
 
 /**
  * Durability: after healing, an acknowledged write is still there, or a version that is not older. It is lost if every
- * final read and every replica shows an older version. A write that another acknowledged one certainly overwrote is not
+ * final read and every replica shows an older version or garbage. A write that another acknowledged one certainly overwrote is not
  * expected to survive; if both are gone, the newer one counts as lost.
  *
  *     p1  ├─ write x 1 ─┤
@@ -43,9 +45,9 @@ export const durability = defineRegisterChecker({
         // A read or inspection before the end of the write proves nothing about it.
         if (sights.some(({ operation }) => operation.index < version.acknowledged)) continue;
         chances += sights.length;
-        if (!sights.every((sight) => sight.version && isOlder(sight.version, version))) continue;
+        if (!sights.every((sight) => lacks(sight, version))) continue;
         if (missing.length > 0) suspects++;
-        else anomalies.push(loss(version, sights));
+        else anomalies.push(impossibleAmong('durability', register, sights) ?? loss(version, sights));
       }
     }
     if (suspects === 0) return { anomalies, chances };

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js';
 import type { Anomaly } from './checker.js';
-import { defineRegisterChecker } from './define-register-checker.js';
+import { defineReadChecker } from './define-register-checker.js';
 import { isOlder, type Version } from './register.js';
 import { Witness } from './witness.js';
 import { say, strong } from '../../reports/words/sentence.js';
@@ -36,7 +36,7 @@ interface Memory {
  *     p1  ├─ write x 1 ─┤
  *     p2                  ├─ read x: 1 ─┤  ├─ read x: null ─┤
  */
-export const monotonicReads = defineRegisterChecker({
+export const monotonicReads = defineReadChecker({
   guarantee: 'monotonic-reads',
   title: 'Monotonic reads',
   place: [2.8, 4],

@@ -1,5 +1,5 @@
 import type { Anomaly } from './checker.js';
-import { defineRegisterChecker } from './define-register-checker.js';
+import { defineReadChecker } from './define-register-checker.js';
 import { findMissedWrites, type MissedWrite, ownWriteMissed } from './own-writes.js';
 import { Witness } from './witness.js';
 
@@ -10,7 +10,7 @@ import { Witness } from './witness.js';
  *
  *     p1  ├─ write x 1 ─┤  ├─ read x: null ─┤
  */
-export const readYourWrites = defineRegisterChecker({
+export const readYourWrites = defineReadChecker({
   guarantee: 'read-your-writes',
   title: 'Read your writes',
   place: [3.9, 4],

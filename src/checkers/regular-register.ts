@@ -1,4 +1,4 @@
-import { defineRegisterChecker } from './define-register-checker.js';
+import { defineReadChecker } from './define-register-checker.js';
 import { smallestStaleReads, type StaleRead } from './stale-read.js';
 import { say, strong } from '../../reports/words/sentence.js';
 import { theActor, returnedBy, companions } from '../../reports/words/telling.js';
@@ -14,7 +14,7 @@ import { formatDuration } from '../../reports/words/quantity.js';
  *     p1  ├─ write x 1 ─┤
  *     p2                  ├─ read x: null ─┤
  */
-export const regularRegister = defineRegisterChecker({
+export const regularRegister = defineReadChecker({
   guarantee: 'regular-register',
   title: 'Regular register',
   place: [4, 1],

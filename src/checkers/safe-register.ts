@@ -1,4 +1,6 @@
+import type { Anomaly } from './checker.js';
 import { defineRegisterChecker } from './define-register-checker.js';
+import { impossibleRead } from './impossible-read.js';
 import type { Register } from './register.js';
 import { smallestStaleReads, type StaleRead } from './stale-read.js';
 
@@ -19,20 +21,23 @@ export const safeRegister = defineRegisterChecker({
   what: 'reads after an acknowledged write of the key that overlap no write',
   find({ reads }, { maxAnomalies }) {
     const stale: StaleRead[] = [];
+    const impossible: Anomaly[] = [];
     let chances = 0;
     const latestEnds = new Map<Register, Float64Array>();
-    for (const { operation, register, version } of reads) {
+    for (const { operation, register, value, version, write } of reads) {
       let ends = latestEnds.get(register);
       if (!ends) latestEnds.set(register, (ends = latestEndsOf(register)));
       const invoked = register.invokedUpTo(operation.completedIndex);
-      if (invoked === 0 || (ends[invoked - 1] as number) > operation.index) continue;
-      chances++;
+      if (invoked > 0 && (ends[invoked - 1] as number) > operation.index) continue;
+      if (!version) impossible.push(impossibleRead('safe-register', operation, register, value, write));
+      if (invoked > 0) chances++;
       const overwrite = version && register.firstAcknowledgedAfter(version.acknowledged);
       if (overwrite && overwrite.acknowledged < operation.index) {
         stale.push({ read: operation, returned: version, overwrite });
       }
     }
-    return { ...smallestStaleReads('safe-register', stale, maxAnomalies), chances };
+    const { anomalies } = smallestStaleReads('safe-register', stale, maxAnomalies);
+    return { anomalies: anomalies.concat(impossible), count: stale.length + impossible.length, chances };
   },
 });
 

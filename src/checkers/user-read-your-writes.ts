@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js';
 import type { Anomaly } from './checker.js';
-import { defineRegisterChecker } from './define-register-checker.js';
+import { defineReadChecker } from './define-register-checker.js';
 import { findMissedWrites, type MissedWrite, ownWriteMissed } from './own-writes.js';
 import { Witness } from './witness.js';
 import { say, strong } from '../../reports/words/sentence.js';
@@ -16,7 +16,7 @@ import { orderOfConclusion, olderValue, withOrder } from '../../reports/words/ve
  *     p1 of ada  ├─ write x 1 ─┤
  *     p2 of ada                  ├─ read x: null ─┤
  */
-export const userReadYourWrites = defineRegisterChecker({
+export const userReadYourWrites = defineReadChecker({
   guarantee: 'user-read-your-writes',
   title: 'Read your writes on all devices',
   place: [3.9, 2.5],

@@ -1,8 +1,15 @@
 import { z } from 'zod';
 import type { Anomaly } from './checker.js';
 import { defineRegisterChecker } from './define-register-checker.js';
-import { type FinalSight, inspectedVersions, lastCandidates, nodesNotInspected } from './final-versions.js';
-import { isOlder, type Version } from './register.js';
+import {
+  type FinalSight,
+  impossibleAmong,
+  inspectedVersions,
+  lacks,
+  lastCandidates,
+  nodesNotInspected,
+} from './final-versions.js';
+import type { Version } from './register.js';
 import { Witness } from './witness.js';
 import { say, strong, enumerate } from '../../reports/words/sentence.js';
 import { openingActor, theActor, returnedBy } from '../../reports/words/telling.js';
@@ -48,9 +55,12 @@ export const writeQuorum = defineRegisterChecker({
       for (const version of lastCandidates(register)) {
         if (sights.some(({ operation }) => operation.index < version.acknowledged)) continue;
         chances += sights.length;
-        const lacking = sights.filter((sight) => sight.version && isOlder(sight.version, version));
+        const lacking = sights.filter((sight) => lacks(sight, version));
         if (sights.length - lacking.length < copies) {
-          anomalies.push(shortage(version, lacking, sights.length, copies));
+          anomalies.push(
+            impossibleAmong('write-quorum', register, lacking) ??
+              shortage(version, lacking, sights.length, copies),
+          );
         }
       }
     }

@@ -7,6 +7,7 @@ import type { History, Operation } from '../../src/history/operation.js';
 import { arbitraryHistory, type Shape } from './arbitrary-history.js';
 import { type Draft, makeHistory, r, w } from './make-history.js';
 import { hasConsistentPrefix } from './reference/has-consistent-prefix.js';
+import { isPossible, readsOf } from './reference/orders.js';
 import { isLinearizable } from './reference/is-linearizable.js';
 import {
   isCausallyConsistent,
@@ -71,6 +72,18 @@ function holds(guarantee: Guarantee, history: History): boolean {
   return checkerOf(guarantee).check(history, { minEvidence: 1, maxAnomalies: 10 }).holds !== false;
 }
 
+/**
+ * Returns the history without reads of impossible values. One such read violates every guarantee, so it would hide
+ * whether a checker gets the other reads right.
+ */
+function withPossibleReads(history: History): History {
+  const impossible = readsOf(history.operations).filter((read) => !isPossible(read, history.operations));
+  return {
+    ...history,
+    operations: history.operations.filter(({ index }) => !impossible.some((read) => read.index === index)),
+  };
+}
+
 /** Compares a checker with the definition, and requires histories of both kinds. */
 function compare(
   guarantee: Guarantee,
@@ -89,10 +102,15 @@ function compareOn(
   const count = { satisfied: 0, violated: 0 };
   fc.assert(
     fc.property(histories, (drafts) => {
-      const history = makeHistory(...drafts);
-      const expected = reference(history.operations);
-      count[expected ? 'satisfied' : 'violated']++;
-      expect(holds(guarantee, history)).toBe(expected);
+      const whole = makeHistory(...drafts);
+      const possible = withPossibleReads(whole);
+      for (const history of possible.operations.length < whole.operations.length
+        ? [whole, possible]
+        : [whole]) {
+        const expected = reference(history.operations);
+        count[expected ? 'satisfied' : 'violated']++;
+        expect(holds(guarantee, history)).toBe(expected);
+      }
     }),
     { numRuns: RUNS },
   );
@@ -172,7 +190,7 @@ describe('checkers agree with a brute-force search by the definitions', () => {
     const count = { violated: 0, reported: 0 };
     fc.assert(
       fc.property(arbitraryHistory(snapshots), (drafts) => {
-        const history = makeHistory(...drafts);
+        const history = withPossibleReads(makeHistory(...drafts));
         const expected = hasConsistentPrefix(history.operations);
         const reported = !holds('consistent-prefix', history);
         if (!expected) count.violated++;

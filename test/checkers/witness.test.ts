@@ -62,6 +62,12 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
           seen++;
           const among = (indexes: readonly number[]): AnomalyKind[] => {
             const chosen = restrict(history, indexes);
+            // A read of several keys stays whole, although the writes of its other keys are not part of the witness.
+            if (kind === 'prefix-violation' || kind === 'long-fork') {
+              return kinds(guarantee, ofKey(chosen, key)).filter(
+                (found) => found === 'prefix-violation' || found === 'long-fork',
+              );
+            }
             if (!restsOnCausality.has(kind)) return kinds(guarantee, ofKey(chosen, key));
             const operations = byThemselves(chosen.operations);
             return kinds(guarantee, { ...chosen, operations }).filter((one) => restsOnCausality.has(one));

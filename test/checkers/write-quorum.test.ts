@@ -50,10 +50,12 @@ describe('write-quorum', () => {
     ).toBe(true);
   });
 
-  it('does not count a failed write as older if a replica holds it', () => {
+  it('does not count a replica that holds a failed write as a copy', () => {
     const failed: Draft = { ...w(2, 'x', 3, 0, 5), type: 'fail' };
     const held = [inspect('n1', { x: 3 }, 20, 25), inspect('n2', { x: 3 }, 30, 35)];
-    expect(check(2, failed, w(1, 'x', 2, 10, 15), ...held).holds).toBe(true);
+    expect(check(2, failed, w(1, 'x', 2, 10, 15), ...held).anomalies).toMatchObject([
+      { kind: 'failed-write-visible' },
+    ]);
   });
 
   it('counts a node that was asked twice once, by its latest answer', () => {

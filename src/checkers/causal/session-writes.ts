@@ -1,6 +1,7 @@
 import type { AnomalyWords } from '../../../reports/words/telling.js';
 import type { Anomaly, AnomalyKind, Guarantee } from '../checker.js';
 import type { DefinedChecker } from '../define-checker.js';
+import { impossibleRead } from '../impossible-read.js';
 import { Witness } from '../witness.js';
 import type { CausalAnalysis } from './analysis.js';
 import { addCausalPath, addStep } from './causal-witness.js';
@@ -90,8 +91,10 @@ function sessionWrites<const Name extends Guarantee, const Kind extends AnomalyK
     ...draft,
     anomalies: { [kind]: words } as { readonly [name in Kind]: AnomalyWords },
     find(analysis, { maxAnomalies }) {
-      const anomalies: Anomaly[] = [];
-      let count = 0;
+      const anomalies = analysis.trace.impossible.map(({ operation, register, value, write }) =>
+        impossibleRead(draft.guarantee, operation, register, value, write),
+      );
+      let count = anomalies.length;
       for (const read of analysis.overlookingReads) {
         const broken = brokenAt(analysis, read, required);
         if (!broken) continue;

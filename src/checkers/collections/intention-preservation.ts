@@ -14,8 +14,8 @@ const READ = 'read';
 /**
  * In a text that several users edit, each edit does what its user meant (intention preservation; Sun and others,
  * "Achieving convergence, causality preservation, and intention preservation in real-time cooperative editing systems",
- * ACM TOCHI 1998): in the end a word that was typed in one go is there, whole, unless somebody erased it, and an erased
- * one is not.
+ * ACM TOCHI 1998): in the end a word that was typed in one go is there, whole, unless somebody erased it, and neither
+ * an erased word nor any other is there.
  *
  *     p1  ├─ type "milk" ─┤
  *     p2  ├─ type "eggs" ─┤
@@ -47,8 +47,29 @@ export const intentionPreservation = defineChecker({
       tell(telling) {
         const [typing, read] = telling.operations;
         if (!typing || !read) return undefined;
+        const [missing, indeterminate] = [telling.fact('missing'), telling.fact('indeterminate')];
+        const bound =
+          typeof indeterminate === 'number'
+            ? say` In all, ${telling.value(missing)} words are missing, and erasures with an unknown outcome explain at most ${telling.value(indeterminate)}.`
+            : [];
         return {
-          sentence: say`${openingActor(typing)} typed ${telling.value(telling.fact('word'))} into ${telling.key}, acknowledged at ${telling.at(typing.completedAt)}, and nobody erased it. In the end, at ${telling.at(read.completedAt)}, ${theActor(read)} read ${telling.value(read.output)}: ${strong('the word is not there in one piece.')}`,
+          sentence: say`${openingActor(typing)} typed ${telling.value(telling.fact('word'))} into ${telling.key}, acknowledged at ${telling.at(typing.completedAt)}, and nobody erased it. In the end, at ${telling.at(read.completedAt)}, ${theActor(read)} read ${telling.value(read.output)}: ${strong('the word is not there in one piece.')}${bound}`,
+        };
+      },
+    },
+    /** The final text has a word that nobody typed, or has a word more often than it was typed. */
+    'unexpected-word': {
+      object: 'the text',
+      headline: (key) => `Unexpected word in ${key}`,
+      tell(telling) {
+        const [read] = telling.operations;
+        if (!read) return undefined;
+        const problem =
+          telling.fact('insertions') === 0
+            ? 'no client inserted that word.'
+            : 'it appears more often than it was inserted.';
+        return {
+          sentence: say`The final read of ${telling.key} by ${theActor(read)} contains ${telling.value(telling.fact('word'))}: ${strong(problem)}`,
         };
       },
     },
@@ -71,43 +92,55 @@ function judged(operations: readonly Operation[]): Findings {
   const reads = operations.filter(({ f, type, final }) => f === READ && type === 'ok' && final);
   const typing = operations.filter(({ f, type }) => f === TYPE && type !== 'fail');
   const erasing = operations.filter(({ f, type }) => f === ERASE && type !== 'fail');
-  const typed = typing.flatMap((one) => wordsIn(typedBy(one)).map((word) => [word, one] as const));
-  const equal = groupBy(typed, ([word]) => word);
-  const erased = new Map(
-    erasing.flatMap((one) => wordsIn(one.type === 'ok' ? one.output : null).map((word) => [word, one])),
+  const typed = groupBy(
+    typing.flatMap((operation) => wordsIn(typedBy(operation)).map((word) => ({ word, operation }))),
+    ({ word }) => word,
   );
-  // It is unknown which word an erasure without an answer took out.
-  const isUncertain = erasing.some(({ type }) => type !== 'ok');
-  const anomalies: Anomaly[] = [];
-  /** Words of which the final reads tell something. */
-  const told = new Set<string>();
-  /** Words that are broken or back already in an earlier final read. */
-  const wrong = new Set<string>();
+  const erased = new Map(
+    erasing.flatMap((erasure) => wordsIn(erasure.output).map((word) => [word, erasure])),
+  );
+  // Each erasure with an unknown outcome may have removed one word, and nobody knows which.
+  const indeterminate = erasing.filter(({ type }) => type !== 'ok').length;
+  /** The first anomaly of each word. */
+  const anomalies = new Map<string, Anomaly>();
+  const checked = new Set<string>();
   for (const read of reads) {
-    const shown = new Set(wordsIn(read.output));
-    const tell = (kind: string, operation: Operation, word: string): void => {
-      if (wrong.has(word)) return;
-      wrong.add(word);
-      anomalies.push(
-        new Witness().add(operation, read).anomaly({
-          kind,
-          guarantee: 'intention-preservation',
-          ...(read.key !== undefined && { key: read.key }),
-          facts: { word },
-        }),
-      );
+    const shown = groupBy(wordsIn(read.output), (word) => word);
+    const report = (kind: string, word: string, operation?: Operation, facts = {}): void => {
+      if (anomalies.has(word)) return;
+      const anomaly = new Witness().add(operation, read).anomaly({
+        kind,
+        guarantee: 'intention-preservation',
+        ...(read.key !== undefined && { key: read.key }),
+        facts: { word, ...facts },
+      });
+      anomalies.set(word, anomaly);
     };
-    for (const [word, operation] of typed) {
+    const missing = new Map<string, Operation>();
+    for (const [word, [first, second]] of typed) {
+      // If a word was typed twice, an erasure does not identify which occurrence is gone.
+      if (!first || second) continue;
       const erasure = erased.get(word);
-      const certain = erasure ?? (operation.type === 'ok' && !isUncertain ? operation : undefined);
-      // Of two equal words nobody knows which one is gone.
-      if (!certain || certain.completedIndex > read.index || equal.get(word)?.length !== 1) continue;
-      told.add(word);
-      if (erasure && shown.has(word)) tell('returned-word', erasure, word);
-      if (!erasure && !shown.has(word)) tell('broken-word', operation, word);
+      if ((erasure ?? first.operation).completedIndex > read.index) continue;
+      if (erasure && shown.has(word)) report('returned-word', word, erasure);
+      if (erasure || shown.has(word)) checked.add(word);
+      else missing.set(word, first.operation);
+    }
+    if (missing.size > indeterminate) {
+      const facts = indeterminate > 0 ? { missing: missing.size, indeterminate } : {};
+      for (const [word, operation] of missing) {
+        checked.add(word);
+        report('broken-word', word, operation, facts);
+      }
+      // The fragments of a broken word are not separate anomalies.
+      continue;
+    }
+    for (const [word, { length: occurrences }] of shown) {
+      const insertions = typed.get(word)?.length ?? 0;
+      if (occurrences > insertions) report('unexpected-word', word, undefined, { occurrences, insertions });
     }
   }
-  return { anomalies, chances: told.size };
+  return { anomalies: [...anomalies.values()], chances: checked.size };
 }
 
 const typedBy = ({ input }: Operation): unknown => (isFields(input) ? input['text'] : input);

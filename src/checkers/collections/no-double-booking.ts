@@ -27,7 +27,7 @@ interface Booking extends Period {
  *     p2     ├─ book room 10–12 ─┤
  *
  * A `book` takes `{"from": …, "to": …}`, the end not included, where both are numbers or ISO dates; or nothing, for the
- * whole object. Bookings with other values, or that answer `false`, do not count.
+ * whole object. A booking that returns `false` was refused. One with other values makes the result unknown.
  */
 export const noDoubleBooking = defineChecker({
   guarantee: 'no-double-booking',
@@ -37,15 +37,21 @@ export const noDoubleBooking = defineChecker({
   about: ['bookings'],
   what: 'acknowledged bookings after others of the same object',
   find({ operations }): Findings {
-    const bookings = operations.flatMap((operation): Booking[] => {
-      const { f, type, output, input } = operation;
-      const period = f === 'book' && type === 'ok' && output !== false ? periodOf(input) : undefined;
+    const granted = operations.filter(
+      ({ f, type, output }) => f === 'book' && type === 'ok' && output !== false,
+    );
+    const unchecked = granted.filter(({ input }) => !periodOf(input)).length;
+    const bookings = granted.flatMap((operation): Booking[] => {
+      const period = periodOf(operation.input);
       return period && period.from < period.to ? [{ operation, ...period }] : [];
     });
     const all = [...groupBy(bookings, ({ operation }) => operation.key).values()];
     return {
       anomalies: all.flatMap(overlaps),
       chances: all.reduce((sum, { length }) => sum + length - 1, 0),
+      ...(unchecked > 0 && {
+        why: `${unchecked} of the bookings could not be compared, because "from" and "to" must be numbers or ISO dates.`,
+      }),
     };
   },
   anomalies: {

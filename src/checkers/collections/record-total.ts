@@ -2,12 +2,14 @@ import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import type { Anomaly } from '../checker.js';
 import { defineChecker, type Findings } from '../define-checker.js';
+import { scalarOf } from '../objects/values.js';
 import { Witness } from '../witness.js';
 import { groupBy } from '../../../reports/words/group-by.js';
 import { say, strong } from '../../../reports/words/sentence.js';
 import { openingActor, theActor } from '../../../reports/words/telling.js';
 
-const writing = ['write', 'put', 'set', 'append', 'cas', 'compare-and-set'];
+const replacing = ['write', 'put', 'set'];
+const writing = [...replacing, 'append', 'cas', 'compare-and-set'];
 const deleting = ['delete', 'remove', 'del'];
 const changing = [...writing, ...deleting];
 const reading = ['read', 'get'];
@@ -83,7 +85,7 @@ function judged(operations: readonly Operation[]): readonly { readonly anomaly?:
   );
   if (reads.length === 0) return [];
   const wrong = reads.find(({ output }) => isNothing(output) !== isDeleted);
-  if (!wrong) return [{}];
+  if (!wrong) return [garbageAmong(reads, changes)];
   return [
     {
       anomaly: new Witness()
@@ -97,4 +99,21 @@ function judged(operations: readonly Operation[]): readonly { readonly anomaly?:
         }),
     },
   ];
+}
+
+/** Returns the anomaly of a final read whose value no client wrote, if there is one. */
+function garbageAmong(reads: readonly Operation[], changes: readonly Operation[]): { anomaly?: Anomaly } {
+  // Appends and compare-and-set produce values that are not the argument of any operation.
+  if (changes.some(({ f }) => !replacing.includes(f) && !deleting.includes(f))) return {};
+  const written = new Set(changes.map(({ input }) => scalarOf(input)));
+  const read = reads.find(({ output }) => !isNothing(output) && !written.has(scalarOf(output)));
+  if (!read) return {};
+  return {
+    anomaly: new Witness().add(read).anomaly({
+      kind: 'thin-air-read',
+      guarantee: 'record-total',
+      ...(read.key !== undefined && { key: read.key }),
+      facts: { returned: read.output },
+    }),
+  };
 }

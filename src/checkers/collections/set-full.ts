@@ -49,8 +49,7 @@ export const setFull = defineChecker({
         if (isLookedFor(element, set)) chances++;
         const missed = missedBy(element);
         if (missed && isLost(element)) anomalies.push(lost(element, missed, set));
-        if (element.repeated) anomalies.push(duplicate(element, element.repeated, set));
-        if (element.unexpected) anomalies.push(unexpected(element, element.unexpected, set));
+        anomalies.push(...surplusOf(element, set));
       }
     }
     return { anomalies, chances, facts: summary.facts() };
@@ -107,6 +106,14 @@ export const setFull = defineChecker({
     },
   },
 });
+
+/** Returns the anomalies of an element that a read showed twice, or without anybody having added it. */
+export function surplusOf(element: SetElement, set: SetHistory): Anomaly[] {
+  return [
+    ...(element.repeated ? [duplicate(element, element.repeated, set)] : []),
+    ...(element.unexpected ? [unexpected(element, element.unexpected, set)] : []),
+  ];
+}
 
 function lost(element: SetElement, missed: Operation, { about }: SetHistory): Anomaly {
   const { lastSeenBegun: seen, value } = element;

@@ -2,11 +2,12 @@ import type { Anomaly } from '../checker.js';
 import { defineChecker, type Findings } from '../define-checker.js';
 import { Witness } from '../witness.js';
 import { proofOfMiss } from './known-elements.js';
+import { surplusOf } from './set-full.js';
 import { adding, reading, removing, type SetHistory, setsOf } from './set-elements.js';
 
 /**
  * When all is quiet, a set holds every element that was added and not removed, and none that was removed and not added
- * again. What reads show before that is not judged, so it suits stores whose replicas lag.
+ * again, that nobody added, or that it shows twice. What reads show before that is not judged, so it suits stores whose replicas lag.
  *
  *     p1  ├─ add 7 ─┤ ├─ remove 7 ─┤
  *     p2                               ├─ final read {7} ─┤
@@ -30,7 +31,8 @@ export const setTotal = defineChecker({
   },
 });
 
-function judged({ elements, reads, about }: SetHistory): Findings {
+function judged(set: SetHistory): Findings {
+  const { elements, reads, about } = set;
   const last = reads.findLast(({ final }) => final);
   if (!last) return { anomalies: [], chances: 0 };
   const anomalies: Anomaly[] = [];
@@ -38,6 +40,7 @@ function judged({ elements, reads, about }: SetHistory): Findings {
   for (const element of elements) {
     const { value, gone, isRemoved, acknowledged, lastSeenBegun: seen } = element;
     const isShown = seen?.final === true;
+    if (isShown) anomalies.push(...surplusOf(element, set));
     if (gone) {
       // A final read that began earlier may show it.
       if (gone.completedIndex > last.index) continue;

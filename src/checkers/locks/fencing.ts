@@ -10,7 +10,7 @@ import { isFields } from '../objects/values.js';
 import { Witness } from '../witness.js';
 import { say, strong } from '../../../reports/words/sentence.js';
 import { openingActor, theActor } from '../../../reports/words/telling.js';
-import { doubtAbout, type HoldPair, isToken, lockOperations, locksOf } from './holds.js';
+import { hasNoSmallerToken, doubtAbout, type HoldPair, isToken, lockOperations, locksOf } from './holds.js';
 
 /**
  * Fencing: if a lock answers tokens (a number, or `{"fence": TOKEN}`), each is greater than those before it. A
@@ -52,10 +52,13 @@ export const fencing = defineChecker({
       object: 'the lock',
       headline: (key) => `Fencing token of ${key} did not grow`,
       tell(telling) {
-        const [first, release, second] = telling.operations;
-        if (!first || !release || !second) return undefined;
+        const [first] = telling.operations;
+        const second = telling.operations.at(-1);
+        if (!first || !second || first === second) return undefined;
+        const release = telling.operations.length > 2 ? telling.operations[1] : undefined;
+        const released = release ? ` and began to release it at ${telling.at(release.invokedAt)}` : '';
         return {
-          sentence: say`${openingActor(first)} was given ${telling.key} with the token ${telling.value(telling.fact('before'))} at ${telling.at(first.completedAt)} and began to release it at ${telling.at(release.invokedAt)}. At ${telling.at(second.completedAt)} ${theActor(second)} was given it with the token ${telling.value(telling.fact('token'))}, which is not greater: ${strong('by their tokens nobody can tell who is the later holder.')}`,
+          sentence: say`${openingActor(first)} was given ${telling.key} with the token ${telling.value(telling.fact('before'))} at ${telling.at(first.completedAt)}${released}. At ${telling.at(second.completedAt)} ${theActor(second)} was given it with the token ${telling.value(telling.fact('token'))}, which is not greater: ${strong('by their tokens nobody can tell who is the later holder.')}`,
         };
       },
     },
@@ -74,7 +77,11 @@ export const fencing = defineChecker({
   },
 });
 
-function tokenNotGrowing({ hold: { acquire, release, token }, other }: HoldPair): Anomaly {
+function tokenNotGrowing({ hold, other }: HoldPair): Anomaly {
+  const { acquire, token } = hold;
+  // The release is part of the proof only if nothing else shows that the second grant was a new one, and later.
+  const isEvident = acquire.process !== other.acquire.process && hasNoSmallerToken(hold, other);
+  const release = isEvident ? undefined : hold.release;
   return new Witness()
     .add(acquire, release, other.acquire)
     .relate(acquire, release, 'session order')

@@ -49,7 +49,10 @@ export class Lock {
     const { process } = acquire;
     const other: Hold = { acquire, token: tokenOf(acquire) };
     const own = this.#held.get(process);
+    // A holder whose lease has expired has not released the lock, but its successor needs a greater token all the same.
+    const expired = [...this.#held.values()].find((hold) => hold !== own && hasNoSmallerToken(hold, other));
     if (own) {
+      if (expired) this.shrunk.push({ hold: expired, other });
       if ((other.token ?? -Infinity) > (own.token ?? -Infinity)) this.#held.set(process, other);
       return;
     }
@@ -57,10 +60,10 @@ export class Lock {
     if (hold) this.overlaps.push({ hold, other });
     if (hold || this.#hasPassedFrom(this.#last, acquire)) this.passedOn.push(acquire);
     const before = this.#greatest;
-    if (before && other.token !== undefined) this.tokens++;
+    if ((before ?? hold)?.token !== undefined && other.token !== undefined) this.tokens++;
     if (before && other.token !== undefined && other.token <= (before.token as Whole)) {
       this.shrunk.push({ hold: before, other });
-    }
+    } else if (expired) this.shrunk.push({ hold: expired, other });
     this.#held.set(process, other);
   }
 
@@ -80,6 +83,12 @@ export class Lock {
     if (!last?.release || last.acquire.process === acquire.process) return false;
     return last.release.type === 'ok' || acquire.index < last.release.index;
   }
+}
+
+/** Returns whether two holds have the same token, or the one that was certainly granted first has the greater one. */
+export function hasNoSmallerToken({ acquire, token }: Hold, later: Hold): boolean {
+  if (token === undefined || later.token === undefined || token < later.token) return false;
+  return token === later.token || acquire.completedIndex < later.acquire.index;
 }
 
 /** Returns the locks of a history, one for each key. */

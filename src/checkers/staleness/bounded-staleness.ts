@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Operation } from '../../history/operation.js';
 import type { Anomaly } from '../checker.js';
-import { defineRegisterChecker } from '../define-register-checker.js';
+import { defineReadChecker } from '../define-register-checker.js';
 import type { Version } from '../register.js';
 import { Witness } from '../witness.js';
 import { MissedWrites } from './missed-writes.js';
@@ -20,7 +20,7 @@ const NS_PER_MS = 1e6;
  *     p1  ├─ write x 1 ─┤  ├─ write x 2 ─┤
  *     p2                                    … maxStaleMs …  ├─ read x: 1 ─┤
  */
-export const boundedStaleness = defineRegisterChecker({
+export const boundedStaleness = defineReadChecker({
   guarantee: 'bounded-staleness',
   title: 'Bounded staleness',
   meaning: 'A read is behind acknowledged writes by no more than a bound.',

@@ -1,7 +1,7 @@
 import type { Operation } from '../../history/operation.js';
 import type { Revelation } from '../../history/revelation.js';
 import type { Anomaly } from '../checker.js';
-import { defineRegisterChecker } from '../define-register-checker.js';
+import { defineReadChecker } from '../define-register-checker.js';
 import type { Register, Version } from '../register.js';
 import type { Read, Registers } from '../registers.js';
 import { Witness } from '../witness.js';
@@ -18,7 +18,7 @@ export const NO_TRUTH = 'In which order replicas keep versions is known only in 
  *
  *     p1  ├─ write x 1 (version 5) ─┤  ├─ read x: 2 (version 4) ─┤
  */
-export const terryReadYourWrites = defineRegisterChecker({
+export const terryReadYourWrites = defineReadChecker({
   guarantee: 'terry-read-your-writes',
   title: 'Read your writes at replicas',
   meaning: 'By the replicas’ own order, a client never reads something older than what it wrote itself.',
@@ -33,7 +33,7 @@ export const terryReadYourWrites = defineRegisterChecker({
  *
  *     p1  ├─ read x: 1 (version 5) ─┤  ├─ read x: 2 (version 4) ─┤
  */
-export const terryMonotonicReads = defineRegisterChecker({
+export const terryMonotonicReads = defineReadChecker({
   guarantee: 'terry-monotonic-reads',
   title: 'Monotonic reads at replicas',
   meaning: 'By the replicas’ own order, a client never reads something older than what it read before.',

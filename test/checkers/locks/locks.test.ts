@@ -165,7 +165,7 @@ describe('tokens', () => {
     }
     expect(told(acquire(1, 0, 5, 33), release(1, 10, 15), acquire(2, 20, 25, 32))).toMatchInlineSnapshot(`
       [
-        "Fencing token of the lock did not grow. Client 1 was given the lock with the token 33 at 5 ns and began to release it at 10 ns. At 25 ns client 2 was given it with the token 32, which is not greater: by their tokens nobody can tell who is the later holder.",
+        "Fencing token of the lock did not grow. Client 1 was given the lock with the token 33 at 5 ns. At 25 ns client 2 was given it with the token 32, which is not greater: by their tokens nobody can tell who is the later holder.",
       ]
     `);
   });
@@ -180,9 +180,7 @@ describe('tokens', () => {
         acquire(3, 40, 45, { token: 7 }),
       ),
     ];
-    expect(check(history).anomalies).toMatchObject([
-      { operations: [0, 2, 8], facts: { before: 33, token: 7 } },
-    ]);
+    expect(check(history).anomalies).toMatchObject([{ operations: [0, 8], facts: { before: 33, token: 7 } }]);
   });
 
   it('accepts tokens that grow, also with gaps, and answers without tokens', () => {
@@ -337,7 +335,8 @@ describe('random histories', () => {
           seen.add(kind);
           const among = (indexes: readonly number[]) =>
             check(restrict(history, indexes)).anomalies.map((anomaly) => anomaly.kind);
-          expect(among(operations)).toEqual([kind]);
+          // The same two acquires can show both two holders and a token that did not grow.
+          expect(among(operations)).toContain(kind);
           for (const left of operations) {
             expect(among(operations.filter((index) => index !== left))).not.toContain(kind);
           }

@@ -251,6 +251,13 @@ export const objectPlantings = {
       insert(operations, middle, 'type', typed, typed.text);
     },
   },
+  'unexpected-word': {
+    guarantee: 'intention-preservation',
+    spoil(operations) {
+      const isFinal = ({ final }: Operation): boolean => final === true;
+      answer(operations, 0, 'read', (shown) => `${shown as string} garbage`, isFinal);
+    },
+  },
   'returned-word': {
     guarantee: 'intention-preservation',
     spoil(operations, middle) {

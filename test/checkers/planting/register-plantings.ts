@@ -78,17 +78,17 @@ export const registerPlantings = {
   'thin-air-read': {
     guarantee: 'integrity',
     drafts: [w(1, 'x', 1, 0, 5), r(2, 'x', 99, 10, 15)],
-    kept: ['monotonic-writes', 'safe-register'],
+    kept: ['convergence'],
   },
   'failed-write-visible': {
     guarantee: 'integrity',
     drafts: [{ ...w(1, 'x', 1, 0, 5), type: 'fail' }, r(2, 'x', 1, 10, 15)],
-    kept: ['monotonic-writes'],
+    kept: ['convergence'],
   },
   'read-from-the-future': {
     guarantee: 'integrity',
     drafts: [r(2, 'x', 1, 10, 15), w(1, 'x', 1, 20, 25)],
-    kept: ['monotonic-writes'],
+    kept: ['convergence'],
   },
   'under-replicated-write': {
     guarantee: 'write-quorum',

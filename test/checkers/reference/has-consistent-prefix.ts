@@ -7,7 +7,8 @@ import { effectiveWrites, isPossible, orders, precedes, readsOf } from './orders
  * acknowledged or read.
  */
 export function hasConsistentPrefix(operations: readonly Operation[]): boolean {
-  const reads = readsOf(operations).filter((read) => isPossible(read, operations));
+  const reads = readsOf(operations);
+  if (!reads.every((read) => isPossible(read, operations))) return false;
   const sees = (read: Operation, write: Operation): boolean =>
     read.key === write.key && read.output === write.input;
   const tookEffectBefore = (a: Operation, b: Operation): boolean =>

@@ -40,7 +40,8 @@ export function keepsReadYourWrites(
   operations: readonly Operation[],
   sessionOf: (operation: Operation) => unknown = ({ process }) => process,
 ): boolean {
-  const reads = readsOf(operations).filter((read) => isPossible(read, operations));
+  const reads = readsOf(operations);
+  if (!reads.every((read) => isPossible(read, operations))) return false;
   const acknowledged = operations.filter(({ f, type }) => f === 'write' && type === 'ok');
   return sessionPairs([...acknowledged, ...reads], sessionOf).every(
     ([write, read]) =>
@@ -55,7 +56,8 @@ export function keepsReadYourWrites(
  * back.
  */
 export function keepsMonotonicReads(operations: readonly Operation[]): boolean {
-  const reads = readsOf(operations).filter((read) => isPossible(read, operations));
+  const reads = readsOf(operations);
+  if (!reads.every((read) => isPossible(read, operations))) return false;
   return reads.every(({ process, key }) => {
     const seen = reads.filter((read) => read.process === process && read.key === key);
     for (const writes of effectiveWrites(writesOf(operations, key))) {
@@ -84,7 +86,6 @@ export function isRegular(
 ): boolean {
   return readsOf(operations)
     .filter(matters)
-    .filter((read) => isPossible(read, operations))
     .every((read) => {
       for (const writes of effectiveWrites(writesOf(operations, read.key))) {
         for (const order of orders([...writes, read], precedes)) {
@@ -108,8 +109,12 @@ export function losesNoWrite(operations: readonly Operation[]): boolean {
       const looks = finals.filter(({ key }) => key === write.key);
       return (
         looks.length === 0 ||
-        !looks.every((look) => precedes(write, look) && isPossible(look, operations)) ||
-        looks.some((look) => !alwaysOlder(look.output, write.input, writesOf(operations, write.key)))
+        !looks.every((look) => precedes(write, look)) ||
+        looks.some(
+          (look) =>
+            isPossible(look, operations) &&
+            !alwaysOlder(look.output, write.input, writesOf(operations, write.key)),
+        )
       );
     });
 }

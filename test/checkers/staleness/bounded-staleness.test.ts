@@ -6,6 +6,7 @@ import type { ParameterValues } from '../../../src/checkers/registry.js';
 import { isOlder } from '../../../src/checkers/register.js';
 import { registersOf } from '../../../src/checkers/registers.js';
 import { boundedStaleness } from '../../../src/checkers/staleness/bounded-staleness.js';
+import type { History } from '../../../src/history/operation.js';
 import { arbitraryHistory } from '../arbitrary-history.js';
 import { type Draft, makeHistory, r, restrict, w } from '../make-history.js';
 
@@ -103,7 +104,7 @@ describe('bounded-staleness', () => {
       fc.property(histories, bounds, (history, bound) => {
         const { maxStaleMs = Infinity, maxStaleVersions = Infinity } = bound;
         const bad = registersOf(history).reads.filter(({ operation, register, version }) => {
-          if (!version) return false;
+          if (!version) return true;
           const missed = register.versions.filter(
             (newer) => newer.acknowledged < operation.index && isOlder(version, newer),
           );
@@ -123,14 +124,17 @@ describe('bounded-staleness', () => {
   test('has witnesses that need each operation', () => {
     fc.assert(
       fc.property(histories, bounds, (history, bound) => {
-        for (const { operations } of check(history, bound).anomalies) {
-          expect(check(restrict(history, operations), bound).anomalyCount).toBeGreaterThan(0);
+        // Leaving out a write turns its reads into anomalies of another kind.
+        const staleIn = (part: History) =>
+          check(part, bound).anomalies.filter(({ kind }) => kind === 'too-stale-read');
+        for (const { operations } of staleIn(history)) {
+          expect(staleIn(restrict(history, operations))).not.toEqual([]);
           for (const spared of operations) {
             const rest = restrict(
               history,
               operations.filter((index) => index !== spared),
             );
-            expect(check(rest, bound).anomalyCount).toBe(0);
+            expect(staleIn(rest)).toEqual([]);
           }
         }
       }),
