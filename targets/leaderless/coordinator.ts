@@ -1,5 +1,5 @@
 import type { Host } from '../../src/replica/host.js';
-import type { Asked, Gather } from '../parts/gather.js';
+import type { Answer, Asked, Gather } from '../parts/gather.js';
 import { compareVersions, type Version } from '../parts/version.js';
 import type { Outcome } from './answers.js';
 import type { LeaderlessBug } from './bugs.js';
@@ -78,7 +78,7 @@ export class Coordinator {
   read(key: string, done: (outcome: Outcome<Cell>) => void): void {
     const { bugs, options } = this.#around;
     if (!this.mayBegin(done)) return;
-    this.query(key, bugs.has('read-one') ? 1 : options.r, (found) => {
+    const onFound = (found: readonly Found[] | undefined): void => {
       if (!found) {
         done({ ok: false, why: 'no-quorum' });
         return;
@@ -87,7 +87,8 @@ export class Coordinator {
       this.#repair(key, newest, found, (repaired) =>
         done(repaired ? { ok: true, result: newest } : { ok: false, why: 'no-quorum' }),
       );
-    });
+    };
+    this.query(key, bugs.has('read-one') ? 1 : options.r, onFound, isEmptyFallback);
   }
 
   /**
@@ -114,10 +115,16 @@ export class Coordinator {
   }
 
   /** Asks the replicas of a key what they have; calls back with undefined if fewer than `need` answer. */
-  query(key: string, need: number, done: (found: readonly Found[] | undefined) => void): void {
+  query(
+    key: string,
+    need: number,
+    done: (found: readonly Found[] | undefined) => void,
+    isLastResort?: Asked['isLastResort'],
+  ): void {
     const { bugs, gather, quorums, options, probe } = this.#around;
     const whom = (): Asked => {
-      const asked = quorums.toRead(key, need);
+      const plain = quorums.toRead(key, need);
+      const asked = plain.standIns && isLastResort ? { ...plain, isLastResort } : plain;
       return bugs.has('ask-too-few') ? { ...asked, nodes: asked.nodes.slice(0, need) } : asked;
     };
     const body = { type: 'query', key, epoch: this.#around.epoch(), msg_id: undefined };
@@ -214,6 +221,13 @@ export class Coordinator {
     }
   }
 }
+
+/**
+ * Returns whether a fallback node responded that it does not hold the key. Counting that at once would let a read in a healthy
+ * cluster miss an acknowledged write whenever two replicas are a little slow.
+ */
+const isEmptyFallback = ({ from, owner, body }: Answer): boolean =>
+  from !== owner && counterOf(body['cell'] as Cell) === 0;
 
 /** Returns the counter of a register's version; for other objects 1 if they were ever written. */
 const counterOf = (cell: Cell): number =>

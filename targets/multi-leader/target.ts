@@ -45,7 +45,8 @@ export const multiLeader: ReplicatedTarget<MultiLeaderOptions> = {
     withinMs: 1_000 + 5 * retryMs,
     because: 'a leader waits that long before it tries again to reach another one',
   }),
-  quorumSize: ({ writes }, nodeCount) => (writes === 'anywhere' ? 1 : nodeCount),
+  // A request that must go to the home of its key needs that node, and any node may be a home.
+  quorumSize: ({ writes, reads }, nodeCount) => (writes === 'anywhere' && reads === 'near' ? 1 : nodeCount),
   start,
   module: new URL('./replica.js', import.meta.url),
   connect,

@@ -23,6 +23,8 @@ export interface Asked {
   readonly groups?: readonly (readonly string[])[];
   /** Nodes that are asked in the place of those that do not answer, and told for whom (`for`). */
   readonly standIns?: readonly string[];
+  /** Returns whether a response counts only when the time limit has passed without enough better ones. */
+  readonly isLastResort?: (answer: Answer) => boolean;
   /** Called after the time limit with all nodes that have not answered, also if enough others have. */
   readonly onSilent?: (nodes: readonly string[]) => void;
 }
@@ -132,7 +134,9 @@ export class Gather {
     if (hasAnswered(round.answers, from)) return;
     const { for: owner = from } = body as { readonly for?: string };
     round.answers.push({ from, owner, body });
-    if (round.done && isEnough(round.asked, round.answers)) {
+    const { isLastResort } = round.asked;
+    const counted = isLastResort ? round.answers.filter((answer) => !isLastResort(answer)) : round.answers;
+    if (round.done && isEnough(round.asked, counted)) {
       const { done } = round;
       round.done = undefined;
       round.resend?.cancel();
@@ -191,7 +195,7 @@ export class Gather {
     const round = this.#rounds.get(id);
     if (!round) return;
     this.#forget(id, round);
-    round.done?.(undefined);
+    round.done?.(isEnough(round.asked, round.answers) ? round.answers : undefined);
     round.asked.onSilent?.(silentOf(round.asked, round.answers));
   }
 }

@@ -30,8 +30,12 @@ export class Consumer implements Replica {
   readonly #rows = new Map<string, Row>();
   readonly #keys: string;
   #to: Value = null;
-  /** Number of the last poll, by which late answers to older ones are recognised. */
   #poll = 0;
+  /**
+   * Number of the first poll from the current position. A response to any poll since then is valid, even if the round trip
+   * is longer than the pause between polls.
+   */
+  #firstValidPoll = 1;
   #unanswered = 0;
   #source = 0;
 
@@ -48,7 +52,8 @@ export class Consumer implements Replica {
 
   receive(from: string, body: Body): void {
     if (body.type === 'changes_ok') {
-      if (body['poll'] === this.#poll && this.#unanswered > 0) this.#hear(body as unknown as Feed);
+      const poll = body['poll'] as number;
+      if (poll >= this.#firstValidPoll && poll <= this.#poll) this.#hear(body as unknown as Feed);
     } else if (body.type === 'inspect') {
       this.#reply(from, body, { type: 'inspect_ok', registers: Object.fromEntries(this.#rows) });
     } else {
@@ -81,7 +86,7 @@ export class Consumer implements Replica {
     if (feed.changes.length === 0) return;
     const rows: Record<string, Row> = {};
     for (const { position, payload } of feed.changes) {
-      if (payload.kind !== 'rows' && payload.kind !== 'no-op') {
+      if (payload.kind !== 'rows' && payload.kind !== 'no-op' && payload.kind !== 'members') {
         this.#host.log(`cannot use entry ${position.at} (${payload.kind}): a consumer needs a log of rows`);
         return;
       }
@@ -91,6 +96,7 @@ export class Consumer implements Replica {
   }
 
   #keep(captured: Captured): void {
+    this.#firstValidPoll = this.#poll + 1;
     this.#take(captured);
     this.#captured.append(captured);
     // Nothing waits for this sync, because changes that a crash loses are requested again.

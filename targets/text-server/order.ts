@@ -36,16 +36,14 @@ export class Order {
     for (const { key, revision, submission } of questions) {
       if (submission) this.#accept(key, from, revision, submission);
     }
-    this.#log.sync(() => {
-      const revisions = new Map<string, number>();
-      for (const { key, revision } of questions) revisions.set(key, revision);
-      const news: News[] = [];
-      this.#texts.forEach((all, key) => {
-        const after = revisions.get(key) ?? 0;
-        if (all.length > after) news.push({ key, after, ordered: all.slice(after) });
-      });
-      done(news);
+    const revisions = new Map(questions.map(({ key, revision }) => [key, revision]));
+    // Collected before the fsync, which does not cover entries that are appended while it runs.
+    const news: News[] = [];
+    this.#texts.forEach((all, key) => {
+      const after = revisions.get(key) ?? 0;
+      if (all.length > after) news.push({ key, after, ordered: all.slice(after) });
     });
+    this.#log.sync(() => done(news));
   }
 
   #accept(key: string, from: string, revision: number, { number, edits }: Submission): void {

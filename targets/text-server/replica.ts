@@ -82,7 +82,8 @@ class TextNode implements Replica {
 
   /** Carries out a user's edit. The user waits only for the disk of this node. */
   #edit(key: string, { type: f, value }: Body, reply: (answer: Body) => void): void {
-    const { text } = this.#document(key);
+    // A refused edit must not create the document.
+    const text = this.#documents.get(key)?.text ?? '';
     const found = editsOf(text, { f, value, by: this.#host.id });
     if (!found) {
       reply({ type: 'error', code: ErrorCode.keyDoesNotExist, text: 'there is no word to erase' });

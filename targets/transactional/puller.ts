@@ -36,7 +36,14 @@ export class Puller {
     const after = body['after'] as number;
     const commits = body['commits'] as readonly Commit[];
     if (after > this.#position) return;
+    const isNews = after + commits.length > this.#position;
     while (this.#position < after + commits.length) this.#take(commits[this.#position++ - after] as Commit);
+    // A full batch means a backlog. Without this, the time to catch up would grow with the backlog times pullMs.
+    if (isNews && commits.length === MOST_COMMITS) this.#request();
+  }
+
+  #request(): void {
+    this.#host.send(this.#leader, { type: 'pull', after: this.#position });
   }
 
   #pullLater(): void {
@@ -44,7 +51,7 @@ export class Puller {
   }
 
   readonly #pull = (): void => {
-    this.#host.send(this.#leader, { type: 'pull', after: this.#position });
+    this.#request();
     this.#pullLater();
   };
 }

@@ -168,17 +168,18 @@ export class CommitOrder {
 
 /** Returns whether the transactions can be placed so that those which began after others had ended also come after them. */
 function followsTime(all: ReadonlyMap<Transaction, readonly number[]>): boolean {
-  const placed: { readonly place: number; readonly completedAt: number }[] = [];
+  const placed: { readonly place: number; readonly completedIndex: number }[] = [];
   for (const [{ operation, at }, moments] of all) {
-    const { type, invokedAt, completedAt } = operation;
+    // Events are compared by index, not time: a client may invoke an operation at the instant that its last one completes.
+    const { type, index, completedIndex } = operation;
     const bound = placed.reduce(
-      (most, one) => (one.completedAt < invokedAt ? Math.max(most, one.place) : most),
+      (most, one) => (one.completedIndex < index ? Math.max(most, one.place) : most),
       0,
     );
     // Those that only read come between two commits, as early as they can.
     const moment = moments.find((one) => one >= Math.floor(bound));
     if (at === undefined ? moment === undefined : bound >= at) return false;
-    if (type === 'ok') placed.push({ place: at ?? (moment as number) + 0.5, completedAt });
+    if (type === 'ok') placed.push({ place: at ?? (moment as number) + 0.5, completedIndex });
   }
   return true;
 }

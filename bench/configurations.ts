@@ -1,0 +1,40 @@
+// `npm run configurations -- --from 0 --to 2000 --seeds 50`: runs random legal configurations of the reference stores, and
+// prints a command for each failure. Ranges are independent, so a measurement can be sharded and resumed.
+import { parseArgs } from 'node:util';
+import { drawConfiguration, runConfiguration } from './random-configurations.js';
+
+/** Number of configurations between two progress lines. */
+const PROGRESS_EVERY = 100;
+
+const { values } = parseArgs({
+  options: {
+    from: { type: 'string', default: '0' },
+    to: { type: 'string', default: '2000' },
+    seeds: { type: 'string', default: '50' },
+    seed: { type: 'string', default: 'c' },
+  },
+});
+const [from, to, seeds] = [values.from, values.to, values.seeds].map(Number) as [number, number, number];
+if (![from, to, seeds].every(Number.isInteger) || from >= to || seeds < 1) {
+  console.error('Expected whole numbers with --from below --to (exclusive), and --seeds of at least 1.');
+  process.exit(254);
+}
+
+const counts = { pass: 0, unknown: 0, fail: 0 };
+for (let number = from; number < to; number++) {
+  const configuration = drawConfiguration(values.seed, number);
+  let isReported = false;
+  for (let index = 0; index < seeds; index++) {
+    const { valid, failure } = await runConfiguration(configuration, index);
+    counts[valid === 'unknown' ? valid : valid ? 'pass' : 'fail']++;
+    if (failure === undefined || isReported) continue;
+    console.log(`FAIL configuration ${number}: ${failure}`);
+    isReported = true;
+  }
+  if ((number + 1) % PROGRESS_EVERY !== 0 && number + 1 !== to) continue;
+  const { user, system } = process.cpuUsage();
+  console.log(
+    `Configurations ${from} to ${number}, ${seeds} seeds each: ${counts.pass} pass, ${counts.unknown} unknown, ${counts.fail} fail; ${Math.round((user + system) / 1e6)} s of CPU`,
+  );
+}
+if (counts.fail > 0) process.exitCode = 1;

@@ -1,0 +1,163 @@
+// Random legal configurations of the reference stores. No bug is planted, so every failure is a mistake in a store, in one of
+// its claims, or in a checker. Options and workload options come from their schemas, so new ones are covered automatically.
+import { z, type ZodType } from 'zod';
+import { runSeed } from '../src/campaign/run-seed.js';
+import { drawSwarm } from '../src/campaign/swarm.js';
+import { commandLine, resolveSettings } from '../src/cli/resolve-settings.js';
+import type { GivenSettings } from '../src/cli/settings-options.js';
+import type { Value } from '../src/history/event.js';
+import { placeNames } from '../src/plan/places.js';
+import { stream } from '../src/plan/stream.js';
+import { builtIn } from '../src/run/catalogue.js';
+import { drawPlan } from '../src/run/draw-plan.js';
+import { serves } from '../src/run/possible-settings.js';
+import { SettingsError } from '../src/run/settings-error.js';
+import type { RunSettings } from '../src/run/settings.js';
+import type { Target } from '../targets/target.js';
+
+/** The reference stores, repeated roughly in proportion to the number of their options. */
+const STORES = Object.entries({
+  'single-leader': 7,
+  leaderless: 5,
+  'multi-leader': 4,
+  transactional: 3,
+  'text-server': 1,
+}).flatMap(([name, weight]) => Array.from({ length: weight }, () => name));
+
+/** Values for durations, in milliseconds, and for other numbers without a small maximum. */
+const DURATIONS_MS = [0, 1, 5, 20, 50, 100, 200, 400, 1_000, 3_000];
+const COUNTS = [0, 1, 2, 3, 5, 8, 16, 100];
+const SHARES = [0, 0.1, 0.3, 0.5, 0.9, 1];
+
+/** A source of random choices. */
+class Dice {
+  readonly #unit: () => number;
+
+  constructor(seed: string) {
+    this.#unit = stream(seed, 'configuration').unit;
+  }
+
+  chance(probability: number): boolean {
+    return this.#unit() < probability;
+  }
+
+  between(min: number, max: number): number {
+    return min + Math.floor(this.#unit() * (max - min + 1));
+  }
+
+  pick<T>(values: readonly T[]): T {
+    return values[this.between(0, values.length - 1)] as T;
+  }
+}
+
+/** Returns the values worth trying for a property of a schema. Those that the schema rejects are filtered out later. */
+function candidatesFor(name: string, property: z.core.JSONSchema.JSONSchema): readonly Value[] {
+  if (property.enum) return property.enum;
+  if (property.type === 'boolean') return [true, false];
+  if (property.type === 'string') return ['', 'x', 'k'];
+  if (name.endsWith('Ms')) return DURATIONS_MS;
+  const { maximum = Infinity } = property;
+  if (property.type === 'number' && maximum <= 1) return SHARES;
+  return maximum <= 8 ? Array.from({ length: maximum + 1 }, (_, count) => count) : COUNTS;
+}
+
+/** Draws values for some properties of a schema, on top of `base`, keeping only those that leave the whole valid. */
+function drawProperties(
+  dice: Dice,
+  schema: ZodType,
+  share: number,
+  base: object = {},
+): Record<string, Value> {
+  const drawn: Record<string, Value> = {};
+  const { properties = {} } = z.toJSONSchema(schema, { io: 'input' });
+  for (const [name, property] of Object.entries(properties)) {
+    if (typeof property !== 'object' || !dice.chance(share)) continue;
+    const value = dice.pick(candidatesFor(name, property));
+    if (schema.safeParse({ ...base, ...drawn, [name]: value }).success) drawn[name] = value;
+  }
+  return drawn;
+}
+
+function drawRegions(dice: Dice): Record<string, number> {
+  const regions = Array.from({ length: dice.between(2, 3) }, () => dice.pick(placeNames));
+  return Object.fromEntries(regions.map((region) => [region, dice.between(1, 2)]));
+}
+
+/** Draws kinds of faults. Those that suspend claims are rare, because little can fail under them. */
+function drawFaults(dice: Dice, { orders = [] }: Target, hasRegions: boolean): string[] {
+  const possible = builtIn.faults.filter(
+    ({ order, needsPlaces, mayBreak }) =>
+      (order === undefined || orders.includes(order)) &&
+      (hasRegions || !needsPlaces) &&
+      (mayBreak?.guarantees !== 'all' || dice.chance(0.15)),
+  );
+  const count = dice.pick([0, 1, 2, 2, 3, 3, 4, 8]);
+  return [...new Set(Array.from({ length: count }, () => dice.pick(possible).kind))];
+}
+
+function drawSettings(dice: Dice, target: Target): GivenSettings {
+  const preset = target.presets && dice.chance(0.2) ? dice.pick(target.presets) : undefined;
+  const served = builtIn.workloads.filter((workload) => serves(target, workload));
+  const workload =
+    preset?.workload && dice.chance(0.5) ? builtIn.workload(preset.workload) : dice.pick(served);
+  const places = preset?.places ?? (!preset && dice.chance(0.2) ? drawRegions(dice) : undefined);
+  const nodes = places
+    ? Object.values(places).reduce((sum, count) => sum + count)
+    : (preset?.nodes ?? (preset ? 5 : dice.pick([1, 2, 2, 3, 3, 3, 3, 4, 5, 5, 7])));
+  const timeLimitMs = dice.pick([1_000, 1_000, 1_000, 1_000, 1_000, 1_500, 1_500, 2_000, 2_000, 5_000]);
+  const schema = target.options(nodes);
+  // Most claims need most defaults, so many configurations change only a few options.
+  const changed = dice.pick(preset ? [0, 0.05, 0.15] : [0.05, 0.1, 0.2, 0.3, 0.6]);
+  return {
+    target: target.name,
+    ...(preset && { preset: preset.name }),
+    ...(places ? { places } : { nodes }),
+    workload: workload.name,
+    options: drawProperties(
+      dice,
+      schema,
+      target.name === 'single-leader' ? changed : 1.5 * changed,
+      preset?.options,
+    ),
+    knobs: drawProperties(dice, workload.knobs, 0.2),
+    faults: drawFaults(dice, target, places !== undefined),
+    timeLimitMs,
+    rate: dice.pick([30, 50, 80, 80, 120, 120, 200, 320]),
+    concurrency: dice.between(1, 12),
+    faultIntervalMs: dice.between(100, timeLimitMs / 2),
+    faultDurationMs: dice.between(50, timeLimitMs / 2),
+  };
+}
+
+/** Returns the legal configuration with this number. The same seed and number always give the same one. */
+export function drawConfiguration(seed: string, number: number): RunSettings {
+  const name = `${seed}${number}`;
+  const dice = new Dice(name);
+  const target = builtIn.target(dice.pick(STORES));
+  for (;;) {
+    try {
+      const settings = resolveSettings({ ...drawSettings(dice, target), seed: name }, {}, builtIn);
+      drawPlan({ ...settings, timeLimitMs: 1 });
+      return settings;
+    } catch (error) {
+      if (!(error instanceof SettingsError)) throw error;
+    }
+  }
+}
+
+/** The result of one seed of a configuration. */
+export interface SeedResult {
+  readonly valid: boolean | 'unknown';
+  /** For a failure or crash: what went wrong, and the command that reproduces it. */
+  readonly failure?: string;
+}
+
+/** Runs one seed of a configuration. Seeds after the first vary faults, rates and clients, as campaigns do. */
+export async function runConfiguration(configuration: RunSettings, index: number): Promise<SeedResult> {
+  const seeded = { ...configuration, seed: `${configuration.seed}-${index}` };
+  const settings = index === 0 ? seeded : drawSwarm(seeded);
+  const { valid, failures, crash } = await runSeed({ number: index, cell: configuration.seed, settings });
+  if (valid !== false) return { valid };
+  const what = crash ?? failures.map(({ guarantee, kind }) => `${kind} (${guarantee})`).join(', ');
+  return { valid, failure: `${what}\n  ${commandLine('test', settings, builtIn)}` };
+}
