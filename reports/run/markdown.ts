@@ -4,6 +4,7 @@ import { titleOf } from './words/guarantee-words.js';
 import { counted, formatCount, lengthOf } from '../words/quantity.js';
 import { violatedBeside } from '../../src/checkers/violated-beside.js';
 import { besideWords } from './words/answer.js';
+import { coverageWords } from './words/coverage.js';
 import { mostlyUnserved } from './words/mostly-unserved.js';
 import { headline } from './words/headline.js';
 import type { RunRecord } from './record.js';
@@ -17,6 +18,7 @@ export function renderRunMarkdown(run: RunRecord): string {
   const sign = isSpotless ? '✅' : valid === true ? '⚠️' : valid === false ? '❌' : '❔';
   const told = [
     ...(mostlyUnserved(run)?.more ?? []),
+    ...coverageWords(verdict),
     besideWords(verdict),
     ...(valid === 'unknown' ? reasons : []),
   ].filter((sentence) => sentence !== undefined);

@@ -58,6 +58,10 @@ const promise = z.object({
     .literal(true)
     .optional()
     .describe('The target does not claim it in this run: whoever ran it requires it (--require).'),
+  mappedFrom: z
+    .array(name)
+    .optional()
+    .describe('Names that are checked as this guarantee, their counterpart for the data type.'),
   ...(Object.fromEntries(parameters.map(({ name, schema }) => [name, schema.optional()])) as {
     [name in keyof ParameterValues]-?: z.ZodOptional<z.ZodType<ParameterValues[name] & {}>>;
   }),
@@ -67,6 +71,7 @@ const judgement = z.object({
   guarantee,
   meaning: z.string().optional().describe("Meaning of a project's own guarantee, in a sentence."),
   holds,
+  timedOut: z.literal(true).optional().describe('It is unknown because the timeout stopped its checker.'),
   anomalies: z.array(anomaly).describe('The smallest and earliest first; not all, if there are many.'),
   anomalyCount: count.describe('How many there are in all.'),
   evidence: z.object({
@@ -139,6 +144,10 @@ export const verdictSchema = z
       .array(z.object({ fault: z.string(), guarantees: z.array(guarantee), because: z.string() }))
       .optional()
       .describe('What the target promises, but not under the faults of this run.'),
+    unchecked: z
+      .array(guarantee)
+      .optional()
+      .describe('Claims of the target that this run could not check, and did not have to.'),
     lattice: z
       .object({ strongestHeld: z.array(guarantee), weakestBroken: z.array(guarantee) })
       .optional()

@@ -25,11 +25,13 @@ const reasons: Readonly<Record<Stopped, string>> = {
 };
 
 /** Says what a search without a violation has shown, in a sentence. */
-export function answerOf({ stopped, schedules, steps, valid }: Exhausted): string {
+export function answerOf({ stopped, schedules, steps, valid, promises }: Exhausted): string {
   if (stopped) {
     return `No violation in the first ${counted(steps, 'step')} of any schedule. Then ${reasons[stopped]}.`;
   }
   const all = `all ${scheduleCount(schedules)} schedules`;
+  if (valid === 'unknown' && promises.some(({ histories }) => histories > 0))
+    return `No violation in ${all}, but not every claim could be checked.`;
   return valid === 'unknown' ? `No promise could have been broken in ${all}.` : `No violation in ${all}.`;
 }
 

@@ -16,7 +16,7 @@ export type EvidenceByName = Readonly<Record<string, Evidence>>;
  * seeds together have enough, so the campaign adds it up.
  */
 export function seedOutcome(
-  { valid, judgements, faults }: Verdict,
+  { valid, judgements, faults, causes }: Verdict,
   minEvidence: number,
 ): { readonly valid: boolean | 'unknown'; readonly evidence: EvidenceByName } {
   const needed = Math.max(1, minEvidence);
@@ -30,7 +30,7 @@ export function seedOutcome(
   for (const { kind, operations } of faults)
     evidence[`operations under ${kind}`] = { met: operations, needed: 1 };
   const isDoubtful = judged.some((one) => one.holds === 'unknown' && one.evidence.chances >= needed);
-  if (valid === false) return { valid, evidence };
+  if (valid === false || causes.some(({ kind }) => kind === 'unsupported')) return { valid, evidence };
   return { valid: isDoubtful || judged.length === 0 ? 'unknown' : true, evidence };
 }
 

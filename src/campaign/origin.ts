@@ -51,6 +51,7 @@ export function originOf(plan: Plan, catalogue: Catalogue = builtIn): Origin | u
     minEvidence,
     ...(containerMemoryMb !== undefined && { containerMemoryMb }),
     ...(required && { require: required }),
+    ...(plan.allowUnchecked && { allowUnchecked: plan.allowUnchecked }),
   };
   const origin: Origin = { settings, swarm: false };
   return JSON.stringify(freshPlan(origin, plan.seed, catalogue)) === JSON.stringify(plan)

@@ -1,5 +1,4 @@
 import type { Guarantee } from './checker.js';
-import type { Verdict } from './verdict.js';
 
 /** A finding that makes a verdict false. Times are nanoseconds since the start of the history. */
 type Failure =
@@ -39,7 +38,11 @@ export type Cause = { readonly text: string } & (
  * Returns the fields of a verdict that follow from its causes, failures first. Every verdict gets `valid` from here, so
  * none is false or unknown without a cause. To add one: `{ ...verdict, ...outcomeOf([...verdict.causes, cause]) }`.
  */
-export function outcomeOf(given: readonly Cause[]): Pick<Verdict, 'valid' | 'reasons' | 'causes'> {
+export function outcomeOf(given: readonly Cause[]): {
+  readonly valid: boolean | 'unknown';
+  readonly reasons: readonly string[];
+  readonly causes: readonly Cause[];
+} {
   const causes = [
     ...given.filter(({ valid }) => valid === false),
     ...given.filter(({ valid }) => valid === 'unknown'),

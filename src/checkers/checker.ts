@@ -79,6 +79,8 @@ export interface CheckResult {
   readonly facts?: { readonly [name: string]: Value };
   /** The reason why the answer is `unknown`. */
   readonly why?: string;
+  /** Present if the answer is `unknown` because the deadline passed. */
+  readonly timedOut?: true;
   /**
    * The guarantee from which this answer and its evidence were derived, if this guarantee's own checker could not
    * decide.

@@ -3,6 +3,7 @@ import type { History } from '../history/operation.js';
 import { askForInitial, askForKeys, askForLocks, askForNullReads, askForOrder } from './ambiguous-history.js';
 import { outcomeOf } from './cause.js';
 import type { Guarantee } from './checker.js';
+import { withCounterparts } from './counterparts.js';
 import { asIfFromZero, countsSeenFirst, withInitialCounts } from './initial-counts.js';
 import { withIndependentKeys } from './independent-keys.js';
 import { type InitialValues, valuesSeenFirst } from './initial-values.js';
@@ -10,7 +11,7 @@ import { countOutcomes, judgePromises, nothingChecked } from './judge.js';
 import { everywhere, isToldByValue, type Means, meansFor, meansFrom } from './means.js';
 import { hasNullReads, type NullReads, withEmptyReads, withoutNullReads } from './null-reads.js';
 import { withReadsTogether } from './read-together.js';
-import { isDetermined, parametersIn, type ParameterValues } from './registry.js';
+import { guaranteesNamed, isDetermined, parametersIn, type ParameterValues } from './registry.js';
 import { withOwnLocks } from './subjects/named-locks.js';
 import { subjectNamed, subjectOf, whyUnrecognised } from './subjects/recognise.js';
 import type { Subject } from './subjects/subject.js';
@@ -19,7 +20,7 @@ import { withdraw } from './withdraw.js';
 
 /** Known facts about a history, and the guarantees by which it is judged. */
 export interface HistoryOptions extends ParameterValues {
-  /** Guarantees to judge. Default: all that such a history can show. */
+  /** Guarantees or groups to check; one that does not apply to the data type is mapped to its counterpart. Default: all that such a history can show. */
   readonly guarantees?: readonly Guarantee[] | undefined;
   /** Name of the history's subject, one of `subjects`. Default: recognised by its operations. */
   readonly as?: string | undefined;
@@ -53,11 +54,12 @@ export interface JudgedHistory {
 /**
  * Judges a history without any promises, wherever it comes from. It recognises the history's subject, and judges it by
  * all guarantees that such a history can show, or by those that were requested.
- * @throws UnknownNameError when there is no subject of the name given
+ * @throws UnknownNameError when there is no subject or guarantee of the name given
  * @throws AmbiguousHistoryError when the verdict depends on a fact that only the user can know
  * @throws HistoryError when an operation does not have the form that its name requires
  */
-export function judgeHistory(given: History, options: HistoryOptions = {}): JudgedHistory {
+export function judgeHistory(given: History, requested: HistoryOptions = {}): JudgedHistory {
+  const options = { ...requested, guarantees: requested.guarantees && guaranteesNamed(requested.guarantees) };
   const { independent } = options;
   const judged = judgeSubject((independent && withIndependentKeys(given)) || given, options);
   if (judged.verdict.valid !== false || independent !== undefined) return judged;
@@ -163,13 +165,15 @@ const MANY_OPERATIONS = 100_000;
 function judgeBy({ history, model, nullReads, guarantees }: Means, options: HistoryOptions): Verdict {
   const { guarantees: asked } = options;
   const demanded = asked ?? guarantees.filter((guarantee) => isDetermined(guarantee, options));
+  const claims = withCounterparts(
+    demanded.map((guarantee) => ({ guarantee, because: 'asked for', ...parametersIn(options) })),
+    guarantees,
+  );
   const found = judgePromises(history, {
-    promises: demanded.map((guarantee) => ({
-      guarantee,
-      because: 'asked for',
-      ...parametersIn(options),
-    })),
-    guarantees: demanded.filter((guarantee) => guarantees.includes(guarantee)),
+    promises: claims,
+    guarantees: claims.map(({ guarantee }) => guarantee).filter((name) => guarantees.includes(name)),
+    whyUnsupported: () =>
+      'Neither it nor a counterpart can be checked on this history. Leave out --guarantee to check all that can.',
     model,
     ...(nullReads && { objects: { nullReads } }),
     asked: true,
@@ -203,10 +207,11 @@ function unknown(history: History, { guarantees = [] }: HistoryOptions, why: str
   const verdict = judgePromises(history, {
     promises: guarantees.map((guarantee) => ({ guarantee, because: 'asked for' })),
     guarantees: [],
+    whyUnsupported: () => 'The data type of the history has no checkers.',
     asked: true,
     minEvidence: 1,
     maxAnomalies: 0,
   });
-  const failures = verdict.causes.filter(({ valid }) => valid === false);
-  return { ...verdict, ...outcomeOf([...failures, nothingChecked(why)]) };
+  const others = verdict.causes.filter(({ kind }) => kind !== 'nothing-checked');
+  return { ...verdict, ...outcomeOf([nothingChecked(why), ...others]) };
 }

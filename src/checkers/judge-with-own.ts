@@ -5,7 +5,7 @@ import { operationsBeside } from './define-checker.js';
 import { joinVerdicts } from './join-verdicts.js';
 import { judgePromises } from './judge.js';
 import { type HistoryOptions, judgeHistory, type JudgedHistory } from './judge-history.js';
-import { isBuiltIn } from './registry.js';
+import { checkers as builtInCheckers, guaranteesNamed, isBuiltIn } from './registry.js';
 import type { Verdict } from './verdict.js';
 
 /** A history, or its events. */
@@ -60,7 +60,7 @@ export function judge(given: Judged, { checkers = [], ...options }: JudgingOptio
 /** Judges a history by a project's own checkers and by the guarantees of splitbrain. */
 function judgeBeside(own: readonly Checker[], given: History, options: HistoryOptions): JudgedHistory {
   if (own.length === 0) return judgeHistory(given, options);
-  const { guarantees } = options;
+  const guarantees = options.guarantees && guaranteesNamed(options.guarantees, [...builtInCheckers, ...own]);
   const verdict = verdictOf(given, own, options);
   const others = guarantees?.filter(isBuiltIn);
   if (others?.length === 0) return { history: given, verdict };

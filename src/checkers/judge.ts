@@ -52,6 +52,8 @@ export interface JudgeOptions {
   readonly objects?: ObjectOptions;
   /** The reason why the workload's history cannot be judged, as a sentence. */
   readonly notJudged?: string;
+  /** Explains why a claim that is not among `guarantees` cannot be checked, and what to do, in sentences. */
+  readonly whyUnsupported?: (claim: GuaranteePromise) => string;
   /** Minimum number of chances to fail for a guarantee to count as kept. */
   readonly minEvidence: number;
   /** True if these must be the guarantee's own chances. Then a stronger guarantee that was kept is no evidence. */
@@ -82,13 +84,11 @@ export function judgePromises(history: History, options: JudgeOptions): Verdict 
     promisedOnly = false,
     checkers = builtInCheckers,
   } = options;
-  const wanted = checkers
-    .map(({ guarantee }) => guarantee)
-    .filter(
-      (guarantee) =>
-        promises.some((promise) => promise.guarantee === guarantee) ||
-        (!promisedOnly && guarantees.includes(guarantee)),
-    );
+  const claimed = promises.map(({ guarantee }) => guarantee);
+  // A claim without a checker is listed, too, as unsupported.
+  const wanted = [...new Set([...checkers.map(({ guarantee }) => guarantee), ...claimed])].filter(
+    (guarantee) => claimed.includes(guarantee) || (!promisedOnly && guarantees.includes(guarantee)),
+  );
   const checked = options.sparing
     ? judgedFromStrongest(history, wanted, options)
     : wanted.map((guarantee) => judgement(history, guarantee, options));
@@ -102,10 +102,7 @@ export function judgePromises(history: History, options: JudgeOptions): Verdict 
     options.sparing &&
     judgements.some(({ guarantee, holds }) => guarantee === 'linearizability' && holds === true);
   const staleness = promisedOnly || isFresh ? undefined : stalenessOf(history, options);
-  // Guarantees that a workload cannot test do not make the verdict uncertain, unless they are required.
-  const judged = judgements.filter(
-    ({ promise, guarantee }) => promise && (promise.required || guarantees.includes(guarantee)),
-  );
+  const judged = judgements.filter(({ promise }) => promise);
   const broken = judged.filter(({ holds }) => holds === false);
   const told = withoutVariants(broken.map(({ guarantee }) => guarantee));
   const doubts = [
@@ -152,7 +149,7 @@ function judgedFromStrongest(
   const implied = new Set<Guarantee>();
   for (const guarantee of wanted.toSorted((a, b) => weakerThan(b).size - weakerThan(a).size)) {
     const promise = options.promises.find((candidate) => candidate.guarantee === guarantee);
-    if (implied.has(guarantee)) {
+    if (implied.has(guarantee) && options.guarantees.includes(guarantee)) {
       found.set(guarantee, { ...notChecked(guarantee), ...(promise && { promise }) });
       continue;
     }
@@ -177,7 +174,7 @@ function judgement(history: History, guarantee: Guarantee, options: JudgeOptions
   const promise = promises.find((candidate) => candidate.guarantee === guarantee);
   const result = guarantees.includes(guarantee)
     ? checkerIn(options, guarantee).check(history, settings(promise, options))
-    : notShown(guarantee);
+    : notShown(guarantee, promise && options.whyUnsupported?.(promise));
   return promise ? { ...result, promise } : result;
 }
 
@@ -237,14 +234,14 @@ function settings(
 }
 
 /** Returns the result for a promise that this workload cannot test. */
-function notShown(guarantee: Guarantee): CheckResult {
+function notShown(guarantee: Guarantee, why = 'The workload cannot show whether it holds.'): CheckResult {
   return {
     guarantee,
     holds: 'unknown',
     anomalies: [],
     anomalyCount: 0,
     evidence: { chances: 0, what: NOT_LOOKED_FOR },
-    why: 'The workload cannot show whether it holds.',
+    why,
   };
 }
 

@@ -12,6 +12,10 @@ export interface GuaranteePromise extends ParameterValues {
   readonly because: string;
   /** Present if the target does not claim the guarantee in this run, but the user requires it. */
   readonly required?: true;
+  /** Names that were claimed or requested, and are checked as this guarantee, their counterpart for the data type. */
+  readonly mappedFrom?: readonly string[];
+  /** Present if a target makes the claim only for workloads that can check it under this name. */
+  readonly ifCheckable?: true;
 }
 
 /** A guarantee with the result of its checker. */
@@ -66,6 +70,8 @@ export interface Verdict {
   readonly asked?: boolean;
   /** Promises of the target that do not count under the faults of this run. */
   readonly suspended?: readonly SuspendedPromises[];
+  /** Claims that the run could not check and did not have to: those for other workloads, and `--allow-unchecked`. */
+  readonly unchecked?: readonly Guarantee[];
   /** The strongest guarantees that hold and the weakest that are violated; absent in verdicts of earlier versions. */
   readonly lattice?: Lattice;
   /** Staleness of the reads; only for histories of registers. */

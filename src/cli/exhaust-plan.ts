@@ -15,6 +15,7 @@ import { RunFolder } from '../run/run-folder.js';
 import { checkStage, recordOf, reportStage } from '../run/stages.js';
 import { cutShort } from './interrupt.js';
 import { printing } from './printing.js';
+import { printClaimNotices } from './print-claim-notices.js';
 import { StatusLine } from './status-line.js';
 import { type Detail, printVerdict } from './verdict-output.js';
 
@@ -40,6 +41,7 @@ export async function exhaustPlan(
   settings: ExhaustSettings,
   catalogue: Catalogue,
 ): Promise<Exhausted['valid']> {
+  printClaimNotices([{ plan, cluster: 'simulation' }], catalogue);
   const found = await searched(plan, settings, catalogue);
   if (found.violation) await showViolation(found, plan, settings, catalogue);
   else showAnswer(found, settings);

@@ -63,13 +63,20 @@ export async function exhaust(given: Plan, options: ExhaustOptions): Promise<Exh
     breaks: (history) => judge(history).valid === false,
   });
   const promises = new Map<Guarantee, number>();
+  let hasUnsupported = false;
   for (const history of searched.histories) {
-    for (const { guarantee, promise, holds } of judge(history).judgements) {
+    const { judgements, causes } = judge(history);
+    hasUnsupported ||= causes.some(({ kind }) => kind === 'unsupported');
+    for (const { guarantee, promise, holds } of judgements) {
       if (promise) promises.set(guarantee, (promises.get(guarantee) ?? 0) + (holds === true ? 1 : 0));
     }
   }
   const shown = [...promises].map(([guarantee, histories]) => ({ guarantee, histories }));
   const isTested = shown.some(({ histories }) => histories > 0);
-  const valid = searched.violation ? false : searched.stopped || !isTested ? 'unknown' : true;
+  const valid = searched.violation
+    ? false
+    : searched.stopped || !isTested || hasUnsupported
+      ? 'unknown'
+      : true;
   return { ...searched, system, promises: shown, valid };
 }

@@ -215,6 +215,7 @@ export function generatePlan(request: PlanRequest): Plan {
     ...(request.targetVersion !== undefined && { targetVersion: request.targetVersion }),
     minEvidence: request.minEvidence,
     ...(request.required && { required: request.required }),
+    ...(request.allowUnchecked && { allowUnchecked: request.allowUnchecked }),
     keys: request.keys,
     ...(request.final && { final: request.final }),
     settings: { rate, concurrency, faults: request.faults, faultIntervalMs, faultDurationMs, knobs },

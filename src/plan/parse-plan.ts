@@ -70,6 +70,7 @@ const schema = z
       .optional(),
     minEvidence: z.int().nonnegative(),
     required: z.array(z.string()).optional(),
+    allowUnchecked: z.array(z.string()).optional(),
     keys: z.array(z.string()),
     final: z.array(z.strictObject({ f: z.string(), each: z.enum(['key', 'node']) })).optional(),
     settings: z.strictObject({

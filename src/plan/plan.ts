@@ -143,6 +143,8 @@ export interface Plan {
   readonly minEvidence: number;
   /** Guarantees whose violation is a failure even if the target does not promise them; absent when there are none. */
   readonly required?: readonly Guarantee[];
+  /** Claims that need not be checked if the workload cannot check them; absent when there are none. */
+  readonly allowUnchecked?: readonly Guarantee[];
   /** The keys that are read in the final phase. */
   readonly keys: readonly string[];
   /** Rounds of the final phase, in plans that were made before all workloads used `askedInTheEnd`. */

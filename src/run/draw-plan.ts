@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { Settling, Target } from '../../targets/target.js';
 import { userName } from '../../workloads/users.js';
 import type { Workload } from '../../workloads/workload.js';
+import { guaranteesNamed } from '../checkers/registry.js';
 import type { ClusterKind } from '../cluster/cluster.js';
 import { findNamed } from '../named.js';
 import { generatePlan } from '../plan/generate-plan.js';
@@ -21,7 +22,6 @@ import {
   requireService,
   requireStartable,
 } from './possible-settings.js';
-import { requiredGuarantees } from './required-guarantees.js';
 import { SettingsError } from './settings-error.js';
 import type { RunSettings } from './settings.js';
 import { ownCheckersOf } from './shown-guarantees.js';
@@ -150,7 +150,8 @@ export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn):
   if (!patience) completed.set(options, { target, nodeCount: nodes.length, options });
   const quorum = target.quorumSize?.(options, nodes.length);
   const { devices } = workload;
-  const required = requiredGuarantees(settings.require ?? [], settings, catalogue);
+  const required = guaranteesNamed(settings.require ?? [], catalogue.checkers);
+  const allowUnchecked = guaranteesNamed(settings.allowUnchecked ?? [], catalogue.checkers);
   const faults = settings.faults.map((kind) => catalogue.fault(kind));
   const modules = modulesOf(catalogue, [
     target,
@@ -176,6 +177,7 @@ export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn):
     ...(settings.targetVersion !== undefined && { targetVersion: settings.targetVersion }),
     minEvidence: settings.minEvidence,
     ...(required.length > 0 && { required }),
+    ...(allowUnchecked.length > 0 && { allowUnchecked }),
     keys,
     ...askedOf(target, workload),
     ...(quorum !== undefined && { quorum }),

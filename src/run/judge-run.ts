@@ -1,7 +1,8 @@
 import type { Guarantee } from '../checkers/checker.js';
 import { ContradictionError } from '../checkers/contradiction.js';
-import { type DefinedChecker, knows } from '../checkers/define-checker.js';
-import { checkerFor, judgePromises, type JudgeOptions } from '../checkers/judge.js';
+import { withCounterparts } from '../checkers/counterparts.js';
+import type { DefinedChecker } from '../checkers/define-checker.js';
+import { judgePromises, type JudgeOptions } from '../checkers/judge.js';
 import { checkers } from '../checkers/registry.js';
 import { knownTruth } from '../checkers/truth/known-truth.js';
 import type { Verdict } from '../checkers/verdict.js';
@@ -11,10 +12,10 @@ import type { Fault } from '../nemesis/fault.js';
 import type { Plan } from '../plan/plan.js';
 import { stream } from '../plan/stream.js';
 import { builtIn, type Catalogue } from './catalogue.js';
+import { claimsOf, whyUnsupported } from './claims.js';
 import { withAllOptions } from './draw-plan.js';
 import { checkersAllowingForLag } from './quiescence.js';
-import { needsTruth, withRequired } from './required-guarantees.js';
-import { guaranteesShownBy } from './shown-guarantees.js';
+import { withRequired } from './required-guarantees.js';
 import type { Standstills } from './standstills.js';
 import { suspendPromises } from './suspend-promises.js';
 
@@ -22,9 +23,6 @@ import { suspendPromises } from './suspend-promises.js';
 const seenInTheEnd: readonly Guarantee[] = checkers.flatMap(({ guarantee, isAboutEnd }: DefinedChecker) =>
   isAboutEnd ? [guarantee] : [],
 );
-
-/** Minimum timeout, in milliseconds, for judging liveness. With a shorter one, clients may give up before any system could answer. */
-const LEAST_PATIENCE_MS = 300;
 
 /** Maximum number of anomalies that a verdict contains for each guarantee: enough to see the pattern. */
 const MAX_ANOMALIES = 20;
@@ -71,45 +69,27 @@ export function judgeRun(
   const plan = withAllOptions(given, catalogue);
   const target = catalogue.target(plan.target);
   const workload = catalogue.workload(plan.workload);
-  // Only simulations know what replicas receive.
-  const shows = (guarantee: Guarantee): boolean => truth !== undefined || !needsTruth.has(guarantee);
-  // A promise about counters says nothing about registers.
-  const isAbout = (guarantee: Guarantee): boolean => {
-    // If no user has several devices, it means the same as read your writes.
-    if (guarantee === 'user-read-your-writes' && workload.devices === undefined) return false;
-    const checker = checkerFor(guarantee, workload.model, undefined, catalogue.checkers);
-    return workload.operations.every((f) => knows(checker, f));
-  };
+  const { checkable, claims, unchecked } = claimsOf(plan, truth !== undefined, catalogue);
   // Without a promised bound, none can be broken.
   const isLookedFor = (guarantee: Guarantee): boolean =>
     guarantee !== 'bounded-staleness' && workload.judges.includes(guarantee);
   const quorum = target.quorum?.(plan.options, plan.nodes.length);
   const faultKinds = [...new Set(plan.faults.map(({ kind }) => kind))];
-  const promises = target
-    .promises(plan.options, plan.nodes.length, plan.workload)
-    // Liveness is tested only by a minority of nodes that stays broken to the end.
-    .filter(
-      ({ guarantee }) =>
-        guarantee !== 'liveness' ||
-        (faultKinds.includes('minority') && plan.operationTimeoutMs >= LEAST_PATIENCE_MS),
-    )
-    .filter(
-      ({ guarantee }) => isAbout(guarantee) && shows(guarantee) && (only === undefined || guarantee === only),
-    );
-  const required = (plan.required ?? []).filter((name) => only === undefined || name === only);
-  const counting = suspendPromises(promises, [
+  const counting = suspendPromises(claims, [
     ...faultKinds.map((kind) => catalogue.fault(kind)),
     ...busyMachine(standstills),
     ...busyNodes(plan),
   ]);
+  const promises = withCounterparts(withRequired(counting.promises, plan.required ?? []), checkable).filter(
+    ({ guarantee }) => only === undefined || guarantee === only,
+  );
   const options: JudgeOptions = {
     suspended: counting.suspended,
-    promises: withRequired(counting.promises, required),
-    guarantees: guaranteesShownBy(workload, catalogue).filter(
-      (one) =>
-        shows(one) &&
-        (isLookedFor(one) || required.includes(one) || promises.some(({ guarantee }) => guarantee === one)),
+    promises,
+    guarantees: checkable.filter(
+      (name) => isLookedFor(name) || [...claims, ...promises].some(({ guarantee }) => guarantee === name),
     ),
+    whyUnsupported: (claim) => whyUnsupported(claim, plan, catalogue),
     checkers: checkersAllowingForLag(history, plan, catalogue),
     model: workload.model,
     ...(workload.notJudged !== undefined && { notJudged: workload.notJudged }),
@@ -124,7 +104,7 @@ export function judgeRun(
     ...(quorum && { quorum: { ...quorum, random: stream(plan.seed, 'predicted staleness').unit } }),
   };
   try {
-    return judgePromises(history, options);
+    return { ...judgePromises(history, options), ...(unchecked.length > 0 && { unchecked }) };
   } catch (error) {
     if (!(error instanceof ContradictionError)) throw error;
     throw new ContradictionError(`Seed ${plan.seed} (${plan.target}, ${plan.workload}): ${error.message}`);

@@ -172,6 +172,12 @@ export const settings = {
     notation: 'list',
     help: 'guarantees whose violation is a failure whatever the target promises, or the groups "session", "causal", "quorum" and "terry"',
   },
+  allowUnchecked: {
+    schema: names.optional(),
+    option: '--allow-unchecked <names>',
+    notation: 'list',
+    help: 'claims of the target that need not be checked if the workload cannot check them; otherwise such a run is unknown',
+  },
   bugs: {
     schema: names,
     option: '-b, --bug <names>',

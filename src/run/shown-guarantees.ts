@@ -26,7 +26,7 @@ export function ownCheckersOf(
   workload: Workload,
   catalogue: Catalogue,
 ): readonly Checker[] {
-  const promised = target.promises(options, nodes.length).map(({ guarantee }) => guarantee);
+  const promised = target.promises(options, nodes.length, workload.name).map(({ guarantee }) => guarantee);
   const names = new Set([...guaranteesShownBy(workload, catalogue), ...promised]);
   return [...names].filter((name) => !isBuiltIn(name)).map((name) => catalogue.checker(name));
 }

@@ -1,5 +1,6 @@
 import { cachedByNodeCount } from '../cached-by-node-count.js';
 import type { ReplicatedTarget } from '../target.js';
+import { perWorkload } from '../per-workload.js';
 import { bugs } from './bugs.js';
 import { connect, operations } from './client.js';
 import { copiesOn, type LeaderlessOptions } from './options.js';
@@ -90,7 +91,7 @@ export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
       workload: 'wiki',
     },
   ],
-  promises,
+  promises: perWorkload(promises),
   settling: ({ antiEntropyMs, standIns }) => ({
     withinMs: 1_000 + 12 * antiEntropyMs + (standIns === 'none' ? 0 : 1_000),
     because:

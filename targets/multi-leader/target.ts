@@ -1,4 +1,5 @@
 import type { ReplicatedTarget } from '../target.js';
+import { perWorkload } from '../per-workload.js';
 import { bugs } from './bugs.js';
 import { connect } from './client.js';
 import { options } from './options-schema.js';
@@ -40,7 +41,7 @@ export const multiLeader: ReplicatedTarget<MultiLeaderOptions> = {
   ],
   orders: ['members'],
   presets,
-  promises,
+  promises: perWorkload(promises),
   settling: ({ retryMs }) => ({
     withinMs: 1_000 + 5 * retryMs,
     because: 'a leader waits that long before it tries again to reach another one',

@@ -1,5 +1,6 @@
 import { cachedByNodeCount } from '../cached-by-node-count.js';
 import type { ReplicatedTarget } from '../target.js';
+import { perWorkload } from '../per-workload.js';
 import { bugs } from './bugs.js';
 import { connect, operations } from './client.js';
 import { quorumSize, type SingleLeaderOptions } from './options.js';
@@ -71,7 +72,7 @@ export const singleLeader: ReplicatedTarget<SingleLeaderOptions> = {
   ],
   orders: ['promote', 'members', 'damage'],
   presets,
-  promises,
+  promises: perWorkload(promises),
   settling,
   quorumSize,
   start,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { plainClient } from '../plain-client.js';
 import type { ReplicatedTarget } from '../target.js';
+import { perWorkload } from '../per-workload.js';
 import { bugs } from './bugs.js';
 import { start } from './replica.js';
 
@@ -17,11 +18,11 @@ export const textServer: ReplicatedTarget = {
   operations: ['read', 'type', 'erase', 'inspect'],
   usual: { workload: 'text' },
   bugs,
-  promises: () => [
+  promises: perWorkload(() => [
     { guarantee: 'convergence', because },
     { guarantee: 'intention-preservation', because },
     { guarantee: 'liveness', because: 'a node needs no other to show an edit' },
-  ],
+  ]),
   quorumSize: () => 1,
   start,
   module: new URL('./replica.js', import.meta.url),

@@ -1,4 +1,5 @@
 import type { ReplicatedTarget } from '../target.js';
+import { perWorkload } from '../per-workload.js';
 import { bugs } from './bugs.js';
 import { connect } from './client.js';
 import { options } from './options-schema.js';
@@ -20,7 +21,7 @@ export const transactional: ReplicatedTarget<TransactionalOptions> = {
     'a transaction that was ready to commit outlives a crash',
     'an incomplete record is cut off after a crash',
   ],
-  promises,
+  promises: perWorkload(promises),
   settling: ({ pullMs, pauseMs, patienceMs }) => ({
     withinMs: 1_000 + 4 * pullMs + 20 * pauseMs + 2 * patienceMs,
     because: `transactions may still be running (pauseMs=${pauseMs}, patienceMs=${patienceMs}), and followers pull their commits every ${pullMs} ms`,

@@ -211,12 +211,15 @@ describe('judge', () => {
     expect(verdict.judgements.map(({ holds }) => holds)).toEqual(guarantees.map(() => 'unknown'));
   });
 
-  it('lists promises that the workload cannot test, without making the verdict uncertain', () => {
+  it('returns unknown for a claim that the workload cannot check', () => {
     const verdict = judgePromises(
       makeHistory(...fresh),
       options({ promises: [promise('regular-register'), promise('durability')] }),
     );
-    expect(verdict.valid).toBe(true);
+    expect(verdict).toMatchObject({
+      valid: 'unknown',
+      causes: [{ kind: 'unsupported', guarantee: 'durability' }],
+    });
     expect(verdict.judgements.find(({ guarantee }) => guarantee === 'durability')).toMatchObject({
       holds: 'unknown',
       why: 'The workload cannot show whether it holds.',

@@ -42,8 +42,9 @@ test('a config file can require it, and a campaign finds and shrinks it', async 
   expect(out).toMatch(/shrunk to \d+ operations/);
 });
 
-test('what a workload cannot show is refused', async () => {
-  const { code, err } = await splitbrain(`test ${careless} --require session,unique-ids`);
-  expect(code).toBe(254);
-  expect(err).toContain('cannot show unique-ids');
+test('a requirement that the workload cannot check is named before the run, which is unknown', async () => {
+  const { code, out, err } = await splitbrain(`test ${careless} --require integrity,unique-ids`);
+  expect(code).toBe(2);
+  expect(err).toContain('unique-ids will not be checked');
+  expect(out).toContain('Not checked: unique-ids.');
 });

@@ -84,7 +84,7 @@ test('faults of one kind follow each other and end within the time limit', () =>
 });
 
 test('operations of one step stay together and in order, and do not raise the rate', () => {
-  const { places: _, capacity: _capacity, ...unplaced } = settings;
+  const { places: _, capacity: _capacity, allowUnchecked: _allowed, ...unplaced } = settings;
   const request: PlanRequest = {
     ...drawPlan(settings),
     ...unplaced,

@@ -62,16 +62,8 @@ describe('a guarantee that a run requires', () => {
     expect(requiring(rest, ['read-your-writes']).required).toEqual(['read-your-writes']);
   });
 
-  test('is refused where a run cannot show it, with what it can', () => {
-    const counters: Partial<RunSettings> = { target: 'single-leader', workload: 'counter', options: {} };
-    expect(() => drawn({ ...counters, require: ['session'] })).toThrow(
-      /workload counter .* cannot show read-your-writes, monotonic-reads.*It can show: convergence, .*counter-total/,
-    );
-    expect(() => drawn({ cluster: 'docker', require: ['terry'] })).toThrow(
-      /docker cluster cannot show terry-read/,
-    );
+  test('is refused if there is no guarantee of that name', () => {
     expect(() => drawn({ require: ['consistency'] })).toThrow(/"consistency".*read-your-writes/);
-    expect(() => requiring(drawn({}), ['unique-ids'])).toThrow(/cannot show unique-ids/);
   });
 
   test('is unknown, and so is the run, where there is nothing to judge it by', async () => {
@@ -82,13 +74,10 @@ describe('a guarantee that a run requires', () => {
         expect.stringMatching(/^write-quorum was required, but could not be judged\. Nobody said how/),
       ],
     });
-    // A plan that somebody wrote.
-    const blind = await judgeSimulated({ ...drawn({}), required: ['unique-ids'] });
+    const blind = await judgeSimulated(drawn({ require: ['unique-ids'] }));
     expect(blind.verdict).toMatchObject({
       valid: 'unknown',
-      reasons: [
-        'unique-ids was required, but could not be judged. The workload cannot show whether it holds.',
-      ],
+      causes: [{ kind: 'unsupported', guarantee: 'unique-ids' }],
     });
   });
 });

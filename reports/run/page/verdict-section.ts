@@ -2,6 +2,7 @@ import type { Judgement, Verdict } from '../../../src/checkers/verdict.js';
 import { type AnomalyGroup, anomalyGroups } from '../anomaly-groups.js';
 import { violatedBeside } from '../../../src/checkers/violated-beside.js';
 import { besideWords } from '../words/answer.js';
+import { coverageWords } from '../words/coverage.js';
 import { meaningOf, titleOf } from '../words/guarantee-words.js';
 import { isolationSentence } from '../words/isolation.js';
 import { worthTelling } from '../../../src/checkers/variants.js';
@@ -57,6 +58,7 @@ export function reasonsList(verdict: Verdict): Markup | false {
       .filter((reason) => !broken.some(({ guarantee }) => reason.startsWith(`${guarantee} `)))
       .slice(0, MAX_REASONS)
       .map((reason) => showText(reason, 400)),
+    ...coverageWords(verdict),
     ...(beside === undefined ? [] : [beside]),
   ];
   return (

@@ -1,6 +1,7 @@
 import type { Verdict } from '../../../src/checkers/verdict.js';
 import { violatedBeside } from '../../../src/checkers/violated-beside.js';
 import { headline } from '../words/headline.js';
+import { coverageWords } from '../words/coverage.js';
 import { mostlyUnserved } from '../words/mostly-unserved.js';
 import { counted, lengthOf } from '../../words/quantity.js';
 import { showName, showText } from '../../words/show-value.js';
@@ -40,7 +41,7 @@ export function answerLines({ run, palette, width }: Page, limits: AnswerLimits)
   lines.push(palette.dim(`  ${about.join(' · ')}`));
   const { subject } = verdict;
   if (subject) lines.push(palette.dim(`  Taken for ${subject.title}; --as chooses something else.`));
-  for (const sentence of mostlyUnserved(run)?.more ?? [])
+  for (const sentence of [...coverageWords(verdict), ...(mostlyUnserved(run)?.more ?? [])])
     lines.push(...indent(wrap(sentence, width - 4), '  '));
   for (const reason of verdict.reasons.slice(0, limits.reasons)) {
     lines.push(...indent(wrap(showText(reason, 400), width - 4), '  '));

@@ -1,6 +1,8 @@
 import type { Judgement, Verdict } from '../../../src/checkers/verdict.js';
 import { NOT_JOINED, REPLICA_CRASH } from '../../../src/history/event.js';
 import { violatedBeside } from '../../../src/checkers/violated-beside.js';
+import { unsupportedIn } from './coverage.js';
+import { showText } from '../../words/show-value.js';
 import { inSentence, titleOf } from './guarantee-words.js';
 import { worthTelling } from '../../../src/checkers/variants.js';
 import { counted } from '../../words/quantity.js';
@@ -32,6 +34,8 @@ export function answerInFull(verdict: Verdict): string {
     return violatedBeside(verdict).length > 0 ? `${short}.` : `${short}, with enough chances to fail.`;
   }
   if (valid === false || !judgements.some(({ promise }) => promise)) return `${short}.`;
+  const unsupported = showText(unsupportedIn(verdict).join(', '), 200);
+  if (unsupported !== '') return `No violation was found, but ${unsupported} could not be checked.`;
   return asked
     ? 'No violation was found, but not every guarantee could be judged.'
     : 'No broken promise was found, but not every promise could be judged.';

@@ -2,6 +2,7 @@ import { checkInParallel, type ParallelOptions } from 'porcupine-ts';
 import { counted } from '../../../reports/words/quantity.js';
 import { showValue } from '../../../reports/words/show-value.js';
 import type { History } from '../../history/operation.js';
+import type { Guarantee } from '../checker.js';
 import { withIndependentKeys } from '../independent-keys.js';
 import { judgePromises } from '../judge.js';
 import type { Verdict } from '../verdict.js';
@@ -12,6 +13,8 @@ import { objectHistory, type ObjectOptions } from './object-history.js';
 export interface ObjectCheck extends ObjectOptions {
   /** One of `objectModels`. */
   readonly model: string;
+  /** Further guarantees that were requested. A model checks only linearizability, so any other is reported as unsupported. */
+  readonly guarantees?: readonly Guarantee[] | undefined;
   /** True if values are `[key value]`; undefined if the user has not said so. */
   readonly independent?: boolean | undefined;
   /** Minimum number of chances to fail for linearizability to count as kept. */
@@ -37,7 +40,11 @@ const HINT_MS = 2_000;
 export async function judgeObject(history: History, check: ObjectCheck): Promise<JudgedObject> {
   const searched = await search(history, check);
   const verdict = judgePromises(history, {
-    promises: [{ guarantee: 'linearizability', because: 'asked for' }],
+    promises: [...new Set(['linearizability', ...(check.guarantees ?? [])])].map((guarantee) => ({
+      guarantee,
+      because: 'asked for',
+    })),
+    whyUnsupported: () => '--model checks only linearizability. Check the history again without --model.',
     guarantees: ['linearizability'],
     checkers: [linearizableObject(check.model, check, searched)],
     asked: true,

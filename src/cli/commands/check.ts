@@ -57,7 +57,8 @@ export function checkCommand() {
         if (model !== undefined) {
           const { maxMemory: maxMemoryMb = DEFAULT_MEMORY_MB, workers, ...facts } = more;
           const limits = { timeoutMs, maxMemoryMb, ...(workers !== undefined && { workers }) };
-          await checkAsObject(file, options, { ...facts, model, limits }, detail);
+          const guarantees = more.guarantee && (await judgingOptions(more)).guarantees;
+          await checkAsObject(file, options, { ...facts, guarantees, model, limits }, detail);
         } else if (!more.guarantee && existsSync(join(path, 'plan.json'))) {
           await checkRun(path, by, more.minEvidence, detail);
         } else {

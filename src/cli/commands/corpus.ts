@@ -74,7 +74,7 @@ function addCommand() {
     .action(async (run, { name, seeds, workers, replace, corpus, require: required }) => {
       const catalogue = await catalogueOfFile(run);
       const { plan: kept, run: folder } = planAt(run, sayLeftOut, catalogue);
-      const plan = requiring(kept, required, 'simulation', catalogue);
+      const plan = requiring(kept, required, catalogue);
       const known = folder?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
       const { failure, hash } = await failureOf(plan, known, catalogue);
       const origin = known?.origin ?? originOf(plan, catalogue);
@@ -230,7 +230,7 @@ async function replayRegression(
   try {
     const catalogue = await catalogueOfFile(file);
     const { name, failure, hash, plan } = readRegression(file, catalogue);
-    const { run, verdict } = await judgeSimulated(requiring(plan, required, 'simulation', catalogue), {
+    const { run, verdict } = await judgeSimulated(requiring(plan, required, catalogue), {
       promisedOnly: true,
       catalogue,
     });

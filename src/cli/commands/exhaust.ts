@@ -10,7 +10,16 @@ import { jsonOption, quietOption, verboseOption } from '../verdict-output.js';
 
 /** `splitbrain exhaust`: every schedule of a small case. */
 export function exhaustCommand() {
-  return withSettings('exhaust', ['target', 'workload', 'options', 'bugs', 'require', 'quietMs', 'seed'])
+  return withSettings('exhaust', [
+    'target',
+    'workload',
+    'options',
+    'bugs',
+    'require',
+    'allowUnchecked',
+    'quietMs',
+    'seed',
+  ])
     .description(
       'Lets a few operations run on a small simulated system in every order in which messages can arrive and nodes can crash. Shows the shortest schedule that breaks a promise, or says that there is none.',
     )

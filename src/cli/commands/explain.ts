@@ -122,7 +122,7 @@ async function subjectOf(path: string | undefined, given: GivenSettings): Promis
   const catalogue = await catalogueOfFile(path);
   if (isRegressionFile(path)) {
     const { plan, failure } = readRegression(path, catalogue);
-    return { plan: requiring(plan, given.require, 'simulation', catalogue), catalogue, wanted: failure };
+    return { plan: requiring(plan, given.require, catalogue), catalogue, wanted: failure };
   }
   const { plan, run } = planAt(path, sayLeftOut, catalogue);
   const { cluster = 'simulation' } = run?.readEnvironment() ?? {};
@@ -135,7 +135,7 @@ async function subjectOf(path: string | undefined, given: GivenSettings): Promis
   // A run that is judged by other guarantees is another one.
   return given.require === undefined
     ? { plan, catalogue, run, wanted }
-    : { plan: requiring(plan, given.require, 'simulation', catalogue), catalogue };
+    : { plan: requiring(plan, given.require, catalogue), catalogue };
 }
 
 /**

@@ -1,5 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
 import { isRegressionFile, readRegression } from '../../campaign/regression.js';
+import { guaranteesNamed } from '../../checkers/registry.js';
+import type { Plan } from '../../plan/plan.js';
+import type { Catalogue } from '../../run/catalogue.js';
 import { bisectExitCode } from '../bisect-exit-code.js';
 import { catalogueOfFile } from '../../run/catalogue-of-file.js';
 import { clustersFor } from '../../run/clusters-for.js';
@@ -43,6 +46,12 @@ Examples:
       )
       .action(async (run, { store, exitCode, verbose, quiet, json, ...given }) => {
         const output = { store, verbose, quiet, json };
+        const adjusted = (plan: Plan, catalogue: Catalogue): Plan => ({
+          ...requiring(plan, given.require, catalogue),
+          ...(given.allowUnchecked && {
+            allowUnchecked: guaranteesNamed(given.allowUnchecked, catalogue.checkers),
+          }),
+        });
         if (exitCode) {
           if (run === undefined)
             throw new SettingsError('Say what to replay: a run, a plan.json or a regression.');
@@ -53,7 +62,7 @@ Examples:
           const catalogue = await catalogueOfFile(run);
           const { plan: stored } = readRegression(run, catalogue);
           const where = given.cluster ?? clustersFor(catalogue.target(stored.target))[0];
-          const plan = requiring(stored, given.require, where, catalogue);
+          const plan = adjusted(stored, catalogue);
           const { verdict } = await testPlan(plan, where, catalogue, output);
           process.exitCode = exitCodeOf(verdict.valid);
           return;
@@ -78,7 +87,7 @@ Examples:
         const schedule = before?.readSchedule();
         if (schedule) {
           const search = { ...output, crashes: schedule.crashes, budgetMs: DEFAULT_BUDGET_MS };
-          process.exitCode = exitCodeOf(await exhaustPlan(plan, search, catalogue));
+          process.exitCode = exitCodeOf(await exhaustPlan(adjusted(plan, catalogue), search, catalogue));
           return;
         }
         const environment = before?.readEnvironment();
@@ -86,7 +95,7 @@ Examples:
           given.cluster ?? environment?.cluster ?? clustersFor(catalogue.target(plan.target))[0];
         const programmed =
           given.bin === undefined ? plan : { ...plan, options: { ...plan.options, bin: given.bin } };
-        const wanted = requiring(programmed, given.require, cluster, catalogue);
+        const wanted = adjusted(programmed, catalogue);
         const { verdict, folder } = await testPlan(wanted, cluster, catalogue, output);
         const { historyHash: hash, checkpoints = [] } = folder.readEnvironment() ?? {};
         if (

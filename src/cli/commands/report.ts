@@ -37,7 +37,8 @@ export function reportCommand() {
       };
       const inFolder = join(path, 'history.jsonl');
       const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-      const isRun = isFolder && (existsSync(join(path, 'plan.json')) || !existsSync(inFolder));
+      const isRun =
+        isFolder && !given.guarantee && (existsSync(join(path, 'plan.json')) || !existsSync(inFolder));
       const options = async () => ({
         importing: importOptions(given),
         judging: await judgingOptions(given),

@@ -30,7 +30,7 @@ export function runCommand() {
       const catalogue = await catalogueOfFile(file);
       const stored = parsePlan(readFileSync(file, 'utf8'), catalogue);
       const cluster = where ?? clustersFor(catalogue.target(stored.target))[0];
-      const plan = requiring(stored, names, cluster, catalogue);
+      const plan = requiring(stored, names, catalogue);
       const { folder } = await interruptible((signal) => runStage(plan, cluster, store, signal, catalogue));
       process.stdout.write(
         `${shortPath(folder.historyFile)}\nJudge it: npx splitbrain check ${shellWord(shortPath(folder.path))}\n`,

@@ -11,6 +11,7 @@ import { counted } from '../../../reports/words/quantity.js';
 import { showName } from '../../../reports/words/show-value.js';
 import { shellWord } from '../../../reports/words/shell-word.js';
 import { loadProject } from '../load-project.js';
+import { printClaimNotices } from '../print-claim-notices.js';
 import { exitCodeOf } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import { type Detail, jsonOption, printVerdict, quietOption, verboseOption } from '../verdict-output.js';
@@ -39,6 +40,7 @@ export async function testPlan(
         `${plan.target} on ${counted(plan.nodes.length, 'node')} (${cluster}), workload ${plan.workload}: ${counted(operations, 'planned operation')} of ${counted(plan.clients.length, 'client')}, ${counted(plan.faults.length, 'fault')}, seed ${showName(plan.seed, 60)}\n`,
       ),
     );
+    printClaimNotices([{ plan, cluster }], catalogue);
     const { folder, environment } = await runStage(plan, cluster, store, signal, catalogue);
     const { history, verdict } = await checkStage(folder, plan, catalogue);
     const record = recordOf(folder, plan, history, verdict, environment, catalogue);

@@ -7,6 +7,7 @@ import { modulesOf } from '../../run/catalogue.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { loadProject } from '../load-project.js';
+import { printClaimNotices } from '../print-claim-notices.js';
 import { exitCodeOf } from '../exit-code.js';
 import { printConfirmation } from '../print-confirmation.js';
 import {
@@ -154,7 +155,11 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
         { ...config.matrix, targets: several },
       );
       // Wrong settings are reported at once, and not by every seed.
-      for (const cell of cells) drawPlan({ ...cell.settings, timeLimitMs: 1 }, catalogue);
+      const samples = cells.map((cell) => ({
+        plan: drawPlan({ ...cell.settings, timeLimitMs: 1 }, catalogue),
+        cluster: cell.settings.cluster,
+      }));
+      printClaimNotices(samples, catalogue);
       if (shard && shards !== undefined && shards !== shard.count) {
         throw new SettingsError(
           `--shard ${shard.index}/${shard.count} and --shards ${shards} contradict each other.`,

@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { areTogether, openClient } from './client.js';
 import { type BucardoOptions, options } from './options.js';
 import { promises } from './promises.js';
@@ -12,7 +13,7 @@ export const bucardo = defineTarget<BucardoOptions>({
     'PostgreSQL 17 with Bucardo 5.6: all nodes take writes, and changed rows are copied a little later',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  promises,
+  promises: perWorkload(promises),
   usual: { workload: 'register', nodes: 3, faults: [] },
   nodes: server({
     clusters: ['docker'],

@@ -2,6 +2,7 @@ import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
 import { slowStart } from '../slow-start.js';
+import { perWorkload } from '../../per-workload.js';
 import { isJoined, openClient } from './client.js';
 import { dataCentreName, dataCentreSizes } from './data-centres.js';
 import { type CassandraOptions, options } from './options.js';
@@ -16,7 +17,7 @@ export const cassandra = defineTarget<CassandraOptions>({
   summary:
     'Cassandra 5 at its consistency levels, with the latest timestamp winning or lightweight transactions',
   options,
-  promises,
+  promises: perWorkload(promises),
   usual: slowStart,
   nodes: server({
     clusters: ['docker'],

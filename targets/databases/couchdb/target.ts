@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { openClient } from './client.js';
 import { type CouchOptions, options } from './options.js';
 import { promises } from './promises.js';
@@ -12,7 +13,7 @@ export const couchdb = defineTarget<CouchOptions>({
   summary:
     'CouchDB 3.3: every node takes writes and copies those of the others; conflicts stay until a client merges them',
   options,
-  promises,
+  promises: perWorkload(promises),
   usual: { workload: 'wiki', nodes: 3 },
   nodes: server({
     clusters: ['docker'],

@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { isJoined, openClient, serves } from './client.js';
 import { members, peerUrl } from './members.js';
 import { options, type EtcdOptions } from './options.js';
@@ -11,7 +12,7 @@ export const etcd = defineTarget<EtcdOptions>({
   name: 'etcd',
   summary: 'etcd 3.5: registers with linearizable or serializable reads, and locks whose leases end',
   options,
-  promises,
+  promises: perWorkload(promises),
   usual: { nodes: 3, faults: ['partition', 'kill', 'pause'] },
   nodes: server({
     clusters: ['docker'],

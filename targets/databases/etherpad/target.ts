@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { isConnected, openClient } from './client.js';
 import { type EtherpadOptions, options } from './options.js';
 import { promises } from './promises.js';
@@ -11,7 +12,7 @@ export const etherpad = defineTarget<EtherpadOptions>({
   summary:
     'Etherpad 1.8: pads that several users edit in their browsers at once, with a server that puts edits in order',
   options,
-  promises,
+  promises: perWorkload(promises),
   // Kills would mostly show how long the server takes to start.
   usual: {
     workload: 'text',

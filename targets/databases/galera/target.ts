@@ -2,6 +2,7 @@ import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
 import { serves } from '../mariadb/ask.js';
+import { perWorkload } from '../../per-workload.js';
 import { isJoined, openClient } from './client.js';
 import { type GaleraOptions, options } from './options.js';
 import { promises } from './promises.js';
@@ -13,7 +14,7 @@ export const galera = defineTarget<GaleraOptions>({
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
   // Nodes that forget the commits of the last second may forget different ones.
-  promises: ({ flush }) => (flush === 'commit' ? promises : []),
+  promises: perWorkload(({ flush }) => (flush === 'commit' ? promises : [])),
   usual: { workload: 'txn-list-append', nodes: 3, faults: [] },
   nodes: server({
     clusters: ['docker'],

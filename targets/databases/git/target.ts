@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { agree, openClient } from './client.js';
 import { type GitOptions, options } from './options.js';
 import { promises } from './promises.js';
@@ -14,7 +15,7 @@ export const git = defineTarget<GitOptions>({
   summary:
     'Git: logs in files, to which users append in clones of their own, which are merged again and again',
   options,
-  promises,
+  promises: perWorkload(promises),
   usual: { workload: 'append-log', nodes: 3, operationTimeoutMs: 5_000 },
   nodes: server({
     cwd: shippedFolder('targets/databases/git/image'),

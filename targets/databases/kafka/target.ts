@@ -2,6 +2,7 @@ import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
 import { slowStart } from '../slow-start.js';
+import { perWorkload } from '../../per-workload.js';
 import { isJoined, openClient } from './client.js';
 import { type KafkaOptions, options } from './options.js';
 import { promises } from './promises.js';
@@ -19,7 +20,7 @@ export const kafka = defineTarget<KafkaOptions>({
       return `Kafka allows producer=${producer} only with acks=all.`;
     return undefined;
   },
-  promises,
+  promises: perWorkload(promises),
   usual: { workload: 'kafka', ...slowStart },
   nodes: server({
     clusters: ['docker'],

@@ -2,6 +2,7 @@ import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
 import { failoverRefusal } from '../sql/failover.js';
+import { perWorkload } from '../../per-workload.js';
 import { serves } from './ask.js';
 import { isJoined, openClient } from './client.js';
 import { computedWrites } from './computed-writes.js';
@@ -30,7 +31,7 @@ export const mariadb = defineTarget<MariadbOptions>({
       return 'This workload runs on the first node only: use failover=none, or --workload append-log.';
     return failoverRefusal(given, orders);
   },
-  promises,
+  promises: perWorkload(promises),
   // Any fault would stop the only server, and fewer transactions would run at the same time.
   usual: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({

@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { openClient } from './client.js';
 import { type MongoOptions, options } from './options.js';
 import { promises } from './promises.js';
@@ -12,7 +13,7 @@ export const mongodb = defineTarget<MongoOptions>({
   summary: 'MongoDB 8: a replica set, with its write concerns, read concerns and transactions',
   options,
   operations: ['read', 'write', 'append', 'add', 'remove', 'txn', 'inspect'],
-  promises,
+  promises: perWorkload(promises),
   usual: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill', 'pause'] },
   nodes: server({
     clusters: ['docker'],

@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { hasJoined, openClient } from './client.js';
 import { options, type NatsOptions } from './options.js';
 import { promises } from './promises.js';
@@ -14,7 +15,7 @@ export const nats = defineTarget<NatsOptions>({
   summary: 'NATS 2.10: a key-value bucket of JetStream, which all replicas answer for, or only the leader',
   options,
   operations: ['read', 'write'],
-  promises,
+  promises: perWorkload(promises),
   usual: { nodes: 3 },
   nodes: server({
     clusters: ['docker'],

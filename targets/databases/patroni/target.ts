@@ -1,6 +1,7 @@
 import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
+import { perWorkload } from '../../per-workload.js';
 import { openClient } from './client.js';
 import { configurationOf } from './configuration.js';
 import { options, type PatroniOptions } from './options.js';
@@ -13,7 +14,7 @@ export const patroni = defineTarget<PatroniOptions>({
   summary: 'PostgreSQL 17 with Patroni 4, which makes a standby the leader when that is gone',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  promises,
+  promises: perWorkload(promises),
   usual: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
     clusters: ['docker'],

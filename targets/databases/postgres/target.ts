@@ -2,6 +2,7 @@ import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
 import { failoverRefusal } from '../sql/failover.js';
+import { perWorkload } from '../../per-workload.js';
 import { openClient, serves } from './client.js';
 import { options, type PostgresOptions } from './options.js';
 import { promises } from './promises.js';
@@ -22,7 +23,7 @@ export const postgres = defineTarget<PostgresOptions>({
       return 'Only a standby can replace the primary: failover needs another replication than logical.';
     return failoverRefusal(options, orders);
   },
-  promises,
+  promises: perWorkload(promises),
   // Any fault would stop the only server, and fewer transactions would run at the same time.
   usual: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({

@@ -2,6 +2,7 @@ import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
 import { slowStart } from '../slow-start.js';
+import { perWorkload } from '../../per-workload.js';
 import { isJoined, openClient, serves } from './client.js';
 import { options, type RabbitmqOptions } from './options.js';
 import { promises } from './promises.js';
@@ -19,7 +20,7 @@ export const rabbitmq = defineTarget<RabbitmqOptions>({
       return 'Only a stream keeps what is read: add -o queues=stream, or use --workload queue.';
     return undefined;
   },
-  promises,
+  promises: perWorkload(promises),
   // A queue without a leader answers when it has one again.
   usual: { workload: 'queue', ...slowStart, operationTimeoutMs: 5_000 },
   nodes: server({

@@ -2,6 +2,7 @@ import { shippedFolder } from '../../../src/cluster/compiled-file.js';
 import { server } from '../../../src/cluster/servers/server.js';
 import { defineTarget } from '../../define-target.js';
 import { majorityOf } from '../../parts/majority.js';
+import { perWorkload } from '../../per-workload.js';
 import { openClient } from './client.js';
 import { optionsFor, type RedisOptions } from './options.js';
 import { promises } from './promises.js';
@@ -13,7 +14,7 @@ export const redisSentinel = defineTarget<RedisOptions>({
   summary: 'Redis 8 or Valkey 8 with replicas, and Sentinels that choose another master when it fails',
   options: optionsFor,
   operations: ['read', 'write', 'append', 'add', 'remove', 'increment', 'inspect'],
-  promises,
+  promises: perWorkload(promises),
   usual: { workload: 'append-log', nodes: 3 },
   nodes: server({
     clusters: ['docker'],

@@ -1,0 +1,24 @@
+import { NOT_LOOKED_FOR } from '../../../src/checkers/checker.js';
+import type { Verdict } from '../../../src/checkers/verdict.js';
+import { showText } from '../../words/show-value.js';
+
+/** Returns the claimed or requested guarantees that cannot be checked on this data type or workload. */
+export function unsupportedIn({ judgements }: Verdict): string[] {
+  return judgements
+    .filter(({ promise, evidence }) => promise && evidence.what === NOT_LOOKED_FOR)
+    .map(({ guarantee }) => guarantee);
+}
+
+/** Says which names were mapped to counterparts and which guarantees were not checked, a sentence each. */
+export function coverageWords(verdict: Verdict): string[] {
+  const mapped = verdict.judgements.flatMap(({ guarantee, promise }) =>
+    promise?.mappedFrom ? `${promise.mappedFrom.join(', ')} as ${guarantee}` : [],
+  );
+  const unsupported = unsupportedIn(verdict);
+  const timedOut = verdict.judgements.filter((result) => result.timedOut).map(({ guarantee }) => guarantee);
+  return [
+    mapped.length > 0 && `Mapped to this data type: checked ${mapped.join('; ')}.`,
+    unsupported.length > 0 && `Not checked: ${unsupported.join(', ')}.`,
+    timedOut.length > 0 && `Not decided before the timeout: ${timedOut.join(', ')}.`,
+  ].flatMap((sentence) => (sentence ? showText(sentence, 1_000) : []));
+}

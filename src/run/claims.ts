@@ -1,0 +1,118 @@
+/**
+ * Decides which of a target's claims and of the required guarantees a run checks. The same answer is printed before
+ * the run and recorded in its verdict.
+ */
+import type { Guarantee } from '../checkers/checker.js';
+import { withCounterparts } from '../checkers/counterparts.js';
+import { knows } from '../checkers/define-checker.js';
+import { checkerFor } from '../checkers/judge.js';
+import { weakerThan } from '../checkers/lattice.js';
+import type { GuaranteePromise } from '../checkers/verdict.js';
+import type { Plan } from '../plan/plan.js';
+import type { Catalogue } from './catalogue.js';
+import { needsTruth, withRequired } from './required-guarantees.js';
+import { guaranteesShownBy } from './shown-guarantees.js';
+
+/** Minimum operation timeout for checking liveness, in milliseconds. With less, clients may give up before any system could respond. */
+const MIN_LIVENESS_TIMEOUT_MS = 300;
+
+/** The claims of a run, divided by what its workload can check. */
+export interface Claims {
+  /** Guarantees that the run can check. */
+  readonly checkable: readonly Guarantee[];
+  /** Claims that count. One that is not checkable and has no counterpart makes the run unknown. */
+  readonly claims: readonly GuaranteePromise[];
+  /** Claims that the run cannot check and does not have to, without those that follow from others among them. */
+  readonly unchecked: readonly Guarantee[];
+}
+
+/**
+ * Returns the claims of a plan's target under the plan's workload.
+ * @param plan a plan with all options of its target
+ * @param hasGroundTruth true if replicas record the versions that they hold, which they do only in simulation
+ */
+export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalogue: Catalogue): Claims {
+  const workload = catalogue.workload(plan.workload);
+  const suitsOperations = (guarantee: Guarantee): boolean => {
+    // If no user has several devices, it means the same as read your writes.
+    if (guarantee === 'user-read-your-writes' && workload.devices === undefined) return false;
+    const checker = checkerFor(guarantee, workload.model, undefined, catalogue.checkers);
+    return workload.operations.every((f) => knows(checker, f));
+  };
+  const checkable = guaranteesShownBy(workload, catalogue).filter(
+    (guarantee) =>
+      (hasGroundTruth || !needsTruth.has(guarantee)) &&
+      (guarantee !== 'liveness' || plan.operationTimeoutMs >= MIN_LIVENESS_TIMEOUT_MS),
+  );
+  const claims: GuaranteePromise[] = [];
+  const unchecked: Guarantee[] = [];
+  const stated = catalogue.target(plan.target).promises(plan.options, plan.nodes.length, plan.workload);
+  for (const { ifCheckable, ...claim } of stated) {
+    const { guarantee } = claim;
+    if (!ifCheckable) {
+      const isWaived =
+        plan.allowUnchecked?.includes(guarantee) &&
+        !withCounterparts([claim], checkable).every((mapped) => checkable.includes(mapped.guarantee));
+      if (isWaived) unchecked.push(guarantee);
+      else claims.push(claim);
+    } else if (suitsOperations(guarantee)) {
+      // Liveness is tested only by a minority of nodes that stays broken to the end.
+      if (guarantee === 'liveness' && !plan.faults.some(({ kind }) => kind === 'minority')) continue;
+      if (checkable.includes(guarantee)) claims.push(claim);
+      else unchecked.push(guarantee);
+    }
+  }
+  const isImplied = (guarantee: Guarantee): boolean =>
+    stated.some((claim) => weakerThan(claim.guarantee).has(guarantee));
+  return {
+    checkable,
+    claims,
+    unchecked: unchecked.filter((name) => plan.allowUnchecked?.includes(name) || !isImplied(name)),
+  };
+}
+
+/** Explains why a run cannot check a claim or a required guarantee, and what to do about it. */
+export function whyUnsupported(
+  { guarantee, required }: GuaranteePromise,
+  plan: Plan,
+  catalogue: Catalogue,
+): string {
+  const waiver = required ? 'remove it from --require' : `pass --allow-unchecked ${guarantee}`;
+  if (catalogue.workload(plan.workload).judges.includes(guarantee)) {
+    return needsTruth.has(guarantee)
+      ? `It needs replicas that record ground truth. Use --cluster simulation, or ${waiver}.`
+      : `Operations time out too soon. Use --operation-timeout ${MIN_LIVENESS_TIMEOUT_MS}ms or more, or ${waiver}.`;
+  }
+  const { operations, name: target } = catalogue.target(plan.target);
+  const others = catalogue.workloads.filter(
+    (workload) =>
+      (workload.servedBy ?? target) === target &&
+      workload.operations.every((f) => knows({ operations }, f)) &&
+      guaranteesShownBy(workload, catalogue).includes(guarantee),
+  );
+  const advice =
+    others.length > 0
+      ? `Use a workload that can (${others.map(({ name }) => name).join(', ')}), or ${waiver}.`
+      : `No workload with the operations of this target can; ${waiver}.`;
+  return `Workload ${plan.workload} cannot check it. ${advice}`;
+}
+
+/**
+ * Returns what to say before a run, a sentence each: names that are mapped to counterparts, and claims that the run
+ * cannot check.
+ * @param plan a plan with all options of its target
+ */
+export function claimNotices(plan: Plan, isSimulated: boolean, catalogue: Catalogue): string[] {
+  const { checkable, claims, unchecked } = claimsOf(plan, isSimulated, catalogue);
+  const notices = withCounterparts(withRequired(claims, plan.required ?? []), checkable).flatMap((claim) => {
+    const { guarantee, mappedFrom } = claim;
+    if (mappedFrom) return `Workload ${plan.workload} checks ${mappedFrom.join(', ')} as ${guarantee}.`;
+    if (checkable.includes(guarantee)) return [];
+    return `${guarantee} will not be checked, so the result cannot be a pass. ${whyUnsupported(claim, plan, catalogue)}`;
+  });
+  if (unchecked.length > 0)
+    notices.push(
+      `Claims of ${plan.target} that this run of workload ${plan.workload} cannot check: ${unchecked.join(', ')}.`,
+    );
+  return notices;
+}

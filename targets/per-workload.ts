@@ -1,0 +1,11 @@
+import type { GuaranteePromise } from '../src/checkers/verdict.js';
+
+/**
+ * Turns a list of claims about several data types into claims per workload: each applies only to the workloads that can
+ * check it under its own name. Without this, a claim that the workload cannot check makes the run unknown.
+ */
+export function perWorkload<Arguments extends unknown[]>(
+  claims: (...given: Arguments) => readonly GuaranteePromise[],
+): (...given: Arguments) => readonly GuaranteePromise[] {
+  return (...given) => claims(...given).map((claim) => ({ ...claim, ifCheckable: true }));
+}
