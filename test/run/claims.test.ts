@@ -1,0 +1,125 @@
+import { describe, expect, test } from 'vitest';
+import { runSeed } from '../../src/campaign/run-seed.js';
+import { parsePlan } from '../../src/plan/parse-plan.js';
+import { builtIn, type Catalogue } from '../../src/run/catalogue.js';
+import { claimNotices, claimsOf } from '../../src/run/claims.js';
+import { drawPlan } from '../../src/run/draw-plan.js';
+import { judgeSimulated } from '../../src/run/judge-simulated.js';
+import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
+import type { Target } from '../../targets/target.js';
+
+const settings: RunSettings = {
+  ...defaultSettings,
+  target: 'single-leader',
+  nodes: 3,
+  faults: [],
+  timeLimitMs: 1_000,
+  seed: 'claims',
+};
+
+/** Returns a catalog in which the single-leader store makes these claims, as a user-defined target would. */
+function claiming(...guarantees: readonly string[]): Catalogue {
+  const target: Target = {
+    ...builtIn.target('single-leader'),
+    promises: () => guarantees.map((guarantee) => ({ guarantee, because: 'the test says so' })),
+  };
+  return { ...builtIn, target: () => target };
+}
+
+async function run(catalogue: Catalogue, overrides: Partial<RunSettings>) {
+  const plan = drawPlan({ ...settings, ...overrides }, catalogue);
+  const { verdict } = await judgeSimulated(plan, { catalogue });
+  return { plan, verdict, notices: claimNotices(plan, true, catalogue) };
+}
+
+describe('a claim that the workload cannot check', () => {
+  test.each([
+    ['serializability', 'register'],
+    ['consistent-prefix', 'register'],
+    ['user-read-your-writes', 'register'],
+    ['read-your-writes', 'counter'],
+    ['durability', 'lock'],
+  ])('is named before the run and makes it unknown: %s with %s', async (guarantee, workload) => {
+    const { verdict, notices } = await run(claiming('convergence', guarantee), { workload });
+    expect(notices).toEqual([
+      expect.stringMatching(`^${guarantee} will not be checked.*--allow-unchecked ${guarantee}`),
+    ]);
+    expect(verdict).toMatchObject({ valid: 'unknown', causes: [{ kind: 'unsupported', guarantee }] });
+  });
+
+  test('makes a seed of a campaign unknown', async () => {
+    const report = await runSeed({
+      number: 1,
+      cell: '',
+      settings: { ...settings, require: ['serializability'] },
+    });
+    expect(report.valid).toBe('unknown');
+  });
+
+  test('can be waived, which the plan and the verdict record; a checkable claim is still checked', async () => {
+    const { plan, verdict } = await run(claiming('linearizability', 'serializability'), {
+      allowUnchecked: ['linearizability', 'serializability'],
+    });
+    expect(parsePlan(JSON.stringify(plan))).toEqual(plan);
+    expect(verdict).toMatchObject({ valid: true, unchecked: ['serializability'] });
+    expect(verdict.judgements.filter(({ promise }) => promise)).toMatchObject([
+      { guarantee: 'linearizability', holds: true },
+    ]);
+  });
+
+  test('comes with the workloads that can check it', () => {
+    const catalogue = claiming('counter-bounds');
+    expect(claimNotices(drawPlan(settings, catalogue), true, catalogue)[0]).toContain(
+      'Use a workload that can (counter)',
+    );
+  });
+
+  test('includes those that need ground truth, outside simulation', () => {
+    const catalogue = claiming('terry-monotonic-reads');
+    const plan = drawPlan(settings, catalogue);
+    expect(claimNotices(plan, true, catalogue)).toEqual([]);
+    expect(claimNotices(plan, false, catalogue)[0]).toContain('--cluster simulation');
+  });
+});
+
+test.each([
+  ['append-log', 'set-full'],
+  ['counter', 'counter-total'],
+  ['records', 'record-total'],
+])('a claim of durability under workload %s is checked as %s', async (workload, counterpart) => {
+  const { verdict, notices } = await run(claiming('durability'), { workload, minEvidence: 1 });
+  expect(notices).toEqual([`Workload ${workload} checks durability as ${counterpart}.`]);
+  expect(verdict.valid).toBe(true);
+  expect(verdict.judgements.filter(({ promise }) => promise)).toMatchObject([
+    { guarantee: counterpart, promise: { mappedFrom: ['durability'] } },
+  ]);
+});
+
+test('a claim of liveness is checked under any faults', async () => {
+  const { verdict } = await run(claiming('liveness'), { faults: ['kill'], timeLimitMs: 3_000 });
+  expect(verdict.judgements.filter(({ promise }) => promise)).toMatchObject([{ guarantee: 'liveness' }]);
+});
+
+test('no built-in target makes a claim for a workload that cannot check it', () => {
+  const base = drawPlan(settings);
+  for (const target of builtIn.targets) {
+    const options = target.options(3).parse(target.name === 'maelstrom' ? { bin: 'node' } : {});
+    for (const { name: workload } of builtIn.workloads) {
+      const { claims, checkable } = claimsOf(
+        { ...base, target: target.name, options, workload },
+        false,
+        builtIn,
+      );
+      expect(checkable, `${target.name} under ${workload}`).toEqual(
+        expect.arrayContaining(claims.map(({ guarantee }) => guarantee)),
+      );
+    }
+  }
+});
+
+test('the claims that a built-in target leaves to other workloads are named and recorded', async () => {
+  const { verdict, notices } = await run(builtIn, {});
+  expect(verdict.valid).toBe(true);
+  expect(verdict.unchecked).toContain('consistent-prefix');
+  expect(notices).toEqual([expect.stringContaining('consistent-prefix')]);
+});
