@@ -21,7 +21,7 @@ export const queue: Workload<QueueKnobs> = {
       .describe('share of operations that take a message out; with less than half, queues grow'),
   }),
   operations: ['enqueue', 'dequeue', 'drain'],
-  judges: ['total-queue'],
+  judges: ['total-queue', 'at-least-once', 'at-most-once'],
   final: [{ f: 'drain', each: 'key' }],
   step: ({ nodeCount, keys, knobs }) => {
     const place = { key: drawKey(keys, 0), node: fc.nat({ max: nodeCount - 1 }) };

@@ -35,11 +35,12 @@ export const similarExperiments: { readonly [kind: string]: string | undefined }
 /** For kinds of anomalies that no experiment is judged by, such as those of queues, one in which the same cause is at work. */
 export const relatedExperiments: { readonly [kind: string]: string | undefined } = {
   'aborted-message': 'LL22',
-  'contested-offset': 'SL1-log',
   'duplicate-item': 'ML13',
+  'duplicate-message': 'ML13',
+  'inconsistent-offsets': 'SL1-log',
   'lost-item': 'SL1-elements',
-  'repeated-message': 'ML13',
-  'skipped-message': 'SL1-log',
+  'lost-message': 'SL1-log',
+  'unseen-message': 'SL1-log',
   'write-skew': 'TX2',
 };
 

@@ -90,7 +90,7 @@ export function whatOf(operation: Operation, { length, keys }: WhatOptions = {})
           )}`
         : 'inspect';
     default: {
-      const steps = stepsOf(type === 'ok' ? output : input);
+      const steps = stepsOf(type === 'ok' ? output : (operation.partialOutput ?? input));
       if (steps.length > 0) return stepsInWords(steps, length).join(', ');
       const subject = key === undefined ? '' : ` ${showKey(key)}`;
       const argument = input === null ? '' : ` ${showValue(input, length)}`;
@@ -103,7 +103,8 @@ export function whatOf(operation: Operation, { length, keys }: WhatOptions = {})
 /** Describes an operation like `whatOf`, but a transaction with a line for each step. */
 export function whatInLines(operation: Operation, options: WhatOptions = {}): string[] {
   const { f, type, input, output } = operation;
-  const steps = f === 'read' || f === 'write' ? [] : stepsOf(type === 'ok' ? output : input);
+  const steps =
+    f === 'read' || f === 'write' ? [] : stepsOf(type === 'ok' ? output : (operation.partialOutput ?? input));
   return steps.length > 0 ? stepsInWords(steps, options.length) : [whatOf(operation, options)];
 }
 
@@ -114,8 +115,10 @@ const MOST_STEPS = 4;
 function stepsInWords(steps: readonly Step[], length: number | undefined): string[] {
   const words = steps.slice(0, MOST_STEPS).map((step) => {
     const [name, , value = null] = step;
+    if (name === 'poll') return isFields(step[1] ?? null) ? `poll → ${showValue(step[1], length)}` : 'poll';
     const key = keyOfStep(step);
-    if (name === 'append' || name === 'add') return `${name} ${showValue(value, length)} to ${showKey(key)}`;
+    if (name === 'append' || name === 'add' || name === 'send')
+      return `${name} ${showValue(value, length)} to ${showKey(key)}`;
     if (name === 'remove') return `remove ${showValue(value, length)} from ${showKey(key)}`;
     if (name === 'inc') return `add ${showValue(value ?? 1, length)} to ${showKey(key)}`;
     return `${isReadStep(step) ? 'read' : 'write'} ${pair(key, value, length)}`;

@@ -14,7 +14,6 @@ import { intentionPreservation } from './collections/intention-preservation.js';
 import { logPrefix } from './collections/log-prefix.js';
 import { noDoubleBooking } from './collections/no-double-booking.js';
 import { noResurrection } from './collections/no-resurrection.js';
-import { offsetLog } from './collections/offset-log.js';
 import { isolationCheckers, sessionCheckers } from './isolation/checkers.js';
 import { ownRow } from './collections/own-row.js';
 import { setFull } from './collections/set-full.js';
@@ -25,12 +24,14 @@ import { totalQueue } from './collections/total-queue.js';
 import { uniqueIds } from './collections/unique-ids.js';
 import { consistentPrefix } from './consistent-prefix.js';
 import { convergence } from './convergence.js';
+import { atLeastOnce, atMostOnce } from './delivery.js';
 import { durability } from './durability.js';
 import { echo } from './echo.js';
 import { informedOverwrites } from './informed-overwrites.js';
 import { integrity } from './integrity.js';
 import { linearizability } from './linearizability.js';
 import { liveness } from './liveness.js';
+import { logIsolation, offsetLog } from './log/checkers.js';
 import { monotonicReads } from './monotonic-reads.js';
 import { fencing } from './locks/fencing.js';
 import { mutualExclusion } from './locks/mutual-exclusion.js';
@@ -97,6 +98,9 @@ export const checkers = [
   intentionPreservation,
   echo,
   offsetLog,
+  logIsolation,
+  atLeastOnce,
+  atMostOnce,
   ...isolationCheckers,
   ...sessionCheckers,
 ] satisfies readonly DefinedChecker[];

@@ -1,3 +1,4 @@
+import { readConsumerEvents } from './consumer-events.js';
 import { type EventType, type HistoryEvent, NEMESIS, type OperationError, type Value } from './event.js';
 import { formatJson } from './format-json.js';
 import { HistoryError } from './history-error.js';
@@ -76,6 +77,8 @@ export function eventOf(json: unknown, line: number): HistoryEvent {
   if (error !== undefined && error !== null) event.error = errorOf(line, error);
   if (final === true) event.final = true;
   if (untimed === true) event.untimed = true;
+  const consumer = readConsumerEvents(json as Loose);
+  if (consumer) event.consumer = consumer;
   if (index === undefined) event.source = { line };
   else if (index !== line - 1) event.source = { line, index: index as number };
   return event;

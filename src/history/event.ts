@@ -1,3 +1,5 @@
+import type { ConsumerEvents } from './consumer-events.js';
+
 /**
  * Anything that JSON can hold: what clients write and read, and how the nemesis describes its actions. A whole number
  * is a `bigint` if and only if a double cannot count it exactly; `formatJson` and `parseJson` write and read them.
@@ -90,6 +92,7 @@ export interface HistoryEvent {
    * nothing about different processes.
    */
   readonly untimed?: true;
+  readonly consumer?: ConsumerEvents;
   readonly exact?: ExactValues;
   /**
    * Place in the file that the event was read from. Absent if the event of index 0 is on line 1 and so on, as in

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { consumerFields } from './consumer-events.js';
 import type { ExactValues, HistoryEvent, Value } from './event.js';
 import { eventOf, show } from './event-of.js';
 import { formatEdn } from './format-edn.js';
@@ -37,6 +38,7 @@ export function formatEvent(event: HistoryEvent): string {
     final,
     untimed,
     source,
+    ...(event.consumer && consumerFields(event.consumer)),
   });
 }
 

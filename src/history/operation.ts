@@ -1,3 +1,4 @@
+import type { ConsumerEvents } from './consumer-events.js';
 import type { OperationError, SourcePlace, Value } from './event.js';
 
 /** An operation: its invocation and its completion, joined. */
@@ -11,6 +12,11 @@ export interface Operation {
   readonly input: Value;
   /** The result. It equals `input` for an acknowledged write, and is `null` if there is none. */
   readonly output: Value;
+  /**
+   * What a transaction on logs had sent and polled when it ended in `fail` or `info`. Its offsets and polled messages are
+   * evidence even then.
+   */
+  readonly partialOutput?: Value;
   /** Type of the completion; `info` also if the history has none. */
   readonly type: 'ok' | 'fail' | 'info';
   /** Nanoseconds. */
@@ -30,6 +36,7 @@ export interface Operation {
   readonly user?: string;
   readonly error?: OperationError;
   readonly final?: true;
+  readonly consumer?: ConsumerEvents;
   /** Place of the invocation in a file of another tool; `placeOf` returns it for every operation. */
   readonly source?: SourcePlace;
   /** Place of the completion in a file of another tool. */

@@ -4,6 +4,7 @@ import { HistoryError, TimeOrderError } from './history-error.js';
 import { faultsOfNemesis } from './import/nemesis/faults.js';
 import type { FailedFault, History, Operation } from './operation.js';
 import { describePlace, placeOf } from './source-place.js';
+import { isLogTransaction } from './steps.js';
 
 interface OpenWindow {
   readonly id: string;
@@ -129,6 +130,7 @@ export class HistoryBuilder {
     };
     if (user !== undefined) operation.user = user;
     if (final) operation.final = true;
+    if (event.consumer) operation.consumer = event.consumer;
     if (source) operation.source = source;
     this.#open.set(process, operation);
     this.#operations.push(operation);
@@ -154,6 +156,8 @@ export class HistoryBuilder {
     operation.endedAt = event.time;
     if (event.error) operation.error = event.error;
     if (event.source) operation.completedSource = event.source;
+    if (event.consumer) operation.consumer = { ...operation.consumer, ...event.consumer };
+    if (type !== 'ok' && isLogTransaction(event.value)) operation.partialOutput = event.value;
     if (type === 'info') {
       this.#open.set(process, RETIRED);
       return;

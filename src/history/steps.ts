@@ -31,6 +31,12 @@ export const isListOfSteps = (items: readonly Value[]): boolean => items.length 
 export const stepsOf = (value: Value): readonly Step[] =>
   Array.isArray(value) && isListOfSteps(value as readonly Value[]) ? (value as Step[]) : [];
 
+/** Returns whether a value consists of micro-operations on logs: `[["send", "x", 3], ["poll"]]`. */
+export const isLogTransaction = (value: Value): value is Value & readonly Step[] =>
+  Array.isArray(value) && value.length > 0 && value.every(isLogStep);
+
+const isLogStep = (item: Value): boolean => Array.isArray(item) && (item[0] === 'send' || item[0] === 'poll');
+
 export const isReadStep = (step: Step): boolean => step[0] === 'r' || step[0] === 'read';
 
 /** Returns the name of the object on which a step acts. */

@@ -12,7 +12,7 @@ export const powerLoss: Fault<PowerLossFields> = {
   summary: 'nodes lose power, and with it what their disks had not synced',
   needs: ['kill', 'power'],
   mayBreak: {
-    guarantees: ['durability', 'set-full', 'offset-log'],
+    guarantees: ['durability', 'set-full', 'at-least-once'],
     because: 'systems with several copies may acknowledge a write before any disk has it',
   },
   fields: z.object({ nodes: z.array(z.string()) }),

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Anomaly, Guarantee } from '../../src/checkers/checker.js';
 import type { BuiltInAnomalyKind } from '../../src/checkers/registry.js';
 import { judgePromises } from '../../src/checkers/judge.js';
+import type { LogAnomalyKind } from '../../src/checkers/log/log-anomaly.js';
 import { checkersFor, checkerOf } from '../../src/checkers/registry.js';
 import { isolationPlantings } from './planting/isolation-plantings.js';
 import {
@@ -15,8 +16,10 @@ import { plantedRegisters } from './planting/registers-history.js';
 
 const ofObjects = { ...objectPlantings, ...isolationPlantings };
 
-// The compiler checks that there is one planting for each kind.
-const plantings: { readonly [kind in BuiltInAnomalyKind]: Planting | ObjectPlanting } = {
+// The compiler checks that there is one planting for each kind. Those of logs are in log/anomalies.test.ts.
+const plantings: {
+  readonly [kind in Exclude<BuiltInAnomalyKind, LogAnomalyKind>]: Planting | ObjectPlanting;
+} = {
   ...registerPlantings,
   ...ofObjects,
 };

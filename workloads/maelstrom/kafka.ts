@@ -17,7 +17,7 @@ export const kafka: Workload<KafkaKnobs> = {
     polls: z.number().min(0).max(1).default(0.5).describe('share of polls among the operations'),
   }),
   operations: ['send', 'poll'],
-  judges: ['offset-log'],
+  judges: ['offset-log', 'at-least-once', 'at-most-once'],
   keyNames: numberedKeys,
   final: [{ f: 'poll', each: 'key' }],
   step: ({ client, nodeCount, keys, knobs }) => {

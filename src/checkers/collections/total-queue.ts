@@ -1,6 +1,7 @@
-import type { Operation } from '../../history/operation.js';
+import type { History, Operation } from '../../history/operation.js';
 import type { Anomaly } from '../checker.js';
 import { defineChecker, type Findings } from '../define-checker.js';
+import { onceFor } from '../once-for.js';
 import { Witness } from '../witness.js';
 import {
   dequeuing,
@@ -11,6 +12,7 @@ import {
   queuesOf,
 } from './queue-items.js';
 import { say, strong, enumerate, type Sentence } from '../../../reports/words/sentence.js';
+import { showValue } from '../../../reports/words/show-value.js';
 import { openingActor, theActor, type Telling } from '../../../reports/words/telling.js';
 import { times } from '../../../reports/words/quantity.js';
 
@@ -32,20 +34,10 @@ export const totalQueue = defineChecker({
   operations: [...enqueuing, ...dequeuing, ...draining],
   about: ['queue', 'unordered-queue'],
   what: 'items taken out',
+  implies: ['at-most-once'],
   find(history): Findings {
-    const anomalies: Anomaly[] = [];
-    const summary = new QueueSummary();
-    for (const queue of queuesOf(history)) {
-      const missing = queue.items.flatMap((item) => missingOf(item, queue));
-      summary.countMissing(missing.length, queue.unknownTakers);
-      anomalies.push(...lost(missing, queue));
-      for (const item of queue.items) {
-        const surplus = surplusOf(item);
-        summary.countItem(item, surplus);
-        if (surplus) anomalies.push(tooOften(item, surplus, queue));
-      }
-    }
-    return { anomalies, chances: summary.taken, facts: summary.facts() };
+    const { anomalies, summary, afterUnknownDrain } = analyze(history);
+    return { anomalies, chances: summary.taken, facts: summary.facts(), ...afterUnknownDrain };
   },
   anomalies: {
     /** Acknowledged items were never taken out, although the queue was empty at the end. */
@@ -89,8 +81,12 @@ export const totalQueue = defineChecker({
         if (!enqueue || !last) return undefined;
         const names = enumerate(takers.slice(0, MOST_NAMED).map((taker) => telling.whose(taker)));
         const rest = takers.length > MOST_NAMED ? say` and ${takers.length - MOST_NAMED} more` : [];
+        const hint =
+          telling.anomaly.guarantee === 'total-queue'
+            ? ' To allow redelivery, check at-least-once instead.'
+            : '';
         return {
-          sentence: say`By ${telling.at(last.completedAt)} ${telling.pair(telling.fact('item'), enqueue)} had been put into ${telling.key} ${times(enqueued)}, by ${theActor(enqueue)}${enqueued > 1 ? ' first' : ''}. But it came out ${times(taken)}, by ${names}${rest}: ${strong('it was delivered too often.')}`,
+          sentence: say`By ${telling.at(last.completedAt)} ${telling.pair(telling.fact('item'), enqueue)} had been put into ${telling.key} ${times(enqueued)}, by ${theActor(enqueue)}${enqueued > 1 ? ' first' : ''}. But it came out ${times(taken)}, by ${names}${rest}: ${strong('it was delivered too often.')}${hint}`,
         };
       },
     },
@@ -115,6 +111,56 @@ export const totalQueue = defineChecker({
     },
   },
 });
+
+/** The analysis that all guarantees of queues share. */
+const analyze = onceFor((history: History) => {
+  const anomalies: Anomaly[] = [];
+  const summary = new QueueSummary();
+  let afterUnknownDrain: { why: string } | undefined;
+  /** An acknowledged item that may still be in its queue. */
+  let remaining: QueueItem | undefined;
+  for (const queue of queuesOf(history)) {
+    const missing = queue.items.flatMap((item) => missingOf(item, queue));
+    summary.countMissing(missing.length, queue.unknownTakers);
+    for (const anomaly of lost(missing, queue)) anomalies.push(anomaly);
+    if (missing[0] && queue.unknownTakers === Infinity) {
+      afterUnknownDrain = {
+        why: `Item ${showValue(missing[0].item.value, 32)} never came out, but a drain with an unknown outcome may have removed it.`,
+      };
+    }
+    for (const item of queue.items) {
+      const surplus = surplusOf(item);
+      summary.countItem(item, surplus);
+      if (surplus) anomalies.push(tooOften(item, surplus, queue));
+      const acknowledged = item.enqueues.filter(({ type }) => type === 'ok');
+      const emptyIndex = queue.lastEmpty?.index ?? -1;
+      if (
+        acknowledged.length > item.takers.length &&
+        acknowledged.some((op) => op.completedIndex > emptyIndex)
+      )
+        remaining ??= item;
+    }
+  }
+  return { anomalies, summary, afterUnknownDrain, remaining };
+});
+
+/**
+ * Finds the violations of at-least-once delivery in a history of queues. Unlike `total-queue`, which allows items to
+ * stay in a queue, it has no evidence unless the queues were emptied.
+ */
+export function findQueueLosses(history: History): Findings {
+  const { anomalies, summary, afterUnknownDrain, remaining } = analyze(history);
+  const violations = anomalies.filter(({ kind }) => kind !== 'duplicate-item');
+  if (!remaining) return { anomalies: violations, chances: summary.delivered, ...afterUnknownDrain };
+  const why = `Item ${showValue(remaining.value, 32)} never came out, and its queue was not found empty afterward. End the history by draining every queue.`;
+  return { anomalies: violations, chances: 0, why };
+}
+
+/** Finds the violations of at-most-once delivery in a history of queues. */
+export function findQueueDuplicates(history: History): Findings {
+  const { anomalies, summary } = analyze(history);
+  return { anomalies: anomalies.filter(({ kind }) => kind !== 'lost-item'), chances: summary.taken };
+}
 
 interface Missing {
   readonly item: QueueItem;
@@ -204,6 +250,8 @@ function tooOften(
 /** Counts the items of queues by their fate, like Jepsen's `checker/total-queue`. */
 class QueueSummary {
   taken = 0;
+  /** Number of acknowledged items that came out. */
+  delivered = 0;
   #attempts = 0;
   #acknowledged = 0;
   #lost = 0;
@@ -222,6 +270,7 @@ class QueueSummary {
     this.#attempts += enqueues.length;
     this.#acknowledged += acknowledged;
     this.taken += takers.length;
+    this.delivered += Math.min(acknowledged, takers.length);
     this.#recovered += Math.max(0, Math.min(takers.length, enqueues.length) - acknowledged);
     const extra = Math.max(surplus ? 1 : 0, takers.length - enqueues.length);
     if (surplus?.enqueues.length === 0) this.#unexpected += extra;

@@ -278,11 +278,12 @@ export const subjects = [
     name: 'kafka',
     title: 'logs of messages that are sent and polled by offset, as in Kafka',
     operations: [
-      { names: ['send', 'poll', 'txn'], takes: ['steps'], answers: ['steps', 'null'] },
+      { names: ['send', 'txn'], takes: ['steps'], answers: ['steps', 'null'] },
+      { names: ['poll'], takes: ['steps', 'null'], answers: ['steps', 'null'] },
       { names: ['assign', 'subscribe', 'crash', 'debug-topic-partitions'], isShared: true },
     ],
     steps: ['send', 'poll'],
-    notJudged: 'Logs that are read by offset cannot be judged yet.',
+    judgedAs: 'offset-log',
   },
 ] as const satisfies readonly Subject[];
 

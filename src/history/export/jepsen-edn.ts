@@ -1,3 +1,4 @@
+import { consumerFields } from '../consumer-events.js';
 import { type HistoryEvent, NEMESIS, type OperationError, type Value } from '../event.js';
 import { formatEdn } from '../format-edn.js';
 import { stepNames } from '../steps.js';
@@ -40,6 +41,9 @@ export function formatEdnEvent(event: HistoryEvent, { isKeyed }: EdnOptions): st
     error === undefined ? '' : `, :error ${formatError(error)}`,
     final ? ', :final? true' : '',
     untimed ? ', :untimed true' : '',
+    ...Object.entries(consumerFields(event.consumer ?? {})).map(
+      ([name, field]) => `, :${name} ${formatEdn(field)}`,
+    ),
     source
       ? `, :source {:line ${source.line}${source.index === undefined ? '' : `, :index ${source.index}`}}`
       : '',

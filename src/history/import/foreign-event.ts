@@ -1,3 +1,4 @@
+import type { ConsumerEvents } from '../consumer-events.js';
 import type { EventType, ExactValues, SourcePlace, Value } from '../event.js';
 import { formatJson } from '../format-json.js';
 
@@ -20,6 +21,7 @@ export interface ForeignEvent {
   readonly node?: Value | undefined;
   readonly user?: Value | undefined;
   readonly isFinal?: boolean;
+  readonly consumer?: ConsumerEvents | undefined;
   /** True if the source has no real times: its order says nothing about events of different processes. */
   readonly isUntimed?: boolean;
 }

@@ -1,3 +1,4 @@
+import { readConsumerEvents } from '../consumer-events.js';
 import type { EventType, Value } from '../event.js';
 import { HistoryError } from '../pair.js';
 import { type ForeignEvent, show } from './foreign-event.js';
@@ -142,6 +143,7 @@ class RecordReader {
       // Jepsen marks its final reads in this way.
       isFinal: given[columns.final] === true || given['final?'] === true,
       isUntimed: given['untimed'] === true,
+      consumer: readConsumerEvents(given),
     };
   }
 

@@ -148,11 +148,17 @@ const withExact = ({
     ? {}
     : { exact: { ...(key !== undefined && { key }), ...(value !== undefined && { value }) } };
 
-const tags = ({ node, user, isFinal }: ForeignEvent): Pick<HistoryEvent, 'node' | 'user' | 'final'> => ({
+const tags = ({
+  node,
+  user,
+  isFinal,
+  consumer,
+}: ForeignEvent): Pick<HistoryEvent, 'node' | 'user' | 'final' | 'consumer'> => ({
   ...(typeof node === 'string' && { node }),
   // The source may identify users by numbers.
   ...((typeof user === 'string' || typeof user === 'number') && { user: String(user) }),
   ...(isFinal && { final: true }),
+  ...(consumer && { consumer }),
 });
 
 function nemesisEvent({ f, value, error, exact }: ForeignEvent): Omit<HistoryEvent, 'index' | 'time'> {

@@ -6,11 +6,12 @@ export function promises(
   { acks, minInSync, uncleanElection, producer, isolation }: KafkaOptions,
   nodeCount: number,
 ): readonly GuaranteePromise[] {
-  // Polls may show a message twice, or one that was aborted ("Message Delivery Semantics" in Kafka's documentation).
-  if (producer === 'retrying' || (producer === 'transactional' && isolation === 'read-uncommitted'))
-    return [];
-  // A node that lacks an acknowledged message may become the leader.
-  if (nodeCount > 1 && (acks === 'leader' || minInSync === 1 || uncleanElection)) return [];
+  // The claims follow "Message Delivery Semantics" in Kafka's documentation. Uncommitted reads return aborted messages.
+  if (producer === 'transactional' && isolation === 'read-uncommitted') return [];
+  const mayLose = nodeCount > 1 && (acks === 'leader' || minInSync === 1 || uncleanElection);
+  if (mayLose) {
+    return producer === 'once' ? [{ guarantee: 'at-most-once', because: 'the producer never retries' }] : [];
+  }
   const because = 'an acknowledged message is on all replicas in sync, of which one becomes the next leader';
-  return [{ guarantee: 'offset-log', because }];
+  return [{ guarantee: producer === 'retrying' ? 'at-least-once' : 'offset-log', because }];
 }

@@ -166,7 +166,7 @@ describe('total-queue', () => {
     const names = checkersFor(makeHistory(put(1, 1, 0, 5), take(2, 1, 6, 7))).flatMap(
       ({ operations, guarantee }) => (operations ? [guarantee] : []),
     );
-    expect(names).toEqual(['total-queue']);
+    expect(names).toEqual(['total-queue', 'at-least-once', 'at-most-once']);
   });
 });
 

@@ -80,14 +80,6 @@ export function insert(
 const list = (value: Value): Value[] => [...(value as readonly Value[])];
 const balances = (value: Value) => value as { readonly [account: string]: number };
 
-/** Changes the messages that a poll returned. */
-function repoll(operations: Operation[], middle: number, change: (messages: Value[]) => Value[]): void {
-  answer(operations, middle, 'poll', (output) => {
-    const { from = 0, messages = [] } = (output as { readonly log: { readonly [field: string]: Value } }).log;
-    return { log: { from, messages: change(list(messages)) } };
-  });
-}
-
 /** Anomalies of objects other than registers. */
 export const objectPlantings = {
   'two-holders': {
@@ -287,33 +279,5 @@ export const objectPlantings = {
   'wrong-echo': {
     guarantee: 'echo',
     spoil: (operations, middle) => answer(operations, middle, 'echo', () => 'something else'),
-  },
-  'skipped-message': {
-    guarantee: 'offset-log',
-    spoil: (operations, middle) =>
-      repoll(operations, middle, (messages) => messages.filter((_, at) => at !== 1)),
-  },
-  'contested-offset': {
-    guarantee: 'offset-log',
-    spoil: (operations, middle) =>
-      repoll(operations, middle, ([first, ...rest]) => [[list(first ?? null)[0] ?? null, 'ghost'], ...rest]),
-  },
-  'repeated-message': {
-    guarantee: 'offset-log',
-    spoil(operations, middle) {
-      const { input } = operations[find(operations, 0, 'send')] as Operation;
-      insert(operations, find(operations, middle, 'send'), 'send', input, 1e9);
-    },
-  },
-  'aborted-message': {
-    guarantee: 'offset-log',
-    spoil(operations, middle) {
-      const at = find(operations, middle, 'send');
-      operations[at] = { ...(operations[at] as Operation), type: 'fail' };
-    },
-  },
-  'disordered-poll': {
-    guarantee: 'offset-log',
-    spoil: (operations, middle) => repoll(operations, middle, (messages) => [...messages].reverse()),
   },
 } satisfies { readonly [kind in BuiltInAnomalyKind]?: ObjectPlanting };

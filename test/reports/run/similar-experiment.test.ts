@@ -22,7 +22,7 @@ test('each experiment shows the anomaly for which it is named, and no kind that 
 
 test('anomalies of queues, logs of messages and write skew name an experiment that exists', () => {
   const real = { ...sampleRun(), clusterKind: 'docker' as const };
-  for (const kind of ['lost-item', 'duplicate-item', 'contested-offset', 'write-skew'])
+  for (const kind of ['lost-item', 'duplicate-item', 'inconsistent-offsets', 'write-skew'])
     expect(similarExperiment(real, kind), kind).toBeDefined();
   for (const id of Object.values(relatedExperiments))
     expect(experiments.find((one) => one.id === id)?.shows, id).toBeDefined();
