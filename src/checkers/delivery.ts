@@ -15,6 +15,7 @@ export const atLeastOnce = defineChecker({
   title: 'At-least-once delivery',
   meaning: 'A queue or log loses no acknowledged message and invents none; it may deliver duplicates.',
   ...queuesAndLogs,
+  isAboutEnd: true,
   what: 'acknowledged messages checked for loss',
   find: (history) => (isLogHistory(history) ? findLogLosses(history) : findQueueLosses(history)),
 });

@@ -194,7 +194,7 @@ function withoutIdle(verdict: Verdict): Verdict {
   const causes = verdict.causes.filter(
     (cause) =>
       cause.valid === false ||
-      ((verdict.valid === false || isUnclear) &&
+      ((verdict.valid === false || isUnclear || cause.kind !== 'too-little-evidence') &&
         'guarantee' in cause &&
         judgements.some(({ guarantee }) => guarantee === cause.guarantee)),
   );

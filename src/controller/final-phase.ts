@@ -142,6 +142,8 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
   const first = firstFinalProcess(plan);
   const sessions = plan.nodes.map((node, index) => ({ node, session: openSession(first + index) }));
   const limits = { timeoutMs: plan.operationTimeoutMs, final: true as const };
+  // Every poll but the last two returns a planned message, or a duplicate of one. A node that invents more is cut off.
+  const maxRepeats = 2 * plan.clients.reduce((sum, { operations }) => sum + operations.length, 0) + 2;
   return function runRounds(
     [round, ...later]: readonly FinalRound[],
     done: (responses: readonly Response[]) => void,
@@ -151,7 +153,7 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
     const responses = sessions.map((): Response[] => []);
     for (const [index, { node, session }] of sessions.entries()) {
       const operations = operationsOf(round, node, plan.keys);
-      const next = (position: number, retriesLeft: number): void => {
+      const next = (position: number, retriesLeft: number, repeats = 0, previous?: string): void => {
         const operation = operations[position];
         if (!operation) {
           if (--waiting > 0) return;
@@ -159,8 +161,10 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
         }
         session.invoke(operation, limits, ({ type, value }) => {
           if (type === 'ok') responses[index]?.push({ operation, value });
-          if (type === 'ok' || retriesLeft === 0) next(position + 1, MAX_RETRIES);
-          else cluster.after(RETRY_PAUSE_MS, () => next(position, retriesLeft - 1));
+          const result = type === 'ok' && round.untilUnchanged ? formatJson(value) : previous;
+          if (result !== previous && repeats < maxRepeats) next(position, retriesLeft, repeats + 1, result);
+          else if (type === 'ok' || retriesLeft === 0) next(position + 1, MAX_RETRIES);
+          else cluster.after(RETRY_PAUSE_MS, () => next(position, retriesLeft - 1, repeats));
         });
       };
       next(0, MAX_RETRIES);

@@ -72,7 +72,15 @@ const schema = z
     required: z.array(z.string()).optional(),
     allowUnchecked: z.array(z.string()).optional(),
     keys: z.array(z.string()),
-    final: z.array(z.strictObject({ f: z.string(), each: z.enum(['key', 'node']) })).optional(),
+    final: z
+      .array(
+        z.strictObject({
+          f: z.string(),
+          each: z.enum(['key', 'node']),
+          untilUnchanged: z.literal(true).optional(),
+        }),
+      )
+      .optional(),
     settings: z.strictObject({
       rate: z.number().positive(),
       concurrency: z.int().positive(),

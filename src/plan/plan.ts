@@ -30,6 +30,8 @@ export interface FinalRound {
   readonly f: string;
   /** `key`: once for each key; `node`: once for each node. */
   readonly each: 'key' | 'node';
+  /** True to repeat each operation until it returns the same result twice, as a poll does at the end of a log. */
+  readonly untilUnchanged?: true | undefined;
 }
 
 /**

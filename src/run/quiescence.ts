@@ -2,6 +2,7 @@
 import type { Settling } from '../../targets/target.js';
 import type { AnomalyKind, Checker } from '../checkers/checker.js';
 import type { DefinedChecker } from '../checkers/define-checker.js';
+import { logAnomalyWords } from '../checkers/log/anomaly-words.js';
 import { firstFinalProcess } from '../controller/client-name.js';
 import { QUORUM_READERS } from '../history/event.js';
 import type { History } from '../history/operation.js';
@@ -13,10 +14,14 @@ import { defaultSettings } from './settings.js';
 const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
   'duplicate-element',
   'failed-write-visible',
+  'lost-item',
   'read-from-the-future',
   'surplus-increment',
   'thin-air-read',
   'unexpected-element',
+  'unexpected-item',
+  // In a log, only the end can lag.
+  ...Object.keys(logAnomalyWords).filter((kind) => kind !== 'unseen-message' && kind !== 'torn-transaction'),
 ]);
 
 /** Returns how long after healing the replicas of a plan may need to catch up. */

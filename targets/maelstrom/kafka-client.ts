@@ -11,9 +11,6 @@ type Message = readonly [offset: number, message: Value];
 /** Messages of a log, from an offset on. */
 type Polled = { readonly from: number; readonly messages: readonly Message[] };
 
-/** Maximum number of polls by which a log is read to its end in the final phase. */
-const MOST_POLLS = 50;
-
 /** Sends a request to the operation's node. If the answer is not valid, the operation ends. */
 type Exchange = (request: Body, fields: Fields, then: (answer: Body) => void) => void;
 
@@ -21,8 +18,8 @@ type Done = (completion: Completion) => void;
 
 /**
  * Makes a client of the workload `kafka`. It sends messages, and polls each log from where it stopped, or from the
- * committed offset if the log is new to it. It commits what it has polled. In the final phase it reads whole logs from
- * their beginnings.
+ * committed offset if the log is new to it. It commits what it has polled. Final polls, which name one log, start at its
+ * beginning and commit nothing.
  */
 export function kafkaClient(): Client {
   const next = new Map<string, number>();
@@ -35,7 +32,7 @@ export function kafkaClient(): Client {
         exchange(send, { offset: 'whole number' }, ({ offset }) =>
           done({ type: 'ok', value: offset as number }),
         );
-      } else if (key !== undefined) readWhole(key, exchange, done);
+      } else if (key !== undefined) pollFinal(key, next, exchange, done);
       else pollNext(value as readonly string[], next, exchange, done);
     },
   };
@@ -89,15 +86,9 @@ function pollNext(keys: readonly string[], next: Map<string, number>, exchange: 
   });
 }
 
-function readWhole(key: string, exchange: Exchange, done: Done): void {
-  const all: Message[] = [];
-  const goOn = (from: number, left: number): void =>
-    poll(new Map([[key, from]]), exchange, (polled) => {
-      const one = polled.get(key) ?? { from, messages: [] };
-      all.push(...one.messages);
-      const last = highestIn(one);
-      if (last >= from && left > 0) goOn(last + 1, left - 1);
-      else done({ type: 'ok', value: { [key]: { from: 0, messages: all } } });
-    });
-  goOn(0, MOST_POLLS);
+function pollFinal(key: string, next: Map<string, number>, exchange: Exchange, done: Done): void {
+  poll(new Map([[key, next.get(key) ?? 0]]), exchange, (polled) => {
+    next.set(key, highestIn(polled.get(key) as Polled) + 1);
+    done({ type: 'ok', value: Object.fromEntries(polled) });
+  });
 }

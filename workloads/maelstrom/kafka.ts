@@ -8,7 +8,7 @@ import { numberedKeys } from './numbered-keys.js';
 
 type KafkaKnobs = { readonly keys: number; readonly polls: number };
 
-/** Clients send messages to logs, and poll them from an offset. */
+/** Clients send messages to logs, and poll them from an offset. In the end every log is polled to its end. */
 export const kafka: Workload<KafkaKnobs> = {
   name: 'kafka',
   summary: 'messages sent to logs, which are polled from an offset on (Maelstrom)',
@@ -19,7 +19,7 @@ export const kafka: Workload<KafkaKnobs> = {
   operations: ['send', 'poll'],
   judges: ['offset-log', 'at-least-once', 'at-most-once'],
   keyNames: numberedKeys,
-  final: [{ f: 'poll', each: 'key' }],
+  final: [{ f: 'poll', each: 'key', untilUnchanged: true }],
   step: ({ client, nodeCount, keys, knobs }) => {
     const node = client % nodeCount;
     return mixed(

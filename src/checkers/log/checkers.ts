@@ -83,6 +83,7 @@ export const offsetLog = defineChecker({
     'Every committed message is in its log exactly once, and consumers poll the log in order without skips.',
   operations: logOperations,
   about: ['offset-log'],
+  isAboutEnd: true,
   implies: ['at-least-once', 'at-most-once'],
   what: 'polled messages',
   find(history) {
@@ -105,7 +106,7 @@ export const logIsolation = defineChecker({
   suits: hasTransactions,
   what: 'committed transactions with several operations',
   find(history) {
-    const { index } = analyze(history);
+    const { index, undecided } = analyze(history);
     const transactions = index.operations.filter(
       ({ op, sends, batches }) =>
         sends.length > 0 && sends.length + batches.length > 1 && index.isCommitted(op),
@@ -113,6 +114,8 @@ export const logIsolation = defineChecker({
     return {
       anomalies: [...findCycles(index, ['ww']), ...findCycles(index, ['ww', 'wr'])],
       chances: transactions.length,
+      // The dependencies of a message that nobody polled are not all known.
+      ...explainUndecided(undecided),
     };
   },
 });

@@ -43,11 +43,16 @@ export const openClient: OpenClient = (place) => {
   /** Offsets from which topics are polled next. */
   const next = new Map<string, number>();
 
-  /** Returns all messages of a topic from an offset on. */
-  async function readFrom(topic: string, from: number): Promise<Polled> {
+  /**
+   * Returns all messages of a topic from an offset on.
+   * @throws Error if a final poll is held up by an open transaction, because an empty result would mean the end of the log
+   */
+  async function readFrom(topic: string, from: number, isFinal: boolean): Promise<Polled> {
     const messages: Message[] = [];
     for (let at = from, end = Infinity; at < end;) {
       const fetched = await brokers.atLeader(topic, (leader) => fetch(leader, topic, at, onlyCommitted));
+      if (fetched.next === undefined && isFinal && at < fetched.end)
+        throw new Error(`Offsets ${at} to ${fetched.end - 1} of ${topic} are not readable yet.`);
       if (fetched.next === undefined) break;
       messages.push(...fetched.messages);
       [at, end] = [fetched.next, fetched.end];
@@ -57,13 +62,13 @@ export const openClient: OpenClient = (place) => {
 
   return {
     send: (topic, value, { signal }) => send(topic, JSON.stringify(value), signal),
-    /** Polls several topics from where this client stopped, or in the final phase one from its beginning. */
+    /** Polls several topics, or one in the final phase, from where this client stopped. */
     async poll(topic, value) {
       const wanted = topic === undefined ? (value as readonly string[]) : [topic];
       try {
         const polled = await Promise.all(
           wanted.map(
-            async (one) => [one, await readFrom(one, (topic === undefined && next.get(one)) || 0)] as const,
+            async (one) => [one, await readFrom(one, next.get(one) ?? 0, topic !== undefined)] as const,
           ),
         );
         for (const [one, { from, messages }] of polled) next.set(one, (messages.at(-1)?.[0] ?? from - 1) + 1);

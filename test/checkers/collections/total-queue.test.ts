@@ -124,7 +124,7 @@ describe('total-queue', () => {
     });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Item came out of the queue too often. By 15 ns 7 had been put into the queue once, by client 1. But it came out twice, by client 3's dequeue → 7 and client 2's dequeue → 7: it was delivered too often.",
+        "Item came out of the queue too often. By 15 ns 7 had been put into the queue once, by client 1. But it came out twice, by client 3's dequeue → 7 and client 2's dequeue → 7: it was delivered too often. To allow redelivery, check at-least-once instead.",
       ]
     `);
     expect(kinds(put(1, 7, 0, 5), drain(2, [7, 7], 10, 15))).toEqual(['duplicate-item']);

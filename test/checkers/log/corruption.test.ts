@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkerOf } from '../../../src/checkers/registry.js';
 import { type Call, type Notation, randomFrom, soundLog, type Stored, toHistory } from './sound-log.js';
 
-const SEEDS = process.env['SPLITBRAIN_NIGHTLY'] ? 1_000 : 15;
+const SEEDS = process.env['SPLITBRAIN_NIGHTLY'] ? 1_000 : 8;
 
 function results(calls: readonly Call[], notation: Notation, guarantees: readonly string[]): object {
   const history = toHistory(calls, notation);

@@ -66,6 +66,10 @@ test('a poll that fails changes nothing', async () => {
   expect(await outcome('poll', 'fetch', 'hang-up')).toBe('fail');
 });
 
+test('a final poll that an open transaction holds up fails instead of reporting the end of the log', async () => {
+  expect(await outcome('poll', 'fetch', 'blocked')).toBe('fail');
+});
+
 test('messages have the offsets that the leader says', async () => {
   expect(await outcome('send', 'produce', 0)).toEqual({ ok: 4 });
   expect(await outcome('poll', 'fetch', 0)).toEqual({ ok: { x: { from: 0, messages: [[4, 7]] } } });

@@ -15,8 +15,8 @@ import { batchOf } from '../../../../targets/databases/kafka/protocol/records.js
 /** The requests to which a test says how the server reacts. */
 export type Request = 'metadata' | 'produce' | 'fetch' | 'coordinator' | 'init' | 'begin' | 'end';
 
-/** The server's reaction to a request: success (0), an error by its number, or the end of the connection. */
-export type Reaction = number | 'hang-up';
+/** The server's reaction to a request: success (0), an error by its number, the end of the connection, or a fetch that an open transaction holds up. */
+export type Reaction = number | 'hang-up' | 'blocked';
 
 const none = text('');
 const requests: Readonly<Record<number, Request>> = {
@@ -66,6 +66,10 @@ function serve(socket: Socket, reactTo: (request: Request) => Reaction): void {
     const request = requests[asked.int16()] as Request;
     const reaction = reactTo(request);
     if (reaction === 'hang-up') socket.destroy();
+    else if (reaction === 'blocked')
+      socket.write(
+        bytes(Buffer.concat([int32(0), int32(0), partition(0, int64(5), int64(0), list(), int32(0))])),
+      );
     else socket.write(bytes(Buffer.concat([int32(0), answers[request](reaction)])));
   });
 }
