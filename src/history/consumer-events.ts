@@ -1,12 +1,4 @@
-import type { Value } from './event.js';
-
-/** What happened to a log's consumer during an operation, besides the operation's result. */
-export interface ConsumerEvents {
-  /** True if an assignment rewinds the consumer to the beginning of its logs. */
-  readonly seeksToBeginning?: true;
-  /** Keys of the logs that a rebalance assigned or revoked. */
-  readonly rebalanced?: readonly Value[];
-}
+import type { ConsumerEvents, Value } from './event.js';
 
 /** Reads `seek-to-beginning?` and `rebalance-log`, as Jepsen's Kafka workload records them; undefined without both. */
 export function readConsumerEvents(fields: { readonly [name: string]: unknown }): ConsumerEvents | undefined {

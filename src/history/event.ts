@@ -1,5 +1,3 @@
-import type { ConsumerEvents } from './consumer-events.js';
-
 /**
  * Anything that JSON can hold: what clients write and read, and how the nemesis describes its actions. A whole number
  * is a `bigint` if and only if a double cannot count it exactly; `formatJson` and `parseJson` write and read them.
@@ -46,6 +44,14 @@ export const MALFORMED_ANSWER = 'malformed-answer';
 export interface OperationError {
   readonly kind: string;
   readonly text?: string;
+}
+
+/** What happened to a log's consumer during an operation, besides the operation's result. */
+export interface ConsumerEvents {
+  /** True if an assignment rewinds the consumer to the beginning of its logs. */
+  readonly seeksToBeginning?: true;
+  /** Keys of the logs that a rebalance assigned or revoked. */
+  readonly rebalanced?: readonly Value[];
 }
 
 /** Place of an event in the file that it was read from. */

@@ -1,5 +1,4 @@
-import type { ConsumerEvents } from './consumer-events.js';
-import type { OperationError, SourcePlace, Value } from './event.js';
+import type { ConsumerEvents, OperationError, SourcePlace, Value } from './event.js';
 
 /** An operation: its invocation and its completion, joined. */
 export interface Operation {

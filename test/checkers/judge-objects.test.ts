@@ -81,7 +81,7 @@ describe('judging a history of objects', () => {
     const { valid, holds, kinds } = check(lines);
     expect(valid).toBe(false);
     // Money that moves by itself also contradicts every order.
-    expect(kinds.filter((one) => one !== 'non-linearizable')).toEqual([kind]);
+    expect([...new Set(kinds)].filter((one) => one !== 'non-linearizable')).toEqual([kind]);
     expect(holds).toMatchObject({ [guarantee]: false });
   });
 

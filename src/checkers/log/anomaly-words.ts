@@ -10,7 +10,7 @@ import {
 } from '../../../reports/words/sentence.js';
 import { showKey } from '../../../reports/words/show-value.js';
 import { type AnomalyWords, openingActor, theActor, type Telling } from '../../../reports/words/telling.js';
-import type { CycleEdge } from './cycles.js';
+import type { CycleEdge } from './cycle-edge.js';
 
 /** Maximum number of edges of a cycle that are explained. */
 const MAX_EDGES = 8;

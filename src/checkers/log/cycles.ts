@@ -6,23 +6,12 @@
  * Real time takes a linear number of edges: each completion is a node that points to the next completion and to the
  * transactions invoked before that one. Each strongly connected component yields one cycle, by breadth-first search.
  */
-import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import type { Reason } from '../checker.js';
 import { Graph, stronglyConnected } from '../strongly-connected.js';
+import type { CycleEdge, DependencyType } from './cycle-edge.js';
 import type { LogAnomaly } from './log-anomaly.js';
 import { firstIndex, type LogIndex, writerOf } from './log-index.js';
-
-/** A kind of dependency: write-write, write-read or real-time. */
-export type DependencyType = 'ww' | 'wr' | 'rt';
-
-/** An edge of a cycle as it is stored in the facts of an anomaly. For ww, `next` is the message that follows. */
-export type CycleEdge = {
-  readonly type: DependencyType;
-  readonly key?: string;
-  readonly message?: Value;
-  readonly next?: Value;
-};
 
 const REAL_TIME: CycleEdge = { type: 'rt' };
 

@@ -1,5 +1,4 @@
-import type { ConsumerEvents } from '../consumer-events.js';
-import type { EventType, ExactValues, SourcePlace, Value } from '../event.js';
+import type { ConsumerEvents, EventType, ExactValues, SourcePlace, Value } from '../event.js';
 import { formatJson } from '../format-json.js';
 
 /** An event as its source has it, with named fields whose values are not interpreted yet. */

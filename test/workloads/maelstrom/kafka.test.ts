@@ -65,7 +65,10 @@ async function run({ keeps = Infinity, lagMs = 0 }: Server, settings: Partial<Ru
     },
     catalogue,
   );
-  const { verdict } = await judgeSimulated(plan, { catalogue });
+  // The server does not deduplicate requests.
+  const network = { ...plan.network, duplication: 0 };
+  const quietMs = settings.quietMs ?? plan.quietMs;
+  const { verdict } = await judgeSimulated({ ...plan, network, quietMs }, { catalogue });
   const kinds = new Set(verdict.judgements.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)));
   return { valid: verdict.valid, kinds: [...kinds] };
 }
@@ -86,6 +89,6 @@ test('a log that acknowledges every message and keeps only two fails', async () 
 });
 
 test('a lagging log passes after the quiescence period, and is unknown without one', async () => {
-  expect(await run({ lagMs: 500 })).toEqual({ valid: true, kinds: [] });
-  expect(await run({ lagMs: 500 }, { quietMs: 0, rate: 30 })).toEqual({ valid: 'unknown', kinds: [] });
+  expect(await run({ lagMs: 1_500 })).toEqual({ valid: true, kinds: [] });
+  expect(await run({ lagMs: 1_500 }, { quietMs: 0, rate: 30 })).toEqual({ valid: 'unknown', kinds: [] });
 });
