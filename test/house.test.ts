@@ -37,6 +37,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/run': ['src', 'targets', 'workloads'],
   // The last stage writes the report.
   'src/run/stages.ts': ['src', 'reports'],
+  // Prints the options that allow code.
+  'src/run/trust.ts': ['src', 'reports/words'],
   // Goes through all schedules of a small case.
   'src/exhaust': ['src', 'targets'],
   'src/bundle': [],

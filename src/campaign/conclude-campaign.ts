@@ -14,6 +14,7 @@ import type { CampaignRecord, KeptFailure } from '../../reports/campaign/record.
 import { failuresByFrequency } from '../../reports/campaign/words.js';
 import { ClusterReruns } from './cluster-reruns.js';
 import { keepRun, reportKeptRun } from '../run/stages.js';
+import { commandOn, missingDefinitions } from '../run/trust.js';
 import { shrinkFailure } from './shrink-failure.js';
 
 /** Seeds that are kept with their reports: those of the most frequent failures. */
@@ -60,6 +61,15 @@ async function keepSmallest(
   { folder, blob: { campaign }, catalogue, commandFor, signal }: Conclusion,
   { failure, smallest }: FailureTally,
 ): Promise<{ readonly command: string; readonly report?: string }> {
+  const cell = campaign.cells[smallest.number % campaign.cells.length];
+  if (cell && missingDefinitions(cell.settings, catalogue).length > 0) {
+    // Without its modules a seed can neither be drawn nor run, but a shard may have kept its run.
+    const kept = new RunFolder(folder.keptSeed(smallest.number));
+    if (!existsSync(kept.historyFile)) return { command: '' };
+    await reportKeptRun(kept, undefined, signal, catalogue);
+    const command = commandOn('replay', kept.path, kept.readPlan(catalogue), catalogue);
+    return { command, report: relative(folder.path, kept.reportFile) };
+  }
   const { settings } = taskNumber(campaign, smallest.number, catalogue);
   const command = commandFor(settings);
   if (!failure) return { command };

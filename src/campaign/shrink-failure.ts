@@ -21,10 +21,9 @@ import { plainText } from '../../reports/words/sentence.js';
 import { drawAnomaly } from '../../reports/picture/anomaly-picture.js';
 import { momentsOf } from '../../reports/picture/pictured-moments.js';
 import { sceneOf } from '../../reports/picture/scene.js';
-import { shellWord } from '../../reports/words/shell-word.js';
+import { commandOn, whyUntrusted } from '../run/trust.js';
 import type { ClusterReruns } from './cluster-reruns.js';
 import type { Conclusion } from './conclusion.js';
-import { shortPath } from '../../reports/words/short-path.js';
 import { shrinkOnCluster } from './shrink-on-cluster.js';
 import {
   keepRun,
@@ -73,6 +72,8 @@ export async function shrinkFailure(
   if (!failure || shrinkBudgetMs === 0) return undefined;
   const run = new RunFolder(folder.keptSeed(smallest.number, failure));
   if (!existsSync(run.failureFile)) {
+    const cell = campaign.cells[smallest.number % campaign.cells.length];
+    if (cell && whyUntrusted(cell.settings, catalogue) !== undefined) return undefined;
     const { settings } = taskNumber(campaign, smallest.number, catalogue);
     const failed = new RunFolder(folder.keptSeed(smallest.number));
     const task: Task = { conclusion, failure, settings, failed, run, reruns };
@@ -82,9 +83,8 @@ export async function shrinkFailure(
       : shrinkWhatClusterShowed(task, plan));
     conclusion.onStep?.('');
     if (!isKept) return noted;
-    const { cells, swarm } = campaign;
+    const { swarm } = campaign;
     // With its origin, a regression can be tested with new plans.
-    const cell = cells[smallest.number % cells.length];
     run.write(run.failureFile, {
       ...failure,
       ...noted,
@@ -103,7 +103,7 @@ export async function shrinkFailure(
     ...(cutOffBy && { cutOffBy }),
     ...(seen && { seen }),
     report,
-    command: replayOf(run),
+    command: commandOn('replay', run.path, plan, catalogue),
     ...proof,
   };
   return { shrunk, ...(search && { search }), ...(again && { again }) };
@@ -125,7 +125,7 @@ async function shrinkInSimulation({ conclusion, failure, run }: Task, plan: Plan
     onProgress: (progress) => tellSize(conclusion, failure, progress),
   });
   if (!shrunk) return { isKept: false };
-  await keepRun(run, shrunk.plan, replayOf(run), signal, catalogue);
+  await keepRun(run, shrunk.plan, commandOn('replay', run.path, shrunk.plan, catalogue), signal, catalogue);
   return { isKept: true, ...cutOffOf(shrunk) };
 }
 
@@ -192,8 +192,6 @@ async function shrinkThere(
 }
 
 const cutOffOf = ({ cutOffBy }: Shrunk): Pick<Noted, 'cutOffBy'> => ({ ...(cutOffBy && { cutOffBy }) });
-
-const replayOf = (run: RunFolder): string => `npx splitbrain replay ${shellWord(shortPath(run.path))}`;
 
 function tellSize({ onStep }: Conclusion, { kind }: FailureKind, { plan, runs }: ShrinkProgress): void {
   const { operations, faults } = planSize(plan);

@@ -23,6 +23,8 @@ type Gap =
   | { readonly kind: 'timeout'; readonly guarantee: Guarantee }
   /** The guarantee's checker could not decide for another reason, such as its search budget. */
   | { readonly kind: 'undecided'; readonly guarantee: Guarantee }
+  /** The run needs modules that only its plan names, so they were not loaded. */
+  | { readonly kind: 'not-loaded' }
   /** No guarantee was checked at all. */
   | { readonly kind: 'nothing-checked' }
   /** A kind of fault was planned, but no operation overlapped one. */

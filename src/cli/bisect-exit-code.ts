@@ -4,9 +4,9 @@ import { type FailureKind, shows } from '../campaign/reproduce.js';
 import { visibleText } from '../../reports/words/visible-text.js';
 import type { Plan } from '../plan/plan.js';
 import type { Catalogue } from '../run/catalogue.js';
-import { catalogueOfFile } from '../run/catalogue-of-file.js';
 import { judgeSimulated } from '../run/judge-simulated.js';
 import { planAt } from '../run/plan-at.js';
+import { catalogueOfFile, type GivenTrust } from './catalogue-of-file.js';
 import { sayLeftOut } from './say-left-out.js';
 
 const GOOD = 0;
@@ -20,9 +20,9 @@ const SKIP = 125;
  * promise is broken. Commits at which the plan cannot be run or judged are skipped. Too little evidence does not count
  * as that, because small plans never have much.
  */
-export async function bisectExitCode(path: string): Promise<number> {
+export async function bisectExitCode(path: string, given: GivenTrust): Promise<number> {
   try {
-    const catalogue = await catalogueOfFile(path);
+    const catalogue = await catalogueOfFile(path, given);
     const { plan, failure } = planAndFailure(path, catalogue);
     const { verdict } = await judgeSimulated(plan, { promisedOnly: true, catalogue });
     const { valid } = seedOutcome(verdict, plan.minEvidence);

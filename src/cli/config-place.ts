@@ -6,8 +6,17 @@ const names = ['splitbrain.config.ts', 'splitbrain.config.js', 'splitbrain.confi
 /** The value of `--config` that reads no config file, not even the one in the working directory. */
 export const NO_CONFIG = 'none';
 
-/** Returns the given config file, or the one in the working directory, or undefined if there is none. */
+/** Files that together mark the folder of a run or a campaign. It may be a download, so a config file in it is not the project's. */
+const resultFiles = [
+  ['plan.json', 'history.jsonl', 'environment.json'],
+  ['plan.json', 'history.jsonl', 'verdict.json'],
+  ['campaign.json', 'blob.json'],
+];
+
+/** Returns the given config file, or the project's in the working directory, or undefined if there is none. */
 export function configFileAt(named?: string): string | undefined {
   if (named === NO_CONFIG) return undefined;
-  return named === undefined ? names.find((name) => existsSync(name)) : resolve(named);
+  if (named !== undefined) return resolve(named);
+  if (resultFiles.some((files) => files.every((file) => existsSync(file)))) return undefined;
+  return names.find((name) => existsSync(name));
 }

@@ -20,6 +20,7 @@ import { SettingsError } from '../run/settings-error.js';
 import { OutsideError } from '../run/folder-inside.js';
 import { ModuleError } from '../run/load-catalogue.js';
 import { NoRunError } from '../run/run-folder.js';
+import { UntrustedError } from '../run/trust.js';
 import { PortError } from '../serve/serve-store.js';
 import { ExitCode } from './exit-code.js';
 import { InterruptedError } from './interrupt.js';
@@ -43,6 +44,7 @@ function isMistake(error: Error): boolean {
     SettingsError,
     UnfitOperationError,
     UnknownNameError,
+    UntrustedError,
   ];
   // A project's module may have another copy of splitbrain.
   const theirs = [

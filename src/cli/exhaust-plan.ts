@@ -4,7 +4,7 @@ import { scheduleLines } from '../../reports/schedule/words.js';
 import { wrap } from '../../reports/terminal/text.js';
 import { operationsInWords } from '../../reports/schedule/operations.js';
 import { counted, formatDuration } from '../../reports/words/quantity.js';
-import { shellWord } from '../../reports/words/shell-word.js';
+import { commandOn } from '../run/trust.js';
 import { shortPath } from '../../reports/words/short-path.js';
 import { exhaust, type Exhausted } from '../exhaust/exhaust.js';
 import { keepSchedule } from '../exhaust/keep-schedule.js';
@@ -110,7 +110,7 @@ async function showViolation(
       run,
       data: { ...verdict, states, schedule, run: shortPath(folder.path) },
       more: detail.quiet ? '' : `\n\n${[title, ...steps].join('\n')}`,
-      details: `npx splitbrain check ${shellWord(shortPath(folder.path))} --verbose`,
+      details: `${commandOn('check', folder.path, plan, catalogue)} --verbose`,
     },
     detail,
   );

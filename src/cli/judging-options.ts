@@ -29,7 +29,8 @@ export function withJudging(name: string) {
       'guarantees, or the groups "session", "causal", "quorum" and "terry"; or a module that exports a checker',
       parseList,
     )
-    .option('--load <modules>', 'modules with checkers', parseList)
+    .option('--load <modules>', 'modules with checkers, or those that a run needs', parseList)
+    .option('--target <module>', 'module with the target of a run')
     .option('--config <file>', 'read checkers from this file instead of splitbrain.config.ts or .js');
   for (const parameter of parameters)
     command.addOption(

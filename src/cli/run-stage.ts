@@ -1,8 +1,7 @@
 import { statSync } from 'node:fs';
 import pc from 'picocolors';
 import { counted } from '../../reports/words/quantity.js';
-import { shellWord } from '../../reports/words/shell-word.js';
-import { shortPath } from '../../reports/words/short-path.js';
+import { commandOn } from '../run/trust.js';
 import type { ClusterKind } from '../cluster/cluster.js';
 import type { Plan } from '../plan/plan.js';
 import { builtIn, type Catalogue } from '../run/catalogue.js';
@@ -45,7 +44,7 @@ export async function runStage(
     line.clear();
     if (statSync(folder.historyFile, { throwIfNoEntry: false })?.size) {
       process.stderr.write(
-        `The run ended early; what was recorded is kept. Judge it with: npx splitbrain check ${shellWord(shortPath(folder.path))}\n`,
+        `The run ended early; what was recorded is kept. Judge it with: ${commandOn('check', folder.path, plan, catalogue)}\n`,
       );
     }
     throw error;

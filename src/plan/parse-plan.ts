@@ -118,7 +118,11 @@ const schema = z
   });
 
 /** The faults and guarantees that a plan may name; default: those of splitbrain. */
-export type KnownToPlans = KnownFaults & { readonly checkers?: readonly Pick<Checker, 'guarantee'>[] };
+export type KnownToPlans = KnownFaults & {
+  readonly checkers?: readonly Pick<Checker, 'guarantee'>[];
+  /** If modules were not loaded, unknown faults and guarantees may be theirs. Such a plan can be read, but not run. */
+  readonly trust?: { readonly unloaded: readonly string[] };
+};
 
 /**
  * Reads a plan from the text of `plan.json`.
@@ -134,12 +138,14 @@ export function parsePlan(text: string, known: KnownToPlans = builtInFaults): Pl
   const result = schema
     .superRefine(({ faults, required = [] }, context) => {
       const names: readonly string[] = known.checkers?.map(({ guarantee }) => guarantee) ?? guarantees;
+      const isPartial = Boolean(known.trust?.unloaded.length);
       const position = required.findIndex((name) => !names.includes(name));
-      if (position !== -1) {
+      if (position !== -1 && !isPartial) {
         const message = `there is no such guarantee; there are: ${names.join(', ')}`;
         context.addIssue({ code: 'custom', path: ['required', position], message });
       }
       for (const [position, one] of faults.entries()) {
+        if (isPartial && !known.faults.some(({ kind }) => kind === one.kind)) continue;
         const message = whyUnknown(one, known);
         if (message !== undefined) context.addIssue({ code: 'custom', path: ['faults', position], message });
       }

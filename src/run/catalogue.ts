@@ -16,6 +16,16 @@ export interface Source {
   readonly file: string;
 }
 
+/** The limits on a plan that comes from a file; see `trust.ts`. */
+export interface Trust {
+  /** Modules that the file names, but neither the command line nor the config file. */
+  readonly unloaded: readonly string[];
+  /** Values of target options, such as `bin`, that the command line or the config file names. */
+  readonly options: readonly Readonly<Record<string, unknown>>[];
+  /** Docker images that they name. */
+  readonly images: readonly string[];
+}
+
 /** All known targets, workloads, faults and checkers. */
 export interface Catalogue extends KnownFaults {
   readonly targets: readonly Target[];
@@ -24,6 +34,8 @@ export interface Catalogue extends KnownFaults {
   readonly checkers: readonly Checker[];
   /** Modules of everything that does not come with splitbrain. */
   readonly sources: ReadonlyMap<object, Source>;
+  /** Present if the catalogue is used with plans from a file. */
+  readonly trust?: Trust;
   /** @throws UnknownNameError that lists all targets */
   target(name: string): Target;
   /** @throws UnknownNameError that lists all workloads */

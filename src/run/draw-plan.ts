@@ -27,6 +27,7 @@ import type { RunSettings } from './settings.js';
 import { ownCheckersOf } from './shown-guarantees.js';
 import { interned } from '../history/interned.js';
 import { stepOf } from './step-of.js';
+import { requireTrusted } from './trust.js';
 
 /** Returns names of keys: `x`, `y`, `z`, then `k4`, `k5`, … A few keys then read well. */
 function keyNames(count: number): string[] {
@@ -68,8 +69,10 @@ export function withAllOptions(plan: Plan, catalogue: Catalogue = builtIn): Plan
 /**
  * Returns a plan with a value for every option, after checking that the cluster can run it.
  * @throws SettingsError or UnknownNameError if it names something unknown, or something that the cluster cannot do
+ * @throws UntrustedError if it comes from a file, and needs code that the user has not named
  */
 export function runnablePlan(plan: Plan, cluster: ClusterKind, catalogue: Catalogue = builtIn): Plan {
+  requireTrusted(plan, catalogue);
   const complete = withAllOptions(plan, catalogue);
   const target = catalogue.target(plan.target);
   catalogue.workload(plan.workload);

@@ -8,12 +8,14 @@ import type { History } from '../history/operation.js';
 import type { Plan } from '../plan/plan.js';
 import { builtIn, type Catalogue } from './catalogue.js';
 import { carriedMessages } from './carried-messages.js';
+import { checkWithoutModules } from './check-without-modules.js';
 import { executeRun } from './execute-run.js';
 import { judgeRun } from './judge-run.js';
 import { readNodeLogs } from './read-node-logs.js';
 import type { Span } from './shorten-log.js';
 import { chosenOptions } from './summarize-run.js';
 import { type TracedMoments, traceMessages } from './trace-messages.js';
+import { commandOn, missingDefinitions } from './trust.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
 import { replaceFile } from '../store/replace-file.js';
 import { picturedMoments } from '../../reports/picture/pictured-moments.js';
@@ -23,15 +25,17 @@ import { renderRunMarkdown } from '../../reports/run/markdown.js';
 import type { RunRecord } from '../../reports/run/record.js';
 import { verdictSchema } from '../../reports/run/verdict-schema.js';
 import { shortPath } from '../../reports/words/short-path.js';
-import { shellWord } from '../../reports/words/shell-word.js';
 
-/** Judges the history of a run, and stores the verdict beside it. */
+/** Judges the history of a run, and stores the verdict beside it. A partial verdict, made without the run's modules, is not stored. */
 export async function checkStage(
   folder: RunFolder,
   plan: Plan,
   catalogue: Catalogue = builtIn,
 ): Promise<{ history: History; verdict: Verdict }> {
   const history = await readHistory(folder.historyFile);
+  if (missingDefinitions(plan, catalogue).length > 0) {
+    return { history, verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalogue) };
+  }
   const verdict = judgeRun(history, plan, folder.readTruth(), {
     catalogue,
     standstills: folder.readEnvironment()?.standstills,
@@ -51,8 +55,8 @@ export function recordOf(
 ): RunRecord {
   // Checkpoints are for programs. People need only the hash.
   const { checkpoints: _checkpoints, ...shown } = environment ?? {};
-  const target = catalogue.target(plan.target);
-  const { probes } = target;
+  const target = catalogue.targets.find(({ name }) => name === plan.target);
+  const probes = target?.probes;
   const schedule = folder.readSchedule();
   return {
     title: `${plan.target} · ${plan.workload}`,
@@ -62,7 +66,7 @@ export function recordOf(
     chosen: chosenOptions(target, plan.nodes.length, plan.options),
     history,
     verdict,
-    replay: `npx splitbrain replay ${shellWord(shortPath(folder.path))}`,
+    replay: commandOn('replay', folder.path, plan, catalogue),
     runPath: shortPath(folder.path),
     ...(environment && {
       clusterKind: environment.cluster,
@@ -154,7 +158,10 @@ export async function reportKeptRun(
   catalogue: Catalogue,
 ): Promise<void> {
   const plan = folder.readPlan(catalogue);
-  const { history, verdict } = await checkStage(folder, plan, catalogue);
+  const stored = missingDefinitions(plan, catalogue).length > 0 ? storedVerdict(folder) : undefined;
+  const { history, verdict } = stored
+    ? { history: await readHistory(folder.historyFile), verdict: stored }
+    : await checkStage(folder, plan, catalogue);
   const record = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalogue);
   await reportStage(folder, { ...record, ...(replay !== undefined && { replay }) }, signal, catalogue);
 }

@@ -7,9 +7,10 @@ import { parseJson } from '../history/parse-json.js';
 import { readHistory } from '../history/jsonl.js';
 import type { History } from '../history/operation.js';
 import type { Plan } from '../plan/plan.js';
-import { catalogueOfFile } from '../run/catalogue-of-file.js';
+import { checkWithoutModules } from '../run/check-without-modules.js';
 import { judgeRun } from '../run/judge-run.js';
 import { RunFolder } from '../run/run-folder.js';
+import { catalogueForFile, missingDefinitions, namedIn } from '../run/trust.js';
 import type { RunSummary } from './run-summary.js';
 
 /** A run with the contents of all files in its folder. */
@@ -21,18 +22,21 @@ export interface LoadedRun {
 }
 
 /**
- * Reads a whole run. A run without a verdict is judged now, by what its target promises.
- * @throws PlanError, HistoryError or NoRunError when its files are not those of a run; ModuleError when a module is missing that its plan names
+ * Reads a whole run, and never loads a module. A run without a verdict is judged now, by what its target promises.
+ * @throws PlanError, HistoryError or NoRunError when its files are not those of a run
  */
 export async function loadRun(store: string, summary: RunSummary): Promise<LoadedRun> {
   const folder = new RunFolder(join(store, summary.path));
-  const catalogue = await catalogueOfFile(folder.path);
+  const catalogue = catalogueForFile(namedIn(folder.path).modules);
   const plan = folder.readPlan(catalogue);
   const history = existsSync(folder.historyFile)
     ? await readHistory(folder.historyFile)
     : { operations: [], faults: [], endedAt: 0, events: 0 };
   const verdict =
-    readVerdict(folder.verdictFile) ?? judgeRun(history, plan, undefined, { promisedOnly: true, catalogue });
+    readVerdict(folder.verdictFile) ??
+    (missingDefinitions(plan, catalogue).length > 0
+      ? checkWithoutModules(history, plan, undefined, catalogue)
+      : judgeRun(history, plan, undefined, { promisedOnly: true, catalogue }));
   return { summary, plan, history, verdict };
 }
 

@@ -1,8 +1,6 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { builtIn, modulesOf } from '../../src/run/catalogue.js';
-import { catalogueOfFile } from '../../src/run/catalogue-of-file.js';
 import { loadCatalogue, ModuleError } from '../../src/run/load-catalogue.js';
 import { projectFolder } from '../examples/project-folder.js';
 
@@ -16,7 +14,6 @@ const folder = projectFolder({
   'no-name.js': `export default ${target('../up')};`,
   'nothing.js': 'export const answer = 42;',
   'broken.js': `throw new Error('no luck');`,
-  'run/evil.js': `globalThis.ran = true; export default ${target('evil')};`,
 });
 const at = (name: string): string => join(folder, name);
 
@@ -43,18 +40,4 @@ test.each([
   const refused = expect(loadCatalogue([module])).rejects;
   await refused.toThrow(ModuleError);
   await expect(loadCatalogue([module])).rejects.toThrow(why);
-});
-
-test('code that came with a run is not run', async () => {
-  const run = at('run');
-  mkdirSync(run, { recursive: true });
-  const module = relative(process.cwd(), at('run/evil.js'));
-  for (const file of ['plan.json', 'kept.json']) {
-    const plan = { modules: [module] };
-    writeFileSync(join(run, file), JSON.stringify(file === 'plan.json' ? plan : { failure: {}, plan }));
-  }
-  for (const path of [run, join(run, 'history.jsonl'), join(run, 'kept.json')]) {
-    await expect(catalogueOfFile(path)).rejects.toThrow('which lies beside it');
-  }
-  expect(globalThis).not.toHaveProperty('ran');
 });

@@ -1,9 +1,10 @@
 import { Command } from '@commander-js/extra-typings';
 import { bisectExitCode } from '../bisect-exit-code.js';
+import { withTrust } from '../catalogue-of-file.js';
 
 /** `splitbrain bisect` tells `git bisect run` whether a commit has a failure. */
 export function bisectCommand() {
-  return new Command('bisect')
+  return withTrust(new Command('bisect'))
     .description(
       'Simulates the plan of a regression or of a run, and says only what `git bisect run` wants to hear. Exit codes: 0 the failure is not there, 1 it is, 125 that cannot be told.',
     )
@@ -15,7 +16,7 @@ Example:
   $ git bisect start HEAD v1.4.0
   $ git bisect run npx splitbrain bisect corpus/lost-on-restart.json`,
     )
-    .action(async (run) => {
-      process.exitCode = await bisectExitCode(run);
+    .action(async (run, given) => {
+      process.exitCode = await bisectExitCode(run, given);
     });
 }

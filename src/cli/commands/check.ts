@@ -12,6 +12,7 @@ import type { ImportOptions } from '../../history/import/import-history.js';
 import type { History } from '../../history/operation.js';
 import { renderLatticeParts } from '../../../reports/run/terminal/lattice-parts.js';
 import { judgeObject, type ObjectCheck } from '../../checkers/objects/judge-object.js';
+import type { GivenTrust } from '../catalogue-of-file.js';
 import { exitCodeOf } from '../exit-code.js';
 import { formatHelp, importOptions } from '../import-options.js';
 import { interruptible } from '../interrupt.js';
@@ -60,7 +61,7 @@ export function checkCommand() {
           const guarantees = more.guarantee && (await judgingOptions(more)).guarantees;
           await checkAsObject(file, options, { ...facts, guarantees, model, limits }, detail);
         } else if (!more.guarantee && existsSync(join(path, 'plan.json'))) {
-          await checkRun(path, by, more.minEvidence, detail);
+          await checkRun(path, more, by, more.minEvidence, detail);
         } else {
           await checkGuarantees(file, options, by, await judgingOptions(more), detail);
         }
@@ -94,15 +95,17 @@ Exit codes: 0 all hold, 1 one is violated, 2 unknown, 254 the file is no history
 /** Judges a run by the promises of its target. Code for targets and runs is loaded only here. */
 async function checkRun(
   path: string,
+  given: GivenTrust,
   by: Aspect | undefined,
   minEvidence: number,
   detail: Detail,
 ): Promise<void> {
-  const { catalogueOfFile } = await import('../../run/catalogue-of-file.js');
+  const { catalogueForReading, sayUnloaded } = await import('../catalogue-of-file.js');
   const { RunFolder } = await import('../../run/run-folder.js');
   const { checkStage, recordOf } = await import('../../run/stages.js');
   const folder = RunFolder.open(path, sayLeftOut);
-  const catalogue = await catalogueOfFile(folder.planFile);
+  const catalogue = await catalogueForReading(folder.planFile, given);
+  sayUnloaded(catalogue);
   const plan = folder.readPlan(catalogue);
   const { history, verdict } = await checkStage(folder, plan, catalogue);
   const parts = partsBy(by, history, minEvidence);

@@ -10,7 +10,8 @@ import { SeedPool } from '../../campaign/seed-pool.js';
 import type { Plan } from '../../plan/plan.js';
 import { planSize } from '../../plan/shrinking/plan-size.js';
 import { type Catalogue, modulesOf } from '../../run/catalogue.js';
-import { catalogueOfFile } from '../../run/catalogue-of-file.js';
+import { catalogueForFile, namedIn } from '../../run/trust.js';
+import { catalogueOfFile, type GivenTrust, withTrust } from '../catalogue-of-file.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { currentCommit } from '../../run/current-commit.js';
 import { judgeSimulated } from '../../run/judge-simulated.js';
@@ -55,7 +56,7 @@ Examples:
 }
 
 function addCommand() {
-  return withFolder('add')
+  return withTrust(withFolder('add'))
     .summary('keep the failure of a run')
     .description(
       'Runs the plan once more, neighbours of it (the same operations and faults, other latencies and draws) and fresh plans of the settings that it was drawn from, to learn how often each fails, for `torture --confirm`.',
@@ -71,8 +72,8 @@ function addCommand() {
     .option('--workers <count>', 'threads', parsePositiveCount, availableParallelism())
     .option('--replace', 'replace one of the same name')
     .option('--require <names>', REQUIRE_HELP, parseList)
-    .action(async (run, { name, seeds, workers, replace, corpus, require: required }) => {
-      const catalogue = await catalogueOfFile(run);
+    .action(async (run, { name, seeds, workers, replace, corpus, require: required, ...given }) => {
+      const catalogue = await catalogueOfFile(run, given);
       const { plan: kept, run: folder } = planAt(run, sayLeftOut, catalogue);
       const plan = requiring(kept, required, catalogue);
       const known = folder?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
@@ -145,17 +146,17 @@ const emptyWords = (corpus: string): string =>
 function listCommand() {
   return withFolder('list')
     .summary('list the regressions')
-    .action(async ({ corpus }) => {
+    .action(({ corpus }) => {
       const files = new Corpus(corpus).files();
       if (files.length === 0) {
         process.stdout.write(`${emptyWords(corpus)}\n`);
         return;
       }
-      const rowOf = async (file: string): Promise<string[]> => {
+      const rowOf = (file: string): string[] => {
         try {
           const { name, failure, seen, commit, addedAt, plan } = readRegression(
             file,
-            await catalogueOfFile(file),
+            catalogueForFile(namedIn(file).modules),
           );
           const { operations, faults } = planSize(plan);
           return [
@@ -170,7 +171,7 @@ function listCommand() {
           return [pc.red(showText(shortPath(file))), showText((error as Error).message.split('\n')[0] ?? '')];
         }
       };
-      const rows = await Promise.all(files.map(rowOf));
+      const rows = files.map(rowOf);
       process.stdout.write(`${alignColumns(rows, { indent: '', width: Infinity }).join('\n')}\n`);
     });
 }
@@ -186,7 +187,7 @@ type Outcome =
   | 'broken';
 
 function runCommand() {
-  return withFolder('run')
+  return withTrust(withFolder('run'))
     .summary('replay them all; fail if an anomaly is back')
     .argument('[names...]', 'only these')
     .option('--require <names>', REQUIRE_HELP, parseList)
@@ -194,7 +195,7 @@ function runCommand() {
       'after',
       '\nExit codes: 0 none is back, 1 an anomaly is back or another promise broke, 254 a file cannot be run.',
     )
-    .action(async (names, { corpus: path, require: required }) => {
+    .action(async (names, { corpus: path, require: required, ...given }) => {
       const corpus = new Corpus(path);
       const files = names.length > 0 ? names.map((name) => corpus.fileNamed(name)) : corpus.files();
       if (files.length === 0) {
@@ -205,7 +206,7 @@ function runCommand() {
       await interruptible(async (signal) => {
         for (const file of files) {
           signal.throwIfAborted();
-          const { outcome, text } = await replayRegression(file, required);
+          const { outcome, text } = await replayRegression(file, required, given);
           outcomes.push(outcome);
           process.stdout.write(`${text}\n`);
         }
@@ -226,9 +227,10 @@ function runCommand() {
 async function replayRegression(
   file: string,
   required: readonly string[] | undefined,
+  given: GivenTrust,
 ): Promise<{ outcome: Outcome; text: string }> {
   try {
-    const catalogue = await catalogueOfFile(file);
+    const catalogue = await catalogueOfFile(file, given);
     const { name, failure, hash, plan } = readRegression(file, catalogue);
     const { run, verdict } = await judgeSimulated(requiring(plan, required, catalogue), {
       promisedOnly: true,

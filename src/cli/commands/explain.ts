@@ -15,7 +15,7 @@ import { formatJson } from '../../history/format-json.js';
 import { findNamed } from '../../named.js';
 import type { Plan } from '../../plan/plan.js';
 import { type Catalogue, modulesOf } from '../../run/catalogue.js';
-import { catalogueOfFile } from '../../run/catalogue-of-file.js';
+import { catalogueOfFile } from '../catalogue-of-file.js';
 import { drawPlan, runnablePlan } from '../../run/draw-plan.js';
 import { requiring } from '../../run/required-guarantees.js';
 import { judgeSimulated } from '../../run/judge-simulated.js';
@@ -23,6 +23,7 @@ import { planAt } from '../../run/plan-at.js';
 import type { RunFolder } from '../../run/run-folder.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { checkStage, recordOf, reportStage } from '../../run/stages.js';
+import { commandOn } from '../../run/trust.js';
 import { ExitCode } from '../exit-code.js';
 import { cutShort, interruptible } from '../interrupt.js';
 import { loadProject } from '../load-project.js';
@@ -119,7 +120,7 @@ async function subjectOf(path: string | undefined, given: GivenSettings): Promis
     const settings = resolveSettings(project.given, project.config, catalogue);
     return { plan: drawPlan({ ...settings, cluster: 'simulation' }, catalogue), catalogue };
   }
-  const catalogue = await catalogueOfFile(path);
+  const catalogue = await catalogueOfFile(path, given);
   if (isRegressionFile(path)) {
     const { plan, failure } = readRegression(path, catalogue);
     return { plan: requiring(plan, given.require, catalogue), catalogue, wanted: failure };
@@ -128,7 +129,7 @@ async function subjectOf(path: string | undefined, given: GivenSettings): Promis
   const { cluster = 'simulation' } = run?.readEnvironment() ?? {};
   if (cluster !== 'simulation') {
     throw new SettingsError(
-      `${path} ran on the ${cluster} cluster, in real time, where nothing can be repeated up to a moment. See whether its plan also fails in simulation: npx splitbrain replay ${path} --cluster simulation; then explain that run.`,
+      `${path} ran on the ${cluster} cluster, in real time, where nothing can be repeated up to a moment. See whether its plan also fails in simulation: ${commandOn('replay', path, plan, catalogue)} --cluster simulation; then explain that run.`,
     );
   }
   const wanted = run?.readFailure();

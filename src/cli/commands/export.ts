@@ -9,7 +9,7 @@ import type { HistoryEvent } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import { formatEvent } from '../../history/jsonl.js';
 import { readNodeLogs } from '../../run/read-node-logs.js';
-import { catalogueOfFile } from '../../run/catalogue-of-file.js';
+import { catalogueForFile, namedIn } from '../../run/trust.js';
 import { RunFolder } from '../../run/run-folder.js';
 import { chromeTrace, type TraceRecord } from '../../../reports/run/chrome-trace.js';
 import { formatHelp, importOptions, withImport } from '../import-options.js';
@@ -87,7 +87,9 @@ async function recordBeside(path: string, options: ImportOptions): Promise<Trace
   const truth = folder.readTruth();
   return {
     history,
-    ...(existsSync(folder.planFile) && { plan: folder.readPlan(await catalogueOfFile(folder.planFile)) }),
+    ...(existsSync(folder.planFile) && {
+      plan: folder.readPlan(catalogueForFile(namedIn(folder.planFile).modules)),
+    }),
     ...(truth && { truth }),
     logs: readNodeLogs(folder.logs),
   };

@@ -1,4 +1,3 @@
-import { catalogueNamedIn } from '../../run/catalogue-of-file.js';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -10,13 +9,17 @@ import { SeedPool } from '../../campaign/seed-pool.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { leftOutWords } from '../../../reports/campaign/words.js';
 import { failuresToKeep } from '../../campaign/conclude-campaign.js';
+import { modulesOf } from '../../run/catalogue.js';
+import { whyUntrusted } from '../../run/trust.js';
+import { catalogueNaming, sayUnloaded, withTrust } from '../catalogue-of-file.js';
+import { sayLeftOut } from '../say-left-out.js';
 import { printConclusion } from '../print-conclusion.js';
 import { exitCodeOf } from '../exit-code.js';
 import { parseDuration, parsePositiveCount } from '../parse-values.js';
 
 /** `splitbrain merge`: the shards of a campaign as one. */
 export function mergeCommand() {
-  return new Command('merge')
+  return withTrust(new Command('merge'))
     .description(
       'Makes one campaign of the shards that several machines have done: one tally, one report, one junit.xml. What the shards have kept and shrunk is taken over.',
     )
@@ -42,14 +45,22 @@ Examples:
 
 Exit codes: as of torture; a campaign whose shards are not all there, or not all at their end, is unknown at best.`,
     )
-    .action(async (paths, { out, store, workers, shrinkBudget, trend = [] }) => {
+    .action(async (paths, { out, store, workers, shrinkBudget, trend = [], ...given }) => {
       const folders = paths.map((path) => new CampaignFolder(path));
       const blob = mergeCampaigns(folders);
       if (out !== undefined && existsSync(join(out, 'campaign.json'))) {
         throw new SettingsError(`${out} holds a campaign already: name another folder with --out.`);
       }
       const { campaign, shard, commit, knownFailures } = blob;
-      const catalogue = await catalogueNamedIn(join(paths[0] ?? '', 'campaign.json'), campaign.modules ?? []);
+      const cells = campaign.cells.map(({ settings }) => settings);
+      const catalogue = await catalogueNaming(
+        campaign.modules ?? [],
+        cells.map(({ target }) => target),
+        given,
+      );
+      const refusals = cells.flatMap((cell) => whyUntrusted(cell, catalogue) ?? []);
+      for (const why of refusals) sayLeftOut(`Failures are merged, but not run again or shrunk. ${why}`);
+      if (refusals.length === 0) sayUnloaded(catalogue);
       const about = {
         campaign,
         shard,
@@ -62,7 +73,7 @@ Exit codes: as of torture; a campaign whose shards are not all there, or not all
           : CampaignFolder.at(out, about, new Date());
       for (const failure of failuresToKeep(blob.tally)) copyKept(failure, folders, folder);
       const earlier = earlierNights({ campaign, folder, store, places: trend });
-      const modules = campaign.modules ?? [];
+      const modules = modulesOf(catalogue);
       const pool = new SeedPool({ workers, timeoutMs: 60_000, memoryMb: 1024, modules });
       try {
         const valid = await printConclusion({

@@ -4,7 +4,7 @@ import { guaranteesNamed } from '../../checkers/registry.js';
 import type { Plan } from '../../plan/plan.js';
 import type { Catalogue } from '../../run/catalogue.js';
 import { bisectExitCode } from '../bisect-exit-code.js';
-import { catalogueOfFile } from '../../run/catalogue-of-file.js';
+import { catalogueOfFile } from '../catalogue-of-file.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { requiring } from '../../run/required-guarantees.js';
@@ -55,11 +55,11 @@ Examples:
         if (exitCode) {
           if (run === undefined)
             throw new SettingsError('Say what to replay: a run, a plan.json or a regression.');
-          process.exitCode = await bisectExitCode(run);
+          process.exitCode = await bisectExitCode(run, given);
           return;
         }
         if (run !== undefined && isRegressionFile(run)) {
-          const catalogue = await catalogueOfFile(run);
+          const catalogue = await catalogueOfFile(run, given);
           const { plan: stored } = readRegression(run, catalogue);
           const where = given.cluster ?? clustersFor(catalogue.target(stored.target))[0];
           const plan = adjusted(stored, catalogue);
@@ -82,7 +82,7 @@ Examples:
           process.exitCode = exitCodeOf(verdict.valid);
           return;
         }
-        const catalogue = await catalogueOfFile(run);
+        const catalogue = await catalogueOfFile(run, given);
         const { plan, run: before } = planAt(run, sayLeftOut, catalogue);
         const schedule = before?.readSchedule();
         if (schedule) {

@@ -5,7 +5,9 @@ import type { ImportOptions } from '../../history/import/import-history.js';
 import { readHistory } from '../../history/jsonl.js';
 import type { Verdict } from '../../checkers/verdict.js';
 import type { OwnHistoryOptions } from '../../checkers/judge-with-own.js';
-import { catalogueOfFile } from '../../run/catalogue-of-file.js';
+import { checkWithoutModules } from '../../run/check-without-modules.js';
+import { missingDefinitions } from '../../run/trust.js';
+import { catalogueForReading, type GivenTrust, sayUnloaded } from '../catalogue-of-file.js';
 import { judgeRun } from '../../run/judge-run.js';
 import { isMachineError } from '../../replica/machine-error.js';
 import { RunFolder } from '../../run/run-folder.js';
@@ -44,7 +46,7 @@ export function reportCommand() {
         judging: await judgingOptions(given),
       });
       const file = isRun
-        ? await reportRun(path, words, out)
+        ? await reportRun(path, given, words, out)
         : await reportHistory(isFolder ? inFolder : path, await options(), words, out);
       process.stdout.write(`${shortPath(file)}\n`);
     });
@@ -74,9 +76,15 @@ function paragraphsOf(notes: string): string[] {
 /** Maximum length of the name of a file. */
 const MOST_NAME = 255;
 
-async function reportRun(path: string, words: Words, out: string | undefined): Promise<string> {
+async function reportRun(
+  path: string,
+  given: GivenTrust,
+  words: Words,
+  out: string | undefined,
+): Promise<string> {
   const folder = RunFolder.open(path, sayLeftOut);
-  const catalogue = await catalogueOfFile(path);
+  const catalogue = await catalogueForReading(path, given);
+  sayUnloaded(catalogue);
   const plan = folder.readPlan(catalogue);
   const history = await readHistory(folder.historyFile);
   const environment = folder.readEnvironment();
@@ -88,7 +96,9 @@ async function reportRun(path: string, words: Words, out: string | undefined): P
       catalogue,
     );
   const judged = (): Verdict =>
-    judgeRun(history, plan, folder.readTruth(), { catalogue, standstills: environment?.standstills });
+    missingDefinitions(plan, catalogue).length > 0
+      ? checkWithoutModules(history, plan, undefined, catalogue)
+      : judgeRun(history, plan, folder.readTruth(), { catalogue, standstills: environment?.standstills });
   const stored = storedVerdict(folder);
   const file = await report(stored ?? judged()).catch((error: unknown) => {
     if (!stored || isMachineError(error)) throw error;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Command, Option } from '@commander-js/extra-typings';
 import { clusterKinds } from '../../cluster/cluster.js';
 import { parsePlan } from '../../plan/parse-plan.js';
-import { catalogueOfFile } from '../../run/catalogue-of-file.js';
+import { catalogueOfFile, withTrust } from '../catalogue-of-file.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { requiring } from '../../run/required-guarantees.js';
 import { interruptible } from '../interrupt.js';
@@ -10,11 +10,11 @@ import { parseList } from '../parse-values.js';
 import { REQUIRE_HELP } from '../settings-options.js';
 import { runStage } from '../run-stage.js';
 import { shortPath } from '../../../reports/words/short-path.js';
-import { shellWord } from '../../../reports/words/shell-word.js';
+import { commandOn } from '../../run/trust.js';
 
 /** `splitbrain run` runs a plan and records its history. */
 export function runCommand() {
-  return new Command('run')
+  return withTrust(new Command('run'))
     .description('Runs a plan and records its history, without judging it.')
     .argument('<plan.json>', 'a plan, as `splitbrain plan` writes it')
     .addOption(
@@ -26,14 +26,14 @@ export function runCommand() {
     .option('--require <names>', REQUIRE_HELP, parseList)
     .option('--store <folder>', 'where runs are kept', 'store')
     .addHelpText('after', '\nExample:\n  $ npx splitbrain run plan.json --cluster docker')
-    .action(async (file, { cluster: where, store, require: names }) => {
-      const catalogue = await catalogueOfFile(file);
+    .action(async (file, { cluster: where, store, require: names, ...given }) => {
+      const catalogue = await catalogueOfFile(file, given);
       const stored = parsePlan(readFileSync(file, 'utf8'), catalogue);
       const cluster = where ?? clustersFor(catalogue.target(stored.target))[0];
       const plan = requiring(stored, names, catalogue);
       const { folder } = await interruptible((signal) => runStage(plan, cluster, store, signal, catalogue));
       process.stdout.write(
-        `${shortPath(folder.historyFile)}\nJudge it: npx splitbrain check ${shellWord(shortPath(folder.path))}\n`,
+        `${shortPath(folder.historyFile)}\nJudge it: ${commandOn('check', folder.path, plan, catalogue)}\n`,
       );
     });
 }

@@ -9,7 +9,7 @@ import type { RunFolder } from '../../run/run-folder.js';
 import type { ClusterKind } from '../../cluster/cluster.js';
 import { counted } from '../../../reports/words/quantity.js';
 import { showName } from '../../../reports/words/show-value.js';
-import { shellWord } from '../../../reports/words/shell-word.js';
+import { commandOn } from '../../run/trust.js';
 import { loadProject } from '../load-project.js';
 import { printClaimNotices } from '../print-claim-notices.js';
 import { exitCodeOf } from '../exit-code.js';
@@ -50,7 +50,7 @@ export async function testPlan(
       {
         run: report,
         data: { ...verdict, run: shortPath(folder.path) },
-        details: `npx splitbrain check ${shellWord(shortPath(folder.path))} --verbose`,
+        details: `${commandOn('check', folder.path, plan, catalogue)} --verbose`,
       },
       detail,
     );

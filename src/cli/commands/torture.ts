@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { Option } from '@commander-js/extra-typings';
 import type { Campaign } from '../../campaign/campaign.js';
 import { cellsOf } from '../../campaign/matrix.js';
-import { catalogueOfFile } from '../../run/catalogue-of-file.js';
+import { catalogueOfFile } from '../catalogue-of-file.js';
 import { modulesOf } from '../../run/catalogue.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { SettingsError } from '../../run/settings-error.js';
@@ -129,7 +129,7 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
       const { confirm, before, trend, ...given } = rest;
       const threads = { timeoutMs: seedTimeout, memoryMb: maxMemory };
       if (confirm !== undefined) {
-        const catalogue = await catalogueOfFile(confirm);
+        const catalogue = await catalogueOfFile(confirm, given);
         const runs = seeds ?? 1_000;
         const pool = { ...threads, workers: workers ?? threadsFor(runs), modules: modulesOf(catalogue) };
         const valid = await printConfirmation({

@@ -1,0 +1,61 @@
+import { AmbiguousHistoryError } from '../checkers/ambiguous-history.js';
+import { type Cause, outcomeOf } from '../checkers/cause.js';
+import { judgePromises } from '../checkers/judge.js';
+import { judgeHistory } from '../checkers/judge-history.js';
+import { isBuiltIn, parametersIn } from '../checkers/registry.js';
+import type { Verdict } from '../checkers/verdict.js';
+import type { History } from '../history/operation.js';
+import { HistoryError } from '../history/pair.js';
+import type { Plan } from '../plan/plan.js';
+import type { Catalogue } from './catalogue.js';
+import { withRequired } from './required-guarantees.js';
+import { missingDefinitions, unloadedNotice } from './trust.js';
+
+/**
+ * Checks a run whose modules were not loaded, with the built-in checkers. The claims come from the stored verdict and the
+ * plan. A violation of one fails the run; otherwise the result is unknown, because only the modules know all claims.
+ */
+export function checkWithoutModules(
+  history: History,
+  plan: Plan,
+  stored: Verdict | undefined,
+  catalogue: Catalogue,
+): Verdict {
+  const { minEvidence } = plan;
+  const claims = withRequired(
+    stored?.judgements.flatMap(({ promise }) => promise ?? []) ?? [],
+    plan.required ?? [],
+  ).filter(({ guarantee }) => isBuiltIn(guarantee));
+  const workload = catalogue.workloads.find(({ name }) => name === plan.workload);
+  const checkByWorkload = (): Verdict =>
+    judgePromises(history, {
+      promises: workload ? claims : [],
+      guarantees: claims.map(({ guarantee }) => guarantee).filter((name) => workload?.judges.includes(name)),
+      model: workload?.model,
+      minEvidence,
+      maxAnomalies: 20,
+    });
+  let verdict: Verdict;
+  try {
+    // Without the workload, the data type is detected as for any other history.
+    verdict =
+      workload || claims.length === 0
+        ? checkByWorkload()
+        : judgeHistory(history, {
+            guarantees: claims.map(({ guarantee }) => guarantee),
+            minEvidence,
+            ...parametersIn(Object.assign({}, ...claims)),
+          }).verdict;
+  } catch (error) {
+    if (workload || !(error instanceof AmbiguousHistoryError || error instanceof HistoryError)) throw error;
+    verdict = checkByWorkload();
+  }
+  const missing = missingDefinitions(plan, catalogue);
+  const notLoaded: Cause = {
+    valid: 'unknown',
+    kind: 'not-loaded',
+    text: `Only built-in checkers ran, without the ${missing.join(', ')}. ${unloadedNotice(catalogue) ?? ''}`,
+  };
+  const causes = verdict.causes.filter(({ kind }) => kind !== 'nothing-checked');
+  return { ...verdict, ...outcomeOf([notLoaded, ...causes]) };
+}
