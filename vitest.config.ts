@@ -1,4 +1,4 @@
-import { availableParallelism } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { MixedOrder } from './test/mixed-order.js';
@@ -69,7 +69,8 @@ export default defineConfig({
     hookTimeout: 300_000,
     pool: 'forks',
     // Where CI is set, commands that run within a test would print colours.
-    env: { NO_COLOR: '1' },
+    // Faults that tests leave unhealed are not recorded in the user's home folder.
+    env: { NO_COLOR: '1', XDG_STATE_HOME: join(tmpdir(), `splitbrain-test-state-${process.pid}`) },
     // One more than there are processors, because some tests mostly wait.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: MixedOrder },

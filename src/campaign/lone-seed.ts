@@ -10,7 +10,7 @@ const say = (what: FromLoneSeed): Promise<void> =>
 
 const callOff = new AbortController();
 // Ctrl-C reaches this process too, but the campaign's process decides when it ends.
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
 process.once('message', (seed: LoneSeed) => {
   void run(seed).then(() => process.exit());

@@ -1,16 +1,21 @@
 import { constants } from 'node:os';
 
-/** Thrown when Ctrl-C or SIGTERM has ended a run. */
+/** Signals that stop a command after it has cleaned up. SIGHUP means that the terminal was closed. */
+const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+type StopSignal = (typeof stopSignals)[number];
+
+/** Thrown when Ctrl-C, SIGTERM or SIGHUP has ended a run. */
 export class InterruptedError extends Error {
   override readonly name = 'InterruptedError';
-  readonly signal: 'SIGINT' | 'SIGTERM';
+  readonly signal: StopSignal;
 
-  constructor(signal: 'SIGINT' | 'SIGTERM') {
-    super(signal === 'SIGINT' ? 'Interrupted by Ctrl-C.' : 'Ended by SIGTERM.');
+  constructor(signal: StopSignal) {
+    super(signal === 'SIGINT' ? 'Interrupted by Ctrl-C.' : `Ended by ${signal}.`);
     this.signal = signal;
   }
 
-  /** 130 for SIGINT and 143 for SIGTERM, as in shells. */
+  /** 129 for SIGHUP, 130 for SIGINT and 143 for SIGTERM, as in shells. */
   get exitCode(): number {
     return 128 + constants.signals[this.signal];
   }
@@ -18,43 +23,47 @@ export class InterruptedError extends Error {
 
 let heard: InterruptedError | undefined;
 
-/** Returns the Ctrl-C or SIGTERM that ended the command early, if there was one. It decides the exit code. */
+/** Returns the stop signal that ended the command early, if there was one. It decides the exit code. */
 export function interruption(): InterruptedError | undefined {
   return heard;
 }
 
-/** Resolves at the first Ctrl-C or SIGTERM, which then does not end the process. */
+/** Resolves at the first stop signal, which then does not end the process. */
 export function interrupted(): Promise<void> {
   return new Promise((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
+    for (const signal of stopSignals) process.once(signal, () => resolve());
   });
 }
 
 /**
- * Calls `action` with a signal that the first Ctrl-C or SIGTERM aborts, so that it can clean up and return a partial
- * result. The second one ends the program at once.
+ * Calls `action` with a signal that the first stop signal aborts, so that it can clean up and return a partial
+ * result. A second SIGINT or SIGTERM ends the program at once.
  */
 export async function cutShort<T>(action: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
-  const onSignal = (signal: 'SIGINT' | 'SIGTERM'): void => {
+  const onSignal = (signal: StopSignal): void => {
     const error = new InterruptedError(signal);
-    if (controller.signal.aborted) process.exit(error.exitCode);
+    if (controller.signal.aborted) {
+      // A closing terminal sends SIGHUP twice, from the shell and from the kernel. That must not cut healing short.
+      if (signal === 'SIGHUP') return;
+      process.exit(error.exitCode);
+    }
     heard = error;
     process.stderr.write('\nEnding the run and cleaning up; once more to end at once.\n');
     controller.abort(error);
   };
-  process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
+  for (const signal of stopSignals) process.on(signal, onSignal);
   try {
     return await action(controller.signal);
   } finally {
     await signalsArrive();
-    process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
+    for (const signal of stopSignals) process.off(signal, onSignal);
   }
 }
 
 /**
  * Calls `action` like `cutShort`, but gives no partial result.
- * @throws InterruptedError after Ctrl-C or SIGTERM, even if `action` ended
+ * @throws InterruptedError after a stop signal, even if `action` ended
  */
 export async function interruptible<T>(action: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const result = await cutShort(action);

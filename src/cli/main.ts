@@ -13,9 +13,9 @@ process.on('uncaughtException', (error) => {
   void sayError(error).then((exitCode) => process.exit(exitCode));
 });
 
-// A reader such as `head` may close the pipe early. The work then continues, and the exit code stays right.
+// A reader such as `head` may close the pipe early, and a closed terminal gives EIO. The work then continues, and the exit code stays right.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code !== 'EPIPE') throw error;
+  if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
 });
 // If errors cannot be printed, the exit code still tells that there was one.
 process.stderr.on('error', () => {});

@@ -1,8 +1,9 @@
 import { AmbiguousHistoryError } from '../checkers/ambiguous-history.js';
 import { type Cause, outcomeOf } from '../checkers/cause.js';
+import type { DefinedChecker } from '../checkers/define-checker.js';
 import { judgePromises } from '../checkers/judge.js';
 import { judgeHistory } from '../checkers/judge-history.js';
-import { isBuiltIn, parametersIn } from '../checkers/registry.js';
+import { checkers, isBuiltIn, parametersIn } from '../checkers/registry.js';
 import type { Verdict } from '../checkers/verdict.js';
 import type { History } from '../history/operation.js';
 import { HistoryError } from '../history/pair.js';
@@ -22,10 +23,14 @@ export function checkWithoutModules(
   catalogue: Catalogue,
 ): Verdict {
   const { minEvidence } = plan;
-  const claims = withRequired(
-    stored?.judgements.flatMap(({ promise }) => promise ?? []) ?? [],
-    plan.required ?? [],
-  ).filter(({ guarantee }) => isBuiltIn(guarantee));
+  // Only the target knows how long replicas may lag, so a claim that was left undecided for such a reason stays so.
+  const isTimeless = (name: string): boolean =>
+    checkers.some(({ guarantee, isAboutEnd }: DefinedChecker) => guarantee === name && !isAboutEnd);
+  const claims = stored
+    ? stored.judgements.flatMap(({ guarantee, promise, holds }) =>
+        promise && holds !== 'unknown' && isBuiltIn(guarantee) ? [{ ...promise, guarantee }] : [],
+      )
+    : withRequired([], plan.required?.filter(isTimeless) ?? []);
   const workload = catalogue.workloads.find(({ name }) => name === plan.workload);
   const checkByWorkload = (): Verdict =>
     judgePromises(history, {

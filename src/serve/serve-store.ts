@@ -36,7 +36,7 @@ export class PortError extends Error {
 
 /**
  * Serves a store to browsers on this machine. It never writes. Requests for another host name are refused, because a page
- * of another site could have its name resolve to this machine (DNS rebinding).
+ * of another site could have its name resolve to this machine (DNS rebinding). So are requests that such a page sends.
  * @throws PortError when the port is taken or not allowed
  */
 export async function serveStore({ store, storeName, port, onError }: ServeOptions): Promise<ServedStore> {
@@ -80,6 +80,11 @@ export async function serveStore({ store, storeName, port, onError }: ServeOptio
       send(response, plain(421, `This is ${ADDRESS}:${taken}, asked for by another name.`), withBody);
       return;
     }
+    if (isCrossSite(request, `http://${host}`)) {
+      const text = 'Requests from other sites are refused. Open this address in the address bar.';
+      send(response, plain(403, text), withBody);
+      return;
+    }
     const asked = askedFor(url);
     if (!asked) {
       send(response, plain(400, 'That is no path.'), withBody);
@@ -92,6 +97,16 @@ export async function serveStore({ store, storeName, port, onError }: ServeOptio
     const answer = await answerTo(asked, { index, live, origin: `http://${host}`, storeName });
     send(response, answer, withBody);
   }
+}
+
+/** Returns whether a browser sent a request on behalf of a page of another origin. Programs send none of these headers. */
+function isCrossSite({ headers, url = '' }: IncomingMessage, ownOrigin: string): boolean {
+  const { origin = ownOrigin, referer = `${ownOrigin}/`, 'sec-fetch-site': site = 'none' } = headers;
+  if (origin !== ownOrigin || !referer.startsWith(`${ownOrigin}/`)) return true;
+  if (site === 'none' || site === 'same-origin') return false;
+  // Stored reports run in a sandbox, so browsers call the links between them cross-site. Following one only sends a file.
+  const isClick = headers['sec-fetch-user'] === '?1' && headers['sec-fetch-dest'] === 'document';
+  return !(isClick && /^\/files\/[^?]*\.html$/.test(url));
 }
 
 function portError(error: NodeJS.ErrnoException, port: number): Error {

@@ -34,7 +34,7 @@ test('a node runs as it is, and its plan remembers it', async () => {
     figures: object;
   };
   expect(figures).toMatchObject({ availability: 1, messagesPerOperation: { all: 2 } });
-  expect((await splitbrain(['replay', 'store/latest'], { cwd })).code).toBe(0);
+  expect((await splitbrain(['replay', 'store/latest', '--bin', "./'my node.js'"], { cwd })).code).toBe(0);
 });
 
 test('a line that is no message is said first, with its node and what was expected', async () => {

@@ -32,7 +32,7 @@ describe('splitbrain serve', { timeout: 120_000 }, () => {
     expect([code, err]).toEqual([0, 'There is no store yet: it will be shown once there is.\n']);
   });
 
-  it('knows the modules that the plans of runs name', async () => {
+  it('compares runs of a custom target without its module', async () => {
     const store = readFileSync(join(import.meta.dirname, '../../examples/key-value/store.ts'), 'utf8');
     const project = projectFolder({ 'store.ts': store });
     for (const seed of ['1', '2']) {

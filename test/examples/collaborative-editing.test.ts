@@ -17,7 +17,9 @@ test.each(['yjs', 'automerge'])(
       `test --target ./${name}.ts --workload text --nodes 3 --time-limit 3s --seed 1`,
     );
     expect(code, `${out}\n${err}`).toBe(0);
-    expect((await run('replay store/latest')).out).toContain('The same history, byte for byte');
+    expect((await run(`replay store/latest --target ./${name}.ts`)).out).toContain(
+      'The same history, byte for byte',
+    );
   },
 );
 

@@ -47,7 +47,7 @@ test('a plan whose module is not there says so', async () => {
     modules: ['./store.ts'],
   });
   const elsewhere = projectFolder({});
-  const { code, err } = await splitbrain(['run', file], { cwd: elsewhere });
+  const { code, err } = await splitbrain(['run', file, '--load', './store.ts'], { cwd: elsewhere });
   expect(err).toContain('There is no module ./store.ts in');
   expect(code).toBe(254);
 });

@@ -177,6 +177,34 @@ describe('serveStore', () => {
     }
   });
 
+  it('refuses cross-site requests, except a click on a link between stored reports', async () => {
+    const { origin } = new URL(served.url);
+    const report = `/files/${store.kept}/index.html`;
+    const click = { 'Sec-Fetch-Site': 'cross-site', 'Sec-Fetch-User': '?1', 'Sec-Fetch-Dest': 'document' };
+    const foreign = [
+      { 'Sec-Fetch-Site': 'cross-site' },
+      { 'Sec-Fetch-Site': 'same-site' },
+      { 'Sec-Fetch-Site': 'cross-site', 'Sec-Fetch-Mode': 'navigate', 'Sec-Fetch-Dest': 'document' },
+      { ...click, 'Sec-Fetch-Dest': 'iframe' },
+      { ...click, Referer: 'https://evil.example/' },
+      { Origin: 'https://evil.example' },
+      { Origin: 'null' },
+      { Origin: 'http://127.0.0.1:1' },
+      { Referer: `${origin}.evil.example/` },
+    ];
+    for (const path of ['/', '/compare?run=a&run=b', '/events/a', '/assets/store.js', report]) {
+      for (const headers of foreign) {
+        expect((await get(path, { headers })).status, `${path} ${JSON.stringify(headers)}`).toBe(403);
+      }
+      expect((await get(path, { headers: click })).status, path).toBe(path === report ? 200 : 403);
+    }
+    const own = [
+      { 'Sec-Fetch-Site': 'none' },
+      { 'Sec-Fetch-Site': 'same-origin', Origin: origin, Referer: served.url },
+    ];
+    for (const headers of own) expect((await get('/', { headers })).status).toBe(200);
+  });
+
   it('refuses requests without a host name', async () => {
     const { hostname, port } = new URL(served.url);
     const text = await new Promise<string>((resolve, reject) => {

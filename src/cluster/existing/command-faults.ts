@@ -101,7 +101,8 @@ export class CommandFaults {
     const command = this.#options.commands[name] as ((told: typeof place) => Command) | undefined;
     if (!command) throw new Error(`existing({ commands }) has no ${name}.`);
     const made: unknown = command(place);
-    if (isCommand(made)) return { name, node: place.node, command: made };
+    const { node, from } = place as ExistingNode & { readonly from?: ExistingNode };
+    if (isCommand(made)) return { name, node, from: from?.node, command: made };
     throw new ExistingClusterError(
       `The command ${name} for ${place.node} is ${JSON.stringify(made) ?? 'undefined'}. Return a list of words or a text: ${name}: ({ host }) => ['ssh', host, '…'].`,
     );

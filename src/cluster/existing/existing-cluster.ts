@@ -16,7 +16,8 @@ import { whyNoConnection } from '../tcp/connection.js';
 import { measureRoundTrip } from '../tcp/measure-round-trip.js';
 import type { ExistingDefinition, ExistingNode } from './existing.js';
 import { ExistingClusterError } from './existing-error.js';
-import { InjectedFaults } from './injected-faults.js';
+import { FaultJournal } from './fault-journal.js';
+import { InjectedFaults, type NodeCommand } from './injected-faults.js';
 import { OwnKeys } from './own-keys.js';
 import { runCommand, typed } from './run-command.js';
 
@@ -56,14 +57,22 @@ export function createExistingCluster(request: ExistingClusterOptions): Cluster 
   const note = (node: string, what: string): void =>
     appendFileSync(logOf(node), logNote(what, time.now() / 1e6));
 
+  const journal = new FaultJournal(definition);
   /**
-   * Writes the commands that heal the cluster to `undo.sh`, for the case that splitbrain is killed or its machine goes
-   * down.
+   * Records the open faults in the journal, and the commands that heal them in `undo.sh`, for the case that splitbrain is
+   * killed or its machine goes down. The script clears the journal if all commands succeed.
    */
-  const keepUndoing = (undoing: readonly string[]): void => {
+  const keepUndoing = (undoing: readonly NodeCommand[]): void => {
+    journal.record(undoing);
+    const script = [
+      typed(['cd', cwd]),
+      'failed=',
+      ...undoing.map(({ command }) => `${typed(command)} || failed=1`),
+      `test -z "$failed" && ${typed(['rm', '-f', journal.file])}`,
+    ];
     const file = join(dir, 'undo.sh');
     if (undoing.length === 0) rmSync(file, { force: true });
-    else writeFileSync(file, [typed(['cd', cwd]), ...undoing, ''].join('\n'));
+    else writeFileSync(file, `${script.join('\n')}\n`);
   };
   const injected = new InjectedFaults(({ name, node, command }) => {
     note(node, name);
@@ -110,6 +119,8 @@ export function createExistingCluster(request: ExistingClusterOptions): Cluster 
     faults: faults.port,
     async start(signal) {
       await lock(signal);
+      // This comes first, because a node that was left killed makes the start fail.
+      for (const warning of journal.warnings(cwd)) process.stderr.write(`${warning}\n`);
       mkdirSync(join(dir, 'logs'), { recursive: true });
       const whys = await Promise.all(
         addresses.map(async ({ id, address, ...place }) => {

@@ -12,6 +12,8 @@ export interface NodeCommand {
   /** Name of the command, such as `kill`. */
   readonly name: string;
   readonly node: string;
+  /** The other end, if the command is about a link. */
+  readonly from?: string | undefined;
   readonly command: Command;
 }
 
@@ -26,19 +28,19 @@ export class InjectedFaults {
   /** Runs a command. Resolves like `runCommand`. */
   readonly #run: (command: NodeCommand) => Promise<string | undefined>;
   /** Called with all commands that would heal the cluster, whenever they change. */
-  readonly #keep: (undoing: readonly string[]) => void;
+  readonly #keep: (undoing: readonly NodeCommand[]) => void;
 
   constructor(
     run: (command: NodeCommand) => Promise<string | undefined>,
-    keep: (undoing: readonly string[]) => void,
+    keep: (undoing: readonly NodeCommand[]) => void,
   ) {
     this.#run = run;
     this.#keep = keep;
   }
 
-  /** Commands that would heal the cluster, as a user can type them. The latest fault is undone first. */
-  get undoing(): readonly string[] {
-    return [...this.#open.values()].reverse().map(({ command }) => typed(command));
+  /** Commands that would heal the cluster. The latest fault is undone first. */
+  get undoing(): readonly NodeCommand[] {
+    return [...this.#open.values()].reverse();
   }
 
   /** Returns true if a fault was injected, even in part, and not undone. */
@@ -105,7 +107,7 @@ export class InjectedFaults {
   /** Returns a text with the commands for the faults that were not undone; undefined if there are none. */
   remaining(): string | undefined {
     if (this.#open.size === 0) return undefined;
-    const lines = this.undoing.map((command) => `  ${command}`);
+    const lines = this.undoing.map(({ command }) => `  ${typed(command)}`);
     return `The cluster is not healed. To undo what was done to it, type:\n${lines.join('\n')}`;
   }
 }
