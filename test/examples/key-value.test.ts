@@ -25,7 +25,7 @@ test('its planted bug is found, made small and replayed', async () => {
   expect(out).toContain('✗ stale-read (linearizability)');
   expect(out).toMatch(/npx splitbrain test --target \.\/store\.ts .*--bug stale-read/);
   const [, smallest = ''] = /npx splitbrain replay (\S+)/.exec(out) ?? [];
-  const again = await splitbrain(['replay', smallest], { cwd });
+  const again = await splitbrain(['replay', smallest, '--target', './store.ts'], { cwd });
   expect(again.out).toContain('The same history, byte for byte');
 });
 
@@ -34,7 +34,10 @@ test('a campaign in parts is put together', async () => {
   const brief = ['--time-limit', '500ms', '--shrink-budget', '0', '--store', 'parts'];
   for (const part of ['1/2', '2/2']) await splitbrain([...words, ...brief, '--shard', part], { cwd });
   const parts = readdirSync(join(cwd, 'parts', 'campaigns')).map((name) => `parts/campaigns/${name}`);
-  const { out, code } = await splitbrain(['merge', ...parts, '--shrink-budget', '5s'], { cwd });
+  const { out, code } = await splitbrain(
+    ['merge', ...parts, '--shrink-budget', '5s', '--load', './store.ts'],
+    { cwd },
+  );
   expect(out).toMatch(/shrunk to [12] operations?/);
   expect(code).toBe(1);
 });
