@@ -88,6 +88,22 @@ export interface CheckResult {
   readonly impliedBy?: Guarantee;
 }
 
+/** The time limit of a check, as `deadlineIn` makes it. */
+export interface Deadline {
+  /** Returns the milliseconds that are left; 0 once the deadline has passed. */
+  remainingMs(): number;
+  /**
+   * Runs `work`, and interrupts it `graceMs` (default 0) after the deadline. Returns undefined if it was interrupted, or
+   * not started because the deadline had passed.
+   */
+  run<T>(work: () => T, graceMs?: number): T | undefined;
+}
+
+/** Runs a step that a result can do without. Returns undefined if the deadline, if there is one, stopped it. */
+export function beforeDeadline<T>(deadline: Deadline | undefined, work: () => T): T | undefined {
+  return deadline ? deadline.run(work) : work();
+}
+
 /** Settings that a checker gets besides the history, and the guarantee's parameters. */
 export interface CheckSettings {
   /** Minimum number of chances for a guarantee to count as kept; with fewer, it is `unknown`. */
@@ -95,6 +111,8 @@ export interface CheckSettings {
   readonly maxAnomalies: number;
   /** Revelations of the replicas, in order; only for simulations. */
   readonly truth?: readonly Revelation[];
+  /** The time limit. A checker needs it only to cut optional work short, so that a proven violation is still reported. */
+  readonly deadline?: Deadline | undefined;
 }
 
 /** Judges one guarantee. It is pure: no clock, no I/O, no cluster. */

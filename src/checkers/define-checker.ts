@@ -31,6 +31,8 @@ export interface Findings<Found extends FoundAnomaly = Anomaly> {
   readonly facts?: CheckResult['facts'];
   /** The reason why the absence of anomalies proves nothing, if that is so. */
   readonly why?: string;
+  /** Present if that reason is the deadline. */
+  readonly timedOut?: true;
 }
 
 /** The definition of a guarantee. All that splitbrain knows about the guarantee comes from here. */
@@ -105,7 +107,9 @@ export function defineChecker<
       };
       if (anomalies.length > 0 || found.anomalyCount > 0) return { ...found, holds: false };
       const why = findings.why ?? tooLittle(chances, what, settings);
-      return why === undefined ? { ...found, holds: true } : { ...found, holds: 'unknown', why };
+      return why === undefined
+        ? { ...found, holds: true }
+        : { ...found, holds: 'unknown', why, ...(findings.timedOut && { timedOut: true }) };
     },
   };
 }

@@ -39,6 +39,6 @@ function decided<Result extends CheckResult>(
   by: CheckResult,
   more: Partial<CheckResult> = {},
 ): Result {
-  const { why: _, ...rest } = result;
+  const { why: _, timedOut: _timedOut, ...rest } = result;
   return { ...rest, ...more, holds, evidence: by.evidence, impliedBy: by.guarantee } as Result;
 }

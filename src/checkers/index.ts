@@ -7,6 +7,7 @@ export type {
   Checker,
   CheckResult,
   CheckSettings,
+  Deadline,
   Guarantee,
   Reason,
   Relation,

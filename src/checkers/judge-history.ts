@@ -2,7 +2,7 @@ import type { Value } from '../history/event.js';
 import type { History } from '../history/operation.js';
 import { askForInitial, askForKeys, askForLocks, askForNullReads, askForOrder } from './ambiguous-history.js';
 import { outcomeOf } from './cause.js';
-import type { Guarantee } from './checker.js';
+import type { Deadline, Guarantee } from './checker.js';
 import { withCounterparts } from './counterparts.js';
 import { asIfFromZero, countsSeenFirst, withInitialCounts } from './initial-counts.js';
 import { withIndependentKeys } from './independent-keys.js';
@@ -42,6 +42,8 @@ export interface HistoryOptions extends ParameterValues {
   readonly minEvidence?: number | undefined;
   /** Maximum number of anomalies kept for each guarantee; all are counted. Default: 20. */
   readonly maxAnomalies?: number | undefined;
+  /** Time limit for all checkers together, from `deadlineIn`. Guarantees that are not decided by then are unknown. */
+  readonly deadline?: Deadline | undefined;
 }
 
 /** A judged history. */
@@ -180,15 +182,16 @@ function judgeBy({ history, model, nullReads, guarantees }: Means, options: Hist
     sparing: history.operations.length > MANY_OPERATIONS,
     minEvidence: options.minEvidence ?? 1,
     maxAnomalies: options.maxAnomalies ?? 20,
+    deadline: options.deadline,
   });
-  const verdict = model === undefined ? withReadsTogether(found, history) : found;
+  const verdict = model === undefined ? withReadsTogether(found, history, options.deadline) : found;
   return asked ? verdict : withoutIdle(verdict);
 }
 
 /** Removes guarantees that the history had no chance to show, because the user did not ask for each of them. */
 function withoutIdle(verdict: Verdict): Verdict {
   const judgements = verdict.judgements.filter(
-    ({ holds, evidence }) => holds !== 'unknown' || evidence.chances > 0,
+    ({ holds, evidence, timedOut }) => holds !== 'unknown' || evidence.chances > 0 || timedOut,
   );
   const isUnclear = judgements.every(({ holds }) => holds === 'unknown');
   const causes = verdict.causes.filter(

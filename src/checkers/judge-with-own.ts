@@ -1,6 +1,7 @@
 import type { History } from '../history/operation.js';
 import { type GivenEvent, pair } from '../history/pair.js';
 import type { Checker } from './checker.js';
+import { checkInTime } from './deadline.js';
 import { operationsBeside } from './define-checker.js';
 import { joinVerdicts } from './join-verdicts.js';
 import { judgePromises } from './judge.js';
@@ -34,11 +35,14 @@ export function judgeWithOwn(
 ): JudgedHistory {
   const { guarantees } = options;
   const own = checkers.filter(
-    (checker) =>
-      !isBuiltIn(checker.guarantee) &&
-      (guarantees ? guarantees.includes(checker.guarantee) : hasChances(checker, given)),
+    ({ guarantee }) => !isBuiltIn(guarantee) && (guarantees?.includes(guarantee) ?? true),
   );
-  return judgeBeside(own, given, options);
+  return judgeBeside(
+    own,
+    given,
+    options,
+    (checker) => guarantees !== undefined || hasChances(checker, given, options),
+  );
 }
 
 /** Options for `judge`. */
@@ -57,14 +61,25 @@ export function judge(given: Judged, { checkers = [], ...options }: JudgingOptio
   return judgeBeside(own, historyOf(given), options).verdict;
 }
 
-/** Judges a history by a project's own checkers and by the guarantees of splitbrain. */
-function judgeBeside(own: readonly Checker[], given: History, options: HistoryOptions): JudgedHistory {
-  if (own.length === 0) return judgeHistory(given, options);
-  const guarantees = options.guarantees && guaranteesNamed(options.guarantees, [...builtInCheckers, ...own]);
-  const verdict = verdictOf(given, own, options);
+/**
+ * Judges a history by the guarantees of splitbrain, and then by a project's own checkers, whose speed is unknown.
+ * @param applies returns whether one of the project's checkers is used
+ */
+function judgeBeside(
+  candidates: readonly Checker[],
+  given: History,
+  options: HistoryOptions,
+  applies: (checker: Checker) => boolean = () => true,
+): JudgedHistory {
+  if (candidates.length === 0) return judgeHistory(given, options);
+  const guarantees =
+    options.guarantees && guaranteesNamed(options.guarantees, [...builtInCheckers, ...candidates]);
   const others = guarantees?.filter(isBuiltIn);
-  if (others?.length === 0) return { history: given, verdict };
+  if (others?.length === 0) return { history: given, verdict: verdictOf(given, candidates, options) };
   const judged = judgeHistory(given, { ...options, guarantees: others });
+  const own = candidates.filter(applies);
+  if (own.length === 0) return judged;
+  const verdict = verdictOf(given, own, options);
   // If splitbrain does not recognise the history, and was not asked about it, this does not make the verdict uncertain.
   if (!others && judged.verdict.judgements.length === 0) return { history: given, verdict };
   return { ...judged, verdict: joinVerdicts(judged.verdict, verdict) };
@@ -73,7 +88,7 @@ function judgeBeside(own: readonly Checker[], given: History, options: HistoryOp
 function verdictOf(
   history: History,
   checkers: readonly Checker[],
-  { minEvidence = 1, maxAnomalies = 20 }: HistoryOptions,
+  { minEvidence = 1, maxAnomalies = 20, deadline }: HistoryOptions,
 ): Verdict {
   const guarantees = checkers.map(({ guarantee }) => guarantee);
   return judgePromises(history, {
@@ -83,11 +98,17 @@ function verdictOf(
     asked: true,
     minEvidence,
     maxAnomalies,
+    deadline,
   });
 }
 
 /** Returns whether a checker lists all operations of a history, and finds anything to judge. */
-function hasChances(checker: Checker, history: History): boolean {
+function hasChances(checker: Checker, history: History, { deadline }: HistoryOptions): boolean {
   if (!checker.operations || operationsBeside(checker.operations, history).length > 0) return false;
-  return checker.check(history, { minEvidence: 1, maxAnomalies: 1 }).evidence.chances > 0;
+  const { evidence, timedOut = false } = checkInTime(checker, history, {
+    minEvidence: 1,
+    maxAnomalies: 1,
+    deadline,
+  });
+  return timedOut || evidence.chances > 0;
 }

@@ -3,12 +3,15 @@ import type { Revelation } from '../history/revelation.js';
 import { placeOf } from '../history/source-place.js';
 import { type Cause, outcomeOf } from './cause.js';
 import {
+  beforeDeadline,
   type Checker,
   type CheckResult,
   type CheckSettings,
+  type Deadline,
   type Guarantee,
   NOT_LOOKED_FOR,
 } from './checker.js';
+import { checkInTime, fastestFirst } from './deadline.js';
 import { registerOperations } from './define-register-checker.js';
 import { checkStronger } from './check-stronger.js';
 import { drawConclusions } from './draw-conclusions.js';
@@ -66,6 +69,8 @@ export interface JudgeOptions {
   readonly quorum?: StalenessOptions['quorum'];
   /** Revelations of the replicas, in order; only for simulations. */
   readonly truth?: readonly Revelation[];
+  /** Time limit for all checkers together. Guarantees that are not decided by then are unknown. */
+  readonly deadline?: Deadline | undefined;
 }
 
 /**
@@ -74,7 +79,10 @@ export interface JudgeOptions {
  * @throws HistoryError when these checkers cannot judge the history
  * @throws ContradictionError when two checkers contradict each other or the facts known from a simulation
  */
-export function judgePromises(history: History, options: JudgeOptions): Verdict {
+export function judgePromises(given: History, options: JudgeOptions): Verdict {
+  const { deadline } = options;
+  // Checkers cache their indexes on the history, and one that is interrupted must not spoil those of a later check.
+  const history = deadline ? { ...given } : given;
   const {
     promises,
     guarantees,
@@ -89,19 +97,20 @@ export function judgePromises(history: History, options: JudgeOptions): Verdict 
   const wanted = [...new Set([...checkers.map(({ guarantee }) => guarantee), ...claimed])].filter(
     (guarantee) => claimed.includes(guarantee) || (!promisedOnly && guarantees.includes(guarantee)),
   );
-  const checked = options.sparing
-    ? judgedFromStrongest(history, wanted, options)
-    : wanted.map((guarantee) => judgement(history, guarantee, options));
+  const checked = judgedInOrder(history, wanted, options);
   const judgements = concluded(history, checked, options);
   requireConsistency(judgements);
-  if (options.truth && judgesRegisters(options)) requireTruth(history, judgements, options.truth);
-  if (options.truth) requireCommitOrder(history, judgements, options.truth);
+  beforeDeadline(deadline, () => {
+    if (options.truth && judgesRegisters(options)) requireTruth(history, judgements, options.truth);
+    if (options.truth) requireCommitOrder(history, judgements, options.truth);
+  });
 
   const faults = faultEvidence(history, faultKinds);
   const isFresh =
     options.sparing &&
     judgements.some(({ guarantee, holds }) => guarantee === 'linearizability' && holds === true);
-  const staleness = promisedOnly || isFresh ? undefined : stalenessOf(history, options);
+  const staleness =
+    promisedOnly || isFresh ? undefined : beforeDeadline(deadline, () => stalenessOf(history, options));
   const judged = judgements.filter(({ promise }) => promise);
   const broken = judged.filter(({ holds }) => holds === false);
   const told = withoutVariants(broken.map(({ guarantee }) => guarantee));
@@ -139,15 +148,24 @@ function placesOf({ operations }: History, judgements: readonly Judgement[]): Ve
   return Object.fromEntries(found.map((operation) => [operation.index, placeOf(operation)]));
 }
 
-/** Judges guarantees, the strongest first. Those that follow from one that holds are left open, and concluded later. */
-function judgedFromStrongest(
+/**
+ * Checks guarantees. With `sparing` the strongest come first, and those that follow from one that holds are left open, and
+ * concluded later.
+ */
+function judgedInOrder(
   history: History,
   wanted: readonly Guarantee[],
   options: JudgeOptions,
 ): readonly Judgement[] {
   const found = new Map<Guarantee, Judgement>();
   const implied = new Set<Guarantee>();
-  for (const guarantee of wanted.toSorted((a, b) => weakerThan(b).size - weakerThan(a).size)) {
+  const { sparing, deadline, model } = options;
+  const order = sparing
+    ? wanted.toSorted((a, b) => weakerThan(b).size - weakerThan(a).size)
+    : deadline
+      ? fastestFirst(wanted, model)
+      : wanted;
+  for (const guarantee of order) {
     const promise = options.promises.find((candidate) => candidate.guarantee === guarantee);
     if (implied.has(guarantee) && options.guarantees.includes(guarantee)) {
       found.set(guarantee, { ...notChecked(guarantee), ...(promise && { promise }) });
@@ -155,7 +173,7 @@ function judgedFromStrongest(
     }
     const result = judgement(history, guarantee, options);
     found.set(guarantee, result);
-    if (result.holds === true) for (const weaker of weakerThan(guarantee)) implied.add(weaker);
+    if (sparing && result.holds === true) for (const weaker of weakerThan(guarantee)) implied.add(weaker);
   }
   return wanted.map((guarantee) => found.get(guarantee) as Judgement);
 }
@@ -173,7 +191,7 @@ function judgement(history: History, guarantee: Guarantee, options: JudgeOptions
   const { promises, guarantees } = options;
   const promise = promises.find((candidate) => candidate.guarantee === guarantee);
   const result = guarantees.includes(guarantee)
-    ? checkerIn(options, guarantee).check(history, settings(promise, options))
+    ? checkInTime(checkerIn(options, guarantee), history, settings(promise, options))
     : notShown(guarantee, promise && options.whyUnsupported?.(promise));
   return promise ? { ...result, promise } : result;
 }
@@ -195,7 +213,7 @@ function concluded(
   const stronger = checkStronger(
     open.map(({ guarantee }) => guarantee),
     judgements,
-    (guarantee) => checkerIn(options, guarantee).check(history, settings(undefined, options)),
+    (guarantee) => checkInTime(checkerIn(options, guarantee), history, settings(undefined, options)),
   );
   if (stronger.length === 0) return judgements;
   return drawConclusions<Judgement>([...checked, ...stronger], options).slice(0, checked.length);
@@ -228,9 +246,15 @@ function stalenessOf(history: History, options: JudgeOptions): Verdict['stalenes
 
 function settings(
   promise: GuaranteePromise | undefined,
-  { minEvidence, maxAnomalies, truth }: JudgeOptions,
+  { minEvidence, maxAnomalies, truth, deadline }: JudgeOptions,
 ): CheckSettings {
-  return { minEvidence, maxAnomalies, ...(truth && { truth }), ...parametersIn(promise ?? {}) };
+  return {
+    minEvidence,
+    maxAnomalies,
+    ...(truth && { truth }),
+    ...(deadline && { deadline }),
+    ...parametersIn(promise ?? {}),
+  };
 }
 
 /** Returns the result for a promise that this workload cannot test. */
@@ -268,10 +292,17 @@ function doubtsAbout(judged: readonly Judgement[], { asked, minEvidence }: Judge
     return [nothingChecked(`Nothing that was ${asked ? 'asked for' : 'promised'} could be judged.`)];
   return judged
     .filter(({ holds }) => holds === 'unknown')
-    .map(({ guarantee, why, promise, evidence }) => {
+    .map(({ guarantee, why, promise, evidence, timedOut }) => {
       const isThin = evidence.chances < Math.max(1, minEvidence);
       return {
-        kind: evidence.what === NOT_LOOKED_FOR ? 'unsupported' : isThin ? 'too-little-evidence' : 'undecided',
+        kind:
+          evidence.what === NOT_LOOKED_FOR
+            ? 'unsupported'
+            : timedOut
+              ? 'timeout'
+              : isThin
+                ? 'too-little-evidence'
+                : 'undecided',
         valid: 'unknown',
         guarantee,
         text: `${guarantee} ${asked ? '' : `was ${claim(promise)}, but `}could not be judged. ${why ?? ''}`.trimEnd(),

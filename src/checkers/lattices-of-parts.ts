@@ -2,6 +2,7 @@ import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
 import type { History, Operation } from '../history/operation.js';
 import type { CheckSettings, Guarantee } from './checker.js';
+import { checkInTime } from './deadline.js';
 import { drawConclusions } from './draw-conclusions.js';
 import { type Lattice, latticeOf, requireConsistency } from './lattice.js';
 import { checkersAbout } from './registry.js';
@@ -38,7 +39,7 @@ export function latticesOfParts(aspect: Aspect, history: History, settings: Chec
   const same = new Map<string, { names: string[]; lattice: Lattice; unknown: Guarantee[] }>();
   for (const [name, operations] of parts) {
     const part = { ...history, operations };
-    const checked = checkersAbout(subject, part).map((checker) => checker.check(part, settings));
+    const checked = checkersAbout(subject, part).map((checker) => checkInTime(checker, part, settings));
     const results = drawConclusions(checked, settings);
     requireConsistency(results);
     const lattice = latticeOf(results);

@@ -1,6 +1,7 @@
 import type { History } from '../history/operation.js';
-import type { Guarantee } from './checker.js';
+import type { Deadline, Guarantee } from './checker.js';
 import { consistentPrefix } from './consistent-prefix.js';
+import { checkInTime } from './deadline.js';
 import type { Judgement, Verdict } from './verdict.js';
 import { withdraw } from './withdraw.js';
 
@@ -21,21 +22,25 @@ const ofCausalOrder: readonly Guarantee[] = [
  * several reads, because a store may be asked for each key in turn. If such reads contradict one another, which violates
  * consistent prefix, it is unknown whether the guarantees hold for all operations as they were invoked.
  */
-export function withReadsTogether(verdict: Verdict, history: History): Verdict {
+export function withReadsTogether(verdict: Verdict, history: History, deadline?: Deadline): Verdict {
   const { judgements } = verdict;
   const claims = judgements.filter(
     ({ guarantee, holds }) => holds === true && [...ofOneOrder, ...ofCausalOrder].includes(guarantee),
   );
   if (claims.length === 0 || !history.operations.some(({ f }) => f === 'multi-read')) return verdict;
-  const { holds, anomalies } =
+  const { holds, anomalies, timedOut } =
     judgements.find(({ guarantee }) => guarantee === 'consistent-prefix') ??
-    consistentPrefix.check(history, { minEvidence: 1, maxAnomalies: Infinity });
+    checkInTime(consistentPrefix, { ...history }, { minEvidence: 1, maxAnomalies: Infinity, deadline });
+  if (timedOut) return withdraw(verdict, (result) => claims.includes(result), WHY_TIMED_OUT);
   if (holds !== false) return verdict;
   const isFork = anomalies.every(({ kind }) => kind === 'long-fork');
   const isWithdrawn = ({ guarantee }: Judgement): boolean =>
     ofOneOrder.includes(guarantee) || (!isFork && ofCausalOrder.includes(guarantee));
   return withdraw(verdict, isWithdrawn, WHY);
 }
+
+const WHY_TIMED_OUT =
+  'It holds for each read by itself, but the timeout passed before reads of several keys were checked together.';
 
 const WHY =
   'It holds for each read by itself, but reads of several keys together contradict one another: consistent-prefix is violated.';

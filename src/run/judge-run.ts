@@ -45,7 +45,7 @@ function busyNodes({ capacity }: Plan): readonly Pick<Fault, 'kind' | 'mayBreak'
   return [{ kind: 'capacity', mayBreak: { guarantees: ['liveness'], because } }];
 }
 
-export interface JudgeRunOptions extends Pick<JudgeOptions, 'promisedOnly'> {
+export interface JudgeRunOptions extends Pick<JudgeOptions, 'promisedOnly' | 'deadline'> {
   /** The only promise to judge, when a known failure is looked for. */
   readonly only?: Guarantee;
   /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
@@ -63,7 +63,7 @@ export function judgeRun(
   history: History,
   given: Plan,
   revealed?: readonly Revelation[],
-  { promisedOnly = false, only, catalogue = builtIn, standstills = {} }: JudgeRunOptions = {},
+  { promisedOnly = false, only, catalogue = builtIn, standstills = {}, deadline }: JudgeRunOptions = {},
 ): Verdict {
   const truth = knownTruth(history, revealed);
   const plan = withAllOptions(given, catalogue);
@@ -94,6 +94,7 @@ export function judgeRun(
     model: workload.model,
     ...(workload.notJudged !== undefined && { notJudged: workload.notJudged }),
     promisedOnly,
+    deadline,
     sparing: promisedOnly && only === undefined,
     // The search for one failure does not need guarantees that hold.
     ownEvidence: only !== undefined,

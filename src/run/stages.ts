@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
+import type { Deadline } from '../checkers/checker.js';
 import type { Verdict } from '../checkers/verdict.js';
 import { readHistory } from '../history/jsonl.js';
 import { parseJson } from '../history/parse-json.js';
@@ -26,21 +27,27 @@ import type { RunRecord } from '../../reports/run/record.js';
 import { verdictSchema } from '../../reports/run/verdict-schema.js';
 import { shortPath } from '../../reports/words/short-path.js';
 
-/** Judges the history of a run, and stores the verdict beside it. A partial verdict, made without the run's modules, is not stored. */
+/**
+ * Judges the history of a run, and stores the verdict beside it. A partial verdict, made without the run's modules, is not stored;
+ * one that timed out does not replace an earlier one.
+ */
 export async function checkStage(
   folder: RunFolder,
   plan: Plan,
   catalogue: Catalogue = builtIn,
+  deadline?: Deadline,
 ): Promise<{ history: History; verdict: Verdict }> {
   const history = await readHistory(folder.historyFile);
   if (missingDefinitions(plan, catalogue).length > 0) {
-    return { history, verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalogue) };
+    return { history, verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalogue, deadline) };
   }
   const verdict = judgeRun(history, plan, folder.readTruth(), {
     catalogue,
     standstills: folder.readEnvironment()?.standstills,
+    deadline,
   });
-  folder.writeVerdict(plan, verdict, catalogue.targets);
+  const isPartial = verdict.judgements.some(({ timedOut }) => timedOut);
+  if (!isPartial || !existsSync(folder.verdictFile)) folder.writeVerdict(plan, verdict, catalogue.targets);
   return { history, verdict };
 }
 

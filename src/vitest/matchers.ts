@@ -2,10 +2,14 @@ import type { Checker } from '../checkers/checker.js';
 import type { HistoryOptions } from '../checkers/judge-history.js';
 import { historyOf, type Judged, judgeWithOwn } from '../checkers/judge-with-own.js';
 import { checkerOf, guaranteesNamed } from '../checkers/registry.js';
+import { deadlineIn } from '../run/deadline-in.js';
 import { explainAnomaly } from '../../reports/run/words/explain-anomaly.js';
 
 /** Known facts about a history, as the options of `splitbrain check` give them: `{ as: 'register', initial: 0 }`. */
-export type MatcherOptions = Omit<HistoryOptions, 'guarantees' | 'maxAnomalies'>;
+export type MatcherOptions = Omit<HistoryOptions, 'guarantees' | 'maxAnomalies' | 'deadline'> & {
+  /** Time limit of the check in milliseconds; the test fails if nothing is proven by then. */
+  readonly timeoutMs?: number;
+};
 
 /** Result of a matcher. */
 export interface MatcherResult {
@@ -53,7 +57,7 @@ const isChecker = (one: unknown): one is Checker => typeof one === 'object' && o
 function satisfies(
   received: Judged,
   checkers: readonly Checker[],
-  options: MatcherOptions = {},
+  { timeoutMs, ...options }: MatcherOptions = {},
 ): MatcherResult {
   const guarantees = checkers.map(({ guarantee }) => guarantee);
   const named = guarantees.join(', ');
@@ -62,6 +66,7 @@ function satisfies(
     guarantees,
     checkers,
     maxAnomalies: MOST_TOLD,
+    deadline: timeoutMs === undefined ? undefined : deadlineIn(timeoutMs),
   });
   if (verdict.valid === 'unknown') {
     throw new Error([`The history could not be judged by ${named}.`, ...verdict.reasons].join('\n  '));

@@ -1,5 +1,5 @@
 import type { History } from '../../history/operation.js';
-import type { CheckSettings } from '../checker.js';
+import { beforeDeadline, type CheckSettings } from '../checker.js';
 import { defineChecker, type DefinedChecker, type Findings, type FoundAnomaly } from '../define-checker.js';
 import { isolationAnomalies } from './anomalies.js';
 import type { CycleKind } from './cycle-kind.js';
@@ -57,18 +57,22 @@ function define(level: Level, order: Order): IsolationChecker | undefined {
 /** Judges a history, and returns the smallest proofs. */
 function findingsIn(
   history: History,
-  { maxAnomalies }: CheckSettings,
+  { maxAnomalies, deadline }: CheckSettings,
   forbids: readonly OddReadKind[],
   judge: (transactions: Transactions) => Judgement,
 ): Findings<FoundAnomaly> {
   const transactions = transactionsIn(history);
   const objects = judgeObjects(transactions);
-  const { cycles, why } = judge(transactions);
+  // Odd reads prove a violation even if the search for cycles does not finish.
+  const { cycles, why } = beforeDeadline(deadline, () => judge(transactions)) ?? {
+    cycles: [],
+    why: 'The search timed out.',
+  };
   const odd = objects.oddReads.filter(({ kind }) => forbids.includes(kind));
   const told = forbids.flatMap((one) => odd.filter(({ kind }) => kind === one).slice(0, maxAnomalies));
   const smallest = [...cycles].sort((a, b) => a.length - b.length).slice(0, maxAnomalies);
   const proven = smallest.map((cycle) =>
-    cycleAnomaly(cycle, transactions, objects, (some) => judge(some).cycles),
+    cycleAnomaly(cycle, transactions, objects, (some) => judge(some).cycles, deadline),
   );
   return {
     anomalies: [...told.map((one) => oddAnomaly(one, transactions)), ...proven],

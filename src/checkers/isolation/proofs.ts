@@ -1,5 +1,6 @@
 import type { Operation } from '../../history/operation.js';
 import type { Reason } from '../checker.js';
+import { beforeDeadline, type Deadline } from '../checker.js';
 import type { FoundAnomaly } from '../define-checker.js';
 import { Witness } from '../witness.js';
 import { kindOfCycle } from './cycle-kind.js';
@@ -19,14 +20,18 @@ const reasons: Readonly<Record<number, readonly [ToldStep['reason'], Reason]>> =
 /**
  * Returns the anomaly that a cycle of dependencies proves, with the transactions that are needed for that.
  * @param judge returns the cycles that the violated level forbids
+ * @param deadline after it, the cycle is reported as it was found
  */
 export function cycleAnomaly(
   found: readonly Dependency[],
   all: Transactions,
   { hasSmallestProofs, witnessOf }: Judge,
   judge: (transactions: Transactions) => readonly (readonly Dependency[])[],
+  deadline?: Deadline,
 ): FoundAnomaly {
-  const proof = hasSmallestProofs ? undefined : smallestProof(all, needed(found, all, witnessOf), judge);
+  const proof = hasSmallestProofs
+    ? undefined
+    : beforeDeadline(deadline, () => smallestProof(all, needed(found, all, witnessOf), judge));
   const { cycle, transactions } = proof ?? { cycle: found, transactions: all };
   const { by, operations, names, object, values } = transactions;
   const members = cycle.map(({ from }) => from);

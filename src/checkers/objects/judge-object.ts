@@ -2,7 +2,7 @@ import { checkInParallel, type ParallelOptions } from 'porcupine-ts';
 import { counted } from '../../../reports/words/quantity.js';
 import { showValue } from '../../../reports/words/show-value.js';
 import type { History } from '../../history/operation.js';
-import type { Guarantee } from '../checker.js';
+import type { Deadline, Guarantee } from '../checker.js';
 import { withIndependentKeys } from '../independent-keys.js';
 import { judgePromises } from '../judge.js';
 import type { Verdict } from '../verdict.js';
@@ -20,6 +20,8 @@ export interface ObjectCheck extends ObjectOptions {
   /** Minimum number of chances to fail for linearizability to count as kept. */
   readonly minEvidence: number;
   readonly limits: ParallelOptions & { readonly timeoutMs: number };
+  /** The end of `limits.timeoutMs`, which then also bounds the explanation and the notes. */
+  readonly deadline?: Deadline | undefined;
 }
 
 /** The verdict on a history as that of one kind of object. */
@@ -63,7 +65,7 @@ export async function judgeObject(history: History, check: ObjectCheck): Promise
 
 async function search(
   history: History,
-  { model, initial, nullReads, limits }: ObjectCheck,
+  { model, initial, nullReads, limits, deadline }: ObjectCheck,
 ): Promise<SearchedObject> {
   const object = objectHistory(history, model, { initial, nullReads });
   const made = {
@@ -77,12 +79,13 @@ async function search(
     // Whoever names the model wants each answer judged, those about the initial value too.
     chances: object.tested.length,
     advice: '--timeout, --max-memory',
+    deadline,
   };
 }
 
 /** Returns whether a history would be linearizable under another assumption, as far as that is quickly known. */
 async function wouldHold(history: History, { limits, ...check }: ObjectCheck): Promise<boolean> {
-  const timeoutMs = Math.min(limits.timeoutMs, HINT_MS);
+  const timeoutMs = Math.min(check.deadline?.remainingMs() ?? limits.timeoutMs, HINT_MS);
   const { result } = await search(history, { ...check, limits: { ...limits, timeoutMs } });
   return result.verdict === true;
 }

@@ -1,6 +1,6 @@
 import { checkOperations, type CheckResult, explain, type PartitionResult } from 'porcupine-ts';
 import type { History, Operation } from '../../history/operation.js';
-import type { Anomaly, Checker } from '../checker.js';
+import type { Anomaly, Checker, Deadline } from '../checker.js';
 import { defineChecker, type Findings } from '../define-checker.js';
 import { linearizability } from '../linearizability.js';
 import { type ObjectHistory, objectHistory, type ObjectOptions } from './object-history.js';
@@ -21,6 +21,8 @@ export interface SearchedObject {
   readonly chances: number;
   /** Advice for a search that reached its limit: the options that extend it. */
   readonly advice: string;
+  /** The time limit of the search, which also applies to explaining its result. */
+  readonly deadline?: Deadline | undefined;
 }
 
 /**
@@ -44,16 +46,18 @@ export function linearizableObject(
     meaning,
     operations: model.operations.flatMap(({ names }) => names),
     what: searched ? 'answers that could have been wrong' : 'answers after an acknowledged change',
-    find(history): Findings {
-      const { object, result, chances, advice } = searched ?? search(history, name, options);
+    find(history, settings): Findings {
+      const { object, result, chances, advice, deadline } =
+        searched ?? search(history, name, options, settings.deadline);
       const parts = result.partitions.filter(({ isCutShort }) => !isCutShort);
       const illegal = parts.filter(({ verdict }) => verdict === false);
       const unknown = parts.filter(({ verdict }) => verdict === 'unknown').length;
       return {
-        anomalies: illegal.slice(0, MOST_EXPLAINED).map((part) => contradiction(object, part)),
+        anomalies: illegal.slice(0, MOST_EXPLAINED).map((part) => contradiction(object, part, deadline)),
         count: illegal.length,
         chances,
         facts: { decidedBy: methodsOf(parts) },
+        ...(unknown > 0 && deadline?.remainingMs() === 0 && { timedOut: true }),
         ...(unknown > 0 && {
           why: `The search for an order${parts.length === 1 ? '' : ` of ${unknown} of ${parts.length} objects`} reached its limit. More time or memory may tell: ${advice}.`,
         }),
@@ -62,11 +66,15 @@ export function linearizableObject(
   });
 }
 
-function search(history: History, name: string, options: ObjectOptions): SearchedObject {
+function search(history: History, name: string, options: ObjectOptions, deadline?: Deadline): SearchedObject {
   const object = objectHistory(history, name, options);
   return {
     object,
-    result: checkOperations(object.model, object.operations, LIMITS),
+    result: checkOperations(object.model, object.operations, {
+      ...LIMITS,
+      ...(deadline && { timeoutMs: deadline.remainingMs() }),
+    }),
+    deadline,
     chances: answersAfterChange(object),
     advice: `check --model ${name} takes --timeout and --max-memory`,
   };
@@ -80,8 +88,13 @@ function methodsOf(parts: readonly PartitionResult<unknown, unknown>[]): Readonl
   return count;
 }
 
-function contradiction(object: ObjectHistory, part: PartitionResult<unknown, unknown>): Anomaly {
-  const { operations, context, attempts } = explain(object.model, part, { timeoutMs: EXPLAIN_MS });
+function contradiction(
+  object: ObjectHistory,
+  part: PartitionResult<unknown, unknown>,
+  deadline?: Deadline,
+): Anomaly {
+  const timeoutMs = Math.min(EXPLAIN_MS, deadline?.remainingMs() ?? Infinity);
+  const { operations, context, attempts } = explain(object.model, part, { timeoutMs });
   const sources = (some: typeof operations): readonly Operation[] =>
     some
       .map((one) => object.sourceOf(one))

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import { DEFAULT_MEMORY_MB, DEFAULT_TIMEOUT_MS } from 'porcupine-ts';
+import type { CheckSettings } from '../../checkers/checker.js';
 import { guarantees as allGuarantees } from '../../checkers/registry.js';
 import type { OwnHistoryOptions } from '../../checkers/judge-with-own.js';
 import { type Aspect, aspects, latticesOfParts } from '../../checkers/lattices-of-parts.js';
@@ -17,12 +18,13 @@ import { exitCodeOf } from '../exit-code.js';
 import { formatHelp, importOptions } from '../import-options.js';
 import { interruptible } from '../interrupt.js';
 import { judgeOrAsk, judgingOptions, withJudging } from '../judging-options.js';
-import { parseDuration, parsePositive, parsePositiveCount } from '../parse-values.js';
+import { parsePositive, parsePositiveCount } from '../parse-values.js';
 import { printing } from '../printing.js';
 import { shortPath } from '../../../reports/words/short-path.js';
 import { readAsWritten, typedValue } from '../read-as-written.js';
 import { sayLeftOut } from '../say-left-out.js';
 import { showSeconds } from '../show-seconds.js';
+import { startTimeout, timeoutOption } from '../timeout-option.js';
 import { type Detail, jsonOption, printVerdict, quietOption, verboseOption } from '../verdict-output.js';
 
 /** `splitbrain check` judges a history. */
@@ -34,7 +36,7 @@ export function checkCommand() {
     .argument('<history>', 'a history (also .gz), or the folder of a run')
     .addOption(new Option('--by <aspect>', 'also judge each key or each session on its own').choices(aspects))
     .option('-m, --model <name>', 'judge linearizability as that of this object, such as register or queue')
-    .option('--timeout <duration>', 'time limit for the check with --model (default: 60s)', parseDuration)
+    .addOption(timeoutOption)
     .option(
       '--max-memory <MiB>',
       'memory limit for each part of the check with --model (default: 1024)',
@@ -49,24 +51,32 @@ export function checkCommand() {
     .addOption(quietOption)
     .addOption(jsonOption)
     .addHelpText('after', `\n${help}`)
-    .action(
-      async (path, { by, model, timeout: timeoutMs = DEFAULT_TIMEOUT_MS, verbose, quiet, json, ...more }) => {
-        const detail: Detail = { verbose, quiet, json };
-        const options = importOptions(more);
-        const inFolder = join(path, 'history.jsonl');
-        const file = existsSync(inFolder) ? inFolder : path;
-        if (model !== undefined) {
-          const { maxMemory: maxMemoryMb = DEFAULT_MEMORY_MB, workers, ...facts } = more;
-          const limits = { timeoutMs, maxMemoryMb, ...(workers !== undefined && { workers }) };
-          const guarantees = more.guarantee && (await judgingOptions(more)).guarantees;
-          await checkAsObject(file, options, { ...facts, guarantees, model, limits }, detail);
-        } else if (!more.guarantee && existsSync(join(path, 'plan.json'))) {
-          await checkRun(path, more, by, more.minEvidence, detail);
-        } else {
-          await checkGuarantees(file, options, by, await judgingOptions(more), detail);
-        }
-      },
-    );
+    .action(async (path, { by, model, timeout, verbose, quiet, json, ...more }) => {
+      const detail: Detail = { verbose, quiet, json };
+      const options = importOptions(more);
+      const inFolder = join(path, 'history.jsonl');
+      const file = existsSync(inFolder) ? inFolder : path;
+      if (model !== undefined) {
+        const { maxMemory: maxMemoryMb = DEFAULT_MEMORY_MB, workers, ...facts } = more;
+        const limits = {
+          timeoutMs: timeout ?? DEFAULT_TIMEOUT_MS,
+          maxMemoryMb,
+          ...(workers !== undefined && { workers }),
+        };
+        const guarantees = more.guarantee && (await judgingOptions(more)).guarantees;
+        await checkAsObject(file, options, { ...facts, guarantees, model, limits }, detail);
+      } else if (!more.guarantee && existsSync(join(path, 'plan.json'))) {
+        await checkRun(path, more, by, { minEvidence: more.minEvidence, deadline: startTimeout(timeout) }, detail);
+      } else {
+        await checkGuarantees(
+          file,
+          options,
+          by,
+          { ...(await judgingOptions(more)), deadline: startTimeout(timeout) },
+          detail,
+        );
+      }
+    });
 }
 
 const help = `Examples:
@@ -90,14 +100,18 @@ ${objectModels.map((model) => `  ${model.name.padEnd(18)} ${understoodBy(model)}
 
 ${formatHelp}
 
+With --model, --timeout is 60s by default; otherwise there is no time limit.
+
 Exit codes: 0 all hold, 1 one is violated, 2 unknown, 254 the file is no history.`;
+
+type Limits = Pick<CheckSettings, 'minEvidence' | 'deadline'>;
 
 /** Judges a run by the promises of its target. Code for targets and runs is loaded only here. */
 async function checkRun(
   path: string,
   given: GivenTrust,
   by: Aspect | undefined,
-  minEvidence: number,
+  limits: Limits,
   detail: Detail,
 ): Promise<void> {
   const { catalogueForReading, sayUnloaded } = await import('../catalogue-of-file.js');
@@ -107,8 +121,8 @@ async function checkRun(
   const catalogue = await catalogueForReading(folder.planFile, given);
   sayUnloaded(catalogue);
   const plan = folder.readPlan(catalogue);
-  const { history, verdict } = await checkStage(folder, plan, catalogue);
-  const parts = partsBy(by, history, minEvidence);
+  const { history, verdict } = await checkStage(folder, plan, catalogue, limits.deadline);
+  const parts = partsBy(by, history, limits);
   const run = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalogue);
   printVerdict({ run, data: { ...verdict, ...parts.data }, more: parts.text }, detail);
   process.exitCode = exitCodeOf(verdict.valid);
@@ -118,10 +132,10 @@ async function checkRun(
 function partsBy(
   by: Aspect | undefined,
   history: History,
-  minEvidence: number,
+  limits: Limits,
 ): { readonly data: object; readonly text: string } {
   if (!by) return { data: {}, text: '' };
-  const parts = latticesOfParts(by, history, { minEvidence, maxAnomalies: 1 });
+  const parts = latticesOfParts(by, history, { ...limits, maxAnomalies: 1 });
   return { data: { by: { [by]: parts } }, text: `\n\n${renderLatticeParts(by, parts, printing)}` };
 }
 
@@ -140,7 +154,13 @@ async function checkAsObject(
   const nullReads = check.nullReads ?? (isKnossos ? 'unknown' : 'value');
   const { verdict, notes } = await showSeconds(limits.timeoutMs, () =>
     interruptible((signal) =>
-      judgeObject(history, { ...check, initial, nullReads, limits: { ...limits, signal } }),
+      judgeObject(history, {
+        ...check,
+        initial,
+        nullReads,
+        deadline: startTimeout(limits.timeoutMs),
+        limits: { ...limits, signal },
+      }),
     ),
   );
   const run = { title: `${shortPath(file)} as ${model}`, notes, history, verdict };
@@ -158,7 +178,7 @@ async function checkGuarantees(
 ): Promise<void> {
   const { history: given } = await readAsWritten(file, importing);
   const { history, verdict } = judgeOrAsk(given, options);
-  const parts = partsBy(by, history, options.minEvidence ?? 1);
+  const parts = partsBy(by, history, { minEvidence: options.minEvidence ?? 1, deadline: options.deadline });
   const run = { title: shortPath(file), history, verdict };
   printVerdict({ run, data: { ...verdict, ...parts.data }, more: parts.text }, detail);
   process.exitCode = exitCodeOf(verdict.valid);

@@ -18,6 +18,7 @@ import { commandLine, resolveSettings } from '../resolve-settings.js';
 import { withSettings } from '../settings-options.js';
 import { shortPath } from '../../../reports/words/short-path.js';
 import { sayLeftOut } from '../say-left-out.js';
+import { timeoutOption } from '../timeout-option.js';
 import { jsonOption, quietOption, verboseOption } from '../verdict-output.js';
 import { testPlan } from './test.js';
 
@@ -32,6 +33,7 @@ export function replayCommand() {
       .option('--store <folder>', 'where runs are kept', 'store')
       // Scripts from before there was `splitbrain bisect` have it.
       .addOption(new Option('--exit-code').hideHelp())
+      .addOption(timeoutOption)
       .addOption(verboseOption)
       .addOption(quietOption)
       .addOption(jsonOption)
@@ -44,8 +46,8 @@ Examples:
   $ npx splitbrain replay --seed 42 --workload session
   $ npx splitbrain replay corpus/lost-on-restart.json`,
       )
-      .action(async (run, { store, exitCode, verbose, quiet, json, ...given }) => {
-        const output = { store, verbose, quiet, json };
+      .action(async (run, { store, exitCode, timeout, verbose, quiet, json, ...given }) => {
+        const output = { store, timeout, verbose, quiet, json };
         const adjusted = (plan: Plan, catalogue: Catalogue): Plan => ({
           ...requiring(plan, given.require, catalogue),
           ...(given.allowUnchecked && {

@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { hashFile } from '../../history/hash.js';
 import type { ImportOptions } from '../../history/import/import-history.js';
 import { readHistory } from '../../history/jsonl.js';
+import type { Deadline } from '../../checkers/checker.js';
 import type { Verdict } from '../../checkers/verdict.js';
 import type { OwnHistoryOptions } from '../../checkers/judge-with-own.js';
 import { checkWithoutModules } from '../../run/check-without-modules.js';
@@ -20,6 +21,7 @@ import { shortPath } from '../../../reports/words/short-path.js';
 import { recordOf, reportStage, storedVerdict } from '../../run/stages.js';
 import { readAsWritten } from '../read-as-written.js';
 import { sayLeftOut } from '../say-left-out.js';
+import { startTimeout, timeoutOption } from '../timeout-option.js';
 
 /** `splitbrain report` writes the HTML report of a run or of any history. */
 export function reportCommand() {
@@ -31,8 +33,10 @@ export function reportCommand() {
     .option('-t, --title <text>', 'title of the page (default: the name of the target or file)')
     .option('--notes <text>', 'notes at the top of the page: a text, or the name of a text file')
     .option('-o, --out <file>', 'file for the page (default: NAME.report.html, or index.html for a run)')
+    .addOption(timeoutOption)
     .addHelpText('after', `\n${help}`)
-    .action(async (path, { title, notes, out, ...given }) => {
+    .action(async (path, { title, notes, out, timeout, ...given }) => {
+      const deadline = startTimeout(timeout);
       const words = {
         ...(title !== undefined && { title }),
         ...(notes !== undefined && { notes: paragraphsOf(notes) }),
@@ -43,10 +47,10 @@ export function reportCommand() {
         isFolder && !given.guarantee && (existsSync(join(path, 'plan.json')) || !existsSync(inFolder));
       const options = async () => ({
         importing: importOptions(given),
-        judging: await judgingOptions(given),
+        judging: { ...(await judgingOptions(given)), deadline },
       });
       const file = isRun
-        ? await reportRun(path, given, words, out)
+        ? await reportRun(path, given, words, out, deadline)
         : await reportHistory(isFolder ? inFolder : path, await options(), words, out);
       process.stdout.write(`${shortPath(file)}\n`);
     });
@@ -81,6 +85,7 @@ async function reportRun(
   given: GivenTrust,
   words: Words,
   out: string | undefined,
+  deadline: Deadline | undefined,
 ): Promise<string> {
   const folder = RunFolder.open(path, sayLeftOut);
   const catalogue = await catalogueForReading(path, given);
@@ -97,8 +102,8 @@ async function reportRun(
     );
   const judged = (): Verdict =>
     missingDefinitions(plan, catalogue).length > 0
-      ? checkWithoutModules(history, plan, undefined, catalogue)
-      : judgeRun(history, plan, folder.readTruth(), { catalogue, standstills: environment?.standstills });
+      ? checkWithoutModules(history, plan, undefined, catalogue, deadline)
+      : judgeRun(history, plan, folder.readTruth(), { catalogue, standstills: environment?.standstills, deadline });
   const stored = storedVerdict(folder);
   const file = await report(stored ?? judged()).catch((error: unknown) => {
     if (!stored || isMachineError(error)) throw error;

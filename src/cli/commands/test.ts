@@ -20,6 +20,7 @@ import { commandLine, resolveSettings } from '../resolve-settings.js';
 import { withSettings } from '../settings-options.js';
 import { checkStage, recordOf, reportStage } from '../../run/stages.js';
 import { runStage } from '../run-stage.js';
+import { startTimeout, timeoutOption } from '../timeout-option.js';
 
 /** Runs a plan, judges and reports it, and prints the verdict. */
 export async function testPlan(
@@ -30,8 +31,9 @@ export async function testPlan(
     store,
     replay,
     verifyTwice = false,
+    timeout,
     ...detail
-  }: Detail & { store: string; replay?: string; verifyTwice?: boolean },
+  }: Detail & { store: string; replay?: string; verifyTwice?: boolean; timeout?: number | undefined },
 ): Promise<{ verdict: Verdict; folder: RunFolder }> {
   return interruptible(async (signal) => {
     const operations = plan.clients.reduce((sum, client) => sum + client.operations.length, 0);
@@ -42,7 +44,7 @@ export async function testPlan(
     );
     printClaimNotices([{ plan, cluster }], catalogue);
     const { folder, environment } = await runStage(plan, cluster, store, signal, catalogue);
-    const { history, verdict } = await checkStage(folder, plan, catalogue);
+    const { history, verdict } = await checkStage(folder, plan, catalogue, startTimeout(timeout));
     const record = recordOf(folder, plan, history, verdict, environment, catalogue);
     const report = replay === undefined ? record : { ...record, replay };
     await reportStage(folder, report, signal, catalogue);
@@ -75,6 +77,7 @@ export function testCommand() {
       '--verify-determinism',
       'run the plan twice more in simulation, and name the first event that differs',
     )
+    .addOption(timeoutOption)
     .addOption(verboseOption)
     .addOption(quietOption)
     .addOption(jsonOption)
@@ -89,7 +92,7 @@ Examples:
 
 Exit codes: 0 every promise held, 1 a promise was broken, 2 unknown, 254 bad arguments, 255 crash.`,
     )
-    .action(async ({ store, verifyDeterminism: twice, verbose, quiet, json, ...given }) => {
+    .action(async ({ store, verifyDeterminism: twice, timeout, verbose, quiet, json, ...given }) => {
       const { catalogue, ...project } = await loadProject(given);
       const settings = resolveSettings(project.given, project.config, catalogue);
       if (twice && settings.cluster !== 'simulation') {
@@ -98,7 +101,7 @@ Exit codes: 0 every promise held, 1 a promise was broken, 2 unknown, 254 bad arg
         );
       }
       const { verdict } = await testPlan(drawPlan(settings, catalogue), settings.cluster, catalogue, {
-        ...{ store, verbose, quiet, json },
+        ...{ store, timeout, verbose, quiet, json },
         verifyTwice: twice ?? false,
         ...(settings.cluster === 'simulation' && { replay: commandLine('test', settings, catalogue) }),
       });
