@@ -1,5 +1,6 @@
 import { AmbiguousHistoryError } from '../checkers/ambiguous-history.js';
 import { type Cause, outcomeOf } from '../checkers/cause.js';
+import type { Deadline } from '../checkers/checker.js';
 import type { DefinedChecker } from '../checkers/define-checker.js';
 import { judgePromises } from '../checkers/judge.js';
 import { judgeHistory } from '../checkers/judge-history.js';
@@ -21,6 +22,7 @@ export function checkWithoutModules(
   plan: Plan,
   stored: Verdict | undefined,
   catalogue: Catalogue,
+  deadline?: Deadline,
 ): Verdict {
   const { minEvidence } = plan;
   // Only the target knows how long replicas may lag, so a claim that was left undecided for such a reason stays so.
@@ -39,6 +41,7 @@ export function checkWithoutModules(
       model: workload?.model,
       minEvidence,
       maxAnomalies: 20,
+      deadline,
     });
   let verdict: Verdict;
   try {
@@ -49,6 +52,7 @@ export function checkWithoutModules(
         : judgeHistory(history, {
             guarantees: claims.map(({ guarantee }) => guarantee),
             minEvidence,
+            deadline,
             ...parametersIn(Object.assign({}, ...claims)),
           }).verdict;
   } catch (error) {

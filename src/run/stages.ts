@@ -39,7 +39,10 @@ export async function checkStage(
 ): Promise<{ history: History; verdict: Verdict }> {
   const history = await readHistory(folder.historyFile);
   if (missingDefinitions(plan, catalogue).length > 0) {
-    return { history, verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalogue, deadline) };
+    return {
+      history,
+      verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalogue, deadline),
+    };
   }
   const verdict = judgeRun(history, plan, folder.readTruth(), {
     catalogue,

@@ -10,10 +10,23 @@ import { type Draft, eventsOf, r, w } from './make-history.js';
 function withFailure(drafts: readonly Draft[], kind: string | undefined): History {
   const events = eventsOf(drafts);
   const id = `${kind}-1`;
-  const values: Value[] = kind === undefined ? [] : [{ id, kind, nodes: ['n2'], why: 'assertion failed', what: 'sent no JSON.' }, { id, kind, done: true }];
+  const values: Value[] =
+    kind === undefined
+      ? []
+      : [
+          { id, kind, nodes: ['n2'], why: 'assertion failed', what: 'sent no JSON.' },
+          { id, kind, done: true },
+        ];
   return pair([
     ...events,
-    ...values.map((value, offset) => ({ index: events.length + offset, process: 'nemesis' as const, type: 'info' as const, f: 'inject', value, time: 100 })),
+    ...values.map((value, offset) => ({
+      index: events.length + offset,
+      process: 'nemesis' as const,
+      type: 'info' as const,
+      f: 'inject',
+      value,
+      time: 100,
+    })),
   ]);
 }
 

@@ -125,6 +125,15 @@ const violations: readonly (readonly [name: string, counterpart: string, history
     'log-prefix',
     fromLines('0 append 1', '1 append 2', '2 read nil → [1 2]', '3 read nil → [2 1]'),
   ],
+  ['durability', 'at-least-once', fromLines('0 enqueue 1', '0 enqueue 2', '1 drain nil → [2]')],
+  [
+    'durability',
+    'at-least-once',
+    fromLines(
+      ...[0, 1, 2].map((offset) => `0 send [[:send 3 1${offset}]] → [[:send 3 [${offset} 1${offset}]]]`),
+      '1 poll [[:poll]] → [[:poll {3 [[0 10] [2 12]]}]]',
+    ),
+  ],
   ['durability', 'set-full', fromLines('0 add 1', '0 add 2', '1 read nil → #{2}')],
   ['durability', 'set-full', fromLines('0 append 1', '0 append 2', '1 read nil → [2]')],
   ['durability', 'counter-total', withFinal(1, fromLines('0 add 1', '0 add 1', '1 read nil → 1'))],

@@ -34,22 +34,25 @@ const histories: Record<string, readonly string[]> = {
   ],
 };
 
-test.each(Object.entries(histories))('wherever the deadline passes, a result is right or timed out: %s', (_, lines) => {
-  const history = fromLines(...lines);
-  const full = judge(history);
-  const expected = new Map(full.judgements.map(({ guarantee, holds }) => [guarantee, holds]));
-  expect(judge(history, { deadline: passingAtStep(0) }).valid).toBe('unknown');
-  for (let count = 0; ; count++) {
-    const deadline = passingAtStep(count);
-    const verdict = judge(history, { deadline });
-    if (deadline.remainingMs() > 0) return expect(verdict).toEqual(full);
-    for (const { guarantee, holds, timedOut } of verdict.judgements) {
-      if (!timedOut) expect(holds, `${guarantee} at step ${count}`).toBe(expected.get(guarantee));
-      else expect(verdict.causes).toContainEqual(expect.objectContaining({ kind: 'timeout', guarantee }));
+test.each(Object.entries(histories))(
+  'wherever the deadline passes, a result is right or timed out: %s',
+  (_, lines) => {
+    const history = fromLines(...lines);
+    const full = judge(history);
+    const expected = new Map(full.judgements.map(({ guarantee, holds }) => [guarantee, holds]));
+    expect(judge(history, { deadline: passingAtStep(0) }).valid).toBe('unknown');
+    for (let count = 0; ; count++) {
+      const deadline = passingAtStep(count);
+      const verdict = judge(history, { deadline });
+      if (deadline.remainingMs() > 0) return expect(verdict).toEqual(full);
+      for (const { guarantee, holds, timedOut } of verdict.judgements) {
+        if (!timedOut) expect(holds, `${guarantee} at step ${count}`).toBe(expected.get(guarantee));
+        else expect(verdict.causes).toContainEqual(expect.objectContaining({ kind: 'timeout', guarantee }));
+      }
+      expect([full.valid, 'unknown']).toContain(verdict.valid);
     }
-    expect([full.valid, 'unknown']).toContain(verdict.valid);
-  }
-});
+  },
+);
 
 describe('a proven violation still fails', () => {
   test.each([
@@ -57,7 +60,9 @@ describe('a proven violation still fails', () => {
     ['write skew', 'while its counterexample is minimized', 2],
   ])('%s, if the deadline passes %s', (name, _, step) => {
     const history = fromLines(...(histories[name] ?? []));
-    expect(judge(history, { guarantees: ['serializability'], deadline: passingAtStep(step) }).valid).toBe(false);
+    expect(judge(history, { guarantees: ['serializability'], deadline: passingAtStep(step) }).valid).toBe(
+      false,
+    );
   });
 });
 
@@ -77,7 +82,9 @@ describe('a checker that never returns', () => {
   const stale = makeHistory(w(0, 'x', 1, 0, 1), w(0, 'x', 2, 2, 3), r(1, 'x', 1, 4, 5));
 
   test('is interrupted, and the verdict is unknown', () => {
-    expect(judge(stale, { guarantees: ['endless'], checkers: [endless], deadline: deadlineIn(20) })).toMatchObject({
+    expect(
+      judge(stale, { guarantees: ['endless'], checkers: [endless], deadline: deadlineIn(20) }),
+    ).toMatchObject({
       valid: 'unknown',
       causes: [{ kind: 'timeout', guarantee: 'endless' }],
     });
@@ -88,34 +95,64 @@ describe('a checker that never returns', () => {
   });
 
   test('runs after the built-in checkers', () => {
-    const verdict = judge(stale, { guarantees: ['endless', 'linearizability'], checkers: [endless], deadline: passingAtStep(1) });
+    const verdict = judge(stale, {
+      guarantees: ['endless', 'linearizability'],
+      checkers: [endless],
+      deadline: passingAtStep(1),
+    });
     expect(verdict.causes.map(({ kind }) => kind)).toEqual(['violation', 'timeout']);
   });
 });
 
 test('searches run after polynomial checkers', () => {
-  expect(fastestFirst(['own', 'sequential-consistency', 'durability', 'linearizability'])).toEqual(['linearizability', 'durability', 'sequential-consistency', 'own']);
-  expect(fastestFirst(['serializability', 'strict-serializability', 'strong-read-committed'])).toEqual(['strong-read-committed', 'strict-serializability', 'serializability']);
+  expect(fastestFirst(['own', 'sequential-consistency', 'durability', 'linearizability'])).toEqual([
+    'linearizability',
+    'durability',
+    'sequential-consistency',
+    'own',
+  ]);
+  expect(fastestFirst(['serializability', 'strict-serializability', 'strong-read-committed'])).toEqual([
+    'strong-read-committed',
+    'strict-serializability',
+    'serializability',
+  ]);
 });
 
 test('the checks of single keys stop at the deadline', () => {
   const history = fromLines(...(histories['valid registers'] ?? []));
-  const [part] = latticesOfParts('key', history, { minEvidence: 1, maxAnomalies: 1, deadline: deadlineIn(0) });
+  const [part] = latticesOfParts('key', history, {
+    minEvidence: 1,
+    maxAnomalies: 1,
+    deadline: deadlineIn(0),
+  });
   expect(part?.lattice.strongestHeld).toEqual([]);
 });
 
 test('a search with a model that runs out of time has a timeout as its cause', async () => {
   // No order of the concurrent appends explains the read, and only trying all of them shows that.
-  const appends = Array.from({ length: 30 }, (_, client) => ({ ...w(client, 'x', 'a'.repeat(client + 1) + 'b', 0, 9), f: 'append', input: 'a'.repeat(client + 1) + 'b' }));
+  const appends = Array.from({ length: 30 }, (_, client) => ({
+    ...w(client, 'x', 'a'.repeat(client + 1) + 'b', 0, 9),
+    f: 'append',
+    input: 'a'.repeat(client + 1) + 'b',
+  }));
   const history = makeHistory(...appends, { ...r(99, 'x', 'ab'.repeat(300), 10, 11), f: 'get' });
   const limits = { timeoutMs: 0, workers: 1 };
-  const { verdict } = await judgeObject(history, { model: 'key-value', minEvidence: 1, limits, deadline: deadlineIn(0) });
+  const { verdict } = await judgeObject(history, {
+    model: 'key-value',
+    minEvidence: 1,
+    limits,
+    deadline: deadlineIn(0),
+  });
   expect(verdict.causes).toMatchObject([{ kind: 'timeout' }]);
 });
 
 test('a deadline passes on results and errors, and starts nothing once it has passed', () => {
   const error = new RangeError('from the work');
   expect(deadlineIn(Infinity).run(() => 7)).toBe(7);
-  expect(() => deadlineIn(60_000).run(() => { throw error; })).toThrow(error);
+  expect(() =>
+    deadlineIn(60_000).run(() => {
+      throw error;
+    }),
+  ).toThrow(error);
   expect(deadlineIn(0).run(() => 7)).toBeUndefined();
 });

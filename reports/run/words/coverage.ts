@@ -23,6 +23,7 @@ export function coverageWords(verdict: Verdict): string[] {
   return [
     mapped.length > 0 && `Mapped to this data type: checked ${mapped.join('; ')}.`,
     unsupported.length > 0 && `Not checked: ${unsupported.join(', ')}.`,
-    timedOut.length > 0 && `Not decided before the timeout: ${timedOut.slice(0, MAX_TIMED_OUT).join(', ')}${more}.`,
+    timedOut.length > 0 &&
+      `Not decided before the timeout: ${timedOut.slice(0, MAX_TIMED_OUT).join(', ')}${more}.`,
   ].flatMap((sentence) => (sentence ? showText(sentence, 1_000) : []));
 }

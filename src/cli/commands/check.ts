@@ -66,7 +66,13 @@ export function checkCommand() {
         const guarantees = more.guarantee && (await judgingOptions(more)).guarantees;
         await checkAsObject(file, options, { ...facts, guarantees, model, limits }, detail);
       } else if (!more.guarantee && existsSync(join(path, 'plan.json'))) {
-        await checkRun(path, more, by, { minEvidence: more.minEvidence, deadline: startTimeout(timeout) }, detail);
+        await checkRun(
+          path,
+          more,
+          by,
+          { minEvidence: more.minEvidence, deadline: startTimeout(timeout) },
+          detail,
+        );
       } else {
         await checkGuarantees(
           file,

@@ -103,7 +103,11 @@ async function reportRun(
   const judged = (): Verdict =>
     missingDefinitions(plan, catalogue).length > 0
       ? checkWithoutModules(history, plan, undefined, catalogue, deadline)
-      : judgeRun(history, plan, folder.readTruth(), { catalogue, standstills: environment?.standstills, deadline });
+      : judgeRun(history, plan, folder.readTruth(), {
+          catalogue,
+          standstills: environment?.standstills,
+          deadline,
+        });
   const stored = storedVerdict(folder);
   const file = await report(stored ?? judged()).catch((error: unknown) => {
     if (!stored || isMachineError(error)) throw error;
