@@ -34,13 +34,13 @@ const shortRealTime = [
 
 /** Files without real time in them that take more than some seconds: campaigns, large histories, thousands of random ones. */
 const large = [
-  'test/checkers/counterparts.test.ts',
-  'test/run/claims.test.ts',
   'packages/porcupine-ts/test/{explain,larger-histories,planted-violations,queue-order,set-order}.test.ts',
   'packages/porcupine-ts/test/models/*.test.ts',
   'test/campaign/{known-failures,preconditions,run-campaign,run-seed,search-simulation,shrink}.test.ts',
   'test/checkers/{lattice,planted-anomalies,reference,witness}.test.ts',
   'test/checkers/collections/set-full.test.ts',
+  'test/checkers/{counterparts,deadline}.test.ts',
+  'test/run/claims.test.ts',
   'test/checkers/corruption/*.test.ts',
   'test/checkers/staleness/reference.test.ts',
   'test/checkers/totals/*.test.ts',

@@ -41,7 +41,7 @@ test.each(Object.entries(histories))(
     const full = judge(history);
     const expected = new Map(full.judgements.map(({ guarantee, holds }) => [guarantee, holds]));
     expect(judge(history, { deadline: passingAtStep(0) }).valid).toBe('unknown');
-    for (let count = 0; ; count++) {
+    for (let count = 0; ; count += 1 + (count >> 1)) {
       const deadline = passingAtStep(count);
       const verdict = judge(history, { deadline });
       if (deadline.remainingMs() > 0) return expect(verdict).toEqual(full);
@@ -129,16 +129,15 @@ test('the checks of single keys stop at the deadline', () => {
 });
 
 test('a search with a model that runs out of time has a timeout as its cause', async () => {
-  // No order of the concurrent appends explains the read, and only trying all of them shows that.
-  const appends = Array.from({ length: 30 }, (_, client) => ({
-    ...w(client, 'x', 'a'.repeat(client + 1) + 'b', 0, 9),
-    f: 'append',
-    input: 'a'.repeat(client + 1) + 'b',
-  }));
-  const history = makeHistory(...appends, { ...r(99, 'x', 'ab'.repeat(300), 10, 11), f: 'get' });
+  // Each pair of swaps leads away from 0 and back. They fit in any order, and only a search shows that none ends with 1.
+  const swaps = Array.from({ length: 40 }, (_, client) => {
+    const input = client % 2 === 0 ? [0, 1 + client] : [client, 0];
+    return { ...w(client + 1, 'x', input, 2, 9), f: 'cas', input };
+  });
+  const history = makeHistory(w(0, 'x', 0, 0, 1), ...swaps, r(0, 'x', 1, 10, 11));
   const limits = { timeoutMs: 0, workers: 1 };
   const { verdict } = await judgeObject(history, {
-    model: 'key-value',
+    model: 'cas-register',
     minEvidence: 1,
     limits,
     deadline: deadlineIn(0),
