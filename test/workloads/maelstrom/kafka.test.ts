@@ -65,8 +65,8 @@ async function run({ keeps = Infinity, lagMs = 0 }: Server, settings: Partial<Ru
     },
     catalogue,
   );
-  // The server does not deduplicate requests.
-  const network = { ...plan.network, duplication: 0 };
+  // The server does not deduplicate requests, and timeouts would give it time to catch up.
+  const network = { ...plan.network, loss: 0, duplication: 0 };
   const quietMs = settings.quietMs ?? plan.quietMs;
   const { verdict } = await judgeSimulated({ ...plan, network, quietMs }, { catalogue });
   const kinds = new Set(verdict.judgements.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)));
