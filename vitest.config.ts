@@ -42,6 +42,7 @@ const large = [
   'test/checkers/{counterparts,deadline}.test.ts',
   'test/run/claims.test.ts',
   'test/checkers/corruption/*.test.ts',
+  'test/checkers/log/corruption.test.ts',
   'test/checkers/staleness/reference.test.ts',
   'test/checkers/totals/*.test.ts',
   'test/checkers/truth/{campaign,strong-eventual-consistency}.test.ts',

@@ -75,10 +75,9 @@ export function judgeHistory(given: History, requested: HistoryOptions = {}): Ju
 function judgeSubject(given: History, options: HistoryOptions): JudgedHistory {
   const subject = options.as === undefined ? subjectOf(given) : subjectNamed(options.as);
   if (!subject) return { history: given, verdict: unknown(given, options, whyUnrecognised(given)) };
-  const { name, title, notJudged } = subject;
+  const { name, title } = subject;
   const history = subject.prepare?.(given) ?? given;
-  const verdict =
-    notJudged === undefined ? judgeReads(subject, history, options) : unknown(history, options, notJudged);
+  const verdict = judgeReads(subject, history, options);
   return { history, verdict: { ...verdict, subject: { name, title }, operations: countOutcomes(history) } };
 }
 

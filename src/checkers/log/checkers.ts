@@ -32,7 +32,7 @@ const analyze = onceFor((history: History) => {
   const polled = index.operations
     .flatMap(({ batches }) => batches)
     .reduce((sum, { records }) => sum + records.length, 0);
-  return { index, anomalies, polled, delivered, undecided };
+  return { index, anomalies, polled, delivered, undecided, jumps: consumption.unexplainedJumps };
 });
 
 /** Returns why a history cannot show that nothing was lost, if any of its messages is unaccounted for. */
@@ -42,6 +42,15 @@ function explainUndecided(sends: readonly Send[]): { why?: string } {
   const count = sends.length === 1 ? '1 committed message was' : `${sends.length} committed messages were`;
   return {
     why: `${count} never polled, such as ${showValue(first.message, 32)} in log ${showKey(first.key)}, and no final poll reached the end of that log. End the history by polling every log until it returns nothing.`,
+  };
+}
+
+/** Returns why a history cannot show that consumers polled in order, if a subscriber jumped for no recorded reason. */
+function explainJumps([jump]: readonly LogAnomaly[]): { why?: string } {
+  if (!jump) return {};
+  const direction = jump.kind === 'poll-skip' ? 'skipped' : 'went back to';
+  return {
+    why: `A subscriber ${direction} message ${showValue(jump.facts['message'] ?? null, 32)} in log ${showKey(jump.key ?? '')}. Only a rebalance allows that, and the history records none there. Record rebalances in :rebalance-log, or check only at-least-once.`,
   };
 }
 
@@ -65,10 +74,11 @@ export function findLogLosses(history: History): Findings<LogAnomaly> {
 
 /** Finds the violations of at-most-once delivery in a history of logs. */
 export function findLogDuplicates(history: History): Findings<LogAnomaly> {
-  const { anomalies, polled } = analyze(history);
+  const { anomalies, polled, jumps } = analyze(history);
   return {
     anomalies: anomalies.filter((anomaly) => isDuplicate(anomaly) || NOT_SENT.includes(anomaly.kind)),
     chances: polled,
+    ...explainJumps(jumps.filter(isDuplicate)),
   };
 }
 
@@ -87,8 +97,8 @@ export const offsetLog = defineChecker({
   implies: ['at-least-once', 'at-most-once'],
   what: 'polled messages',
   find(history) {
-    const { anomalies, polled, undecided } = analyze(history);
-    return { anomalies, chances: polled, ...explainUndecided(undecided) };
+    const { anomalies, polled, undecided, jumps } = analyze(history);
+    return { anomalies, chances: polled, ...explainJumps(jumps), ...explainUndecided(undecided) };
   },
   anomalies: logAnomalyWords,
 });

@@ -7,7 +7,7 @@
  * - The first poll may start anywhere, and so may the first after an assignment that dropped the log.
  * - An assignment with `seek-to-beginning?` moves to the start of its logs.
  * - A transaction that does not commit leaves the position unchanged.
- * - With `subscribe`, a rebalance may move the position between operations; within one, only if `rebalance-log` says so.
+ * - A rebalance, which `rebalance-log` records, may move the position anywhere.
  */
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
@@ -33,6 +33,8 @@ export interface PolledRange {
 export interface Consumption {
   /** Skips and non-monotonic polls. */
   readonly anomalies: readonly LogAnomaly[];
+  /** The same between operations of a subscriber, where they prove nothing: a rebalance may have gone unrecorded. */
+  readonly unexplainedJumps: readonly LogAnomaly[];
   /** Polled ranges, by log. */
   readonly ranges: ReadonlyMap<string, readonly PolledRange[]>;
   /** The offsets at which each message was polled, and those at which a final poll returned it. */
@@ -63,6 +65,7 @@ interface Consumer {
 export function followConsumers(index: LogIndex): Consumption {
   const { operations } = index;
   const anomalies: LogAnomaly[] = [];
+  const unexplainedJumps: LogAnomaly[] = [];
   const ranges = new Map([...index.logs.keys()].map((key) => [key, [] as PolledRange[]]));
   const polledAt = new Map<Message, Set<number | null>>();
   const finallyPolledAt = new Map<Message, Set<number | null>>();
@@ -91,31 +94,35 @@ export function followConsumers(index: LogIndex): Consumption {
       }
       const start = startOf(batch, consumer);
       const offsets = records.flatMap(([offset]) => offset ?? []);
-      if (!rebalanced.includes(key)) {
-        anomalies.push(...findReversals(op, batch, start));
-        // A message without an offset may be the one that seems to be skipped.
-        if (offsets.length === records.length) anomalies.push(...findSkips(op, key, offsets, start, log));
+      // A message without an offset may be the one that seems to be skipped.
+      const skips = offsets.length === records.length ? findSkips(op, key, offsets, start, log) : [];
+      const isRebalanced = rebalanced.includes(key);
+      const mayJump = consumer.isSubscribed && batch.from === undefined;
+      for (const anomaly of isRebalanced ? [] : [...findReversals(op, batch, start), ...skips]) {
+        const isJump = anomaly.kind === 'poll-skip' || anomaly.kind === 'nonmonotonic-poll';
+        (mayJump && isJump ? unexplainedJumps : anomalies).push(anomaly);
       }
 
       const last = offsets.reduce((a, b) => Math.max(a, b), -Infinity);
       const range = { op, isRequested: batch.from !== undefined, isFinal };
-      if (offsets.length > 0) ranges.get(key)?.push({ ...range, from: start?.next, to: last });
+      if (offsets.length > 0)
+        ranges.get(key)?.push({ ...range, from: mayJump ? undefined : start?.next, to: last });
       if (op.type !== 'ok') continue;
       let position = start;
-      if (offsets.length < records.length) position = undefined;
+      if (isRebalanced || offsets.length < records.length) position = undefined;
       else if (offsets.length > 0) {
         position = { next: last + 1, op, delivered: start?.delivered ?? new Set() };
         for (const offset of offsets) position.delivered.add(offset);
       }
       if (records.length > 0 || position) consumer.positions.set(key, position);
       // A subscriber also polls nothing when another member of its group has the log.
-      if (isFinal && batch.endsEmpty && (range.isRequested || !consumer.isSubscribed))
+      if (isFinal && batch.endsEmpty && !mayJump)
         consumer.ends.set(key, { ...range, from: position?.next, to: Infinity });
       else consumer.ends.delete(key);
     }
   }
   for (const { ends } of consumers.values()) for (const [key, end] of ends) ranges.get(key)?.push(end);
-  return { anomalies, ranges, polledAt, finallyPolledAt };
+  return { anomalies, unexplainedJumps, ranges, polledAt, finallyPolledAt };
 }
 
 function addTo<Key, Item>(sets: Map<Key, Set<Item>>, key: Key, item: Item): void {
@@ -148,9 +155,9 @@ function batchesOf(
 }
 
 /** Returns the position at which a batch must start; undefined if it may start anywhere. */
-function startOf({ key, from }: Batch, { positions, isSubscribed }: Consumer): Position | undefined {
+function startOf({ key, from }: Batch, { positions }: Consumer): Position | undefined {
   const position = positions.get(key);
-  if (from === undefined) return isSubscribed ? undefined : position;
+  if (from === undefined) return position;
   return { next: from, delivered: position && position.next <= from ? position.delivered : new Set() };
 }
 

@@ -32,8 +32,6 @@ export interface Subject {
    * subject suffice.
    */
   readonly model?: string;
-  /** The reason why no guarantee can be judged, as a sentence, if that is so. */
-  readonly notJudged?: string;
 }
 
 /**

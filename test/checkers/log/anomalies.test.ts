@@ -199,13 +199,19 @@ describe("Jepsen's notation", () => {
     ['a skip across a failed assignment', 'poll-skip', jump('1 fail assign [:y]')],
     ['a jump across an assignment that drops the log', 'pass', jump('1 ok assign [:y]', '1 ok assign [:x]')],
     ['a jump across an assignment of unknown outcome', 'pass', jump('1 info assign [:y]')],
-    ['a jump of a subscriber', 'pass', jump('1 ok subscribe [:x]')],
+    ['a jump of a subscriber', 'unknown', jump('1 ok subscribe [:x]')],
+    [
+      'a jump of a subscriber after a rebalance',
+      'pass',
+      jump('1 ok subscribe [:x]', poll(1, '', 'ok', rebalance)),
+    ],
+    ['a jump across a subscription that drops the log', 'pass', jump('1 ok subscribe [:y]')],
     [
       'a repetition across an assignment that keeps the log',
       'nonmonotonic-poll',
       again('9 ok assign [:x :y]'),
     ],
-    ['a repetition by a subscriber', 'pass', again('9 ok subscribe [:x]')],
+    ['a repetition by a subscriber', 'unknown', again('9 ok subscribe [:x]')],
     ['a repetition after a rewind', 'pass', [...complete, rewind(9), poll(9, '[0 :a]')]],
     [
       'a skip within the poll of a subscriber',
