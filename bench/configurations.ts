@@ -1,5 +1,6 @@
 // `npm run configurations -- --from 0 --to 2000 --seeds 50`: runs random legal configurations of the reference stores, and
 // prints a command for each failure. Ranges are independent, so a measurement can be sharded and resumed.
+// Some configurations cost a thousand times as much as others: --cpu-ms starts no further seed of one that has used that much CPU time.
 import { parseArgs } from 'node:util';
 import { drawConfiguration, runConfiguration } from './random-configurations.js';
 
@@ -11,20 +12,30 @@ const { values } = parseArgs({
     from: { type: 'string', default: '0' },
     to: { type: 'string', default: '2000' },
     seeds: { type: 'string', default: '50' },
+    'cpu-ms': { type: 'string', default: 'Infinity' },
     seed: { type: 'string', default: 'c' },
   },
 });
 const [from, to, seeds] = [values.from, values.to, values.seeds].map(Number) as [number, number, number];
-if (![from, to, seeds].every(Number.isInteger) || from >= to || seeds < 1) {
-  console.error('Expected whole numbers with --from below --to (exclusive), and --seeds of at least 1.');
+const budgetMs = Number(values['cpu-ms']);
+if (![from, to, seeds].every(Number.isInteger) || from >= to || seeds < 1 || !(budgetMs > 0)) {
+  console.error(
+    'Expected whole numbers with --from below --to (exclusive), and positive --seeds and --cpu-ms.',
+  );
   process.exit(254);
+}
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 const counts = { pass: 0, unknown: 0, fail: 0 };
 for (let number = from; number < to; number++) {
   const configuration = drawConfiguration(values.seed, number);
   let isReported = false;
-  for (let index = 0; index < seeds; index++) {
+  const deadlineMs = cpuMs() + budgetMs;
+  for (let index = 0; index < seeds && (index === 0 || cpuMs() < deadlineMs); index++) {
     const { valid, failure } = await runConfiguration(configuration, index);
     counts[valid === 'unknown' ? valid : valid ? 'pass' : 'fail']++;
     if (failure === undefined || isReported) continue;
@@ -32,9 +43,9 @@ for (let number = from; number < to; number++) {
     isReported = true;
   }
   if ((number + 1) % PROGRESS_EVERY !== 0 && number + 1 !== to) continue;
-  const { user, system } = process.cpuUsage();
+  const { pass, unknown, fail } = counts;
   console.log(
-    `Configurations ${from} to ${number}, ${seeds} seeds each: ${counts.pass} pass, ${counts.unknown} unknown, ${counts.fail} fail; ${Math.round((user + system) / 1e6)} s of CPU`,
+    `Configurations ${from} to ${number}, ${pass + unknown + fail} seeds: ${pass} pass, ${unknown} unknown, ${fail} fail; ${Math.round(cpuMs() / 1_000)} s of CPU`,
   );
 }
 if (counts.fail > 0) process.exitCode = 1;

@@ -26,7 +26,7 @@ const STORES = Object.entries({
 
 /** Values for durations, in milliseconds, and for other numbers without a small maximum. */
 const DURATIONS_MS = [0, 1, 5, 20, 50, 100, 200, 400, 1_000, 3_000];
-const COUNTS = [0, 1, 2, 3, 5, 8, 16, 100];
+const COUNTS = [0, 1, 2, 3, 5, 8, 16, 32];
 const SHARES = [0, 0.1, 0.3, 0.5, 0.9, 1];
 
 /** A source of random choices. */

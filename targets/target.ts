@@ -152,14 +152,21 @@ export interface Target<Options extends Record<string, Value> = Record<string, V
   ): string | undefined;
   /**
    * Returns the guarantees that it promises to clients of this workload, under these options and with this many nodes.
+   * @param roundTripMs longest round trip between the regions of the nodes; 0 or absent without regions
    */
-  promises(options: Options, nodeCount: number, workload?: string): readonly GuaranteePromise[];
+  promises(
+    options: Options,
+    nodeCount: number,
+    workload?: string,
+    roundTripMs?: number,
+  ): readonly GuaranteePromise[];
   /**
    * Returns how soon its replicas agree under these options after faults of these kinds. Final reads that come earlier
    * cannot fail a run, and replicas that disagree are polled for twice as long, at least 10 s. If absent: within the
    * default quiescence period.
+   * @param roundTripMs as for `promises`
    */
-  settling?(options: Options, faultKinds: readonly string[]): Settling;
+  settling?(options: Options, faultKinds: readonly string[], roundTripMs?: number): Settling;
   /** Returns how many replicas answer for a write and for a read; only for targets whose staleness depends on it. */
   quorum?(options: Options, nodeCount: number): Quorum;
   /** Options under which the sizes of quorums alone decide what clients get, so that they can be compared. */

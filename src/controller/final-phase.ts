@@ -10,6 +10,7 @@ import { checkers } from '../checkers/registry.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
+import { longestRoundTripMs } from '../plan/places.js';
 import { askedInTheEnd, type FinalRound, type Plan, type PlannedOperation } from '../plan/plan.js';
 import { firstFinalProcess } from './client-name.js';
 import type { Recorder } from './recorder.js';
@@ -81,9 +82,9 @@ export function runFinalPhase(phase: FinalPhase, done: () => void): void {
 }
 
 /** Returns how long replicas that disagree may go without any change before polling stops, in milliseconds. */
-function patienceOf({ options, faults }: Plan, target: PolledTarget): number {
+function patienceOf({ options, faults, places }: Plan, target: PolledTarget): number {
   const kinds = [...new Set(faults.map(({ kind }) => kind))];
-  const withinMs = target.settling?.(options, kinds).withinMs ?? 0;
+  const withinMs = target.settling?.(options, kinds, places && longestRoundTripMs(places)).withinMs ?? 0;
   return Math.max(MIN_PATIENCE_MS, Number.isFinite(withinMs) ? 2 * withinMs : 0);
 }
 

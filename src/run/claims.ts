@@ -8,6 +8,7 @@ import { knows } from '../checkers/define-checker.js';
 import { checkerFor } from '../checkers/judge.js';
 import { weakerThan } from '../checkers/lattice.js';
 import type { GuaranteePromise } from '../checkers/verdict.js';
+import { longestRoundTripMs } from '../plan/places.js';
 import type { Plan } from '../plan/plan.js';
 import type { Catalogue } from './catalogue.js';
 import { needsTruth, withRequired } from './required-guarantees.js';
@@ -46,7 +47,10 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalogue: Catalog
   );
   const claims: GuaranteePromise[] = [];
   const unchecked: Guarantee[] = [];
-  const stated = catalogue.target(plan.target).promises(plan.options, plan.nodes.length, plan.workload);
+  const roundTripMs = plan.places && longestRoundTripMs(plan.places);
+  const stated = catalogue
+    .target(plan.target)
+    .promises(plan.options, plan.nodes.length, plan.workload, roundTripMs);
   for (const { ifCheckable, ...claim } of stated) {
     const { guarantee } = claim;
     if (!ifCheckable) {

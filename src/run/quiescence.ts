@@ -6,6 +6,7 @@ import { logAnomalyWords } from '../checkers/log/anomaly-words.js';
 import { firstFinalProcess } from '../controller/client-name.js';
 import { QUORUM_READERS } from '../history/event.js';
 import type { History } from '../history/operation.js';
+import { longestRoundTripMs } from '../plan/places.js';
 import type { Plan } from '../plan/plan.js';
 import type { Catalogue } from './catalogue.js';
 import { defaultSettings } from './settings.js';
@@ -32,7 +33,9 @@ export function convergenceBound(plan: Plan, catalogue: Catalogue): Settling {
   }
   const kinds = [...new Set(plan.faults.map(({ kind }) => kind))];
   return (
-    catalogue.target(plan.target).settling?.(plan.options, kinds) ?? {
+    catalogue
+      .target(plan.target)
+      .settling?.(plan.options, kinds, plan.places && longestRoundTripMs(plan.places)) ?? {
       withinMs: catalogue.workload(plan.workload).quietMs || defaultSettings.quietMs,
       because: 'the target declares no bound of its own (settling)',
     }

@@ -86,18 +86,23 @@ export function promises(
   given: LeaderlessOptions,
   nodeCount: number,
   workload = '',
+  roundTripMs = 0,
 ): readonly GuaranteePromise[] {
   const options = { ...given, copies: copiesOn(given, nodeCount) };
   const aboutObject = objects[workload];
   const kept = aboutObject ? [] : registerPromises(options, nodeCount, workload === DELETING);
   // What was kept for a node that was away is there in the end.
   const { copies, w, r, quorums, spares, hintTtlMs, phaseTimeoutMs } = options;
-  const isThereInTheEnd = quorums === 'all' && w + r > copies && hintTtlMs === 0 && spares === 0;
+  const hearsReplicas = phaseTimeoutMs >= ROUND_TRIP_MS + roundTripMs;
+  // A sloppy read that gives up on replicas too soon is answered by fallback nodes, which hold nothing in the end.
+  const readsReplicas = options.standIns !== 'quorum' || copies === nodeCount || hearsReplicas;
+  const isThereInTheEnd =
+    quorums === 'all' && w + r > copies && hintTtlMs === 0 && spares === 0 && readsReplicas;
   if (aboutObject && isThereInTheEnd) {
     const now = aboutObject.filter(({ isKept }) => isKept(options));
     kept.push(...now.map(({ guarantee, because }) => ({ guarantee, because })));
   }
-  if (spares === 0 && phaseTimeoutMs >= ROUND_TRIP_MS && quorums === 'all') {
+  if (spares === 0 && hearsReplicas && quorums === 'all') {
     kept.push({
       guarantee: 'liveness',
       because: `a coordinator asks all replicas, and the first max(w, r) = ${Math.max(w, r)} of them suffice`,

@@ -14,6 +14,7 @@ import { Turns } from '../parts/turns.js';
 import { nameOf, withWrite } from '../parts/version-vector.js';
 import type { Write } from './write.js';
 import { WriteExchange } from './write-exchange.js';
+import { leaderOf } from './topology.js';
 
 /** Starts a leader, which takes writes from its clients and exchanges them with the other leaders. */
 export const start: StartReplica = (host, options) => startWith(host, options);
@@ -218,6 +219,9 @@ class Leader implements Replica {
   #count(table: string): void {
     // Rows from the disk were counted when they came.
     if (!this.#isReady) return;
+    // A follower's own writes reach nobody; it gets the count from its leader.
+    const { id, nodes } = this.#host;
+    if (leaderOf(id, nodes, this.#options.followers) !== id) return;
     const key = `${table}/count`;
     const ignored = (): void => {};
     this.#turns.take(key, (finish) => this.#write({ type: 'increment', key }, ignored, finish));

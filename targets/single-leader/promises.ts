@@ -3,7 +3,7 @@ import { withImplied } from '../../src/checkers/implied-promises.js';
 import type { GuaranteePromise } from '../../src/checkers/verdict.js';
 import { replicaCount } from './consumers.js';
 import { HEARTBEATS } from './leadership.js';
-import { canStayLeader, electionMs } from './settling.js';
+import { canElect, canStayLeader, electionMs } from './settling.js';
 import { quorumSize, type SingleLeaderOptions, votesNeeded } from './options.js';
 
 /**
@@ -12,11 +12,20 @@ import { quorumSize, type SingleLeaderOptions, votesNeeded } from './options.js'
  * writes are never rolled back. If keys are spread over several logs, each key still has a single one. So guarantees
  * about single keys hold, and with them linearizability, which is local (Herlihy and Wing, TOPLAS 1990).
  */
-export function promises(options: SingleLeaderOptions, n: number): readonly GuaranteePromise[] {
-  return withImplied(ownPromises(options, replicaCount(options, n)));
+export function promises(
+  options: SingleLeaderOptions,
+  n: number,
+  _workload?: string,
+  roundTripMs = 0,
+): readonly GuaranteePromise[] {
+  return withImplied(ownPromises(options, replicaCount(options, n), roundTripMs));
 }
 
-function ownPromises(options: SingleLeaderOptions, n: number): readonly GuaranteePromise[] {
+function ownPromises(
+  options: SingleLeaderOptions,
+  n: number,
+  roundTripMs: number,
+): readonly GuaranteePromise[] {
   const { copies } = options;
   const votes = votesNeeded(options, n);
   const kept: GuaranteePromise[] = [
@@ -46,7 +55,12 @@ function ownPromises(options: SingleLeaderOptions, n: number): readonly Guarante
     kept.push(...uniqueIds('one leader for each term gives out the ids that begin with it'));
   }
   const quorum = quorumSize(options, n);
-  if (isOneHistory && quorum !== undefined && canBeFresh(options) && recoversSoon(options)) {
+  if (
+    isOneHistory &&
+    quorum !== undefined &&
+    canBeFresh(options, roundTripMs) &&
+    recoversSoon(options, roundTripMs)
+  ) {
     kept.push({
       guarantee: 'liveness',
       because: `any ${quorum} of ${n} nodes elect a leader, who needs no more of them, and followers say who it is`,
@@ -87,12 +101,15 @@ function ownPromises(options: SingleLeaderOptions, n: number): readonly Guarante
  * are executed exactly once.
  */
 function objectPromises(
-  { ids, lockTtlMs, resource }: SingleLeaderOptions,
+  { ids, lockTtlMs, resource, leaderShows, followerShows }: SingleLeaderOptions,
   because: string,
 ): GuaranteePromise[] {
   return [
     { guarantee: 'counter-total', because },
-    { guarantee: 'set-full', because },
+    // An element that a read has shown must stay, but an entry that is shown before it commits may be rolled back.
+    ...(leaderShows === 'appended' || followerShows === 'received'
+      ? []
+      : [{ guarantee: 'set-full' as const, because }]),
     { guarantee: 'record-total', because },
     ...(ids === 'counter' ? uniqueIds(because) : []),
     ...(lockTtlMs === 0
@@ -125,18 +142,26 @@ function linearizable(because: string): GuaranteePromise[] {
 }
 
 /** Returns whether a leader is elected and answers again within the time that liveness allows for recovery. */
-function recoversSoon(options: SingleLeaderOptions): boolean {
+function recoversSoon(options: SingleLeaderOptions, roundTripMs: number): boolean {
   const { leaderReads, leaseMs, electionTimeoutMs } = options;
-  const keepsLease = leaderReads !== 'lease' || leaseMs > electionTimeoutMs / HEARTBEATS;
-  return canStayLeader(options) && keepsLease && electionMs(options) <= RECOVERY_MS;
+  const keepsLease = leaderReads !== 'lease' || leaseMs > electionTimeoutMs / HEARTBEATS + roundTripMs;
+  return (
+    canElect(options, roundTripMs) &&
+    canStayLeader(options, roundTripMs) &&
+    keepsLease &&
+    electionMs(options) <= RECOVERY_MS
+  );
 }
 
 /**
  * Returns whether a follower that receives every heartbeat can prove that its data are fresh enough. The age that it
  * can prove is that of one of the last three heartbeats.
  */
-function canBeFresh({ reads, maxLagMs, electionTimeoutMs }: SingleLeaderOptions): boolean {
-  return reads !== 'fresh' || maxLagMs >= electionTimeoutMs;
+function canBeFresh(
+  { reads, maxLagMs, electionTimeoutMs }: SingleLeaderOptions,
+  roundTripMs: number,
+): boolean {
+  return reads !== 'fresh' || maxLagMs >= electionTimeoutMs + 2 * roundTripMs;
 }
 
 /** Returns whether every entry of the log has the same effect on all nodes, whatever statement it comes from. */

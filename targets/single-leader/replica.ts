@@ -163,6 +163,8 @@ export class SingleLeaderReplica implements Replica {
         else this.#answers.reply(from, body, { type: 'inspect_ok', registers: this.registers });
         break;
       case 'changes': {
+        // A node that is not a member gets no entries. Its silence makes the consumer turn to another one.
+        if (!this.#serves) break;
         const feed = this.#feed.since(body['after'] as Value, this.#committed);
         this.#host.send(from, { type: 'changes_ok', poll: body['poll'], ...feed });
         break;

@@ -9,16 +9,27 @@ const ANSWER_MS = 20;
 const ELECTION_TIMEOUTS = 6;
 
 /** Returns whether a leader hears from its followers before it would take their silence as a reason to step down. */
-export function canStayLeader({ demoteMs, electionTimeoutMs }: SingleLeaderOptions): boolean {
-  return demoteMs === 0 || demoteMs > electionTimeoutMs / HEARTBEATS + ANSWER_MS;
+export function canStayLeader(
+  { demoteMs, electionTimeoutMs }: SingleLeaderOptions,
+  roundTripMs: number,
+): boolean {
+  return demoteMs === 0 || demoteMs > electionTimeoutMs / HEARTBEATS + ANSWER_MS + roundTripMs;
 }
+
+/** Returns whether the pre-vote and the vote of an election can finish before the next election begins. */
+export const canElect = ({ electionTimeoutMs }: SingleLeaderOptions, roundTripMs: number): boolean =>
+  electionTimeoutMs > 2 * roundTripMs;
 
 /** Returns the maximum duration of an election without faults, in milliseconds. */
 export const electionMs = ({ electionTimeoutMs }: SingleLeaderOptions): number =>
   ELECTION_TIMEOUTS * electionTimeoutMs;
 
 /** Returns how soon all replicas have all data after faults of these kinds have healed. This needs a leader. */
-export function settling(options: SingleLeaderOptions, faultKinds: readonly string[]): Settling {
+export function settling(
+  options: SingleLeaderOptions,
+  faultKinds: readonly string[],
+  roundTripMs = 0,
+): Settling {
   const { failover, demoteMs, electionTimeoutMs, consumers, capture, transactionMs } = options;
   if (failover === 'manual' && (demoteMs > 0 || faultKinds.length > 0)) {
     return {
@@ -26,7 +37,13 @@ export function settling(options: SingleLeaderOptions, faultKinds: readonly stri
       because: 'with failover=manual nobody leads after a leader is gone, until an operator says who',
     };
   }
-  if (!canStayLeader(options)) {
+  if (!canElect(options, roundTripMs)) {
+    return {
+      withinMs: Infinity,
+      because: `with electionTimeoutMs=${electionTimeoutMs} an election times out before votes from other regions arrive`,
+    };
+  }
+  if (!canStayLeader(options, roundTripMs)) {
     return {
       withinMs: Infinity,
       because: `with demoteMs=${demoteMs} a leader steps down before its followers can have answered a heartbeat`,
