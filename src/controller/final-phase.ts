@@ -57,7 +57,7 @@ export function runFinalPhase(phase: FinalPhase, done: () => void): void {
   const polled = polledRounds(plan, target, rounds);
   if (polled.length === 0) return runRounds(rounds, done);
 
-  const startedAt = cluster.now();
+  let startedAt = cluster.now();
   const sinceHealingMs = (): number => plan.quietMs + (cluster.now() - startedAt) / 1e6;
   const patienceMs = patienceOf(plan, target);
   let deadlineMs = patienceMs;
@@ -79,6 +79,8 @@ export function runFinalPhase(phase: FinalPhase, done: () => void): void {
     });
   };
   poll(FIRST_POLL_PAUSE_MS);
+  // Time counts from the first invocations, as it does in the history. Otherwise the last poll could seem slightly early.
+  startedAt = cluster.now();
 }
 
 /** Returns how long replicas that disagree may go without any change before polling stops, in milliseconds. */
