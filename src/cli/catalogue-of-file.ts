@@ -1,5 +1,6 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings';
 import { isRegressionFile, readRegression } from '../campaign/regression.js';
+import type { Plan } from '../plan/plan.js';
 import { planAt } from '../run/plan-at.js';
 import type { Catalogue } from '../run/catalogue.js';
 import { settings } from '../run/settings.js';
@@ -39,9 +40,15 @@ export function withTrust<Args extends unknown[], Opts extends OptionValues>(
  */
 export async function catalogueOfFile(path: string, given: GivenTrust): Promise<Catalogue> {
   const catalogue = await catalogueForReading(path, given);
-  const { plan } = isRegressionFile(path)
-    ? readRegression(path, catalogue)
-    : planAt(path, undefined, catalogue);
+  let plan: Plan;
+  try {
+    ({ plan } = isRegressionFile(path)
+      ? readRegression(path, catalogue)
+      : planAt(path, undefined, catalogue));
+  } catch {
+    // The command reports the error when it reads the file as what it expects.
+    return catalogue;
+  }
   // `replay --bin` replaces the plan's command.
   const options = given.bin === undefined ? plan.options : { ...plan.options, bin: given.bin };
   const why = whyUntrusted({ ...plan, options }, catalogue);

@@ -116,7 +116,7 @@ Examples:
   $ npx splitbrain check store/latest/history.jsonl --guarantee linearizability
   $ npx splitbrain list targets
 
-Exit codes: 0 true, 1 false, 2 unknown, 254 bad arguments, 255 crash, 130 Ctrl-C, 143 SIGTERM.`,
+Exit codes: 0 true, 1 false, 2 unknown, 254 bad arguments, 255 crash, 129 SIGHUP, 130 Ctrl-C, 143 SIGTERM.`,
     );
 
   const named = words?.find((word) => Object.hasOwn(commands, word));
