@@ -37,6 +37,7 @@ const small = [
   '--settle',
   '100ms',
 ];
+const own = ['--target', './store.ts'];
 const run = (...words: readonly string[]) => splitbrain([...words], { cwd });
 
 describe('splitbrain explain', () => {
@@ -55,7 +56,7 @@ describe('splitbrain explain', () => {
   });
 
   test('explains a failed run of a project’s own store, and adds the answer to its report', async () => {
-    const { out, code, err } = await run('explain', 'store/latest', '--futures', '10', '--json');
+    const { out, code, err } = await run('explain', 'store/latest', ...own, '--futures', '10', '--json');
     expect(code, err).toBe(0);
     const explanation = JSON.parse(out) as Explanation & { run: string };
     expect(explanation).toMatchObject({
@@ -69,7 +70,7 @@ describe('splitbrain explain', () => {
     // A report that is written again still has it.
     await run('report', 'store/latest');
     expect(page()).toContain('When was it too late?');
-    expect((await run('explain', 'store/latest', '--futures', '10', '--json')).out).toBe(out);
+    expect((await run('explain', 'store/latest', ...own, '--futures', '10', '--json')).out).toBe(out);
   });
 
   test('runs a seed with the same options as test', async () => {
@@ -92,7 +93,7 @@ describe('splitbrain explain', () => {
 
   test.each([
     [[], 'Say what to explain: a run such as store/latest'],
-    [['store/latest', '--failure', 'lost'], 'There is no failure of this run "lost". There'],
+    [['store/latest', ...own, '--failure', 'lost'], 'There is no failure of this run "lost". There'],
     [['--seed', '1', '--faults', 'none', ...small], 'This run breaks no promise in simulation'],
     [['nowhere'], 'There is no run at nowhere'],
   ])('refuses what has nothing to explain: %s', async (words, why) => {
@@ -105,10 +106,10 @@ describe('splitbrain explain', () => {
     const file = join(cwd, 'store/latest/environment.json');
     const before = readFileSync(file, 'utf8');
     writeFileSync(file, before.replace('"simulation"', '"processes"'));
-    const { err, code } = await run('explain', 'store/latest');
+    const { err, code } = await run('explain', 'store/latest', ...own);
     writeFileSync(file, before);
     expect(err).toContain('ran on the processes cluster, in real time');
-    expect(err).toContain('npx splitbrain replay store/latest --cluster simulation');
+    expect(err).toContain('npx splitbrain replay store/latest --load ./store.ts --cluster simulation');
     expect(code).toBe(254);
   });
 });

@@ -163,6 +163,27 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     await close();
   });
 
+  it('let a sandboxed report link to another report, but not to a page of the server', async () => {
+    const links = `<a href="/files/${store.kept}/index.html">report</a> <a href="/campaigns">page</a>`;
+    writeInto(store.path, 'links/index.html', links);
+    const context = await browser.newContext();
+    const page = await context.newPage();
+    for (const [name, status] of [
+      ['report', 200],
+      ['page', 403],
+    ] as const) {
+      await page.goto(`${served.url}files/links/index.html`);
+      const [response] = await Promise.all([
+        page.waitForResponse(() => true),
+        page.getByRole('link', { name }).click(),
+      ]);
+      expect(response.status(), name).toBe(status);
+      await page.waitForURL(response.url());
+    }
+    await context.close();
+    rmSync(join(store.path, 'links'), { recursive: true });
+  });
+
   it('keep a hostile report from doing anything', async () => {
     const script = 'top.pwned = 1; fetch("/").then((r) => r.text()).then(alert)';
     writeInto(store.path, 'evil/plan.json', readFileSync(join(store.path, store.kept, 'plan.json'), 'utf8'));
