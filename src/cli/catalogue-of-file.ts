@@ -31,7 +31,7 @@ export function withTrust<Args extends unknown[], Opts extends OptionValues>(
     .option('--bin <command>', 'allow this command of Maelstrom nodes')
     .option('--image <name>', 'allow this Docker image')
     .addOption(new DefinedOption('options', settings.options, 'allow this value of an option of the target'));
-  return command as Command<Args, Opts & GivenTrust>;
+  return command;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Deadline } from '../checkers/checker.js';
 import type { DefinedChecker } from '../checkers/define-checker.js';
 import { judgePromises } from '../checkers/judge.js';
 import { judgeHistory } from '../checkers/judge-history.js';
-import { checkers, isBuiltIn, parametersIn } from '../checkers/registry.js';
+import { checkers, isBuiltIn, parametersIn, type ParameterValues } from '../checkers/registry.js';
 import type { Verdict } from '../checkers/verdict.js';
 import type { History } from '../history/operation.js';
 import { HistoryError } from '../history/pair.js';
@@ -53,7 +53,7 @@ export function checkWithoutModules(
             guarantees: claims.map(({ guarantee }) => guarantee),
             minEvidence,
             deadline,
-            ...parametersIn(Object.assign({}, ...claims)),
+            ...parametersIn(Object.assign({}, ...claims) as ParameterValues),
           }).verdict;
   } catch (error) {
     if (workload || !(error instanceof AmbiguousHistoryError || error instanceof HistoryError)) throw error;

@@ -106,7 +106,7 @@ const PLAIN_WORD = /^(?:\w[\w.+-]*)?$/;
 function isPlain(value: Value): boolean {
   if (typeof value === 'string') return PLAIN_WORD.test(value);
   if (typeof value !== 'object' || value === null) return true;
-  return Object.entries(value).every(([key, inner]) => isPlain(key) && isPlain(inner as Value));
+  return Object.entries(value).every(([key, inner]) => isPlain(key) && isPlain(inner));
 }
 
 /**
