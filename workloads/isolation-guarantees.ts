@@ -3,8 +3,8 @@ import { isolationCheckers, sessionCheckers } from '../src/checkers/isolation/ch
 /** All levels of isolation that transactions can have. */
 export const isolationGuarantees = isolationCheckers.map(({ guarantee }) => guarantee);
 
-/** These levels, and the session guarantees that transactions on lists can show. */
-export const guaranteesOfLists = [
-  ...isolationGuarantees,
-  ...sessionCheckers.map(({ guarantee }) => guarantee),
-];
+/** The session guarantees that transactions on lists and registers can show. */
+export const sessionGuarantees = sessionCheckers.map(({ guarantee }) => guarantee);
+
+/** The levels and the session guarantees together. */
+export const guaranteesOfLists = [...isolationGuarantees, ...sessionGuarantees];

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import { isolationGuarantees } from './isolation-guarantees.js';
+import { isolationGuarantees, sessionGuarantees } from './isolation-guarantees.js';
 import { mixed } from './mixed.js';
 import type { Workload } from './workload.js';
 
@@ -22,6 +22,7 @@ export const longFork: Workload<LongForkKnobs> = {
   }),
   operations: ['txn', 'inspect'],
   judges: ['convergence', ...isolationGuarantees],
+  onRequest: sessionGuarantees,
   final: [{ f: 'inspect', each: 'node' }],
   step: ({ nodeCount, keys, knobs }) => {
     const node = fc.nat({ max: nodeCount - 1 });

@@ -41,6 +41,8 @@ export interface Workload<Knobs extends object = { readonly keys: number }> {
   readonly devices?: number;
   /** Guarantees that this workload's histories can test. */
   readonly judges: readonly Guarantee[];
+  /** Further guarantees that they can test, which are checked only if a user requires or claims them. */
+  readonly onRequest?: readonly Guarantee[];
   /** Draws a client's next step: an operation, or several that belong together. */
   step(context: WorkloadContext<Knobs>): Arbitrary<StepDraft>;
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import { isolationGuarantees } from './isolation-guarantees.js';
+import { isolationGuarantees, sessionGuarantees } from './isolation-guarantees.js';
 import type { Workload } from './workload.js';
 
 type WriteSkewKnobs = { readonly keys: number };
@@ -17,6 +17,7 @@ export const writeSkew: Workload<WriteSkewKnobs> = {
   }),
   operations: ['txn', 'inspect'],
   judges: ['convergence', ...isolationGuarantees],
+  onRequest: sessionGuarantees,
   keyNames: (plain) => plain.flatMap((name) => [`${name}/alice`, `${name}/bob`]),
   final: [{ f: 'inspect', each: 'node' }],
   step: ({ nodeCount, keys }) =>

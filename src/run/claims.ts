@@ -62,7 +62,7 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalogue: Catalog
     } else if (suitsOperations(guarantee)) {
       // Liveness is tested only by a minority of nodes that stays broken to the end.
       if (guarantee === 'liveness' && !plan.faults.some(({ kind }) => kind === 'minority')) continue;
-      if (checkable.includes(guarantee)) claims.push(claim);
+      if (checkable.includes(guarantee) && !workload.onRequest?.includes(guarantee)) claims.push(claim);
       else unchecked.push(guarantee);
     }
   }

@@ -8,12 +8,12 @@ import type { Catalogue } from './catalogue.js';
 
 /** Returns the guarantees that a workload can test: those that it names, and a project's own that suit all of its operations. */
 export function guaranteesShownBy(
-  { judges, operations }: Pick<Workload, 'judges' | 'operations'>,
+  { judges, onRequest = [], operations }: Pick<Workload, 'judges' | 'onRequest' | 'operations'>,
   { checkers }: Pick<Catalogue, 'checkers'>,
 ): readonly Guarantee[] {
   const others = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee) && !judges.includes(guarantee));
   const able = others.filter((checker) => operations.every((f) => knows(checker, f)));
-  return [...judges, ...able.map(({ guarantee }) => guarantee)];
+  return [...judges, ...onRequest, ...able.map(({ guarantee }) => guarantee)];
 }
 
 /**

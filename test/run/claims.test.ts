@@ -95,6 +95,20 @@ test.each([
   ]);
 });
 
+test.each(['txn-list-append', 'txn-rw-register', 'long-fork', 'write-skew'])(
+  'session guarantees that are required of workload %s are checked for transactions',
+  async (workload) => {
+    const { verdict } = await run(builtIn, {
+      target: 'transactional',
+      workload,
+      timeLimitMs: 300,
+      require: ['session'],
+    });
+    const mapped = verdict.judgements.filter(({ promise }) => promise?.mappedFrom);
+    expect(mapped.map(({ holds }) => holds)).toEqual([true, true, true, true]);
+  },
+);
+
 test('a claim of liveness is checked under any faults', async () => {
   const { verdict } = await run(claiming('liveness'), { faults: ['kill'], timeLimitMs: 3_000 });
   expect(verdict.judgements.filter(({ promise }) => promise)).toMatchObject([{ guarantee: 'liveness' }]);

@@ -1,6 +1,6 @@
 import type { Random } from 'fast-check';
 import { z } from 'zod';
-import { guaranteesOfLists, isolationGuarantees } from '../isolation-guarantees.js';
+import { guaranteesOfLists, isolationGuarantees, sessionGuarantees } from '../isolation-guarantees.js';
 import type { Workload } from '../workload.js';
 import { drawnBy } from '../drawn-by.js';
 
@@ -37,6 +37,7 @@ const transactions = (name: string, summary: string, change: string): Workload<T
   }),
   operations: ['txn'],
   judges: change === 'append' ? guaranteesOfLists : isolationGuarantees,
+  ...(change !== 'append' && { onRequest: sessionGuarantees }),
   final: [],
   quietMs: 0,
   step: ({ client, nodeCount, keys, knobs }) =>
