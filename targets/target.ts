@@ -109,6 +109,8 @@ export interface UsualSettings {
   readonly timeLimitMs?: number;
   /** Mean pause between two faults of a kind, in milliseconds. Nodes that start slowly need a long one. */
   readonly faultIntervalMs?: number;
+  /** Regular expressions, such as `panic`; a log line that matches one fails the run. */
+  readonly failOnLog?: readonly string[];
 }
 
 /** A system under test. */

@@ -1,6 +1,7 @@
-import { type Evidence, impliedIn, thinEvidence } from '../../src/campaign/evidence.js';
+import { ACTIVITY, type Evidence, impliedIn, thinEvidence } from '../../src/campaign/evidence.js';
 import type { Tally } from '../../src/campaign/tally.js';
 import { formatCount } from '../words/quantity.js';
+import { showText } from '../words/show-value.js';
 
 const UNDER = 'operations under ';
 
@@ -27,12 +28,28 @@ export interface FaultRow {
 /** Returns the evidence for each promise, the thinnest first, and those that follow from others last. */
 export function evidenceRows({ cells }: Tally): EvidenceRow[] {
   const rows = evidenceByName(cells).flatMap((row): EvidenceRow[] => {
-    if (row.name.startsWith(UNDER)) return [];
+    if (row.name.startsWith(UNDER) || row.name.startsWith(ACTIVITY)) return [];
     const impliedBy = row.isThin ? undefined : impliedIn(cells[row.least.cell]?.evidence ?? {}, row.name);
     return [impliedBy === undefined ? row : { ...row, impliedBy }];
   });
   const rank = ({ impliedBy }: EvidenceRow): number => (impliedBy === undefined ? 0 : 1);
   return rows.sort((a, b) => rank(a) - rank(b) || a.least.met - b.least.met);
+}
+
+/** Explains why cells are unknown, a sentence each: the first unknown seed, and activity that falls short. */
+export function gapSentences(cells: Tally['cells']): string[] {
+  const hasSeveral = Object.keys(cells).length > 1;
+  return Object.entries(cells).flatMap(([cell, { firstUnknown, evidence, invalid }]) =>
+    [
+      ...(firstUnknown ? [`Seed ${firstUnknown.seed} is unknown: ${firstUnknown.why}`] : []),
+      ...Object.entries(evidence)
+        .filter(([name, { met, needed }]) => invalid === 0 && name.startsWith(ACTIVITY) && met < needed)
+        .map(
+          ([name, { met, needed }]) =>
+            `Too few ${name}: ${formatCount(met)}, but a pass needs ${formatCount(needed)}. Use fewer or shorter faults or a lower --rate, or change the thresholds (--min-success, --min-executed, --min-during-faults).`,
+        ),
+    ].map((sentence) => showText(hasSeveral ? `${cell}: ${sentence}` : sentence, 600)),
+  );
 }
 
 /** Returns the faults of a campaign, the rarest first. */

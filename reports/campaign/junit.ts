@@ -1,5 +1,6 @@
 import { type FailureTally, newFailures } from '../../src/campaign/tally.js';
 import { escapeXml } from '../words/escape-xml.js';
+import { gapSentences } from './evidence-rows.js';
 import { knownWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from './record.js';
 import { failureTitle, keptOf, leftOutWords, thinIn, toldFailure } from './words.js';
@@ -17,7 +18,11 @@ export function renderJunit(record: CampaignRecord): string {
     const failures = fresh.filter(({ cell }) => cell === name);
     const known = Object.values(tally.failures).filter((one) => one.known && one.cell === name);
     const thin = thinIn({ [name]: outcomes });
-    const doubts = [...known.map(knownFailureWords), ...doubtWords(outcomes.unknown, thin)];
+    const doubts = [
+      ...known.map(knownFailureWords),
+      ...doubtWords(outcomes.unknown, thin),
+      ...gapSentences({ [name]: outcomes }),
+    ];
     const inside =
       failures.length > 0
         ? failures.map((failure) => failureElement(keptOf(failure, kept) ?? { failure, command: '' }))

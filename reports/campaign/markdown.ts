@@ -1,7 +1,7 @@
 import { campaignVerdict, type Tally } from '../../src/campaign/tally.js';
 import { counted, formatCount, formatDuration } from '../words/quantity.js';
 import { escapeMarkdown, fenced } from '../words/escape-markdown.js';
-import { evidenceRows, faultWords } from './evidence-rows.js';
+import { evidenceRows, faultWords, gapSentences } from './evidence-rows.js';
 import { knownWords, notSeenWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from './record.js';
 import {
@@ -74,6 +74,7 @@ function evidenceLines(tally: Tally): string[] {
   const faults = faultWords(tally);
   const rows = evidenceRows(tally);
   return [
+    ...gapSentences(tally.cells).flatMap((sentence) => ['', escapeMarkdown(sentence)]),
     ...(faults === '' ? [] : ['', `Faults: ${escapeMarkdown(faults)}.`]),
     ...(rows.length === 0
       ? []

@@ -1,5 +1,5 @@
 import { campaignVerdict, type FailureTally, type Tally } from '../../src/campaign/tally.js';
-import { evidenceRows, faultWords } from './evidence-rows.js';
+import { evidenceRows, faultWords, gapSentences } from './evidence-rows.js';
 import { knownWords, notSeenWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from './record.js';
 import {
@@ -79,6 +79,8 @@ function answerLines(record: CampaignRecord, palette: Palette, width: number): s
     .slice(0, 4)
     .map(({ name, least: { met } }) => `${name} ${formatCount(met)}`);
   if (valid === true && seeds >= 3) lines.push(...indent(wrap(`${ruleOfThree(seeds)}.`, width - 4), '  '));
+  for (const sentence of gapSentences(tally.cells).slice(0, MOST_SHOWN))
+    lines.push(...indent(wrap(sentence, width - 4), '  '));
   const faults = faultWords(tally);
   const told = [
     valid === true && (besideHint(record) ?? false),

@@ -1,4 +1,5 @@
 import type { Judgement } from '../../src/checkers/verdict.js';
+import { activityWords } from './words/activity.js';
 import { answer } from './words/answer.js';
 import { escapeXml } from '../words/escape-xml.js';
 import { titleOf } from './words/guarantee-words.js';
@@ -16,12 +17,22 @@ export function renderRunJunit(run: RunRecord): string {
       : [
           `  <testcase classname="${escapeXml(run.title)}" name="promises">\n    <skipped message="${escapeXml(answer(run.verdict))}"/>\n  </testcase>`,
         ];
+  const gaps = (run.verdict.causes ?? []).filter(
+    ({ kind }) => kind === 'too-little-activity' || kind === 'recovery-not-shown',
+  );
+  if (gaps.length > 0) {
+    const message = escapeXml(gaps.map(({ text }) => text).join(' '));
+    cases.push(
+      `  <testcase classname="${escapeXml(run.title)}" name="evidence">\n    <skipped message="${message}"/>\n  </testcase>`,
+    );
+  }
+  const activity = activityWords(run.verdict.evidence).join('; ');
   const count = (holds: boolean | 'unknown'): number =>
     promised.filter((judgement) => judgement.holds === holds).length;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="${escapeXml(nameOf(run))}" tests="${cases.length}" failures="${count(false)}" skipped="${promised.length > 0 ? count('unknown') : 1}">`,
-    `  <properties><property name="verdict" value="${escapeXml(headline(run, { inFull: true, most: Infinity }))}"/></properties>`,
+    `<testsuite name="${escapeXml(nameOf(run))}" tests="${cases.length}" failures="${count(false)}" skipped="${cases.filter((text) => text.includes('<skipped ')).length}">`,
+    `  <properties><property name="verdict" value="${escapeXml(headline(run, { inFull: true, most: Infinity }))}"/>${activity && `<property name="evidence" value="${escapeXml(activity)}"/>`}</properties>`,
     ...cases,
     '</testsuite>',
     '',

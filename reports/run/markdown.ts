@@ -3,6 +3,7 @@ import { escapeMarkdown, fenced } from '../words/escape-markdown.js';
 import { titleOf } from './words/guarantee-words.js';
 import { counted, formatCount, lengthOf } from '../words/quantity.js';
 import { violatedBeside } from '../../src/checkers/violated-beside.js';
+import { behindPlanWords } from './words/activity.js';
 import { besideWords } from './words/answer.js';
 import { coverageWords } from './words/coverage.js';
 import { mostlyUnserved } from './words/mostly-unserved.js';
@@ -19,6 +20,7 @@ export function renderRunMarkdown(run: RunRecord): string {
   const told = [
     ...(mostlyUnserved(run)?.more ?? []),
     ...coverageWords(verdict),
+    behindPlanWords(verdict.evidence),
     besideWords(verdict),
     ...(valid === 'unknown' ? reasons : []),
   ].filter((sentence) => sentence !== undefined);

@@ -1,3 +1,4 @@
+import { activityWords } from './words/activity.js';
 import { chancesWords } from './words/chances.js';
 import type { Anomaly, Guarantee } from '../../src/checkers/checker.js';
 import type { Judgement } from '../../src/checkers/verdict.js';
@@ -215,6 +216,9 @@ function faultLines(page: Page): string[] {
     ...(faults.length === 0 ? [palette.dim('  no faults')] : []),
     ...otherActionLines(page),
     `  ${counted(ok + fail + info, 'operation')}: ${tally.join(', ')}`,
+    ...(run.plan
+      ? indent(wrap(activityWords(run.verdict.evidence).join(' · '), width - 4).map(palette.dim), '  ')
+      : []),
   ];
 }
 

@@ -109,6 +109,21 @@ const staleness = z.object({
     .optional(),
 });
 
+const evidence = z.object({
+  planned: count.optional().describe('Operations in the plan.'),
+  executed: count.describe('Operations of the workload that were invoked.'),
+  succeeded: count,
+  kinds: z.array(z.object({ f: z.string(), executed: count, succeeded: count, unserved: count })),
+  duringFaults: count.optional().describe('Operations that succeeded while a fault lasted.'),
+  workloadMs: ms,
+  finalOutageMs: ms.describe('Time from the last success to the last invocation of the workload.'),
+  finalReads: z.object({ attempted: count, completed: count, failedOn: z.array(z.string()) }),
+  recoveryProbes: z
+    .array(z.object({ f: z.string(), attempts: count, served: z.boolean() }))
+    .optional()
+    .describe('Retries, after the final reads, of kinds of operations that had stopped working.'),
+});
+
 /** Schema of `verdict.json`, on which other programs may rely. docs/verdicts.md explains it. */
 export const verdictSchema = z
   .object({
@@ -154,6 +169,7 @@ export const verdictSchema = z
       .describe('The strongest guarantees that hold, and the weakest that are violated.'),
     staleness: staleness.optional().describe('How stale reads were; for histories of registers.'),
     operations: z.object({ ok: count, fail: count, info: count }),
+    evidence: evidence.optional().describe('What the run did, on which a pass rests.'),
     faults: z.array(
       z.object({
         kind: z.string(),

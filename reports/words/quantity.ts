@@ -75,3 +75,6 @@ export function timeFormat(moments: readonly number[]): TimeFormat {
 
 export const times = (count: number): string =>
   count === 1 ? 'once' : count === 2 ? 'twice' : `${count} times`;
+
+/** Formats a share as a percentage, rounded down so that a shortfall never reads like its threshold: `0.8999` → `89.99%`. */
+export const formatShare = (share: number): string => `${Math.floor(share * 1e4 + 1e-6) / 100}%`;

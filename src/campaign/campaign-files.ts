@@ -90,6 +90,7 @@ const tallySchema = z.looseObject({
       invalid: count,
       evidence: z.record(z.string(), z.looseObject({ met: count, needed: count })),
       beside: counts.optional(),
+      firstUnknown: z.looseObject({ number: count, seed: z.string(), why: z.string() }).optional(),
     }),
   ),
   failures: z.record(

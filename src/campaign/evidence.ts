@@ -1,27 +1,49 @@
+import type { Cause } from '../checkers/cause.js';
 import { NOT_LOOKED_FOR } from '../checkers/checker.js';
 import { weakerThan } from '../checkers/lattice.js';
+import type { Requirements } from '../checkers/requirements.js';
+import { defaultThresholds, MIN_SAMPLE, type RunEvidence } from '../checkers/run-evidence.js';
 import type { Verdict } from '../checkers/verdict.js';
 
 /** Number of chances that a guarantee had to fail (`met`), and the number required for a verdict (`needed`). */
 export interface Evidence {
   readonly met: number;
   readonly needed: number;
+  /** Present if `needed` is a share of the seed's operations, so that it adds up like `met`. */
+  readonly isShare?: true;
 }
 
 /** Evidence by its subject: a guarantee, or operations under a kind of fault. */
 export type EvidenceByName = Readonly<Record<string, Evidence>>;
+
+/** What one seed contributes to a campaign. */
+export interface SeedOutcome {
+  readonly valid: boolean | 'unknown';
+  readonly evidence: EvidenceByName;
+  /** The reason why the seed is unknown. */
+  readonly why?: string;
+}
+
+/** Gaps in the evidence of a seed that other seeds can fill. */
+const POOLED_CAUSES: ReadonlySet<Cause['kind']> = new Set([
+  'too-little-evidence',
+  'too-little-activity',
+  'unmet-fault',
+] as const);
 
 /**
  * Returns the outcome of one seed. Thin evidence alone does not make it `unknown`: one seed may have too little where all
  * seeds together have enough, so the campaign adds it up.
  */
 export function seedOutcome(
-  { valid, judgements, faults, causes }: Verdict,
+  verdict: Verdict,
   minEvidence: number,
-): { readonly valid: boolean | 'unknown'; readonly evidence: EvidenceByName } {
+  thresholds: Requirements = {},
+): SeedOutcome {
+  const { valid, judgements, faults, causes } = verdict;
   const needed = Math.max(1, minEvidence);
   const judged = judgements.filter(({ promise, evidence }) => promise && evidence.what !== NOT_LOOKED_FOR);
-  const evidence: Record<string, Evidence> = {};
+  const evidence: Record<string, Evidence> = verdict.evidence ? activityOf(verdict.evidence, thresholds) : {};
   for (const { guarantee, evidence: own, impliedBy } of judged) {
     // Evidence for another promise is counted there, not twice.
     const isElsewhere = judged.some((one) => one.guarantee === impliedBy);
@@ -29,17 +51,58 @@ export function seedOutcome(
   }
   for (const { kind, operations } of faults)
     evidence[`operations under ${kind}`] = { met: operations, needed: 1 };
-  const isDoubtful = judged.some((one) => one.holds === 'unknown' && one.evidence.chances >= needed);
-  if (valid === false || causes.some(({ kind }) => kind === 'unsupported')) return { valid, evidence };
-  return { valid: isDoubtful || judged.length === 0 ? 'unknown' : true, evidence };
+  const undecided = judged.find(
+    ({ holds, evidence: own, facts }) =>
+      holds === 'unknown' && (own.chances >= needed || facts?.['undecidedAnomalies'] !== undefined),
+  );
+  if (valid === false) return { valid, evidence };
+  const cause = causes.find(({ kind }) => !POOLED_CAUSES.has(kind));
+  if (!cause && !undecided && judged.length > 0) return { valid: true, evidence };
+  const why = cause?.text ?? undecided?.why;
+  return { valid: 'unknown', evidence, ...(why !== undefined && { why }) };
+}
+
+/** Beginning of the names of evidence about activity, as opposed to guarantees and faults. */
+export const ACTIVITY = 'operations that ';
+
+/** Returns the activity of a seed with what the thresholds ask of it. */
+function activityOf(
+  { planned = 0, executed, succeeded, kinds, duringFaults }: RunEvidence,
+  thresholds: Requirements,
+): Record<string, Evidence> {
+  const {
+    minSuccess = defaultThresholds.minSuccess,
+    minExecuted = defaultThresholds.minExecuted,
+    minDuringFaults = defaultThresholds.minDuringFaults,
+  } = thresholds;
+  // Whole numbers add up to the same sum in any order.
+  const share = (met: number, minimum: number, all: number): Evidence => ({
+    met,
+    needed: all < MIN_SAMPLE ? 0 : Math.ceil(minimum * all),
+    isShare: true,
+  });
+  const evidence: Record<string, Evidence> = {
+    [`${ACTIVITY}succeeded`]: share(succeeded, minSuccess, executed),
+    [`${ACTIVITY}were executed`]: share(executed, minExecuted, planned),
+  };
+  for (const kind of kinds) {
+    const needed = minSuccess > 0 && kind.unserved >= MIN_SAMPLE ? 1 : 0;
+    evidence[`${ACTIVITY}succeeded (${kind.f})`] = { met: kind.succeeded, needed };
+  }
+  if (duringFaults !== undefined) {
+    evidence[`${ACTIVITY}succeeded during faults`] = { met: duringFaults, needed: minDuringFaults };
+  }
+  return evidence;
 }
 
 /** Adds up the evidence of two parts of a campaign. */
 export function summedEvidence(one: EvidenceByName, other: EvidenceByName): EvidenceByName {
   const sum: Record<string, Evidence> = { ...one };
-  for (const [name, { met, needed }] of Object.entries(other)) {
-    const known = sum[name];
-    sum[name] = { met: (known?.met ?? 0) + met, needed: Math.max(known?.needed ?? 0, needed) };
+  for (const [name, { met, needed, isShare }] of Object.entries(other)) {
+    const known = sum[name] ?? { met: 0, needed: 0 };
+    sum[name] = isShare
+      ? { met: known.met + met, needed: known.needed + needed, isShare }
+      : { met: known.met + met, needed: Math.max(known.needed, needed) };
   }
   return sum;
 }

@@ -1,3 +1,4 @@
+import { requirementsIn } from '../checkers/requirements.js';
 import type { Plan } from '../plan/plan.js';
 import { builtIn, type Catalogue } from '../run/catalogue.js';
 import { drawPlan } from '../run/draw-plan.js';
@@ -50,6 +51,7 @@ export function originOf(plan: Plan, catalogue: Catalogue = builtIn): Origin | u
     quietMs,
     minEvidence,
     ...(containerMemoryMb !== undefined && { containerMemoryMb }),
+    ...requirementsIn(plan),
     ...(required && { require: required }),
     ...(plan.allowUnchecked && { allowUnchecked: plan.allowUnchecked }),
   };

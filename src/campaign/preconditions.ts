@@ -38,7 +38,7 @@ export function preconditionsOf(
   const keepsConfiguration = memoized((plan): boolean => {
     if (configurationOf(plan) === configurationOf(original)) return true;
     // The user required the guarantee of this configuration. Nothing says that another one should provide it.
-    if (original.required?.includes(guarantee)) return false;
+    if (original.required?.includes(guarantee) || guarantee === 'availability') return false;
     if (fixedOptions.some((name) => plan.options[name] !== original.options[name])) return false;
     if (target.refusal?.(optionsOf(plan), plan.nodes, orders, operations) !== undefined) return false;
     const kept = claimsOf(plan);
@@ -70,8 +70,14 @@ export function preconditionsOf(
     }
   };
 
+  // Availability is a share of this load. Without the operations that succeed, any system would fall short.
+  const loadOf = ({ timeLimitMs, clients }: Plan): string =>
+    JSON.stringify([timeLimitMs, clients.map(({ operations: own }) => own.map(({ node, f }) => [node, f]))]);
+  const load = guarantee === 'availability' ? loadOf(original) : undefined;
+
   const maxConflicts = scheduleConflicts(original, catalogue);
   return (plan) =>
+    (load === undefined || loadOf(plan) === load) &&
     keepsConfiguration(plan) &&
     scheduleConflicts(plan, catalogue) <= maxConflicts &&
     (configurationOf(plan) === configurationOf(original) ||

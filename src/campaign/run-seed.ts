@@ -59,7 +59,7 @@ export function seedReport(
       .filter(({ valid, kind }) => valid === false && kind !== 'violation')
       .map(({ text }) => text),
   ];
-  const { valid, evidence } = seedOutcome(verdict, plan.minEvidence);
+  const { valid, evidence, why } = seedOutcome(verdict, plan.minEvidence, plan);
   const beside = violatedBeside(verdict).map(({ guarantee }) => guarantee);
   return {
     number,
@@ -70,6 +70,7 @@ export function seedReport(
     failures: failuresOf(verdict, history),
     ...(beside.length > 0 && { beside }),
     evidence,
+    ...(why !== undefined && { whyUnknown: why }),
     ...(crash !== undefined && { crash }),
     ...(otherCrashes.length > 0 && { otherCrashes }),
     operations: history.operations.length,

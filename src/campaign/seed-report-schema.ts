@@ -13,6 +13,7 @@ export const seedReportSchema = z.looseObject({
   failures: z.array(failureSchema),
   crash: z.string().optional(),
   otherCrashes: z.array(z.string()).optional(),
+  whyUnknown: z.string().optional(),
   evidence: z.record(z.string(), z.looseObject({ met: count, needed: count })),
   operations: count,
   simulatedMs: count,

@@ -34,6 +34,8 @@ export interface SeedReport {
   readonly replicaError?: string;
   /** Further crashes in the same run, so that a known crash does not hide them. */
   readonly otherCrashes?: readonly string[];
+  /** The reason why the seed is unknown, if it is. */
+  readonly whyUnknown?: string;
   /** The simulation's rolling hash over everything that happened; absent after a crash. */
   readonly hash?: string;
   /** Evidence for the promised guarantees and for faults, which the campaign adds up. */

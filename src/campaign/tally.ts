@@ -15,6 +15,8 @@ export interface Outcomes {
    * judged by these.
    */
   readonly beside?: Readonly<Record<string, number>>;
+  /** The unknown seed with the lowest number, and why it is unknown. */
+  readonly firstUnknown?: { readonly number: number; readonly seed: string; readonly why: string };
 }
 
 /** A kind of failure or crash, and the seeds that showed it. It is marked as known if it is in all of them. */
@@ -75,6 +77,7 @@ export function withReport(tally: Tally, report: SeedReport, known?: KnownFailur
     return { ...all, canaries: { planted: planted + 1, reported: reported + (valid === false ? 1 : 0) } };
   }
   const outcome = valid === 'unknown' ? 'unknown' : valid ? 'valid' : 'invalid';
+  const { number, seed, whyUnknown: why } = report;
   const before = outcomesOf(tally.cells, cell);
   return {
     ...all,
@@ -85,6 +88,7 @@ export function withReport(tally: Tally, report: SeedReport, known?: KnownFailur
         [outcome]: before[outcome] + 1,
         evidence: summedEvidence(before.evidence, report.evidence),
         ...besideOf(before.beside, Object.fromEntries((report.beside ?? []).map((name) => [name, 1]))),
+        ...earlierUnknown(before.firstUnknown, why === undefined ? undefined : { number, seed, why }),
       },
     },
     failures: mergedFailures(tally.failures, failuresIn(report, known)),
@@ -111,7 +115,9 @@ function outcomesOf(cells: Tally['cells'], name: string): Outcomes {
 /** Merges the tallies of two parts of a campaign. */
 export function merged(one: Tally, other: Tally): Tally {
   const cells = { ...one.cells };
-  for (const [name, { valid, unknown, invalid, evidence, beside }] of Object.entries(other.cells)) {
+  for (const [name, { valid, unknown, invalid, evidence, beside, firstUnknown }] of Object.entries(
+    other.cells,
+  )) {
     const known = outcomesOf(cells, name);
     cells[name] = {
       valid: known.valid + valid,
@@ -119,6 +125,7 @@ export function merged(one: Tally, other: Tally): Tally {
       invalid: known.invalid + invalid,
       evidence: summedEvidence(known.evidence, evidence),
       ...besideOf(known.beside, beside),
+      ...earlierUnknown(known.firstUnknown, firstUnknown),
     };
   }
   return {
@@ -233,6 +240,14 @@ function least(one: KeptSeed, other: KeptSeed, by: 'operations' | 'simulatedMs')
 function besideOf(one: Outcomes['beside'] = {}, other: Outcomes['beside'] = {}): Pick<Outcomes, 'beside'> {
   const beside = added(one, other);
   return Object.keys(beside).length > 0 ? { beside } : {};
+}
+
+function earlierUnknown(
+  a: Outcomes['firstUnknown'],
+  b: Outcomes['firstUnknown'],
+): Pick<Outcomes, 'firstUnknown'> {
+  const firstUnknown = !a || (b && b.number < a.number) ? b : a;
+  return firstUnknown ? { firstUnknown } : {};
 }
 
 function added(

@@ -25,6 +25,10 @@ type Gap =
   | { readonly kind: 'undecided'; readonly guarantee: Guarantee }
   /** The run needs modules that only its plan names, so they were not loaded. */
   | { readonly kind: 'not-loaded' }
+  /** Too few operations were executed or succeeded; `Verdict.evidence` has the numbers. */
+  | { readonly kind: 'too-little-activity' }
+  /** After all faults had healed, final reads did not complete, or a kind of operation was still not served. */
+  | { readonly kind: 'recovery-not-shown' }
   /** No guarantee was checked at all. */
   | { readonly kind: 'nothing-checked' }
   /** A kind of fault was planned, but no operation overlapped one. */

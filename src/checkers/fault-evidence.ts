@@ -37,7 +37,7 @@ export function faultEvidence(
 }
 
 /** Returns a function that says whether an interval overlaps one of the windows. */
-function overlapWith(windows: readonly FaultWindow[]): (from: number, to: number) => boolean {
+export function overlapWith(windows: readonly FaultWindow[]): (from: number, to: number) => boolean {
   const sorted = [...windows].sort((a, b) => a.from - b.from);
   /** The latest end among the windows up to each index. */
   const ends: number[] = [];

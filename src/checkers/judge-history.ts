@@ -12,6 +12,7 @@ import { everywhere, isToldByValue, type Means, meansFor, meansFrom } from './me
 import { hasNullReads, type NullReads, withEmptyReads, withoutNullReads } from './null-reads.js';
 import { withReadsTogether } from './read-together.js';
 import { guaranteesNamed, isDetermined, parametersIn, type ParameterValues } from './registry.js';
+import type { Requirements } from './requirements.js';
 import { withOwnLocks } from './subjects/named-locks.js';
 import { subjectNamed, subjectOf, whyUnrecognised } from './subjects/recognise.js';
 import type { Subject } from './subjects/subject.js';
@@ -19,7 +20,10 @@ import type { Verdict } from './verdict.js';
 import { withdraw } from './withdraw.js';
 
 /** Known facts about a history, and the guarantees by which it is judged. */
-export interface HistoryOptions extends ParameterValues {
+export interface HistoryOptions
+  extends
+    ParameterValues,
+    Pick<Requirements, 'minSuccess' | 'minRecovery' | 'minDuringFaults' | 'maxOutageMs'> {
   /** Guarantees or groups to check; one that does not apply to the data type is mapped to its counterpart. Default: all that such a history can show. */
   readonly guarantees?: readonly Guarantee[] | undefined;
   /** Name of the history's subject, one of `subjects`. Default: recognised by its operations. */

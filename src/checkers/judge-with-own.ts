@@ -1,5 +1,6 @@
 import type { History } from '../history/operation.js';
 import { type GivenEvent, pair } from '../history/pair.js';
+import { availability } from './availability.js';
 import type { Checker } from './checker.js';
 import { checkInTime } from './deadline.js';
 import { operationsBeside } from './define-checker.js';
@@ -7,6 +8,7 @@ import { joinVerdicts } from './join-verdicts.js';
 import { judgePromises } from './judge.js';
 import { type HistoryOptions, judgeHistory, type JudgedHistory } from './judge-history.js';
 import { checkers as builtInCheckers, guaranteesNamed, isBuiltIn } from './registry.js';
+import { withEvidence } from './run-evidence.js';
 import type { Verdict } from './verdict.js';
 
 /** A history, or its events. */
@@ -37,12 +39,13 @@ export function judgeWithOwn(
   const own = checkers.filter(
     ({ guarantee }) => !isBuiltIn(guarantee) && (guarantees?.includes(guarantee) ?? true),
   );
-  return judgeBeside(
+  const { history, verdict } = judgeBeside(
     own,
     given,
     options,
     (checker) => guarantees !== undefined || hasChances(checker, given, options),
   );
+  return { history, verdict: withRequirements(verdict, history, options) };
 }
 
 /** Options for `judge`. */
@@ -58,7 +61,25 @@ export interface JudgingOptions extends HistoryOptions {
  */
 export function judge(given: Judged, { checkers = [], ...options }: JudgingOptions = {}): Verdict {
   const own = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee));
-  return judgeBeside(own, historyOf(given), options).verdict;
+  const { history, verdict } = judgeBeside(own, historyOf(given), options);
+  return withRequirements(verdict, history, options);
+}
+
+/** Adds to the verdict on a history without a plan what holds for every data type: a required availability, and the evidence. */
+export function withRequirements(verdict: Verdict, history: History, options: HistoryOptions): Verdict {
+  const { guarantee } = availability;
+  const { minAvailability } = options;
+  if (minAvailability === undefined || verdict.judgements.some((result) => result.guarantee === guarantee)) {
+    return withEvidence(verdict, history, options);
+  }
+  const available = judgePromises(history, {
+    promises: [{ guarantee, because: 'asked for', minAvailability }],
+    guarantees: [guarantee],
+    asked: true,
+    minEvidence: 1,
+    maxAnomalies: 1,
+  });
+  return withEvidence(joinVerdicts(verdict, available), history, options);
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
 import { isFromElsewhere } from '../history/import/nemesis/faults.js';
 import type { FaultWindow, History, Operation } from '../history/operation.js';
+import { unconditionalOperations } from '../history/served.js';
 import type { Anomaly } from './checker.js';
 import { defineChecker } from './define-checker.js';
 import { say, strong } from '../../reports/words/sentence.js';
@@ -17,18 +18,6 @@ const NS_PER_MS = 1e6;
 export const RECOVERY_MS = 2_000;
 /** Maximum time, in milliseconds, within which a client that repeats a request must succeed. */
 const BOUND_MS = 2_000;
-
-/** Operations that have no reason to fail. A compare-and-set may fail, but a read may not. */
-const neverRefused: ReadonlySet<string> = new Set([
-  'read',
-  'write',
-  'multi-read',
-  'inspect',
-  'add',
-  'increment',
-  'append',
-  'insert',
-]);
 
 /** The kind of fault during which only a quorum works. */
 const MINORITY = 'minority';
@@ -135,7 +124,7 @@ function stuck(asked: readonly Operation[], endedAt: number): Anomaly[] {
 }
 
 function succeeded({ type, f }: Operation): boolean {
-  return type === 'ok' || (type === 'fail' && !neverRefused.has(f));
+  return type === 'ok' || (type === 'fail' && !unconditionalOperations.has(f));
 }
 
 function stuckOperation({ index, key, node }: Operation, attempts: number, waitedMs: number): Anomaly {

@@ -6,7 +6,7 @@ export interface Parameter {
   /** The option of the command line, with its placeholder. */
   readonly option: string;
   /** Notation of its value on the command line; absent if the option has no value. */
-  readonly notation?: 'count' | 'whole' | 'duration';
+  readonly notation?: 'count' | 'whole' | 'share' | 'duration';
   /** Description for `--help`. */
   readonly help: string;
   /** True if the guarantee can be judged without it. Otherwise one of the guarantee's parameters must be given. */

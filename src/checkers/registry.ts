@@ -1,6 +1,7 @@
 import type { AnomalyWords } from '../../reports/words/telling.js';
 import type { History } from '../history/operation.js';
 import { findNamed } from '../named.js';
+import { availability } from './availability.js';
 import { causalConsistency } from './causal/causal-consistency.js';
 import { causalConvergence } from './causal/causal-convergence.js';
 import { causalMemory } from './causal/causal-memory.js';
@@ -8,6 +9,7 @@ import { pram } from './causal/pram.js';
 import { sequentialConsistency } from './causal/sequential-consistency.js';
 import { monotonicWrites, writesFollowReads } from './causal/session-writes.js';
 import type { AnomalyKind, Checker, Guarantee } from './checker.js';
+import { cleanLogs } from './clean-logs.js';
 import type { DefinedChecker } from './define-checker.js';
 import { eventualVisibility } from './collections/eventual-visibility.js';
 import { intentionPreservation } from './collections/intention-preservation.js';
@@ -66,6 +68,8 @@ export const checkers = [
   convergence,
   strongEventualConsistency,
   liveness,
+  availability,
+  cleanLogs,
   terryReadYourWrites,
   terryMonotonicReads,
   terryMonotonicWrites,

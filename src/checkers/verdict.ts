@@ -3,6 +3,7 @@ import type { Cause } from './cause.js';
 import type { CheckResult, Guarantee } from './checker.js';
 import type { Lattice } from './lattice.js';
 import type { ParameterValues } from './registry.js';
+import type { RunEvidence } from './run-evidence.js';
 import type { Staleness } from './staleness/measure-staleness.js';
 
 /** A guarantee that a target claims under its options, or that a run requires, with the guarantee's parameters. */
@@ -77,5 +78,7 @@ export interface Verdict {
   /** Staleness of the reads; only for histories of registers. */
   readonly staleness?: Staleness;
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** What the run did, on which a pass rests; absent in verdicts of earlier versions. */
+  readonly evidence?: RunEvidence;
   readonly faults: readonly FaultEvidence[];
 }

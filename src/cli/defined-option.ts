@@ -6,8 +6,10 @@ import {
   parseCounts,
   parseDuration,
   parseList,
+  parsePattern,
   parsePositive,
   parsePositiveCount,
+  parseShare,
 } from './parse-values.js';
 
 const parsers: { readonly [notation in Notation]: (text: string, before: never) => unknown } = {
@@ -17,6 +19,8 @@ const parsers: { readonly [notation in Notation]: (text: string, before: never) 
   count: parsePositiveCount,
   counts: parseCounts,
   duration: parseDuration,
+  share: parseShare,
+  patterns: parsePattern,
   list: parseList,
   assignment: parseAssignment,
 };

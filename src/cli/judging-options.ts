@@ -11,6 +11,8 @@ import {
   parametersIn,
   type ParameterValues,
 } from '../checkers/registry.js';
+import type { Requirements } from '../checkers/requirements.js';
+import { thresholdOptions } from '../checkers/run-evidence.js';
 import { subjects } from '../checkers/subjects/subjects.js';
 import type { History } from '../history/operation.js';
 import { shellWord } from '../../reports/words/shell-word.js';
@@ -36,6 +38,10 @@ export function withJudging(name: string) {
     command.addOption(
       new DefinedOption(parameter.name, parameter, `${parameter.help} (for ${parameter.guarantee})`),
     );
+  for (const [field, threshold] of Object.entries(thresholdOptions))
+    command.addOption(
+      new DefinedOption(field, threshold, `${threshold.help} (default: ${threshold.usually})`),
+    );
   return command
     .option(
       '--min-evidence <count>',
@@ -59,7 +65,9 @@ export function withJudging(name: string) {
 }
 
 /** Values of the options for judging a history. */
-export type GivenJudging = ReturnType<ReturnType<typeof withJudging>['opts']> & ParameterValues;
+export type GivenJudging = ReturnType<ReturnType<typeof withJudging>['opts']> &
+  ParameterValues &
+  Requirements;
 
 /**
  * Returns the options for judging a history, from the command line and the project's config file.
@@ -75,6 +83,10 @@ export async function judgingOptions({
   initial,
   preloaded,
   nullReads,
+  minSuccess,
+  minRecovery,
+  minDuringFaults,
+  maxOutageMs,
   ...given
 }: GivenJudging): Promise<OwnHistoryOptions> {
   const { require: names, checkers } = await checkersFor({ require: asked, load, config });
@@ -87,6 +99,10 @@ export async function judgingOptions({
     preloaded,
     nullReads,
     minEvidence,
+    minSuccess,
+    minRecovery,
+    minDuringFaults,
+    maxOutageMs,
     ...parametersIn(given),
   };
 }

@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Frequency } from '../campaign/regression.js';
+import { patternProblem } from '../checkers/requirements.js';
 import type { Value } from '../history/event.js';
 import { parseJson } from '../history/parse-json.js';
 
@@ -17,6 +18,23 @@ export function parsePositive(text: string): number {
   const number = Number(text);
   if (!(number > 0) || !Number.isFinite(number)) throw new InvalidArgumentError('Expected a number above 0.');
   return number;
+}
+
+/** Reads `0.9` or `90%` as a number from 0 to 1. */
+export function parseShare(text: string): number {
+  const [, digits, percent] = /^(\d+(?:\.\d+)?(?:e-\d+)?|\.\d+)(%?)$/.exec(text.trim()) ?? [];
+  // Dividing by 100 would turn 99.9% into 0.9990000000000001.
+  const share = Number(percent ? `${digits}e-2` : digits);
+  if (!(share <= 1)) throw new InvalidArgumentError('Expected a share from 0 to 1, such as 0.9 or 90%.');
+  return share;
+}
+
+/** Reads a regular expression, adding to the ones before. */
+export function parsePattern(text: string, before: readonly string[] = []): string[] {
+  const problem = patternProblem(text);
+  if (problem !== undefined)
+    throw new InvalidArgumentError(`Expected a regular expression for log lines, but ${problem}.`);
+  return [...before, text];
 }
 
 /** Reads a whole number from 0. */

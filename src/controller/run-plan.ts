@@ -8,6 +8,7 @@ import { askQuorum, type QuorumQuestions } from './ask-quorum.js';
 import { type PolledTarget, runFinalPhase } from './final-phase.js';
 import { Nemesis } from './nemesis.js';
 import { PlanClock } from './plan-clock.js';
+import { RecoveryProber } from './probe-recovery.js';
 import { Recorder } from './recorder.js';
 import { Session } from './session.js';
 
@@ -48,7 +49,14 @@ export interface RunPlanOptions {
 export async function runPlan(options: RunPlanOptions): Promise<void> {
   const { plan, cluster, target, faults = builtInFaults, onEvent, onProgress, untilMs, signal } = options;
   const beganAt = cluster.now();
-  const recorder = new Recorder(() => cluster.now() - beganAt, onEvent);
+  const prober = new RecoveryProber(plan);
+  const recorder = new Recorder(
+    () => cluster.now() - beganAt,
+    (event) => {
+      prober.observe(event);
+      onEvent(event);
+    },
+  );
   const clock = new PlanClock(cluster, plan.inStep ?? false);
   const nemesis = new Nemesis(cluster, clock, recorder, faults);
   cluster.onCrash((node, why) => nemesis.crashed(node, why));
@@ -67,12 +75,15 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
       nemesis.start(plan.faults, (fault, heal) => askQuorum(questions, fault, heal));
       driveClients(plan, cluster, clock, target, recorder, () => {
         phase = 'healing';
+        prober.stopWatching();
         nemesis.whenAllHealed(() =>
           nemesis.whenAllJoined(() => {
             phase = 'quiet';
             cluster.after(plan.quietMs, () => {
               phase = 'final reads';
-              runFinalPhase({ plan, cluster, target, recorder, openSession }, finish);
+              runFinalPhase({ plan, cluster, target, recorder, openSession }, () =>
+                prober.probe(cluster, connectTo(plan, cluster, target), recorder, finish),
+              );
             });
           }),
         );

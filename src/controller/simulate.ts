@@ -6,6 +6,7 @@ import type { Plan } from '../plan/plan.js';
 import type { KnownFaults } from '../nemesis/fault.js';
 import type { Target } from '../../targets/target.js';
 import type { PolledTarget } from './final-phase.js';
+import { scannerFor } from './log-scanner.js';
 import { runPlan, type Progress } from './run-plan.js';
 
 /** The result of a simulated run. */
@@ -42,8 +43,15 @@ export async function simulate(
   const events: HistoryEvent[] = [];
   const revealed: Revelation[] = [];
   const probes = new Map((target.probes ?? []).map((name) => [name, 0]));
+  const scanner = scannerFor(plan.failOnLog);
   const cluster = new Simulation(plan, target.start, {
     ...options,
+    ...(scanner && {
+      onLog(node, atMs, text) {
+        scanner.add(node, text);
+        options.onLog?.(node, atMs, text);
+      },
+    }),
     onProbe(name) {
       const count = probes.get(name) ?? (target.probes ? undefined : 0);
       if (count === undefined) {
@@ -59,19 +67,21 @@ export async function simulate(
     },
   });
   await cluster.start();
+  const record = (event: HistoryEvent): void => {
+    events.push(event);
+    onEvent?.(event);
+  };
   await runPlan({
     plan,
     cluster,
     target,
-    onEvent: (event) => {
-      events.push(event);
-      onEvent?.(event);
-    },
+    onEvent: record,
     untilMs,
     ...(faults && { faults }),
     ...(onProgress && { onProgress }),
     ...(signal && { signal }),
   });
+  if (scanner) record(scanner.eventAfter(events.at(-1)));
   return {
     events,
     revealed,

@@ -37,6 +37,12 @@ export const PROTOCOL_BREACH = 'protocol-breach';
 /** Kind under which the nemesis records that a node did not work together with the others after all had healed. */
 export const NOT_JOINED = 'not-joined';
 
+/** `f` of the nemesis event whose value is a `RecoveryProbe`. */
+export const RECOVERY_PROBE = 'recovery-probe';
+
+/** `f` of the nemesis event whose value is a `LogScan`. */
+export const LOG_SCAN = 'log-scan';
+
 /** `OperationError.kind` of an answer that violates the protocol. Its text says what was expected and what came. */
 export const MALFORMED_ANSWER = 'malformed-answer';
 

@@ -84,12 +84,30 @@ export interface Notations {
   readonly names: ReadonlyMap<string, string>;
 }
 
+/** The outcome of retrying, after the final reads, a kind of operation that had stopped working. */
+export type RecoveryProbe = { readonly f: string; readonly attempts: number; readonly served: boolean };
+
+/** The lines of one node's log that match one forbidden pattern: the first of them, and their number. */
+export type LogMatch = {
+  readonly node: string;
+  readonly pattern: string;
+  readonly line: string;
+  readonly count: number;
+};
+
+/** The result of searching the nodes' logs for forbidden patterns. `lines` counts all that were searched. */
+export type LogScan = { readonly lines: number; readonly matches: readonly LogMatch[] };
+
 /** A recorded run, ready to be judged. Operations are in order of invocation. */
 export interface History {
   readonly operations: readonly Operation[];
   readonly faults: readonly FaultWindow[];
   /** Present if faults could not be injected or healed. */
   readonly failedFaults?: readonly FailedFault[];
+  /** Present if kinds of operations had stopped working and were retried after the final reads. */
+  readonly recoveryProbes?: readonly RecoveryProbe[];
+  /** Present if the nodes' logs were searched for forbidden patterns. */
+  readonly logScan?: LogScan;
   /** Present if another tool's nemesis had actions that do not count as faults. */
   readonly otherActions?: readonly OtherAction[];
   /**

@@ -1,8 +1,15 @@
-import { type HistoryEvent, NEMESIS, type OperationError, type Value } from './event.js';
+import {
+  type HistoryEvent,
+  LOG_SCAN,
+  NEMESIS,
+  type OperationError,
+  RECOVERY_PROBE,
+  type Value,
+} from './event.js';
 import { eventOf } from './event-of.js';
 import { HistoryError, TimeOrderError } from './history-error.js';
 import { faultsOfNemesis } from './import/nemesis/faults.js';
-import type { FailedFault, History, Operation } from './operation.js';
+import type { FailedFault, History, LogMatch, LogScan, Operation, RecoveryProbe } from './operation.js';
 import { describePlace, placeOf } from './source-place.js';
 import { isLogTransaction } from './steps.js';
 
@@ -43,6 +50,8 @@ export class HistoryBuilder {
   readonly #open = new Map<number, Completed | typeof RETIRED | undefined>();
   readonly #windows = new Map<string, OpenWindow>();
   readonly #failedFaults: FailedFault[] = [];
+  readonly #recoveryProbes: RecoveryProbe[] = [];
+  #logScan: LogScan | undefined;
   /** Events of another tool's nemesis. */
   readonly #foreign: HistoryEvent[] = [];
   #events = 0;
@@ -82,6 +91,8 @@ export class HistoryBuilder {
       operations: this.#operations,
       faults: [...this.#windows.values(), ...faults],
       ...(this.#failedFaults.length > 0 && { failedFaults: this.#failedFaults }),
+      ...(this.#recoveryProbes.length > 0 && { recoveryProbes: this.#recoveryProbes }),
+      ...(this.#logScan && { logScan: this.#logScan }),
       ...(others.length > 0 && { otherActions: others }),
       ...(this.#isUntimed && { isUntimed: true }),
       endedAt: this.#endedAt,
@@ -180,6 +191,8 @@ export class HistoryBuilder {
         `expected events of the nemesis to be info, but this one is ${type}.`,
       );
     }
+    if (f === RECOVERY_PROBE && isRecoveryProbe(value)) return void this.#recoveryProbes.push(value);
+    if (f === LOG_SCAN && isLogScan(value)) return void (this.#logScan = value);
     const { id, kind, done } = (value ?? {}) as { readonly [name: string]: Value };
     if ((f !== 'inject' && f !== 'heal') || typeof id !== 'string' || typeof kind !== 'string') {
       this.#foreign.push(event);
@@ -191,6 +204,24 @@ export class HistoryBuilder {
     else if (f === 'inject' && !window) this.#windows.set(id, { id, kind, value, from: time, to: Infinity });
     else if (f === 'heal' && window) window.to = time;
   }
+}
+
+/** Returns whether a value is an object whose fields have these types. */
+const hasFields = (value: Value, types: Readonly<Record<string, string>>): boolean =>
+  Object.entries(types).every(
+    ([name, type]) => typeof (value as Record<string, Value> | null)?.[name] === type,
+  );
+
+const isRecoveryProbe = (value: Value): value is RecoveryProbe =>
+  hasFields(value, { f: 'string', attempts: 'number', served: 'boolean' });
+
+const isLogMatch = (value: Value): value is LogMatch =>
+  hasFields(value, { node: 'string', pattern: 'string', line: 'string', count: 'number' });
+
+function isLogScan(value: Value): value is LogScan {
+  if (!hasFields(value, { lines: 'number' })) return false;
+  const { matches } = value as { readonly matches?: Value };
+  return Array.isArray(matches) && matches.every(isLogMatch);
 }
 
 /**

@@ -1,4 +1,5 @@
 import fc, { type Arbitrary } from 'fast-check';
+import { requirementsIn } from '../checkers/requirements.js';
 import type { Value } from '../history/event.js';
 import type { Fault, KnownFaults } from '../nemesis/fault.js';
 import { builtInFaults } from '../nemesis/registry.js';
@@ -214,6 +215,7 @@ export function generatePlan(request: PlanRequest): Plan {
     ...(request.image !== undefined && { image: request.image }),
     ...(request.targetVersion !== undefined && { targetVersion: request.targetVersion }),
     minEvidence: request.minEvidence,
+    ...requirementsIn(request),
     ...(request.required && { required: request.required }),
     ...(request.allowUnchecked && { allowUnchecked: request.allowUnchecked }),
     keys: request.keys,

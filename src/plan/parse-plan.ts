@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { parseJson } from '../history/parse-json.js';
 import type { Checker } from '../checkers/checker.js';
 import { guarantees } from '../checkers/registry.js';
+import { requirementSchemas } from '../checkers/requirements.js';
 import { differentFileNamesSchema, fileNameSchema } from '../file-name.js';
 import type { KnownFaults } from '../nemesis/fault.js';
 import { builtInFaults } from '../nemesis/registry.js';
@@ -69,6 +70,7 @@ const schema = z
       .regex(/^\w[\w.+-]*$/)
       .optional(),
     minEvidence: z.int().nonnegative(),
+    ...requirementSchemas,
     required: z.array(z.string()).optional(),
     allowUnchecked: z.array(z.string()).optional(),
     keys: z.array(z.string()),

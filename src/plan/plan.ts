@@ -1,4 +1,5 @@
 import type { Guarantee } from '../checkers/checker.js';
+import type { Requirements } from '../checkers/requirements.js';
 import type { Value } from '../history/event.js';
 import type { Places } from './places.js';
 
@@ -104,7 +105,7 @@ export interface PlanSettings {
 }
 
 /** Everything random about a run, decided before it starts. */
-export interface Plan {
+export interface Plan extends Requirements {
   readonly version: 1;
   readonly seed: string;
   readonly target: string;

@@ -3,6 +3,9 @@ import { OPERATIONS_BEGIN } from '../cluster/real-time.js';
 const note = /^--- (.*) at (\d+(?:\.\d+)?) ms$/;
 const said = /^(\d+(?:\.\d+)?) (.*)$/s;
 
+/** Returns whether the controller wrote a line of a real node's log, and not the node. */
+export const isControllerNote = (line: string): boolean => note.test(line);
+
 /** Returns the time at which operations began, if the line is the controller's note of it. */
 export function beginningIn(line: string): number | undefined {
   const [, what, ms] = note.exec(line) ?? [];

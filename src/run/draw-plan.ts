@@ -3,6 +3,7 @@ import type { Settling, Target } from '../../targets/target.js';
 import { userName } from '../../workloads/users.js';
 import type { Workload } from '../../workloads/workload.js';
 import { guaranteesNamed } from '../checkers/registry.js';
+import { requirementsIn } from '../checkers/requirements.js';
 import type { ClusterKind } from '../cluster/cluster.js';
 import { findNamed } from '../named.js';
 import { generatePlan } from '../plan/generate-plan.js';
@@ -179,6 +180,7 @@ export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn):
     ...(settings.image !== undefined && { image: settings.image }),
     ...(settings.targetVersion !== undefined && { targetVersion: settings.targetVersion }),
     minEvidence: settings.minEvidence,
+    ...requirementsIn(settings),
     ...(required.length > 0 && { required }),
     ...(allowUnchecked.length > 0 && { allowUnchecked }),
     keys,

@@ -2,7 +2,9 @@ import type { ClusterKind } from '../cluster/cluster.js';
 import { discardNodeFiles } from '../cluster/log-file.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
+import { scannerFor } from '../controller/log-scanner.js';
 import { runPlan, type Progress } from '../controller/run-plan.js';
+import type { HistoryEvent } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
 import { hashFile } from '../history/hash.js';
 import { HistoryWriter } from '../history/jsonl.js';
@@ -26,6 +28,7 @@ import { createCluster } from './create-cluster.js';
 import { Recording } from './recording.js';
 import { FigureCount } from './run-figures.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
+import { scanLogFiles } from './scan-log-files.js';
 import { version } from './version.js';
 
 export interface ExecuteOptions {
@@ -62,6 +65,9 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
   const count = new FigureCount();
   const recording = new Recording();
   const signal = AbortSignal.any([recording.signal, ...(options.signal ? [options.signal] : [])]);
+  // The logs of an existing cluster hold only the output of its commands.
+  const scanner = options.cluster === 'existing' ? undefined : scannerFor(plan.failOnLog);
+  let lastEvent: HistoryEvent | undefined;
   let interrupted: string | undefined;
   let eventHash: string | undefined;
   let checkpoints: readonly Checkpoint[] | undefined;
@@ -80,7 +86,10 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
         hasFaultyDisks: own.faults.some(({ kind }) =>
           needsFaultyDisks(catalogue.fault(kind), options.cluster, target),
         ),
-        onLog: (...line) => recording.write(() => logs.add(...line)),
+        onLog(node, atMs, text) {
+          scanner?.add(node, text);
+          recording.write(() => logs.add(node, atMs, text));
+        },
         onReveal: (one) => recording.write(() => truth?.appendLine(formatRevelation(one as Revelation))),
         onMessage(carried) {
           count.carried(carried);
@@ -115,6 +124,7 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
         target,
         faults: catalogue,
         onEvent(event) {
+          lastEvent = event;
           count.happened(event);
           recording.write(() => writer.append(event));
         },
@@ -132,6 +142,12 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
       const controller = controllerStood?.();
       await cluster.stop();
       if (controllerStood) standstills = standstillsOf(controller, readNodeLogs(folder.logs));
+    }
+    if (
+      scanner &&
+      (options.cluster === 'simulation' || (await scanLogFiles(scanner, folder.path, plan.nodes)))
+    ) {
+      recording.write(() => writer.append(scanner.eventAfter(lastEvent)));
     }
   } catch (error) {
     interrupted = (error as Error).message;

@@ -10,6 +10,7 @@ import { longestRoundTripMs } from '../plan/places.js';
 import type { Plan } from '../plan/plan.js';
 import type { Catalogue } from './catalogue.js';
 import { defaultSettings } from './settings.js';
+import type { Standstills } from './standstills.js';
 
 /** Anomalies that replication lag cannot explain, so that waiting longer would not have removed them. */
 const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
@@ -51,24 +52,57 @@ function waitedMs({ operations }: History, plan: Plan): number | undefined {
   return plan.quietMs + Math.max(0, firstFinal.invokedAt - (firstPoll ?? firstFinal).invokedAt) / 1e6;
 }
 
+/** Returns why lag may explain what the final reads saw, if they came before the convergence bound. */
+function whyTooEarly(history: History, plan: Plan, catalogue: Catalogue): string | undefined {
+  const { withinMs, because } = convergenceBound(plan, catalogue);
+  const waited = plan.quietMs >= withinMs ? undefined : waitedMs(history, plan);
+  if (waited === undefined || waited >= withinMs) return undefined;
+  const need = Number.isFinite(withinMs)
+    ? `may need ${withinMs} ms, because ${because}. Use --settle ${withinMs}ms to decide`
+    : `may never catch up, because ${because}`;
+  return `The final reads began ${Math.round(waited)} ms after healing and found replicas that were behind, but they ${need}.`;
+}
+
+/** Minimum duration, in milliseconds, of a stall after which a system may not catch up within the run. */
+const LONG_STALL_MS = 1_000;
+
+/** Returns why a busy machine may explain that a system was late, if processes stalled for long. */
+function whyStalled({ controller, nodes = {} }: Standstills): string | undefined {
+  const stalls = [controller, ...Object.values(nodes)];
+  const longestMs = Math.max(0, ...stalls.map((stall) => stall?.longestMs ?? 0));
+  if (longestMs < LONG_STALL_MS) return undefined;
+  return `It appears violated, but the machine was too busy: processes stalled for up to ${(longestMs / 1000).toFixed(1)} s. Run it again with less load.`;
+}
+
 /**
- * Returns the catalogue's checkers for a run. If its final reads came before the convergence bound, the checkers that rely
- * on them report unknown instead of anomalies that lag can explain.
+ * Returns the catalogue's checkers for a run. If its final reads came before the convergence bound, or the machine stalled,
+ * the checkers that depend on time report unknown instead of anomalies that a delay can explain. No claim is dropped: one
+ * that holds, or is violated in a way that no delay explains, stays so.
  */
 export function checkersAllowingForLag(
   history: History,
   plan: Plan,
   catalogue: Catalogue,
+  stalls: Standstills = {},
 ): readonly Checker[] {
-  const { withinMs, because } = convergenceBound(plan, catalogue);
-  const waited = plan.quietMs >= withinMs ? undefined : waitedMs(history, plan);
-  if (waited === undefined || waited >= withinMs) return catalogue.checkers;
-  const need = Number.isFinite(withinMs)
-    ? `may need ${withinMs} ms, because ${because}. Use --settle ${withinMs}ms to decide`
-    : `may never catch up, because ${because}`;
-  const why = `The final reads began ${Math.round(waited)} ms after healing and found replicas that were behind, but they ${need}.`;
+  const stalled = whyStalled(stalls);
+  const behind = whyTooEarly(history, plan, catalogue) ?? stalled;
+  const overloaded =
+    plan.capacity === undefined
+      ? undefined
+      : `It appears violated, but nodes process only ${plan.capacity} messages per second, and requests may have been queued.`;
+  const excuseFor = ({
+    guarantee,
+    isAboutEnd,
+  }: Checker & Pick<DefinedChecker, 'isAboutEnd'>): string | undefined => {
+    if (guarantee === 'liveness') return stalled ?? overloaded;
+    if (guarantee === 'availability') return stalled;
+    return isAboutEnd && behind;
+  };
+  if (behind === undefined && overloaded === undefined) return catalogue.checkers;
   return catalogue.checkers.map((checker): Checker => {
-    if (!(checker as DefinedChecker).isAboutEnd) return checker;
+    const why = excuseFor(checker);
+    if (why === undefined) return checker;
     return {
       ...checker,
       check(...args) {
@@ -77,7 +111,9 @@ export function checkersAllowingForLag(
         const anomalies = result.anomalies.filter(({ kind }) => PERMANENT_ANOMALIES.has(kind));
         if (anomalies.length === result.anomalies.length) return result;
         const proven = { ...result, anomalies, anomalyCount: anomalies.length };
-        return anomalies.length > 0 ? proven : { ...proven, holds: 'unknown', why };
+        if (anomalies.length > 0) return proven;
+        const facts = { ...result.facts, undecidedAnomalies: result.anomalyCount };
+        return { ...proven, holds: 'unknown', why, facts };
       },
     };
   });

@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { requirementSchemas } from '../checkers/requirements.js';
+import { thresholdOptions } from '../checkers/run-evidence.js';
 import { clusterKinds } from '../cluster/cluster.js';
 import { DEFAULT_MEMORY_MB, LEAST_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import { fileNameSchema } from '../file-name.js';
@@ -7,9 +9,20 @@ import { placeNames } from '../plan/places.js';
 
 /**
  * Notation of a value on the command line: `250ms` for a duration, `a,b` for a list, `w=2` for an assignment. A count
- * is a whole number from 1, `whole` one from 0, and `counts` are several with names: `eu=3,us=2`.
+ * is a whole number from 1, `whole` one from 0, and `counts` are several with names: `eu=3,us=2`. A share is `0.9` or `90%`,
+ * and `patterns` are regular expressions, one for each use of the option.
  */
-export type Notation = 'text' | 'number' | 'whole' | 'count' | 'counts' | 'duration' | 'list' | 'assignment';
+export type Notation =
+  | 'share'
+  | 'patterns'
+  | 'text'
+  | 'number'
+  | 'whole'
+  | 'count'
+  | 'counts'
+  | 'duration'
+  | 'list'
+  | 'assignment';
 
 /** The definition of a setting: files, the command line, its help and the types of `RunSettings` come from it. */
 interface Setting {
@@ -147,6 +160,19 @@ export const settings = {
     notation: 'whole',
     help: 'chances to fail that a guarantee needs to count as kept',
   },
+  minAvailability: {
+    schema: requirementSchemas.minAvailability,
+    option: '--min-availability <share>',
+    notation: 'share',
+    help: 'share of operations that must be served, such as 0.9 or 90%; less is a failure',
+  },
+  failOnLog: {
+    schema: requirementSchemas.failOnLog,
+    option: '--fail-on-log <regex>',
+    notation: 'patterns',
+    help: 'fail if a node logs a line that matches, such as "panic|assertion failed"; may be repeated',
+  },
+  ...thresholdOptions,
   seed: {
     schema: z.string(),
     option: '-s, --seed <seed>',

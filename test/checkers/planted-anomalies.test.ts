@@ -16,9 +16,12 @@ import { plantedRegisters } from './planting/registers-history.js';
 
 const ofObjects = { ...objectPlantings, ...isolationPlantings };
 
+/** Kinds that concern a whole run, and are tested in test/run/evidence.test.ts. */
+type OfWholeRun = 'low-availability' | 'forbidden-log-line';
+
 // The compiler checks that there is one planting for each kind. Those of logs are in log/anomalies.test.ts.
 const plantings: {
-  readonly [kind in Exclude<BuiltInAnomalyKind, LogAnomalyKind>]: Planting | ObjectPlanting;
+  readonly [kind in Exclude<BuiltInAnomalyKind, LogAnomalyKind | OfWholeRun>]: Planting | ObjectPlanting;
 } = {
   ...registerPlantings,
   ...ofObjects,

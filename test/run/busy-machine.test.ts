@@ -1,26 +1,45 @@
 import { expect, test } from 'vitest';
-import { singleLeader } from '../../targets/single-leader/target.js';
+import { seedOutcome } from '../../src/campaign/evidence.js';
 import { simulate } from '../../src/controller/simulate.js';
+import type { HistoryEvent, Value } from '../../src/history/event.js';
 import { pair } from '../../src/history/pair.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { judgeRun } from '../../src/run/judge-run.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import type { Standstills } from '../../src/run/standstills.js';
+import { singleLeader } from '../../targets/single-leader/target.js';
 
-test('convergence is not promised on a machine that stood still for seconds', async () => {
-  const settings = { ...defaultSettings, target: 'single-leader', nodes: 3, faults: [], timeLimitMs: 500 };
-  const plan = drawPlan({ ...settings, seed: 'busy' });
-  const { events } = await simulate(plan, singleLeader);
-  const suspendedBy = (standstills: Standstills): readonly unknown[] =>
-    judgeRun(pair(events), plan, undefined, { standstills }).suspended ?? [];
+const settings = { ...defaultSettings, target: 'single-leader', nodes: 3, faults: [], timeLimitMs: 1_500 };
+const plan = drawPlan({ ...settings, seed: 'busy' });
+const { events } = await simulate(plan, singleLeader);
+const stalled: Standstills = { nodes: { n2: { longestMs: 2_400, totalMs: 12_000 } } };
 
-  expect(suspendedBy({})).toEqual([]);
-  expect(suspendedBy({ controller: { longestMs: 300, totalMs: 4_000 } })).toEqual([]);
-  expect(suspendedBy({ nodes: { n2: { longestMs: 2_400, totalMs: 12_000 } } })).toMatchObject([
-    {
-      fault: 'standstill',
-      guarantees: expect.arrayContaining(['convergence']) as unknown,
-      because: 'the machine was too busy, and processes stood still for up to 2.4 s',
-    },
-  ]);
+const check = (history: readonly HistoryEvent[], standstills: Standstills) =>
+  judgeRun(pair(history), plan, undefined, { standstills, promisedOnly: true });
+
+/** Returns the events with another result for the final operations of one kind on n2. */
+const withFinal = (kind: string, result: Value): HistoryEvent[] =>
+  events.map((event) =>
+    event.final && event.type === 'ok' && event.f === kind && event.node === 'n2'
+      ? { ...event, value: result }
+      : event,
+  );
+
+test('a stall drops no claim, and claims that hold stay so', () => {
+  expect(check(events, stalled)).toEqual(check(events, {}));
+  expect(check(events, stalled).valid).toBe(true);
+});
+
+test('a replica that is behind after a long stall makes the run and its seed unknown', () => {
+  const behind = withFinal('inspect', {});
+  expect(check(behind, {}).valid).toBe(false);
+  expect(check(behind, { controller: { longestMs: 300, totalMs: 4_000 } }).valid).toBe(false);
+  const verdict = check(behind, stalled);
+  expect(verdict.valid).toBe('unknown');
+  expect(verdict.reasons).toContainEqual(expect.stringMatching(/^convergence .* stalled for up to 2.4 s/));
+  expect(seedOutcome(verdict, 1_000_000).valid).toBe('unknown');
+});
+
+test('a violation that no delay explains fails the run despite a stall', () => {
+  expect(check(withFinal('read', 'never written'), stalled).valid).toBe(false);
 });

@@ -2,7 +2,7 @@ import { titleOf } from '../../run/words/guarantee-words.js';
 import { html, type Markup } from '../../html/markup.js';
 import { formatCount } from '../../words/quantity.js';
 import { showText } from '../../words/show-value.js';
-import { evidenceRows, faultRows } from '../evidence-rows.js';
+import { evidenceRows, faultRows, gapSentences } from '../evidence-rows.js';
 import type { CampaignRecord } from '../record.js';
 
 /**
@@ -15,6 +15,7 @@ export function evidenceSection({ tally }: CampaignRecord): Markup | false {
   if (promises.length === 0 && faults.length === 0) return false;
   return html`<section id="evidence">
     <h2>Evidence</h2>
+    ${gapSentences(tally.cells).map((sentence) => html`<p>${sentence}</p>`)}
     ${
       promises.length > 0 &&
       html`<div class="scroll">

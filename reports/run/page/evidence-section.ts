@@ -2,6 +2,7 @@ import type { Plan } from '../../../src/plan/plan.js';
 import { NOT_LOOKED_FOR } from '../../../src/checkers/checker.js';
 import type { Judgement } from '../../../src/checkers/verdict.js';
 import { countProbes } from '../../../src/replica/probe-log.js';
+import { activityWords } from '../words/activity.js';
 import { chancesWords } from '../words/chances.js';
 import { titleOf } from '../words/guarantee-words.js';
 import { groupBy } from '../../words/group-by.js';
@@ -38,6 +39,7 @@ function chances({ verdict, ...run }: RunRecord): Markup | false {
       'Operations under faults',
       met.map(({ kind, operations }) => `${showText(kind, 30)} ${formatCount(operations)}`),
     ],
+    ['Activity', activityWords(verdict.evidence)],
     ['Chances to fail', couldHaveFailed(promised)],
     ['Rare states reached', reached],
     ['Rare states never reached', never],

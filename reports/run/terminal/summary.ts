@@ -2,6 +2,7 @@ import type { Guarantee } from '../../../src/checkers/checker.js';
 import { ownFailures } from '../../../src/checkers/own-failures.js';
 import { isSeen } from '../../../src/checkers/violated-beside.js';
 import { anomalyGroups } from '../anomaly-groups.js';
+import { behindPlanWords } from '../words/activity.js';
 import { explainAnomaly } from '../words/explain-anomaly.js';
 import { describeFailedFault } from '../../words/describe-failed-fault.js';
 import { figureWords } from '../words/figures.js';
@@ -65,7 +66,12 @@ function workLines({ run, palette, width }: Page): string[] {
   const isolation = isolationSentence(verdict);
   const levels =
     isolation === undefined ? [broken, named('Strongest that hold', strongestHeld)] : [isolation];
-  return [work, ...failed, ...figures, ...levels]
+  return [
+    [work, behindPlanWords(verdict.evidence) ?? ''].join(' ').trimEnd(),
+    ...failed,
+    ...figures,
+    ...levels,
+  ]
     .filter((words) => words !== '')
     .flatMap((words) => indent(wrap(words, width - 4).map(palette.dim), '  '));
 }

@@ -36,6 +36,9 @@ export function answerInFull(verdict: Verdict): string {
   if (valid === false || !judgements.some(({ promise }) => promise)) return `${short}.`;
   const unsupported = showText(unsupportedIn(verdict).join(', '), 200);
   if (unsupported !== '') return `No violation was found, but ${unsupported} could not be checked.`;
+  if (judgements.every(({ promise, holds }) => !promise || holds === true)) {
+    return 'No violation was found, but there is too little evidence for a pass.';
+  }
   return asked
     ? 'No violation was found, but not every guarantee could be judged.'
     : 'No broken promise was found, but not every promise could be judged.';

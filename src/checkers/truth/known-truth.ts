@@ -7,10 +7,14 @@ import { INSPECT } from '../inspection.js';
  * and real clusters cannot.
  */
 export function knownTruth(
-  { operations }: History,
+  { operations, recoveryProbes }: History,
   revealed: readonly Revelation[] | undefined,
 ): readonly Revelation[] | undefined {
   const showsWrite = ({ f, type, output }: Operation): boolean =>
     type === 'ok' && (f === 'write' || (f === INSPECT && Object.keys(output ?? {}).length > 0));
-  return revealed?.length === 0 && operations.some(showsWrite) ? undefined : revealed;
+  if (revealed?.length === 0 && operations.some(showsWrite)) return undefined;
+  if (!recoveryProbes) return revealed;
+  // Recovery probes write after the last operation, and are not in the history.
+  const end = operations.reduce((latest, { endedAt }) => Math.max(latest, endedAt), 0);
+  return revealed?.filter(({ at }) => at <= end);
 }

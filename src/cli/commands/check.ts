@@ -4,7 +4,8 @@ import { Option } from '@commander-js/extra-typings';
 import { DEFAULT_MEMORY_MB, DEFAULT_TIMEOUT_MS } from 'porcupine-ts';
 import type { CheckSettings } from '../../checkers/checker.js';
 import { guarantees as allGuarantees } from '../../checkers/registry.js';
-import type { OwnHistoryOptions } from '../../checkers/judge-with-own.js';
+import { type OwnHistoryOptions, withRequirements } from '../../checkers/judge-with-own.js';
+import { type Requirements, requirementsIn } from '../../checkers/requirements.js';
 import { type Aspect, aspects, latticesOfParts } from '../../checkers/lattices-of-parts.js';
 import { objectModelNamed, objectModels } from '../../checkers/objects/registry.js';
 import { understoodBy } from '../../checkers/objects/object-model.js';
@@ -115,7 +116,7 @@ type Limits = Pick<CheckSettings, 'minEvidence' | 'deadline'>;
 /** Judges a run by the promises of its target. Code for targets and runs is loaded only here. */
 async function checkRun(
   path: string,
-  given: GivenTrust,
+  given: GivenTrust & Requirements,
   by: Aspect | undefined,
   limits: Limits,
   detail: Detail,
@@ -126,7 +127,7 @@ async function checkRun(
   const folder = RunFolder.open(path, sayLeftOut);
   const catalogue = await catalogueForReading(folder.planFile, given);
   sayUnloaded(catalogue);
-  const plan = folder.readPlan(catalogue);
+  const plan = { ...folder.readPlan(catalogue), ...requirementsIn(given) };
   const { history, verdict } = await checkStage(folder, plan, catalogue, limits.deadline);
   const parts = partsBy(by, history, limits);
   const run = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalogue);
@@ -158,7 +159,7 @@ async function checkAsObject(
   const initial = typedValue(check.initial, history.notations);
   const isKnossos = format === 'edn' && initial !== undefined && initial !== null;
   const nullReads = check.nullReads ?? (isKnossos ? 'unknown' : 'value');
-  const { verdict, notes } = await showSeconds(limits.timeoutMs, () =>
+  const { verdict: linearizable, notes } = await showSeconds(limits.timeoutMs, () =>
     interruptible((signal) =>
       judgeObject(history, {
         ...check,
@@ -169,6 +170,7 @@ async function checkAsObject(
       }),
     ),
   );
+  const verdict = withRequirements(linearizable, history, check);
   const run = { title: `${shortPath(file)} as ${model}`, notes, history, verdict };
   printVerdict({ run, data: { ...verdict, notes } }, detail);
   process.exitCode = exitCodeOf(verdict.valid);

@@ -3,6 +3,7 @@ import { isRegressionFile, readRegression } from '../../campaign/regression.js';
 import { guaranteesNamed } from '../../checkers/registry.js';
 import type { Plan } from '../../plan/plan.js';
 import type { Catalogue } from '../../run/catalogue.js';
+import { requirementsIn } from '../../checkers/requirements.js';
 import { bisectExitCode } from '../bisect-exit-code.js';
 import { catalogueOfFile } from '../catalogue-of-file.js';
 import { clustersFor } from '../../run/clusters-for.js';
@@ -50,6 +51,7 @@ Examples:
         const output = { store, timeout, verbose, quiet, json };
         const adjusted = (plan: Plan, catalogue: Catalogue): Plan => ({
           ...requiring(plan, given.require, catalogue),
+          ...requirementsIn(given),
           ...(given.allowUnchecked && {
             allowUnchecked: guaranteesNamed(given.allowUnchecked, catalogue.checkers),
           }),
@@ -104,7 +106,10 @@ Examples:
           before &&
           cluster === 'simulation' &&
           environment?.cluster === 'simulation' &&
-          !environment.interrupted
+          !environment.interrupted &&
+          // These add events to the history.
+          given.failOnLog === undefined &&
+          given.minRecovery === undefined
         ) {
           process.stdout.write(
             hash === environment.historyHash

@@ -206,6 +206,9 @@ test('every checker has corruptions here, unless its data type has a corruption 
     ...arrivalCorruptions.flatMap(([, violates]) => violates),
     ...Object.keys(terryReads),
     'liveness',
+    // These do not depend on values; run-evidence.test.ts and test/run/evidence.test.ts violate them.
+    'availability',
+    'clean-logs',
   ]);
   const testedElsewhere = ['list-append', 'rw-register', 'offset-log', 'queue'];
   const missing = checkers.filter(

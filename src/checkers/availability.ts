@@ -1,0 +1,64 @@
+import { z } from 'zod';
+import { formatCount, formatShare } from '../../reports/words/quantity.js';
+import { say, strong } from '../../reports/words/sentence.js';
+import { isServed } from '../history/served.js';
+import { defineChecker } from './define-checker.js';
+import { isWorkloadOperation } from './run-evidence.js';
+
+/** Maximum number of unserved operations that an anomaly shows as examples. */
+const MAX_EXAMPLES = 3;
+
+/**
+ * Availability: at least a given share of the workload's operations is served, faults or not. This is yield in the terms of
+ * Fox and Brewer, "Harvest, yield, and scalable tolerant systems", HotOS 1999.
+ */
+export const availability = defineChecker({
+  guarantee: 'availability',
+  title: 'Availability',
+  meaning: 'At least the required share of operations is served.',
+  parameters: {
+    minAvailability: {
+      schema: z.number().min(0).max(1),
+      option: '--min-availability <share>',
+      notation: 'share',
+      help: 'share of operations that must be served, such as 0.9 or 90%; less is a failure',
+    },
+  },
+  what: 'operations of the workload',
+  find(history, { minAvailability }) {
+    if (minAvailability === undefined) {
+      return { anomalies: [], chances: 0, why: 'No minimum was given; use --min-availability.' };
+    }
+    const operations = history.operations.filter(isWorkloadOperation);
+    const unserved = operations.filter((operation) => !isServed(operation));
+    const executed = operations.length;
+    const facts = { served: executed - unserved.length, executed };
+    const anomaly = {
+      kind: 'low-availability',
+      operations: unserved.slice(0, MAX_EXAMPLES),
+      facts: { ...facts, minAvailability },
+    };
+    return {
+      anomalies: facts.served / executed < minAvailability ? [anomaly] : [],
+      chances: executed,
+      facts,
+    };
+  },
+  anomalies: {
+    /** Fewer operations were served than required. */
+    'low-availability': {
+      headline: () => 'Availability below the required minimum',
+      tell(telling) {
+        const [served, executed, minimum] = ['served', 'executed', 'minAvailability'].map((name) =>
+          Number(telling.fact(name)),
+        ) as [number, number, number];
+        const [first] = telling.operations;
+        if (!first || !(executed > 0)) return undefined;
+        const conclusion = `${formatShare(served / executed)}, but ${formatShare(minimum)} is required.`;
+        return {
+          sentence: say`The system served ${formatCount(served)} of ${formatCount(executed)} operations: ${strong(conclusion)} The first that it did not serve was ${telling.whose(first)}.`,
+        };
+      },
+    },
+  },
+});

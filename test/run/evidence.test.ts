@@ -1,0 +1,173 @@
+import { describe, expect, test } from 'vitest';
+import { gapSentences } from '../../reports/campaign/evidence-rows.js';
+import { renderRunJunit } from '../../reports/run/junit.js';
+import { summarizeVerdict } from '../../reports/run/terminal/summary.js';
+import { reproduce } from '../../src/campaign/reproduce.js';
+import { runSeed } from '../../src/campaign/run-seed.js';
+import { shrink } from '../../src/campaign/shrink.js';
+import { merged, type Tally, tallied, verdictOf } from '../../src/campaign/tally.js';
+import { pair } from '../../src/history/pair.js';
+import { parsePlan } from '../../src/plan/parse-plan.js';
+import { drawPlan } from '../../src/run/draw-plan.js';
+import { judgeRun } from '../../src/run/judge-run.js';
+import { judgeSimulated } from '../../src/run/judge-simulated.js';
+import type { RunSettings } from '../../src/run/settings.js';
+import { catalogue, outages, settingsFor } from './flawed-store.js';
+
+async function run(flaw: string, more: Partial<RunSettings> = {}) {
+  const plan = drawPlan(settingsFor(flaw, more), catalogue);
+  return { title: flaw, plan, ...(await judgeSimulated(plan, { promisedOnly: true, catalogue })) };
+}
+
+async function campaign(
+  flaw: string,
+  more: Partial<RunSettings> = {},
+  first = 0,
+  count = 12,
+): Promise<Tally> {
+  const reports = [];
+  for (let number = first; number < first + count; number++) {
+    const settings = settingsFor(flaw, { ...more, seed: String(number) });
+    reports.push(await runSeed({ number, cell: 'all', settings }, catalogue));
+  }
+  return tallied(reports);
+}
+
+const runner = {
+  workers: 1,
+  reproduce: (task: Parameters<typeof reproduce>[0]) => reproduce(task, catalogue),
+};
+
+describe('evidence', () => {
+  test.each(outages)(
+    'a campaign is unknown, and names a seed, for a store with the flaw %s',
+    async (flaw) => {
+      const tally = await campaign(flaw);
+      expect(verdictOf(tally)).toBe('unknown');
+      expect(gapSentences(tally.cells)[0]).toMatch(/^Seed \d+ is unknown: .*after all faults had healed/);
+    },
+  );
+
+  test('a campaign passes a sound store, also if faults last until the workload ends', async () => {
+    expect(verdictOf(await campaign('none'))).toBe(true);
+    expect(verdictOf(await campaign('none', { faultDurationMs: 60_000 }))).toBe(true);
+  });
+
+  test('a store that was down until the end passes because it serves writes again', async () => {
+    const { plan } = await run('none', { faults: ['kill'] });
+    const kill = {
+      ...plan.faults[0],
+      nodes: ['n1'],
+      atMs: 2_000,
+      durationMs: 4_000,
+    } as (typeof plan.faults)[0];
+    const verdictFor = async (flaw: string, minRecovery = 1) =>
+      (await judgeSimulated({ ...plan, options: { flaw }, faults: [kill], minRecovery }, { catalogue }))
+        .verdict;
+    const sound = await verdictFor('none');
+    expect(sound.valid).toBe(true);
+    expect(sound.evidence?.recoveryProbes).toContainEqual(
+      expect.objectContaining({ f: 'write', served: true }),
+    );
+    expect((await verdictFor('no-writes-after-restart')).causes).toMatchObject([
+      { kind: 'recovery-not-shown' },
+    ]);
+    expect((await verdictFor('no-writes-after-restart', 0)).valid).toBe(true);
+  });
+
+  test.each([{ minSuccess: 0.99 }, { minExecuted: 1 }, { minDuringFaults: 100_000 }])(
+    'a campaign applies %o to all of its seeds together',
+    async (thresholds) => {
+      const tally = await campaign('none', thresholds, 0, 4);
+      expect(tally.cells['all']).toMatchObject({ unknown: 0 });
+      expect(verdictOf(tally)).toBe('unknown');
+      expect(gapSentences(tally.cells)).toEqual([expect.stringContaining('Too few operations that')]);
+    },
+  );
+
+  test('shards add up to the evidence of the whole campaign', async () => {
+    const [early, late] = [
+      await campaign('never-writes', {}, 0, 2),
+      await campaign('never-writes', {}, 2, 2),
+    ];
+    expect(merged(late, early).cells).toEqual((await campaign('never-writes', {}, 0, 4)).cells);
+  });
+
+  test('a run that falls far behind its plan says so, and is unknown below the threshold', async () => {
+    const hurried = { faults: [], timeLimitMs: 500, rate: 30_000, concurrency: 1 };
+    const record = await run('none', hurried);
+    expect(record.verdict.causes).toMatchObject([{ kind: 'too-little-activity' }]);
+    expect(renderRunJunit(record)).toMatch(/<skipped message="Only \d+ of [\d,]+ planned operations/);
+    const allowed = await run('none', { ...hurried, minExecuted: 0 });
+    expect(allowed.verdict.valid).toBe(true);
+    expect(summarizeVerdict(allowed, { colour: false, width: 200 }, '')).toMatch(
+      /Executed \d+ of [\d,]+ planned/,
+    );
+  });
+
+  test('a run that was interrupted before its final reads is unknown', async () => {
+    const { plan, run: simulated } = await run('none', { faults: [] });
+    const history = pair(simulated.events.slice(0, 300));
+    expect(judgeRun(history, plan, undefined, { catalogue }).causes).toMatchObject([
+      { kind: 'recovery-not-shown' },
+    ]);
+  });
+
+  test('a plan keeps its requirements, and is refused if a pattern is no regular expression', () => {
+    const requirements = { minSuccess: 0.5, maxOutageMs: 1_000, minAvailability: 0.9, failOnLog: ['panic'] };
+    const plan = drawPlan(settingsFor('none', requirements), catalogue);
+    expect(parsePlan(JSON.stringify(plan))).toMatchObject(requirements);
+    expect(() => parsePlan(JSON.stringify({ ...plan, failOnLog: ['('] }))).toThrow('regular expression');
+  });
+});
+
+describe('a minimum availability', () => {
+  test('holds without faults, and fails the seeds in which the primary is down for long', async () => {
+    expect(verdictOf(await campaign('none', { minAvailability: 0.8, faults: [] }, 0, 3))).toBe(true);
+    const tally = await campaign('none', { minAvailability: 0.9 }, 0, 3);
+    expect(verdictOf(tally)).toBe(false);
+    expect(Object.values(tally.failures)[0]?.failure).toMatchObject({ kind: 'low-availability' });
+  });
+
+  test('keeps its load while shrinking, so that the smaller plan passes without the flaw', async () => {
+    const { plan } = await run('never-writes', {
+      minAvailability: 0.8,
+      timeLimitMs: 2_000,
+      rate: 20,
+      concurrency: 2,
+    });
+    const failure = { guarantee: 'availability', kind: 'low-availability' };
+    const shrunk = await shrink({ plan, failure, runner, catalogue, patience: 1, maxRuns: 40 });
+    expect(shrunk?.plan.faults).toEqual([]);
+    const { verdict } = await judgeSimulated({ ...(shrunk?.plan ?? plan), options: {} }, { catalogue });
+    expect(verdict.judgements).toContainEqual(
+      expect.objectContaining({ guarantee: 'availability', holds: true }),
+    );
+  });
+});
+
+describe('a forbidden log pattern', () => {
+  const failOnLog = ['assertion failed', '^panic'];
+
+  test('fails the run and shows the node and the line', async () => {
+    expect((await run('none', { failOnLog })).verdict.valid).toBe(true);
+    const record = await run('panics-after-restart', { failOnLog });
+    expect(record.verdict.causes).toMatchObject([{ kind: 'violation', guarantee: 'clean-logs' }]);
+    expect(summarizeVerdict(record, { colour: false, width: 200 }, '')).toMatch(
+      /Node n\d logged .*panic: torn index/,
+    );
+  });
+
+  test('fails a campaign, and its plan shrinks to one restart', async () => {
+    expect(verdictOf(await campaign('panics-after-restart', { failOnLog }, 0, 3))).toBe(false);
+    const { plan } = await run('panics-after-restart', { failOnLog });
+    const failure = { guarantee: 'clean-logs', kind: 'forbidden-log-line' };
+    const shrunk = await shrink({ plan, failure, runner, catalogue, patience: 1, maxRuns: 100 });
+    expect(shrunk?.plan.faults).toMatchObject([{ kind: 'kill' }]);
+  });
+
+  test('makes a run unknown if its logs were not searched', async () => {
+    const { plan, history } = await run('none');
+    expect(judgeRun(history, { ...plan, failOnLog }, undefined, { catalogue }).valid).toBe('unknown');
+  });
+});
