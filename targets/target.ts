@@ -49,6 +49,8 @@ export interface Preset {
   /** Mean pause between two faults of one kind, and mean duration of a fault, in milliseconds. */
   readonly faultIntervalMs?: number;
   readonly faultDurationMs?: number;
+  /** Share of final reads that a pass needs; 0 for a system that does not recover without an operator. */
+  readonly minRecovery?: number;
 }
 
 /** The end of an operation, as its client understood the answer. */

@@ -2,8 +2,8 @@ import type { Cause } from '../checkers/cause.js';
 import { NOT_LOOKED_FOR } from '../checkers/checker.js';
 import { weakerThan } from '../checkers/lattice.js';
 import type { Requirements } from '../checkers/requirements.js';
-import { defaultThresholds, MIN_SAMPLE, type RunEvidence } from '../checkers/run-evidence.js';
-import type { Verdict } from '../checkers/verdict.js';
+import { defaultThresholds, MIN_SAMPLE } from '../checkers/run-evidence.js';
+import type { RunEvidence, Verdict } from '../checkers/verdict.js';
 
 /** Number of chances that a guarantee had to fail (`met`), and the number required for a verdict (`needed`). */
 export interface Evidence {

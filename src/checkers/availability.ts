@@ -1,9 +1,15 @@
 import { z } from 'zod';
 import { formatCount, formatShare } from '../../reports/words/quantity.js';
 import { say, strong } from '../../reports/words/sentence.js';
+import { QUORUM_READERS } from '../history/event.js';
+import type { Operation } from '../history/operation.js';
 import { isServed } from '../history/served.js';
 import { defineChecker } from './define-checker.js';
-import { isWorkloadOperation } from './run-evidence.js';
+import { INSPECT } from './inspection.js';
+
+/** Returns whether a client of the workload invoked an operation, as opposed to the harness. */
+export const isWorkloadOperation = ({ final, f, process }: Operation): boolean =>
+  !final && f !== INSPECT && process < QUORUM_READERS;
 
 /** Maximum number of unserved operations that an anomaly shows as examples. */
 const MAX_EXAMPLES = 3;

@@ -12,14 +12,13 @@
 // seeds, because faults may rightly keep a system from serving most of one seed, but each seed must recover by itself.
 import { counted, formatCount, formatDuration, formatShare } from '../../reports/words/quantity.js';
 import { showText } from '../../reports/words/show-value.js';
-import { QUORUM_READERS } from '../history/event.js';
-import type { History, Operation, RecoveryProbe } from '../history/operation.js';
+import type { History, Operation } from '../history/operation.js';
 import { isServed } from '../history/served.js';
+import { isWorkloadOperation } from './availability.js';
 import { type Cause, outcomeOf } from './cause.js';
 import { overlapWith } from './fault-evidence.js';
-import { INSPECT } from './inspection.js';
 import { type Requirements, requirementSchemas } from './requirements.js';
-import type { Verdict } from './verdict.js';
+import type { KindEvidence, RunEvidence, Verdict } from './verdict.js';
 
 /** Thresholds for runs and plans that set none. */
 export const defaultThresholds = {
@@ -75,40 +74,6 @@ export const thresholdOptions = {
 /** Number of operations below which a share says nothing: hand-written histories and shrunk plans have fewer. */
 export const MIN_SAMPLE = 20;
 
-/** What a run did. Apart from `finalReads` and `recoveryProbes`, all numbers are about the operations of the workload. */
-export interface RunEvidence {
-  /** Number of operations in the plan; absent for a history without one. */
-  readonly planned?: number;
-  /** Number of operations that were invoked. A client that waits for responses falls behind its plan. */
-  readonly executed: number;
-  /** Number of operations that ended in `ok`. */
-  readonly succeeded: number;
-  /** The same for each kind of operation, and how many were not served at all. */
-  readonly kinds: readonly KindEvidence[];
-  /** Number of operations that succeeded while a fault lasted; absent if there was no fault. */
-  readonly duringFaults?: number;
-  /** Milliseconds from the first invocation to the last. */
-  readonly workloadMs: number;
-  /** Milliseconds from the last success to the last invocation. */
-  readonly finalOutageMs: number;
-  /** Final reads, counted once however often they were retried, and the nodes on which some never completed. */
-  readonly finalReads: {
-    readonly attempted: number;
-    readonly completed: number;
-    readonly failedOn: readonly string[];
-  };
-  /** Retries of kinds of operations that had stopped working; absent if none was needed. */
-  readonly recoveryProbes?: readonly RecoveryProbe[];
-}
-
-/** Outcomes of one kind of operation, such as `write`. */
-export interface KindEvidence {
-  readonly f: string;
-  readonly executed: number;
-  readonly succeeded: number;
-  readonly unserved: number;
-}
-
 /** What the plan of a run adds to its history. */
 export interface Expected {
   /** Number of operations that clients were to invoke. */
@@ -118,10 +83,6 @@ export interface Expected {
   /** True if the run ends with final reads. */
   readonly hasFinalReads: boolean;
 }
-
-/** Returns whether a client of the workload invoked an operation, as opposed to the harness. */
-export const isWorkloadOperation = ({ final, f, process }: Operation): boolean =>
-  !final && f !== INSPECT && process < QUORUM_READERS;
 
 /** Counts what a run did. */
 export function measureEvidence(history: History, expected?: Expected): RunEvidence {
@@ -210,14 +171,15 @@ function recoveryGaps(
   expected: Expected | undefined,
 ): string[] {
   if (minRecovery === 0) return [];
-  const advice = 'Check the logs of the nodes; if they only need more time, raise --settle.';
+  const advice =
+    'Check the logs of the nodes; if they only need more time, raise --settle; if the system is not meant to recover by itself, use --min-recovery 0.';
   const nodes = failedOn.length > 0 ? `; the others failed on ${showText(failedOn.join(', '), 80)}` : '';
   return [
     expected?.hasFinalReads === true &&
       attempted === 0 &&
       'The run ended before its final reads, so it does not show that the system recovered. Run it again.',
     completed < minRecovery * attempted &&
-      `Only ${outOf(completed, attempted)} final reads completed after all faults had healed${nodes}. A pass needs ${formatShare(minRecovery)} (--min-recovery). ${advice}`,
+      `Only ${outOf(completed, attempted)} final reads completed after all faults had healed${nodes}. A pass needs ${formatShare(minRecovery)}. ${advice}`,
     ...recoveryProbes.map(
       ({ f, attempts, served }) =>
         !served &&

@@ -1,9 +1,9 @@
 import type { SourcePlace } from '../history/event.js';
+import type { RecoveryProbe } from '../history/operation.js';
 import type { Cause } from './cause.js';
 import type { CheckResult, Guarantee } from './checker.js';
 import type { Lattice } from './lattice.js';
 import type { ParameterValues } from './registry.js';
-import type { RunEvidence } from './run-evidence.js';
 import type { Staleness } from './staleness/measure-staleness.js';
 
 /** A guarantee that a target claims under its options, or that a run requires, with the guarantee's parameters. */
@@ -48,6 +48,40 @@ export interface SuspendedPromises {
   readonly guarantees: readonly Guarantee[];
   /** The reason why the fault may break them, as a clause that follows "because". */
   readonly because: string;
+}
+
+/** What a run did. Apart from `finalReads` and `recoveryProbes`, all numbers are about the operations of the workload. */
+export interface RunEvidence {
+  /** Number of operations in the plan; absent for a history without one. */
+  readonly planned?: number;
+  /** Number of operations that were invoked. A client that waits for responses falls behind its plan. */
+  readonly executed: number;
+  /** Number of operations that ended in `ok`. */
+  readonly succeeded: number;
+  /** The same for each kind of operation, and how many were not served at all. */
+  readonly kinds: readonly KindEvidence[];
+  /** Number of operations that succeeded while a fault lasted; absent if there was no fault. */
+  readonly duringFaults?: number;
+  /** Milliseconds from the first invocation to the last. */
+  readonly workloadMs: number;
+  /** Milliseconds from the last success to the last invocation. */
+  readonly finalOutageMs: number;
+  /** Final reads, counted once however often they were retried, and the nodes on which some never completed. */
+  readonly finalReads: {
+    readonly attempted: number;
+    readonly completed: number;
+    readonly failedOn: readonly string[];
+  };
+  /** Retries of kinds of operations that had stopped working; absent if none was needed. */
+  readonly recoveryProbes?: readonly RecoveryProbe[];
+}
+
+/** Outcomes of one kind of operation, such as `write`. */
+export interface KindEvidence {
+  readonly f: string;
+  readonly executed: number;
+  readonly succeeded: number;
+  readonly unserved: number;
 }
 
 /** The result of a run, as stored in `verdict.json`. */

@@ -43,6 +43,7 @@ export const presets: readonly Preset[] = [
       'Oracle Data Guard with maximum availability: the primary waits for a standby, but no longer than NET_TIMEOUT (1 s here, 30 s by default)',
     source: 'Oracle Data Guard Concepts and Administration, “Oracle Data Guard Protection Modes”',
     options: { ...byHand, degradeMs: 1_000 },
+    minRecovery: 0,
     nodes: 2,
   },
   {
@@ -52,6 +53,7 @@ export const presets: readonly Preset[] = [
     source:
       'SQL Server documentation, “Differences between availability modes for an Always On availability group”',
     options: { ...byHand, degradeMs: 1_000 },
+    minRecovery: 0,
     nodes: 2,
   },
   {
@@ -60,6 +62,7 @@ export const presets: readonly Preset[] = [
       'DRBD with protocol C: both disks have a block before it is acknowledged, until the nodes lose each other; then each can go on alone',
     source: 'DRBD User’s Guide 8.3, “Dealing with node failure”',
     options: { ...byHand, degradeMs: 500, logForm: 'pages', fencing: 'none' },
+    minRecovery: 0,
     nodes: 2,
   },
   {

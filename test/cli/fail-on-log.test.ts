@@ -37,7 +37,7 @@ test('a line in the middle of a huge stderr of a Maelstrom node fails the run, b
   const { judgements } = JSON.parse(out) as { judgements: { guarantee: string }[] };
   expect(judgements.find(({ guarantee }) => guarantee === 'clean-logs')).toMatchObject({
     anomalies: [
-      { facts: { node: 'n1', count: 1, line: expect.stringContaining('assertion failed: 1 < 0') } },
+      { facts: { node: 'n0', count: 1, line: expect.stringContaining('assertion failed: 1 < 0') } },
     ],
   });
 });

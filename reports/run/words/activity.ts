@@ -1,4 +1,4 @@
-import type { RunEvidence } from '../../../src/checkers/run-evidence.js';
+import type { RunEvidence } from '../../../src/checkers/verdict.js';
 import { counted, formatCount, formatShare } from '../../words/quantity.js';
 import { showText } from '../../words/show-value.js';
 
