@@ -216,7 +216,7 @@ function faultLines(page: Page): string[] {
     ...(faults.length === 0 ? [palette.dim('  no faults')] : []),
     ...otherActionLines(page),
     `  ${counted(ok + fail + info, 'operation')}: ${tally.join(', ')}`,
-    ...(run.plan
+    ...(run.plan && run.verdict.evidence
       ? indent(wrap(activityWords(run.verdict.evidence).join(' · '), width - 4).map(palette.dim), '  ')
       : []),
   ];

@@ -36,7 +36,7 @@ export function answerInFull(verdict: Verdict): string {
   if (valid === false || !judgements.some(({ promise }) => promise)) return `${short}.`;
   const unsupported = showText(unsupportedIn(verdict).join(', '), 200);
   if (unsupported !== '') return `No violation was found, but ${unsupported} could not be checked.`;
-  if (judgements.every(({ promise, holds }) => !promise || holds === true)) {
+  if (verdict.evidence && judgements.every(({ promise, holds }) => !promise || holds === true)) {
     return 'No violation was found, but there is too little evidence for a pass.';
   }
   return asked

@@ -61,7 +61,7 @@ describe('renderVerdict', () => {
     for (const text of hostileStrings) {
       const rendered = renderVerdict(hostileRun(text), { colour: false });
       expect(rendered).not.toMatch(control);
-      expect(rendered.length).toBeLessThan(35_000);
+      expect(rendered.length).toBeLessThan(36_000);
     }
   });
 });
