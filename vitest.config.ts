@@ -43,6 +43,7 @@ const large = [
   'test/run/claims.test.ts',
   'test/checkers/corruption/*.test.ts',
   'test/checkers/log/corruption.test.ts',
+  'test/checkers/isolation/{adya,corruption,long-cycles}.test.ts',
   'test/checkers/staleness/reference.test.ts',
   'test/checkers/totals/*.test.ts',
   'test/checkers/truth/{campaign,strong-eventual-consistency}.test.ts',

@@ -1,7 +1,13 @@
-import { isolationCheckers, sessionCheckers } from '../src/checkers/isolation/checkers.js';
+import {
+  isolationCheckers,
+  perKeyLinearizability,
+  sessionCheckers,
+} from '../src/checkers/isolation/checkers.js';
 
 /** All levels of isolation that transactions can have. */
-export const isolationGuarantees = isolationCheckers.map(({ guarantee }) => guarantee);
+export const isolationGuarantees = [...isolationCheckers, perKeyLinearizability].map(
+  ({ guarantee }) => guarantee,
+);
 
 /** The session guarantees that transactions on lists and registers can show. */
 export const sessionGuarantees = sessionCheckers.map(({ guarantee }) => guarantee);

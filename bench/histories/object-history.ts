@@ -31,6 +31,8 @@ const makers: { readonly [guarantee in Guarantee]?: (count: number) => (at: numb
   ...Object.fromEntries(
     [...isolationCheckers, ...sessionCheckers].map(({ guarantee }) => [guarantee, transactionSteps]),
   ),
+  'per-key-linearizability': transactionSteps,
+  'transactional-convergence': transactionSteps,
 };
 
 /**

@@ -100,7 +100,8 @@ export function transactionHistory(shape: TransactionShape): History {
     if (first.next === Infinity) break;
     first.next = first.events.next().value ?? Infinity;
   }
-  return { operations, faults: [], endedAt: tick, events: tick };
+  const initialValues = new Map(Array.from({ length: shape.registers }, (_, register) => [`${register}`, 0]));
+  return { operations, faults: [], endedAt: tick, events: tick, initialValues };
 }
 
 /**

@@ -60,7 +60,10 @@ export function valuesSeenFirst({ operations }: History, counts: 'begun' | 'ende
   for (const operation of operations) {
     for (const [key, written] of writtenBy(operation)) {
       const seen = first.get(key);
-      if (!seen || seen.by === operation || !isSame(written, seen.value)) continue;
+      if (!seen || !isSame(written, seen.value)) continue;
+      // Transactions write unique values, so this is the write that was read, even if it came later.
+      if (operation.f === 'txn') first.delete(key);
+      if (seen.by === operation) continue;
       // A failed write whose value was seen is a more likely source than an initial value, unless values are written
       // repeatedly.
       const isBefore =
@@ -72,6 +75,26 @@ export function valuesSeenFirst({ operations }: History, counts: 'begun' | 'ende
   }
   const found = Array.from(first, ([key, { value }]) => [key, value] as const);
   return new Map(found.filter(([, value]) => value !== null));
+}
+
+/**
+ * Returns 0, `''` or false if the registers of a transaction history evidently start with it, as in many published histories: no read
+ * returns null, and one returns that value from a key to which no transaction writes it. Any other value may be garbage, so only the
+ * user can declare it to be the initial one.
+ */
+export function zeroValueIn({ operations }: History): Value | undefined {
+  const read = new Map<string, Value>();
+  const written = new Set<string>();
+  for (const { type, input, output } of operations) {
+    for (const step of stepsOf(type === 'ok' ? output : input)) {
+      const value = step[2] ?? null;
+      if (value || (isReadStep(step) && type !== 'ok')) continue;
+      if (!isReadStep(step)) written.add(`${keyOfStep(step)} ${value}`);
+      else if (value === null) return undefined;
+      else read.set(`${keyOfStep(step)} ${value}`, value);
+    }
+  }
+  return [...read].find(([name]) => !written.has(name))?.[1];
 }
 
 /**
@@ -94,15 +117,7 @@ export function asIfEmptyAtFirst(history: History, initial: InitialValues): Hist
     ...history,
     operations: history.operations.map((operation): Operation => {
       const { f, key, output } = operation;
-      if (operation.type !== 'ok' || (f !== 'txn' && !reading.has(f))) return operation;
-      if (f === 'txn') {
-        const steps = stepsOf(output).map((step): Value =>
-          isReadStep(step)
-            ? [step[0], step[1], emptied(keyOfStep(step), step[2] ?? null)]
-            : (step as unknown as Value),
-        );
-        return { ...operation, output: steps };
-      }
+      if (operation.type !== 'ok' || !reading.has(f)) return operation;
       if (f !== 'multi-read' || !isFields(output)) return { ...operation, output: emptied(key, output) };
       const entries = Object.entries(output).map(([one, value]) => [one, emptied(one, value)] as const);
       return { ...operation, output: Object.fromEntries(entries) };

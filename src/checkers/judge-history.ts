@@ -6,7 +6,7 @@ import type { Deadline, Guarantee } from './checker.js';
 import { withCounterparts } from './counterparts.js';
 import { asIfFromZero, countsSeenFirst, withInitialCounts } from './initial-counts.js';
 import { withIndependentKeys } from './independent-keys.js';
-import { type InitialValues, valuesSeenFirst } from './initial-values.js';
+import { type InitialValues, valuesSeenFirst, zeroValueIn } from './initial-values.js';
 import { countOutcomes, judgePromises, nothingChecked } from './judge.js';
 import { everywhere, isToldByValue, type Means, meansFor, meansFrom } from './means.js';
 import { hasNullReads, type NullReads, withEmptyReads, withoutNullReads } from './null-reads.js';
@@ -113,7 +113,9 @@ function judgeAs(subject: Subject, history: History, options: HistoryOptions): V
     isCounter
       ? withInitialCounts(judgeBy(meansFor(subject, asIfFromZero(history, values)), options), values)
       : judgeBy(meansFrom(values, subject, history), options);
-  const { initial, preloaded } = options;
+  const { preloaded } = options;
+  const isInferred = subject.name === 'rw-register' && options.initial === undefined && !preloaded;
+  const initial = isInferred ? zeroValueIn(history) : options.initial;
   if (initial !== undefined && initial !== null) return holding(everywhere(initial, history));
   const seenFirst = (): InitialValues =>
     isCounter

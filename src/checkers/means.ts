@@ -51,9 +51,9 @@ const knowsAll = (model: string, history: History): boolean =>
 
 /** Returns the means for judging a history of registers with these initial values. */
 export function meansFrom(initial: InitialValues, subject: Subject, history: History): Means {
+  if (subject.name === 'rw-register') return meansFor(subject, { ...history, initialValues: initial });
   const emptied = isToldByValue(subject, history) ? asIfEmptyAtFirst(history, initial) : undefined;
   if (emptied) return meansFor(subject, emptied);
-  if (subject.name === 'rw-register') return meansFor(subject, history);
   const write = subject.name === 'read-modify-write' ? 'swap' : 'write';
   return { ...meansOfModel(subject, withInitialWrites(history, initial, write)), nullReads: 'unknown' };
 }

@@ -16,7 +16,8 @@ import { intentionPreservation } from './collections/intention-preservation.js';
 import { logPrefix } from './collections/log-prefix.js';
 import { noDoubleBooking } from './collections/no-double-booking.js';
 import { noResurrection } from './collections/no-resurrection.js';
-import { isolationCheckers, sessionCheckers } from './isolation/checkers.js';
+import { isolationCheckers, perKeyLinearizability, sessionCheckers } from './isolation/checkers.js';
+import { transactionalConvergence } from './isolation/final-reads.js';
 import { ownRow } from './collections/own-row.js';
 import { setFull } from './collections/set-full.js';
 import { setRecency } from './collections/set-recency.js';
@@ -107,6 +108,8 @@ export const checkers = [
   atMostOnce,
   ...isolationCheckers,
   ...sessionCheckers,
+  perKeyLinearizability,
+  transactionalConvergence,
 ] satisfies readonly DefinedChecker[];
 
 /** Name of a guarantee that comes with splitbrain. */

@@ -115,6 +115,8 @@ export interface History {
    * overlap; those of one process are still in the order in which it invoked them.
    */
   readonly isUntimed?: true;
+  /** Initial values of the registers of transactions, by key. Default: null. */
+  readonly initialValues?: ReadonlyMap<string | undefined, Value>;
   /** Present if the history was read from EDN with data that JSON lacks. */
   readonly notations?: Notations;
   /** Nanoseconds of the last event; 0 for an empty history. */

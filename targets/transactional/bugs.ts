@@ -21,7 +21,7 @@ const definitions = [
   {
     name: 'new-snapshots',
     summary: 'a transaction takes a new snapshot for each of its steps',
-    causes: ['read-skew', 'internal-inconsistency'],
+    causes: ['read-skew', 'non-repeatable-read'],
     options: { isolation: 'snapshot' },
   },
   {
@@ -84,13 +84,13 @@ const definitions = [
   {
     name: 'read-undecided',
     summary: 'a snapshot is read although a transaction that may be part of it has not ended everywhere',
-    causes: ['read-skew', 'internal-inconsistency', 'lost-update'],
+    causes: ['read-skew', 'non-repeatable-read', 'lost-update'],
     options: { partitions: 2, isolation: 'snapshot' },
   },
   {
     name: 'read-on',
     summary: 'a follower takes over commits between two reads of one transaction',
-    causes: ['read-skew', 'internal-inconsistency'],
+    causes: ['read-skew', 'non-repeatable-read'],
     options: { isolation: 'snapshot', reads: 'followers' },
   },
   {

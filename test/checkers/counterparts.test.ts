@@ -119,6 +119,15 @@ const violations: readonly (readonly [name: string, counterpart: string, history
   ['monotonic-writes', 'transactional-monotonic-writes', earlierWriteMissed],
   ['writes-follow-reads', 'transactional-writes-follow-reads', causeMissed],
   ['sequential-consistency', 'strong-session-serializability', ownWriteMissed],
+  ['linearizability', 'per-key-linearizability', staleKey],
+  [
+    'convergence',
+    'transactional-convergence',
+    {
+      ...staleKey,
+      operations: staleKey.operations.map((op) => (op.index > 0 ? { ...op, final: true } : op)),
+    },
+  ],
   ['consistent-prefix', 'prefix-consistency', longFork],
   [
     'consistent-prefix',

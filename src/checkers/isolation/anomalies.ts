@@ -72,8 +72,20 @@ const oddReads: { readonly [kind in OddReadKind]: AnomalyWords } = {
     (telling, read) =>
       say`${openingActor(read)} read ${valueIn(telling)}, and wrote it only later in the same transaction: ${strong('it saw the future')}.`,
   ),
-  /** A transaction read an object twice, and the second read does not follow from the first one and its own changes. */
+  /** A read shows an append without the previous append of the same transaction before it. */
+  'reordered-appends': odd(
+    (key) => `Appends of one transaction out of order in ${key}`,
+    (telling, read, writer) =>
+      say`${openingActor(read)} read ${valueIn(telling)}, but not after the element that ${theActor(writer)} had appended just before it in the same transaction: ${strong('an append was lost or reordered')}.`,
+  ),
+  /** A read does not reflect the earlier writes of its own transaction. */
   'internal-inconsistency': odd(
+    (key) => `A transaction did not see its own write to ${key}`,
+    (telling, read) =>
+      say`${openingActor(read)} changed ${telling.key} and then read it in the same transaction: ${strong('the result does not reflect its own write')}.`,
+  ),
+  /** A transaction read an object twice, and the second read does not follow from the first one and its own changes. */
+  'non-repeatable-read': odd(
     (key) => `${key} changed within a transaction`,
     (telling, read) =>
       say`${openingActor(read)} read ${telling.key} in a transaction, and the result does not follow from what it had read and written there before: ${strong('the data changed under it')}.`,

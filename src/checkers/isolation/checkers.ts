@@ -1,15 +1,15 @@
-import type { History } from '../../history/operation.js';
 import { beforeDeadline, type CheckSettings } from '../checker.js';
 import { defineChecker, type DefinedChecker, type Findings, type FoundAnomaly } from '../define-checker.js';
 import { isolationAnomalies } from './anomalies.js';
-import type { CycleKind } from './cycle-kind.js';
+import { type CycleKind, kindOfCycle } from './cycle-kind.js';
 import { type Judgement, type Level, levels, type OddReadKind } from './judgement.js';
 import { guaranteeOf, impliedBy, type IsolationGuarantee, isolationLevels } from './levels.js';
 import { type Order, orders } from './order-of-transactions.js';
-import { judgeObjects } from './judge-objects.js';
+import { acknowledgedPartOf, projectionOf } from './excerpt.js';
+import { isOfRows, judgeObjects } from './judge-objects.js';
 import { cycleAnomaly, oddAnomaly } from './proofs.js';
 import { type SessionGuarantee, sessionGuarantees } from './session-guarantees.js';
-import { type Transactions, transactionsIn } from './transactions.js';
+import { stepsByObject, type Transactions, transactionsIn } from './transactions.js';
 
 const CHANCES = 'reads of objects that transactions change';
 
@@ -35,7 +35,7 @@ export const isolationCheckers: readonly IsolationChecker[] = orders.flatMap((or
 function define(level: Level, order: Order): IsolationChecker | undefined {
   const guarantee = guaranteeOf(level, order);
   if (guarantee === undefined) return undefined;
-  const { title, meaning, forbids } = isolationLevels[level];
+  const { title, meaning } = isolationLevels[level];
   const plain = guaranteeOf(level, 'none') ?? guaranteeOf(level, 'session');
   return defineChecker<IsolationGuarantee, OddReadKind | CycleKind>({
     guarantee,
@@ -46,31 +46,56 @@ function define(level: Level, order: Order): IsolationChecker | undefined {
     about: ['list-append', 'rw-register', 'selected-rows'],
     ...(order === 'time' && { suits: ({ isUntimed }) => isUntimed !== true }),
     what: CHANCES,
-    find: (history, settings) =>
-      findingsIn(history, settings, forbids, (transactions) =>
-        judgeObjects(transactions).judge(level, order),
-      ),
+    find: (history, settings) => levelFindings(transactionsIn(history), settings, level, order),
     anomalies: isolationAnomalies,
   });
 }
 
-/** Judges a history, and returns the smallest proofs. */
+/** Checks transactions against an isolation level. */
+function levelFindings(
+  transactions: Transactions,
+  settings: CheckSettings,
+  level: Level,
+  order: Order,
+): Findings<FoundAnomaly> {
+  const allowsDirtyReads = level === 'read-uncommitted';
+  const check = (some: Transactions): Findings<FoundAnomaly> =>
+    findingsIn(some, settings, isolationLevels[level].forbids, allowsDirtyReads, (part) =>
+      judgeObjects(part).judge(level, order),
+    );
+  const findings = check(transactions);
+  if (!allowsDirtyReads || findings.count === 0 || isOfRows(transactions)) return findings;
+  // Where dirty reads are allowed, a read does not prove that the writer committed. Removing writers only removes anomalies.
+  return { ...check(acknowledgedPartOf(transactions)), chances: findings.chances };
+}
+
+/** Checks transactions, and returns the smallest counterexamples. */
 function findingsIn(
-  history: History,
+  transactions: Transactions,
   { maxAnomalies, deadline }: CheckSettings,
   forbids: readonly OddReadKind[],
+  allowsDirtyReads: boolean,
   judge: (transactions: Transactions) => Judgement,
 ): Findings<FoundAnomaly> {
-  const transactions = transactionsIn(history);
   const objects = judgeObjects(transactions);
   // Odd reads prove a violation even if the search for cycles does not finish.
   const { cycles, why } = beforeDeadline(deadline, () => judge(transactions)) ?? {
     cycles: [],
     why: 'The search timed out.',
   };
-  const odd = objects.oddReads.filter(({ kind }) => forbids.includes(kind));
+  const odd = objects.oddReads.filter(
+    ({ kind, isOverwritten }) => forbids.includes(kind) && !(allowsDirtyReads && isOverwritten),
+  );
   const told = forbids.flatMap((one) => odd.filter(({ kind }) => kind === one).slice(0, maxAnomalies));
-  const smallest = [...cycles].sort((a, b) => a.length - b.length).slice(0, maxAnomalies);
+  // The shortest cycle of each kind is kept even beyond the limit, so that frequent anomalies do not hide rare ones.
+  const kinds = new Set<CycleKind>();
+  const smallest = cycles
+    .toSorted((a, b) => a.length - b.length)
+    .filter((cycle, index) => {
+      const known = kinds.size;
+      kinds.add(kindOfCycle(cycle, transactions));
+      return index < maxAnomalies || kinds.size > known;
+    });
   const proven = smallest.map((cycle) =>
     cycleAnomaly(cycle, transactions, objects, (some) => judge(some).cycles, deadline),
   );
@@ -91,11 +116,59 @@ export const sessionCheckers = (Object.keys(sessionGuarantees) as SessionGuarant
     meaning,
     about: ['list-append', 'rw-register'],
     what: CHANCES,
-    find: (history, settings) =>
-      findingsIn(history, settings, [], (transactions) =>
-        judgeObjects(transactions).judgeSessions(guarantee),
-      ),
+    find(history, settings) {
+      const transactions = transactionsIn(history);
+      const forbids: OddReadKind[] = ['garbage-read', 'repeated-element', 'future-read'];
+      if (guarantee === 'transactional-read-your-writes') forbids.push('internal-inconsistency');
+      if (guarantee === 'transactional-monotonic-writes') forbids.push('reordered-appends');
+      const findings = findingsIn(transactions, settings, forbids, true, (part) =>
+        judgeObjects(part).judgeSessions(guarantee),
+      );
+      const unordered = judgeObjects(transactions).oddReads.find(({ kind }) => outsideVersionOrder.has(kind));
+      if (!unordered) return findings;
+      const key = transactions.names[transactions.object[unordered.step] as number] as string;
+      const why = `A read of ${key} has no position in the version order (${unordered.kind}), so it cannot be compared with others.`;
+      return { why, ...findings };
+    },
   });
+});
+
+/** Anomalies that the session guarantees allow, but that leave a read unchecked. */
+const outsideVersionOrder: ReadonlySet<OddReadKind> = new Set(['aborted-read', 'incompatible-order']);
+
+/**
+ * Per-key linearizability: the projection of the history to each key is strictly serializable, where the steps of a transaction on
+ * that key form one operation. It is what linearizability means for transactions; it does not require atomicity across keys.
+ */
+export const perKeyLinearizability = defineChecker({
+  guarantee: 'per-key-linearizability',
+  title: 'Per-key linearizability',
+  meaning: 'On each single key, transactions take effect one at a time, in an order that respects real time.',
+  about: ['list-append', 'rw-register', 'selected-rows'],
+  suits: ({ isUntimed }) => isUntimed !== true,
+  what: CHANCES,
+  find(history, settings) {
+    const transactions = transactionsIn(history);
+    const { chances, judge, oddReads } = judgeObjects(transactions);
+    if (oddReads.length === 0) {
+      // It follows from strict serializability, which most histories have and which is usually checked anyway.
+      const { cycles, why } = judge('serializable', 'time');
+      if (cycles.length === 0 && why === undefined) return { anomalies: [], chances };
+    }
+    const stepsOn = stepsByObject(transactions);
+    const anomalies: FoundAnomaly[] = [];
+    let count = 0;
+    let why: string | undefined;
+    for (const [object, key] of transactions.names.entries()) {
+      const maxAnomalies = Math.max(0, settings.maxAnomalies - anomalies.length);
+      const projection = projectionOf(transactions, stepsOn(object));
+      const findings = levelFindings(projection, { ...settings, maxAnomalies }, 'serializable', 'time');
+      for (const anomaly of findings.anomalies) anomalies.push({ ...anomaly, key });
+      count += findings.count ?? 0;
+      why ??= findings.why;
+    }
+    return { anomalies, count, chances, ...(why !== undefined && { why }) };
+  },
 });
 
 function titleOf(guarantee: IsolationGuarantee, title: string, order: Order): string {

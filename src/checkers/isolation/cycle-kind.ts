@@ -43,7 +43,9 @@ function kindByMisses(cycle: readonly Dependency[], { does, object }: Transactio
   // Two writes of one object cannot both come first: each writer has missed the other one's write.
   const isUpdate = !kinds.includes(READS) && !kinds.includes(PRECEDES);
   const isOfRows = cycle.some(({ step }) => does[step] === ADD || does[step] === REMOVE);
-  if (cycle.length === 2 && objects.size === 1 && isUpdate && !isOfRows) return 'lost-update';
+  const isInterleaved = cycle.every(({ kind, because }) => kind === OVERWRITES && because === undefined);
+  if (cycle.length === 2 && objects.size === 1 && isUpdate && !isOfRows && !isInterleaved)
+    return 'lost-update';
   const misses = kinds.filter((kind) => kind === MISSES).length;
   if (misses === 0) return kinds.includes(READS) ? 'circular-information' : 'write-cycle';
   if (misses === 1) return kinds.includes(READS) || kinds.includes(PRECEDES) ? 'read-skew' : 'write-conflict';

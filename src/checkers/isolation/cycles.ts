@@ -3,14 +3,14 @@ import { cycleThrough, type Hop } from './cycle-through.js';
 import { type Dependencies, type Dependency, MISSES, PASSES } from './dependencies.js';
 import type { Forbidden } from './forbidden-cycles.js';
 
-/** Maximum number of transactions from which a shortest cycle is searched, where all of them depend on each other. */
-const MOST_STARTS = 2_000;
-
-/** Maximum number of dependencies that are followed for a shorter cycle, once there is one. */
-const MOST_FOLLOWED = 2_000_000;
+/**
+ * Returns how many edges a search of a graph may follow in all before it settles for the cycles that it has. A search that starts from
+ * every transaction takes quadratic time; this keeps it linear. The verdict does not depend on it, because one cycle decides that.
+ */
+export const searchBudget = (nodes: number): number => 5_000 + 2 * nodes;
 
 /**
- * Finds forbidden cycles of dependencies. Returns the shortest of each group of transactions that depend on each other in a circle.
+ * Finds forbidden cycles of dependencies. Returns a short one of each group of transactions that depend on each other in a circle.
  * @param members numbers of the transactions, which are the first nodes of the graph
  */
 export function cyclesIn(
@@ -42,7 +42,7 @@ export function cyclesIn(
   );
 }
 
-/** Returns the shortest cycle within a strongly connected component. Nodes below `transactions` are transactions. */
+/** Returns the shortest cycle in a strongly connected component that the budget allows to find. Nodes below `transactions` are transactions. */
 function shortestCycle(graph: Graph, nodes: readonly number[], transactions: number): readonly Hop[] {
   const inside = new Set(nodes);
   const isTransaction = (node: number): boolean => node < transactions;
@@ -54,8 +54,8 @@ function shortestCycle(graph: Graph, nodes: readonly number[], transactions: num
     followed++;
     return inside.has(graph.target(edge));
   };
-  for (const start of starts.slice(0, MOST_STARTS)) {
-    if (followed > MOST_FOLLOWED && shortest.length > 0) break;
+  for (const start of starts) {
+    if (followed > searchBudget(nodes.length) && shortest.length > 0) break;
     const cycle = cycleThrough(start, graph, isTransaction, follows, length);
     if (!cycle) continue;
     shortest = cycle;
@@ -67,7 +67,7 @@ function shortestCycle(graph: Graph, nodes: readonly number[], transactions: num
 
 /**
  * Finds transactions that missed a write, although dependencies of other kinds lead from its transaction back to them. Returns the
- * shortest such cycle of each.
+ * shortest such cycle of each, within `searchBudget`.
  * @param members numbers of the transactions, which are the first nodes of the graph
  * @param ranks for each node a number that grows with every dependency of the other kinds
  * @param longest maximum length of a cycle
@@ -80,17 +80,22 @@ export function cyclesWithOneMiss(
   longest = Infinity,
 ): readonly (readonly Dependency[])[] {
   const isTransaction = (node: number): boolean => node < members.length;
-  return [...members.keys()].flatMap((reader) => {
+  const cycles: (readonly Dependency[])[] = [];
+  let followed = 0;
+  for (const reader of members.keys()) {
+    if (followed > searchBudget(graph.size) && cycles.length > 0) break;
     const most = ranks[reader] as number;
     const follows = (edge: number, from: number): boolean => {
+      followed++;
       // Nodes of a higher rank than the reader do not lead to it.
       if ((ranks[graph.target(edge)] as number) > most) return false;
       const kind = graph.kindOf(edge);
       return kind === PASSES || (from === reader ? kind === MISSES : kinds.includes(kind));
     };
     const cycle = cycleThrough(reader, graph, isTransaction, follows, longest + 1);
-    return cycle ? [joined(cycle, graph, members)] : [];
-  });
+    if (cycle) cycles.push(joined(cycle, graph, members));
+  }
+  return cycles;
 }
 
 /** Joins the hops between two transactions, which may lead through nodes that stand for several, to one dependency. */

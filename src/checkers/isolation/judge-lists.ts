@@ -47,7 +47,31 @@ export function judgeSessionsOfLists(transactions: Transactions, guarantee: Sess
       missedPasts(transactions, analysis, tangle.members, rankOf, route, 'session'),
     );
   });
+  if (guarantee === 'transactional-monotonic-writes')
+    cycles.push(...reorderedInSessions(transactions, analysis));
   return { cycles, ...(analysis.why !== undefined && { why: analysis.why }) };
+}
+
+/** Returns for each list the first two appends of one session that took effect in the opposite order. */
+function reorderedInSessions({ by, operations }: Transactions, { orders, unread }: ListAnalysis): Cycles {
+  return orders.flatMap((order = new Int32Array(), list) => {
+    const latest = new Map<number, number>();
+    // Unread appends follow all others, and may have taken effect in session order.
+    for (const step of [...order, ...(unread.get(list)?.values() ?? [])]) {
+      const writer = by[step] as number;
+      const process = operations[writer]?.process as number;
+      const other = latest.get(process) ?? writer;
+      latest.set(process, writer);
+      if (other <= writer) continue;
+      return [
+        [
+          { from: writer, to: other, kind: PRECEDES, step: -1 },
+          { from: other, to: writer, kind: OVERWRITES, step },
+        ],
+      ];
+    }
+    return [];
+  });
 }
 
 /** Returns cycles that prove that a history of lists lacks a level of isolation. */

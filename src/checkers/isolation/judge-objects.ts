@@ -6,7 +6,7 @@ import { judgeSets, setsIn } from './judge-sets.js';
 import { judgeRegisters, judgeSessionsOfRegisters } from './registers/judge-registers.js';
 import { oddReadsOfRegisters } from './registers/odd-reads.js';
 import type { SessionGuarantee } from './session-guarantees.js';
-import { ADD, chancesIn, REMOVE, type Transactions, WRITE } from './transactions.js';
+import { ADD, APPEND, chancesIn, READ, REMOVE, type Transactions, WRITE } from './transactions.js';
 import { onceFor } from '../once-for.js';
 
 /** Judges the transactions of a history by levels of isolation. */
@@ -24,7 +24,7 @@ export interface Judge {
    * Returns a read that shows that a write came after one of another transaction. Undefined if none is needed: these transactions
    * (`members`) have one themselves.
    */
-  readonly witnessOf?: (step: number, from: number, members: readonly number[]) => number | undefined;
+  readonly witnessOf?: (step: number, from: number, members: ReadonlySet<number>) => number | undefined;
 }
 
 /** Returns the judge for the objects on which transactions act; made once. */
@@ -34,15 +34,14 @@ export const judgeObjects = onceFor((transactions: Transactions): Judge => ({
 }));
 
 function judgeFor(transactions: Transactions): Omit<Judge, 'chances'> {
-  const { does } = transactions;
-  if (does.includes(ADD) || does.includes(REMOVE)) {
+  if (isOfRows(transactions)) {
     return {
       oddReads: setsIn(transactions).oddReads,
       judge: (level, order) => judgeSets(transactions, level, order),
       judgeSessions: () => ({ cycles: [], why: 'Session guarantees are not judged for rows.' }),
     };
   }
-  if (does.includes(WRITE)) {
+  if (!isOfLists(transactions)) {
     return {
       oddReads: oddReadsOfRegisters(transactions),
       judge: (level, order) => judgeRegisters(transactions, level, order),
@@ -57,3 +56,12 @@ function judgeFor(transactions: Transactions): Omit<Judge, 'chances'> {
     witnessOf: (step, from, members) => witnessOf(transactions, step, from, members),
   };
 }
+
+/** Returns whether the objects are lists. Where no transaction writes, only the results of reads show that. */
+function isOfLists({ does, values }: Transactions): boolean {
+  if (does.includes(WRITE)) return false;
+  return does.includes(APPEND) || values.some((value, step) => does[step] === READ && Array.isArray(value));
+}
+
+/** Returns whether the objects are groups of rows. */
+export const isOfRows = ({ does }: Transactions): boolean => does.includes(ADD) || does.includes(REMOVE);

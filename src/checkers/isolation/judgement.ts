@@ -1,18 +1,21 @@
 import type { Value } from '../../history/event.js';
 import type { Dependency } from './dependencies.js';
 
-/** Kinds of reads that show what was never committed. */
-export const dirtyReads = [
-  'aborted-read',
-  'dirty-update',
-  'intermediate-read',
+/** Reads that no history in Adya's model contains, so that every isolation level forbids them. */
+export const impossibleReads = [
   'garbage-read',
   'repeated-element',
+  'future-read',
+  'internal-inconsistency',
+  'reordered-appends',
   'incompatible-order',
 ] as const;
 
+/** Reads that read committed forbids: the impossible ones, G1a and G1b. */
+export const dirtyReads = ['aborted-read', 'dirty-update', 'intermediate-read', ...impossibleReads] as const;
+
 /** Kinds of reads that no order of whole transactions can explain. */
-export const oddReads = [...dirtyReads, 'future-read', 'internal-inconsistency'] as const;
+export const oddReads = [...dirtyReads, 'non-repeatable-read'] as const;
 
 export type OddReadKind = (typeof oddReads)[number];
 
@@ -25,6 +28,8 @@ export interface OddRead {
   readonly other?: number;
   /** Element or value that should not have been read. */
   readonly value?: Value;
+  /** True if a dirty read explains it, although its kind is otherwise impossible: another transaction overwrote the reader's write. */
+  readonly isOverwritten?: true;
 }
 
 /** Levels of isolation, the weakest first. */

@@ -1,5 +1,5 @@
 import type { Guarantee } from '../checker.js';
-import { dirtyReads, type Level, oddReads, type OddReadKind } from './judgement.js';
+import { dirtyReads, impossibleReads, type Level, oddReads, type OddReadKind } from './judgement.js';
 import type { Order } from './order-of-transactions.js';
 import { sessionGuarantees } from './session-guarantees.js';
 
@@ -19,8 +19,6 @@ interface Described {
   readonly forbids: readonly OddReadKind[];
 }
 
-const unexplained = ['garbage-read', 'repeated-element'] as const;
-
 const named = <const Name extends string>(
   name: Name,
 ): { name: Name; session: `strong-session-${Name}`; time: `strong-${Name}` } => ({
@@ -37,7 +35,7 @@ export const isolationLevels = {
     title: 'Read uncommitted',
     meaning: 'The writes of transactions are not mixed: all objects have them in the same order',
     implies: [],
-    forbids: unexplained,
+    forbids: impossibleReads,
   },
   /** PL-2 (Adya 1999). */
   'read-committed': {
@@ -147,5 +145,6 @@ export function impliedBy(level: Level, order: Order): readonly Guarantee[] {
   const names = isolationLevels[level].implies.map((one) => guaranteeOf(one, order));
   const itself = order === 'none' ? [] : [guaranteeOf(level, weaker)];
   const sessions = level === 'causal' ? Object.keys(sessionGuarantees) : [];
-  return [...names, ...itself, ...sessions].filter((name) => name !== undefined);
+  const perKey = level === 'serializable' && order === 'time' ? ['per-key-linearizability'] : [];
+  return [...names, ...itself, ...sessions, ...perKey].filter((name) => name !== undefined);
 }

@@ -67,27 +67,35 @@ export function witnessOf(
   transactions: Transactions,
   step: number,
   from: number,
-  members: readonly number[],
+  members: ReadonlySet<number>,
 ): number | undefined {
-  const { by, does, object } = transactions;
+  const { by, does, object, values } = transactions;
   const { place, orders, stepsOn } = analyseLists(transactions);
   const list = object[step] as number;
-  const earlier = [...(orders[list] ?? [])].findLast(
-    (other) => by[other] === from && (place[other] as number) < (place[step] as number),
-  );
-  if (earlier === undefined) return undefined;
-  const reads = stepsOn(list).filter(
-    (read) => does[read] === READ && (place[read] as number) > (place[earlier] as number),
-  );
-  return reads.some((read) => members.includes(by[read] as number)) ? undefined : reads[0];
+  const order = orders[list] ?? [];
+  let earlier = (place[step] as number) - 1;
+  while (earlier >= 0 && by[order[earlier] as number] !== from) earlier--;
+  if (earlier < 0) return undefined;
+  const element = values[order[earlier] as number];
+  let witness: number | undefined;
+  for (const read of stepsOn(list)) {
+    if (does[read] !== READ || (place[read] as number) < 0) continue;
+    // `place` does not count the reader's own appends at the end.
+    const elements = (values[read] ?? []) as readonly Value[];
+    if ((place[read] as number) <= earlier && !isEqual(element, elements[earlier])) continue;
+    if (members.has(by[read] as number)) return undefined;
+    witness ??= read;
+  }
+  return witness;
 }
 
-/** A read of a list as it was before its transaction appended to it. */
+/** A read of a list. */
 interface Sight {
   readonly step: number;
+  /** All elements, including the reader's own: their positions are evidence of the version order like any others. */
   readonly elements: readonly Value[];
-  /** Number of `elements` that count; the others are the transaction's own. */
-  length: number;
+  /** Number of `elements` before the reader's own earlier appends at their end; -1 if the read contradicts the version order. */
+  readonly length: number;
 }
 
 /** One list with everybody who appended to it or read it. */
@@ -98,9 +106,13 @@ class List {
   readonly #appends = new Map<Value, number>();
   /** Appends after which the same transaction appended more. */
   readonly #unfinished = new Set<number>();
+  /** For each append that is not its transaction's first, the previous one. */
+  readonly #previous = new Map<number, number>();
   readonly #sights: Sight[] = [];
   readonly #inconsistent: OddRead[] = [];
   #order: readonly number[] = [];
+  /** The read from which the order is known. */
+  #longestRead = -1;
   /** True if an element was appended twice. */
   isAmbiguous = false;
 
@@ -124,47 +136,57 @@ class List {
         if (before !== undefined && this.#hasFailed(step)) continue;
         if (before !== undefined && !this.#hasFailed(before)) this.isAmbiguous = true;
         this.#appends.set(element, step);
-        if (own.length > 0) this.#unfinished.add(own.at(-1) as number);
+        if (own.length > 0) {
+          this.#unfinished.add(own.at(-1) as number);
+          this.#previous.set(step, own.at(-1) as number);
+        }
         own.push(step);
       } else if (does[step] === READ) {
-        const read = values[step];
-        const sight = this.#withoutOwn(step, Array.isArray(read) ? (read as readonly Value[]) : [], own);
-        if (first && !isSame(first, sight)) this.#isOdd('internal-inconsistency', step, first.step);
+        const read = values[step] ?? [];
+        if (!Array.isArray(read)) {
+          this.#inconsistent.push({ kind: 'garbage-read', step, value: read });
+          continue;
+        }
+        const sight = this.#sightOf(step, read as readonly Value[], own);
+        if (first && !isSame(first, sight))
+          this.#inconsistent.push({ kind: 'non-repeatable-read', step, other: first.step });
         first ??= sight;
         this.#sights.push(sight);
       }
     }
   }
 
-  #isOdd(kind: OddRead['kind'], step: number, other?: number): void {
-    this.#inconsistent.push({ kind, step, ...(other !== undefined && { other }) });
-  }
-
-  /** Returns what a transaction saw besides its own appends, which must come last. */
-  #withoutOwn(step: number, elements: readonly Value[], own: readonly number[]): Sight {
-    if (own.length === 0) return { step, elements, length: elements.length };
+  /** Returns a read, and notes if it lacks one of the transaction's own earlier appends (`own`). */
+  #sightOf(step: number, elements: readonly Value[], own: readonly number[]): Sight {
     const { values } = this.#transactions;
-    const length = elements.length - own.length;
-    const showsOwn = length >= 0 && own.every((append, at) => isEqual(values[append], elements[length + at]));
-    const others = elements.filter((element) => !own.some((append) => isEqual(values[append], element)));
-    if (showsOwn && others.length === length) return { step, elements, length };
-    this.#isOdd(showsOwn ? 'repeated-element' : 'internal-inconsistency', step, own.at(-1));
-    return { step, elements: others, length: others.length };
+    let { length } = elements;
+    let left = own.length;
+    for (; left > 0 && length > 0 && isEqual(values[own[left - 1] as number], elements[length - 1]); left--)
+      length--;
+    if (left === 0) return { step, elements, length };
+    // If other elements come between or after its own, the version order shows that as a cycle.
+    const shown = new Set(elements.map(identityOf));
+    const missing = own.find((append) => !shown.has(identityOf(values[append] as Value)));
+    if (missing !== undefined)
+      this.#inconsistent.push({ kind: 'internal-inconsistency', step, other: missing });
+    return { step, elements, length };
   }
 
   /** Returns the steps whose elements somebody has read, in their order. Adds reads that show what was never committed. */
   order(oddReads: OddRead[]): readonly number[] {
-    oddReads.push(...this.#inconsistent);
+    for (const read of this.#inconsistent) oddReads.push(read);
     const longest = this.#longest();
     const order = longest ? this.#stepsOf(longest) : [];
     const isClean =
       order !== undefined && this.#sights.every((sight) => isBeginning(sight, longest as Sight));
+    this.#longestRead = longest?.step ?? -1;
     if (isClean) return (this.#order = order);
     // Somebody read what was never committed. The rest of what was read still has an order.
     const noted = new Set<unknown>();
     for (const [at, sight] of this.#sights.entries())
       this.#sights[at] = this.#committedIn(sight, oddReads, noted);
     const whole = this.#longest() as Sight;
+    this.#longestRead = whole.step;
     for (const [at, sight] of this.#sights.entries()) {
       if (isBeginning(sight, whole)) continue;
       oddReads.push({ kind: 'incompatible-order', step: sight.step, other: whole.step });
@@ -175,19 +197,20 @@ class List {
 
   #longest(): Sight | undefined {
     let longest = this.#sights[0];
-    for (const sight of this.#sights) if (sight.length > (longest as Sight).length) longest = sight;
+    for (const sight of this.#sights)
+      if (sight.elements.length > (longest as Sight).elements.length) longest = sight;
     return longest;
   }
 
   /** Returns the appends of what was read; undefined if one failed, is unknown, or was read twice. */
-  #stepsOf({ elements, length }: Sight): readonly number[] | undefined {
+  #stepsOf({ elements }: Sight): readonly number[] | undefined {
     const steps: number[] = [];
-    for (let at = 0; at < length; at++) {
-      const step = this.#appends.get(identityOf(elements[at] as Value));
+    for (const element of elements) {
+      const step = this.#appends.get(identityOf(element));
       if (step === undefined || this.#hasFailed(step)) return undefined;
       steps.push(step);
     }
-    return new Set(steps).size === length ? steps : undefined;
+    return new Set(steps).size === elements.length ? steps : undefined;
   }
 
   #hasFailed(step: number): boolean {
@@ -206,20 +229,22 @@ class List {
     const committed = new Map<number, Value>();
     /** Elements of failed transactions after which no committed one has come yet. */
     let failed: Value[] = [];
-    for (const element of elements.slice(0, length)) {
+    let external = 0;
+    for (const [index, element] of elements.entries()) {
       const append = this.#appends.get(identityOf(element));
       if (append === undefined) note('garbage-read', element);
       else if (this.#hasFailed(append)) failed.push(element);
       else if (committed.has(append)) note('repeated-element', element);
       else {
         committed.set(append, element);
+        if (index >= length) continue;
+        external++;
         for (const one of failed) note('dirty-update', one, append);
         failed = [];
       }
     }
     for (const one of failed) note('aborted-read', one, this.#appends.get(identityOf(one)));
-    const rest = [...committed.values()];
-    return { step, elements: rest, length: rest.length };
+    return { step, elements: [...committed.values()], length: external };
   }
 
   /** Adds the dependencies that follow from the order of the list. */
@@ -229,6 +254,11 @@ class List {
     const writerOf = (step: number): number => by[step] as number;
     for (const [at, step] of order.entries()) {
       this.#place[step] = at;
+      const previous = this.#previous.get(step);
+      if (previous !== undefined && (this.#place[previous] as number) < 0) {
+        const value = values[step] as Value;
+        oddReads.push({ kind: 'reordered-appends', step: this.#longestRead, other: step, value });
+      }
       if (at > 0) dependencies.add(writerOf(order[at - 1] as number), writerOf(step), OVERWRITES, step);
     }
     const halves = new Set<number>();
@@ -266,11 +296,17 @@ class List {
 const isEqual = (one: Value | undefined, other: Value | undefined): boolean =>
   one === other || (typeof one === 'object' && identityOf(one) === identityOf(other ?? null));
 
-/** Returns whether one read shows a beginning of what another one shows. */
-function isBeginning({ elements, length }: Sight, longer: Sight): boolean {
-  if (length > longer.length) return false;
-  for (let at = 0; at < length; at++) if (!isEqual(elements[at], longer.elements[at])) return false;
+/** Returns whether two lists agree in their first `length` elements. */
+function agree(one: readonly Value[], other: readonly Value[], length: number): boolean {
+  if (length > other.length) return false;
+  for (let index = 0; index < length; index++) if (!isEqual(one[index], other[index])) return false;
   return true;
 }
 
-const isSame = (one: Sight, other: Sight): boolean => one.length === other.length && isBeginning(one, other);
+/** Returns whether one read is a prefix of another one. */
+const isBeginning = ({ elements }: Sight, longer: Sight): boolean =>
+  agree(elements, longer.elements, elements.length);
+
+/** Returns whether two reads of a transaction are equal, apart from its own appends at their ends. */
+const isSame = (one: Sight, other: Sight): boolean =>
+  one.length === other.length && agree(one.elements, other.elements, one.length);

@@ -1,3 +1,4 @@
+import { searchBudget } from './cycles.js';
 import { type Dependency, MISSES, PRECEDES, READS } from './dependencies.js';
 import { Lines } from './lines.js';
 import type { ListAnalysis } from './lists.js';
@@ -14,8 +15,8 @@ import { APPEND, READ, stepsOf, type Transactions } from './transactions.js';
 export type Range = 'read before' | 'read' | 'causes' | readonly ('read' | 'before')[];
 
 /**
- * Finds transactions that miss an append of another one of which they must see everything. Returns a proof for each: a cycle that
- * begins with the missed append.
+ * Finds transactions that miss an append of another one of which they must see everything. Returns a proof for each, within
+ * `searchBudget`: a cycle that begins with the missed append.
  * @param members numbers of the transactions that are looked at, ascending
  * @param rankOf returns for a member a number that grows with every dependency, by which the search ends early
  */
@@ -30,9 +31,13 @@ export function missedPasts(
   const lineOrder = order === 'none' && range !== 'read' && range !== 'read before' ? 'session' : order;
   const lines = lineOrder === 'none' ? undefined : new Lines(transactions, members, lineOrder, rankOf);
   const search = new Search(transactions, analysis, new Set(members), rankOf, lines);
-  return [...members].flatMap((reader) =>
-    typeof range === 'string' ? (search.from(reader, range) ?? []) : (search.along(reader, range) ?? []),
-  );
+  const cycles: (readonly Dependency[])[] = [];
+  for (const reader of members) {
+    if (search.visited > searchBudget(members.length) && cycles.length > 0) break;
+    const found = typeof range === 'string' ? search.from(reader, range) : search.along(reader, range);
+    if (found) cycles.push(...found);
+  }
+  return cycles;
 }
 
 /** A transaction that another one depends on, and how. */
@@ -42,6 +47,8 @@ interface Cause extends Dependency {
 }
 
 class Search {
+  /** Number of dependencies that were followed. */
+  visited = 0;
   readonly #transactions: Transactions;
   readonly #analysis: ListAnalysis;
   readonly #members: ReadonlySet<number>;
@@ -77,6 +84,7 @@ class Search {
           ...this.#earlier(one, least, coveredLines),
           ...this.#sourcesOf(one, least, coveredLists),
         ];
+        this.visited += found.length;
         for (const cause of found) {
           if (cause.from === reader || causes.has(cause.from)) continue;
           causes.set(cause.from, cause);
@@ -103,6 +111,7 @@ class Search {
         const causes =
           kind === 'read' ? this.#sourcesOf(one, least, covered[0]) : this.#earlier(one, least, covered[1]);
         for (const cause of causes) {
+          this.visited++;
           if (cause.from === reader || next.has(cause.from)) continue;
           const longer = [cause, ...path];
           const missed = at === route.length - 1 ? this.#missed(reader, cause.from, 0) : undefined;

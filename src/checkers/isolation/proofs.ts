@@ -8,7 +8,8 @@ import type { ToldStep } from './cycle-story.js';
 import { type Dependency, OVERWRITES, PRECEDES, READS } from './dependencies.js';
 import { type Judge, judgeObjects } from './judge-objects.js';
 import type { OddRead } from './judgement.js';
-import { smallestProof } from './smallest-proof.js';
+import { analyseLists } from './lists.js';
+import { MAX_MINIMIZED, smallestProof } from './smallest-proof.js';
 import { stepNameOf, type Transactions } from './transactions.js';
 
 const reasons: Readonly<Record<number, readonly [ToldStep['reason'], Reason]>> = {
@@ -29,12 +30,14 @@ export function cycleAnomaly(
   judge: (transactions: Transactions) => readonly (readonly Dependency[])[],
   deadline?: Deadline,
 ): FoundAnomaly {
-  const proof = hasSmallestProofs
-    ? undefined
-    : beforeDeadline(deadline, () => smallestProof(all, needed(found, all, witnessOf), judge));
-  const { cycle, transactions } = proof ?? { cycle: found, transactions: all };
+  const short = witnessOf ? withoutIntermediateAppends(found, all) : found;
+  const proof =
+    hasSmallestProofs || short.length > MAX_MINIMIZED
+      ? undefined
+      : beforeDeadline(deadline, () => smallestProof(all, needed(short, all, witnessOf), judge));
+  const { cycle, transactions } = proof ?? { cycle: short, transactions: all };
   const { by, operations, names, object, values } = transactions;
-  const members = cycle.map(({ from }) => from);
+  const members = new Set(cycle.map(({ from }) => from));
   const operationOf = (number: number): Operation => operations[number] as Operation;
   const witness = new Witness();
   const told = (dependency: Dependency): ToldStep => {
@@ -72,6 +75,34 @@ export function cycleAnomaly(
   };
 }
 
+/**
+ * Returns a cycle on lists with each chain of ww dependencies on one list contracted to a single one. The graph has edges only between
+ * adjacent appends, but the version order is transitive.
+ */
+function withoutIntermediateAppends(
+  cycle: readonly Dependency[],
+  transactions: Transactions,
+): readonly Dependency[] {
+  const { object } = transactions;
+  const { place } = analyseLists(transactions);
+  const isObserved = ({ kind, because }: Dependency): boolean => kind === OVERWRITES && !because;
+  const short: Dependency[] = [];
+  for (const next of cycle) {
+    const last = short.at(-1);
+    const isChain =
+      last &&
+      isObserved(last) &&
+      isObserved(next) &&
+      object[last.step] === object[next.step] &&
+      last.from !== next.to;
+    // Where appends of transactions are interleaved, the chain may lead backward in the list.
+    if (isChain && (place[last.step] as number) < (place[next.step] as number))
+      short[short.length - 1] = { ...next, from: last.from };
+    else short.push(next);
+  }
+  return short;
+}
+
 /** Returns the transactions of a cycle, and those whose reads show the order of its writes. */
 function needed(
   cycle: readonly Dependency[],
@@ -79,7 +110,7 @@ function needed(
   witnessOf: Judge['witnessOf'],
 ): readonly number[] {
   const steps = cycle.flatMap((one) => [one, ...(one.because ?? [])]);
-  const members = steps.flatMap(({ from, to }) => [from, to]);
+  const members = new Set(steps.flatMap(({ from, to }) => [from, to]));
   const readers = steps.flatMap(({ from, kind, step }) => {
     const read = kind === OVERWRITES && step >= 0 ? witnessOf?.(step, from, members) : undefined;
     return read === undefined ? [] : [by[read] as number];

@@ -96,6 +96,7 @@ export function analyseSets(transactions: Transactions, isLikely?: (open: number
   /** Returns what a read shows, and notes a row that is there twice. */
   function rowsIn(step: number, value: Value): ReadonlySet<Value> {
     const rows = Array.isArray(value) ? (value as readonly Value[]) : [];
+    if (value !== null && !Array.isArray(value)) oddReads.push({ kind: 'garbage-read', step, value });
     const shown = new Set<Value>();
     for (const row of rows) {
       if (shown.has(identityOf(row))) oddReads.push({ kind: 'repeated-element', step, value: row });
@@ -176,7 +177,11 @@ export function analyseSets(transactions: Transactions, isLikely?: (open: number
       const removal = removed[0] as number;
       const own = removed.find((one) => writerOf(one) === reader);
       if (own !== undefined && own > step && (writer !== reader || added < step))
-        oddReads.push({ kind: 'internal-inconsistency', step, value: element });
+        oddReads.push({
+          kind: writer === reader ? 'internal-inconsistency' : 'non-repeatable-read',
+          step,
+          value: element,
+        });
       if (writer === reader || own !== undefined) return;
       const [add, read, remove] = [writer, reader, writerOf(removal)].map(
         (one) => operations[one] as Operation,

@@ -2,6 +2,12 @@ import type { Dependency } from './dependencies.js';
 import { excerptOf } from './excerpt.js';
 import type { Transactions } from './transactions.js';
 
+/**
+ * Maximum length of a cycle whose transactions are left out one by one. Each attempt checks all the others again, so it takes at least
+ * quadratic time; a longer cycle is reported as it was found.
+ */
+export const MAX_MINIMIZED = 40;
+
 /** Transactions that violate a level of isolation by themselves. */
 export interface Proof {
   readonly transactions: Transactions;

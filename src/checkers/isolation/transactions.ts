@@ -44,12 +44,14 @@ export interface Transactions {
   readonly names: readonly string[];
   /** Value that each step wrote or read. */
   readonly values: readonly Value[];
+  /** Initial value of each register. Default: null. */
+  readonly initial?: readonly Value[];
 }
 
 /** Returns the transactions of a history in the order of their invocations; computed once. */
 export const transactionsIn = onceFor(flatten);
 
-function flatten({ operations: all }: History): Transactions {
+function flatten({ operations: all, initialValues }: History): Transactions {
   const operations = all.filter(({ f }) => f !== INSPECT);
   const firstStep = zeros(operations.length + 1);
   const [by, does, object] = [new Numbers(all.length), new Numbers(all.length), new Numbers(all.length)];
@@ -70,13 +72,25 @@ function flatten({ operations: all }: History): Transactions {
     }
     firstStep[transaction + 1] = values.length;
   }
-  const { names } = objects;
-  return { operations, firstStep, by: by.items, does: does.items, object: object.items, names, values };
+  const { names, keys } = objects;
+  const initial = initialValues && keys.map((key) => initialValues.get(key) ?? null);
+  return {
+    operations,
+    firstStep,
+    by: by.items,
+    does: does.items,
+    object: object.items,
+    names,
+    values,
+    ...(initial && { initial }),
+  };
 }
 
 /** Numbers of objects by their keys. The keys `1` and `"1"` name two objects. */
 class Objects {
   readonly names: string[] = [];
+  /** Key of each object, as `keyOfStep` returns it. */
+  readonly keys: string[] = [];
   readonly #byKey = new Map<Value, number>();
   readonly #taken = new Set<string>();
 
@@ -87,6 +101,7 @@ class Objects {
     const text = typeof key === 'string' ? key : formatJson(key);
     const name = this.#taken.has(text) ? formatJson(key) : text;
     this.#taken.add(name);
+    this.keys.push(text);
     const number = this.names.push(name) - 1;
     this.#byKey.set(identity, number);
     return number;

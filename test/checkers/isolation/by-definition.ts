@@ -32,8 +32,8 @@ interface Read {
   readonly step: number;
   /** The version that a register had, if it was not the initial one; all elements of a list. */
   readonly saw: readonly Version[];
-  /** The reader's own elements that a list showed at its end, and those that it appended later. */
-  readonly own: readonly Version[];
+  /** All elements of a list, including the reader's own. */
+  readonly elements: readonly Version[];
 }
 
 /** A read in the light of one order of versions. */
@@ -126,7 +126,9 @@ const missesOf = (sights: readonly Sight[], size: number): Relation =>
  */
 export function keepsByDefinition(transactions: Transactions, guarantee: SessionGuarantee): boolean {
   const { session } = ordersOf(transactions);
-  for (const { sights } of worldsOf(transactions)) {
+  const ordersAppends = guarantee === 'transactional-monotonic-writes' && transactions.does.includes(APPEND);
+  for (const { overwrites, sights } of worldsOf(transactions)) {
+    if (ordersAppends && !isIrreflexive(then(session, overwrites))) continue;
     const steps = { before: session, read: readsOf(sights, session.length) };
     const misses = missesOf(sights, session.length);
     const { routes } = sessionGuarantees[guarantee];
@@ -257,12 +259,7 @@ function worldsOfObject(transactions: Transactions, object: number): readonly Wo
     const reader = by[step] as number;
     const saw = found.filter((version) => version.by !== reader);
     const isClear = isList || (found.length === items.length && saw.length === found.length);
-    const shown = found.slice(saw.length).filter((version) => version.by === reader);
-    const later = steps
-      .filter((other) => other > step && by[other] === reader && does[other] === APPEND)
-      .flatMap((other) => versions.get(identityOf(values[other] as Value)) ?? []);
-    const own = isList ? [...shown, ...later] : [];
-    return isClear ? [{ by: reader, step, saw, own }] : [];
+    return isClear ? [{ by: reader, step, saw, elements: isList ? found : [] }] : [];
   });
   return permutations([...new Set(versions.values())]).flatMap((order) => {
     const sights = reads.map((read) => sightOf(read, order, isList));
@@ -275,14 +272,13 @@ function worldsOfObject(transactions: Transactions, object: number): readonly Wo
 
 /** Returns a read in the light of an order of versions, or undefined if the order contradicts it. */
 function sightOf(
-  { by, step, saw, own }: Read,
+  { by, step, saw, elements }: Read,
   order: readonly Version[],
   isList: boolean,
 ): Sight | undefined {
   const ofOthers = order.filter((version) => version.by !== by);
   const end = isList ? saw.length : ofOthers.indexOf(saw[0] as Version) + 1;
-  if (isList && saw.some((version, at) => ofOthers[at] !== version)) return undefined;
-  if (own.some((version) => order.indexOf(version) < order.indexOf(saw.at(-1) as Version))) return undefined;
+  if (elements.some((version, index) => order[index] !== version)) return undefined;
   const missed = ofOthers.slice(end);
   const setOf = (some: readonly Version[]): Some => some.reduce((set, version) => set | bit(version.by), 0);
   const lastOwn = order.findLastIndex((version) => version.by === by);

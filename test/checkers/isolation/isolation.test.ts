@@ -48,11 +48,22 @@ test.each<[kind: string, weakest: string, drafts: readonly Draft[]]>([
   ],
   [
     'incompatible-order',
-    'read-committed',
+    'read-uncommitted',
     [txn(0, 0, 9, a('x', 1)), txn(1, 0, 9, a('x', 2)), txn(2, 0, 9, r('x', 1)), txn(3, 0, 9, r('x', 2))],
   ],
-  ['future-read', 'read-atomic', [txn(0, 0, 9, r('x', 1), a('x', 1)), txn(1, 0, 9, r('x', 1))]],
-  ['internal-inconsistency', 'read-atomic', [txn(0, 0, 9, a('x', 1), r('x'))]],
+  ['future-read', 'read-uncommitted', [txn(0, 0, 9, r('x', 1), a('x', 1)), txn(1, 0, 9, r('x', 1))]],
+  ['internal-inconsistency', 'read-uncommitted', [txn(0, 0, 9, a('x', 1), r('x'))]],
+  ['non-repeatable-read', 'read-atomic', [txn(0, 0, 9, a('x', 1)), txn(1, 0, 9, r('x'), r('x', 1))]],
+  [
+    'reordered-appends',
+    'read-uncommitted',
+    [txn(0, 0, 9, a('x', 1), a('x', 2)), txn(1, 0, 9, a('x', 3)), txn(2, 0, 9, r('x', 2, 1, 3))],
+  ],
+  [
+    'circular-information',
+    'read-committed',
+    [txn(0, 0, 9, a('x', 1), r('x', 1, 2)), txn(1, 0, 9, a('x', 2))],
+  ],
   [
     'read-skew',
     'monotonic-atomic-view',

@@ -14,7 +14,7 @@ test('lists are judged by each level as its definition says', () => {
     fc.property(histories, (history) => {
       const transactions = transactionsIn(history);
       const { oddReads } = analyseLists(transactions);
-      fc.pre(oddReads.every(({ kind }) => kind === 'internal-inconsistency' || kind === 'intermediate-read'));
+      fc.pre(oddReads.every(({ kind }) => kind === 'non-repeatable-read' || kind === 'intermediate-read'));
       for (const level of levels) {
         for (const order of orders) {
           const { cycles, why } = judgeLists(transactions, level, order);

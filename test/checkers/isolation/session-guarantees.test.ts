@@ -87,7 +87,7 @@ test.each([
     fc.property(all, (history) => {
       const transactions = transactionsIn(history);
       const { judgeSessions, oddReads } = judgeObjects(transactions);
-      fc.pre(oddReads.every(({ kind }) => kind === 'internal-inconsistency' || kind === 'intermediate-read'));
+      fc.pre(oddReads.every(({ kind }) => kind === 'non-repeatable-read' || kind === 'intermediate-read'));
       for (const guarantee of guarantees) {
         const { cycles, why } = judgeSessions(guarantee);
         const holds = cycles.length > 0 ? false : (why ?? true);

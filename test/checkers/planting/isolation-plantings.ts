@@ -28,6 +28,21 @@ const transactions = (guarantee: Guarantee, ...inserted: readonly Planted[]): Ob
 const r = (key: string, ...elements: readonly number[]): Value => ['r', key, elements];
 const append = (key: string, element: number): Value => ['append', key, element];
 
+/** Converts a history of lists to one of rows, and inserts transactions, the last one first. */
+const onRows = (guarantee: Guarantee, ...inserted: readonly (readonly Value[])[]): ObjectPlanting => ({
+  guarantee,
+  spoil(operations, middle) {
+    // Lists that only grow are sets, too.
+    const asRows = (value: Value): Value =>
+      (value as readonly (readonly Value[])[]).map(
+        ([f, ...rest]) => [f === 'append' ? 'add' : f, ...rest] as Value,
+      );
+    for (const [index, operation] of operations.entries())
+      operations[index] = { ...operation, input: asRows(operation.input), output: asRows(operation.output) };
+    for (const steps of inserted) insert(operations, middle, 'txn', steps, steps);
+  },
+});
+
 /** Anomalies of transactions on the lists `a` and `b`, which no others use. */
 export const isolationPlantings = {
   'aborted-read': {
@@ -60,6 +75,18 @@ export const isolationPlantings = {
     [append('b', 1), r('a', 1)],
   ),
   'internal-inconsistency': transactions('read-atomic', [append('a', 1), r('a')]),
+  'reordered-appends': transactions('read-uncommitted', [append('a', 1), append('a', 2)], [r('a', 2, 1)]),
+  'non-repeatable-read': onRows('read-atomic', [r('a'), ['remove', 'a', 1]], [['add', 'a', 1]]),
+  'diverged-final-reads': {
+    guarantee: 'transactional-convergence',
+    spoil(operations, middle) {
+      for (const [process, read] of [r('a'), r('a', 1)].entries()) {
+        insert(operations, middle, 'txn', [read], [read], 100 + process);
+        operations[middle] = { ...(operations[middle] as Operation), final: true };
+      }
+      insert(operations, middle, 'txn', [append('a', 1)], [append('a', 1)]);
+    },
+  },
   'lost-update': transactions(
     'snapshot-isolation',
     [r('a'), append('a', 1)],
@@ -81,23 +108,7 @@ export const isolationPlantings = {
     [r('b', 1), r('a')],
   ),
   'write-skew': transactions('serializability', [r('a'), append('b', 1)], [r('b'), append('a', 1)]),
-  phantom: {
-    guarantee: 'serializability',
-    spoil(operations, middle) {
-      // Lists that only grow are sets, too.
-      const asRows = (value: Value): Value =>
-        (value as readonly (readonly Value[])[]).map(
-          ([f, ...rest]) => [f === 'append' ? 'add' : f, ...rest] as Value,
-        );
-      for (const [at, operation] of operations.entries())
-        operations[at] = { ...operation, input: asRows(operation.input), output: asRows(operation.output) };
-      const inserts = [
-        [r('a'), ['add', 'a', 1]],
-        [r('a'), ['add', 'a', 2]],
-      ];
-      for (const steps of inserts) insert(operations, middle, 'txn', steps, steps);
-    },
-  },
+  phantom: onRows('serializability', [r('a'), ['add', 'a', 1]], [r('a'), ['add', 'a', 2]]),
   'dirty-update': {
     guarantee: 'read-committed',
     spoil(operations, middle) {

@@ -14,9 +14,11 @@ import { type Rules, rulesOf } from './rules.js';
 import { schedule } from './schedule.js';
 import { cyclesInSessions } from './session-order.js';
 import type { SessionGuarantee } from '../session-guarantees.js';
+import { MAX_MINIMIZED } from '../smallest-proof.js';
 import { proveFrom } from './smallest-proof.js';
 import { type PlainLevel, suspectsIn } from './suspects.js';
 import { findVersionOrders } from './version-orders.js';
+import { writeCyclesIn } from './write-cycles.js';
 import { onceFor } from '../../once-for.js';
 
 type Cycles = readonly (readonly Dependency[])[];
@@ -71,21 +73,32 @@ function judgementOf(transactions: Transactions, cycles: Cycles | 'unknown'): Ju
 
 /** Returns the cycles that violate a level, or `unknown`; computed once. */
 function cyclesOf(transactions: Transactions, level: Level, order: Order): Cycles | 'unknown' {
-  // Without reads, versions may have followed any order.
-  if (level === 'read-uncommitted') return [];
+  if (level === 'read-uncommitted') return writeCyclesIn(transactions, order);
   // They differ only in reads of many objects by a condition.
   if (level === 'repeatable-read') return cyclesOf(transactions, 'serializable', order);
   const { held, judged } = knownOf(transactions);
   if (held.has(level, order)) return [];
   let cycles = judged.get(`${level} ${order}`);
   if (!cycles) {
-    cycles = isPlain(level)
-      ? judgePlain(transactions, level, order)
-      : judgeByOrder(transactions, level, order);
+    cycles =
+      longCyclesBelow(judged, level, order) ??
+      (isPlain(level) ? judgePlain(transactions, level, order) : judgeByOrder(transactions, level, order));
     judged.set(`${level} ${order}`, cycles);
     if (cycles.length === 0) held.add(level, order);
   }
   return cycles;
+}
+
+/** Returns the cycles that violate a weaker level, if they are known and too long to be minimized again for this one. */
+function longCyclesBelow(judged: Known['judged'], level: Level, order: Order): Cycles | undefined {
+  // Causal consistency includes session order, so it follows from other levels only if they do, too.
+  const weaker = isolationLevels[level].implies.filter((name) => name !== 'causal' || order === 'session');
+  for (const name of [`${level} none`, ...weaker.map((other) => `${other} ${order}`)]) {
+    const cycles = judged.get(name);
+    if (!cycles || cycles === 'unknown' || cycles.length === 0) continue;
+    if (cycles.every((cycle) => transactionsOf(cycle).size > MAX_MINIMIZED)) return cycles;
+  }
+  return undefined;
 }
 
 function judgePlain(transactions: Transactions, level: PlainLevel, order: Order): Cycles | 'unknown' {

@@ -1,6 +1,6 @@
 import { zeros } from '../../numbers.js';
 import type { Value } from '../../../history/event.js';
-import { identityOf, READ, type Transactions, WRITE } from '../transactions.js';
+import { APPEND, identityOf, READ, type Transactions, WRITE } from '../transactions.js';
 import { onceFor } from '../../once-for.js';
 
 /** Instead of the step that wrote a value that was read: the object had it at first. */
@@ -32,8 +32,10 @@ function findSources(transactions: Transactions): ReadsFrom {
   const isFailed = Uint8Array.from(operations, ({ type }) => (type === 'fail' ? 1 : 0));
   const isLast = new Uint8Array(values.length);
   const lastOf = zeros(transactions.names.length).fill(-1);
+  const isList = new Uint8Array(transactions.names.length);
   const writes = new WrittenValues(transactions, isFailed);
   for (let step = 0; step < values.length; step++) {
+    if (does[step] === APPEND) isList[object[step] as number] = 1;
     if (does[step] !== WRITE) continue;
     writes.add(step);
     const one = object[step] as number;
@@ -43,58 +45,21 @@ function findSources(transactions: Transactions): ReadsFrom {
     lastOf[one] = step;
   }
   const source = zeros(values.length).fill(NO_READ);
-  let hasUnwritten = false;
-  for (let step = 0; step < values.length; step++) {
-    // A list that nobody wrote belongs to another kind of object.
-    if (does[step] !== READ || (lastOf[object[step] as number] === -1 && Array.isArray(values[step])))
-      continue;
-    const found = writes.find(step);
-    source[step] = found;
-    hasUnwritten ||= found === NOBODY;
-  }
-  const initial = hasUnwritten ? initialValue(transactions, source) : null;
   const isCommitted = Uint8Array.from(operations, ({ type }) => (type === 'ok' ? 1 : 0));
+  const initial = transactions.initial?.map(identityOf);
   let unclear: number | undefined;
   for (let step = 0; step < values.length; step++) {
-    let from = source[step] as number;
-    if (from === NO_READ) continue;
-    if (identityOf(values[step] as Value) === initial)
-      source[step] = from = from === NOBODY ? INITIAL : SEVERAL;
+    const one = object[step] as number;
+    if (does[step] !== READ || isList[one] === 1) continue;
+    let from = writes.find(step);
+    if (identityOf(values[step] as Value) === (initial?.[one] ?? null))
+      from = from === NOBODY ? INITIAL : SEVERAL;
+    source[step] = from;
     if (from >= 0 && isFailed[by[from] as number] === 0) isCommitted[by[from] as number] = 1;
     if (from === SEVERAL) unclear ??= step;
   }
   return { source, isLast, isCommitted, ...(unclear !== undefined && { unclear }) };
 }
-
-/**
- * Returns the value that all registers had at first: null, or if nobody read null, a value that nobody wrote and that was the first
- * one read of more registers than any other, if it is plausible.
- */
-function initialValue(transactions: Transactions, source: Int32Array): Value {
-  const { by, names, object, operations, values } = transactions;
-  const ends = Float64Array.from(operations, ({ completedIndex }) => completedIndex);
-  const firstRead = zeros(names.length).fill(-1);
-  for (let step = 0; step < values.length; step++) {
-    const from = source[step] as number;
-    if (from === NO_READ) continue;
-    if (from === NOBODY && values[step] === null) return null;
-    const first = firstRead[object[step] as number] as number;
-    if (first < 0 || (ends[by[step] as number] as number) < (ends[by[first] as number] as number)) {
-      firstRead[object[step] as number] = step;
-    }
-  }
-  const counts = new Map<Value, number>();
-  for (const step of firstRead) {
-    const value = identityOf(values[step] ?? null);
-    if (source[step] === NOBODY) counts.set(value, (counts.get(value) ?? 0) + 1);
-  }
-  let initial: Value = null;
-  for (const [value, count] of counts) if (count > (counts.get(initial) ?? 0)) initial = value;
-  // A value that only one register showed may as well have come from nowhere, unless it is empty.
-  return (counts.get(initial) ?? 0) > 1 || isEmpty(initial) ? initial : null;
-}
-
-const isEmpty = (value: Value): boolean => value === 0 || value === '' || value === false;
 
 /** The writes of a history by object and value, in a hash table without objects, because there can be millions. */
 class WrittenValues {

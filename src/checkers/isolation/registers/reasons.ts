@@ -1,10 +1,8 @@
 import { stronglyConnected } from '../../strongly-connected.js';
+import { searchBudget } from '../cycles.js';
 import { type Dependency, MISSES, OVERWRITES, PRECEDES, READS } from '../dependencies.js';
 import type { Version } from './excerpt.js';
 import type { OrderGraph } from './order-graph.js';
-
-/** Maximum number of nodes of which each is tried as a part of a shortest cycle. */
-const MOST_STARTS = 200;
 
 /** Two versions of a register in an order that does not follow from the graph alone. */
 export interface Given {
@@ -29,7 +27,9 @@ export class Reasons {
   cycle(): readonly Dependency[] {
     const { edges } = this.#graph;
     let shortest: readonly number[] | undefined;
-    for (const node of stronglyConnected(edges).flat().slice(0, MOST_STARTS)) {
+    // Each search may follow every edge.
+    const starts = Math.ceil(searchBudget(edges.edgeCount) / edges.edgeCount);
+    for (const node of stronglyConnected(edges).flat().slice(0, starts)) {
       const path = edges.path(node, node, edges.edgeCount);
       if (path && path.length < (shortest?.length ?? Infinity)) shortest = path;
     }

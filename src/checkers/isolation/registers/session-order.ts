@@ -2,6 +2,7 @@ import { Numbers } from '../../numbers.js';
 import { Graph, stronglyConnected } from '../../strongly-connected.js';
 import { type Dependency, MISSES, READS } from '../dependencies.js';
 import type { SessionGuarantee } from '../session-guarantees.js';
+import { MAX_MINIMIZED } from '../smallest-proof.js';
 import type { Transactions } from '../transactions.js';
 import { excerptOf } from './excerpt.js';
 import { KnownVersions, type Line, type Past } from './known-versions.js';
@@ -34,7 +35,7 @@ export function cyclesInSessions(transactions: Transactions, guarantee: SessionG
   return judge([...transactions.operations.keys()]).map((found) => {
     let proof = found;
     let needed = transactionsOf(proof);
-    for (const one of needed) {
+    for (const one of needed.size > MAX_MINIMIZED ? [] : needed) {
       if (!needed.has(one)) continue;
       const [smaller] = judge([...needed].filter((other) => other !== one));
       if (smaller) [proof, needed] = [smaller, transactionsOf(smaller)];

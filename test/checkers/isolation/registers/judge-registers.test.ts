@@ -28,7 +28,8 @@ test('registers are judged by each level as its definition says, with the smalle
         parts.set(some.join(), found);
         return found;
       };
-      for (const level of levels) {
+      // This reference has only final versions; adya.test.ts covers read uncommitted, which depends on intermediate ones.
+      for (const level of levels.filter((name) => name !== 'read-uncommitted')) {
         for (const order of orders) {
           const { cycles, why } = judgeRegisters(transactions, level, order);
           const holds = cycles.length > 0 ? false : why === undefined || why;

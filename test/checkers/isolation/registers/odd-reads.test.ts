@@ -58,7 +58,7 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
         ['r', 'x', 1],
       ],
     ),
-    [{ kind: 'internal-inconsistency', step: 2, other: 1, value: 1 }],
+    [{ kind: 'internal-inconsistency', step: 2, other: 1, value: 1, isOverwritten: true }],
   ],
   [
     'value other than that of an earlier read',
@@ -69,7 +69,7 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
         ['r', 'x', 1],
       ],
     ),
-    [{ kind: 'internal-inconsistency', step: 2, other: 1, value: 1 }],
+    [{ kind: 'non-repeatable-read', step: 2, other: 1, value: 1 }],
   ],
   [
     'value of an attempt that succeeded after one that failed',
@@ -77,18 +77,26 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
     [],
   ],
   [
-    'value that all registers had at first',
+    'value that all registers return and nobody wrote',
     transactions(
       [
         ['r', 'x', 0],
         ['r', 'y', 0],
       ],
       [['w', 'x', 1]],
-      [
-        ['r', 'x', 0],
-        ['r', 'x', 0],
-      ],
     ),
+    [
+      { kind: 'garbage-read', step: 0, value: 0 },
+      { kind: 'garbage-read', step: 1, value: 0 },
+    ],
+  ],
+  [
+    'value that the transaction writes again later',
+    transactions([
+      ['w', 'x', 1],
+      ['r', 'x', 1],
+      ['w', 'x', 1],
+    ]),
     [],
   ],
 ])('a read of a %s', (_, history, found) => {
