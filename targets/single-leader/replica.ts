@@ -114,6 +114,15 @@ export class SingleLeaderReplica implements Replica {
     return Object.fromEntries(Object.entries(rows).filter(([key]) => !isCapture(key)));
   }
 
+  /**
+   * True if the node holds entries that it cannot apply until an election succeeds. Randomized elections have no upper bound,
+   * so it refuses inspections meanwhile: all replicas could otherwise agree on a state without acknowledged writes.
+   */
+  get awaitsElection(): boolean {
+    const isBehind = this.#store.applied.at < this.#log.last.at;
+    return isBehind && this.#election.leader === undefined && this.#options.failover === 'automatic';
+  }
+
   /** The node's estimated lag, and for a leader, the number of entries that each follower has not confirmed. */
   get lag(): Lag {
     const leadership = this.#work?.leadership;
@@ -159,7 +168,7 @@ export class SingleLeaderReplica implements Replica {
         this.#answers.reply(from, body, { type: 'lag_ok', ...this.lag });
         break;
       case 'inspect':
-        if (!this.#serves) this.#answers.refuse(from, body);
+        if (!this.#serves || this.awaitsElection) this.#answers.refuse(from, body);
         else this.#answers.reply(from, body, { type: 'inspect_ok', registers: this.registers });
         break;
       case 'changes': {

@@ -60,6 +60,8 @@ class PartitionedServer implements Replica {
     // With several partitions no member can change, so the first replica's refusal is the answer.
     else if (body.type === 'members') this.#replicas[0]?.receive(from, body);
     else if (body.type === 'inspect') {
+      const undecided = this.#replicas.find(({ awaitsElection }) => awaitsElection);
+      if (undecided) return undecided.receive(from, body);
       const registers = Object.assign({}, ...this.#replicas.map((one) => one.registers)) as object;
       this.#reply(from, body, { type: 'inspect_ok', registers });
     } else if (body.type === 'lag') {
