@@ -144,7 +144,8 @@ export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn):
   const plain = keyNames((knobs as { readonly keys?: number }).keys ?? 0);
   const keys = workload.keyNames?.(plain) ?? plain;
   // Replicas that are far apart need longer timeouts.
-  const usualMs = quietFor(settings, target.settling?.(given, settings.faults));
+  const hasFinalReads = workload.final?.length !== 0;
+  const usualMs = quietFor(settings, hasFinalReads ? target.settling?.(given, settings.faults) : undefined);
   const patience = replicaPatience(
     target,
     { nodes, options: given, quietMs: usualMs },

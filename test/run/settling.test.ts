@@ -30,3 +30,8 @@ test('a run waits as long as its options need, and as before where they need no 
   expect(quiet({})).toBe(defaultSettings.quietMs);
   expect(quiet({ electionTimeoutMs: 4_000, demoteMs: 0 })).toBe(24_000);
 });
+
+test('a workload without final reads does not wait for replicas', () => {
+  const given = { target: 'transactional', workload: 'txn-list-append', quietMs: 0 };
+  expect(drawPlan({ ...settings, ...given }).quietMs).toBe(0);
+});
