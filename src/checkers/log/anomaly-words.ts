@@ -171,7 +171,7 @@ export const logAnomalyWords = {
     'Torn transaction',
     ['send', 'otherPoll', 'poll'],
     (facts) =>
-      say`${facts.sent}. The same transaction sent ${facts.value('otherMessage')} to log ${valuePart(showKey(String(facts.telling.fact('otherKey'))))}, which ${facts.actor('otherPoll')} polled. ${facts.missed}: ${strong('only part of the transaction took effect.')}`,
+      say`${facts.sent}. The same transaction sent ${facts.value('otherMessage')} to log ${valuePart(showKey(facts.telling.fact('otherKey') as string))}, which ${facts.actor('otherPoll')} polled. ${facts.missed}: ${strong('only part of the transaction took effect.')}`,
   ),
   'unexpected-message': explain(
     'Message that nobody sent',

@@ -67,7 +67,7 @@ export function findLogLosses(history: History): Findings<LogAnomaly> {
   const { anomalies, delivered, undecided } = analyze(history);
   return {
     anomalies: anomalies.filter((anomaly) => isLoss(anomaly) || NOT_SENT.includes(anomaly.kind)),
-    chances: delivered,
+    chances: delivered + anomalies.filter(isLoss).length,
     ...explainUndecided(undecided.filter(({ op }) => op.type === 'ok')),
   };
 }
@@ -95,10 +95,11 @@ export const offsetLog = defineChecker({
   about: ['offset-log'],
   isAboutEnd: true,
   implies: ['at-least-once', 'at-most-once'],
-  what: 'polled messages',
+  what: 'polled or missing messages',
   find(history) {
     const { anomalies, polled, undecided, jumps } = analyze(history);
-    return { anomalies, chances: polled, ...explainJumps(jumps), ...explainUndecided(undecided) };
+    const chances = polled + anomalies.filter(isLoss).length;
+    return { anomalies, chances, ...explainJumps(jumps), ...explainUndecided(undecided) };
   },
   anomalies: logAnomalyWords,
 });

@@ -95,13 +95,14 @@ function parseSteps(op: Operation, steps: readonly Step[], sendsLists: boolean):
   const batches = new Map<string, Batch>();
   let hasPolled = false;
   for (const step of steps) {
-    const [name, polled = null, sent = null] = step;
+    const [name, , sent = null] = step;
     if (name === 'send') {
       const hasOffset = isRecord(sent) && (!sendsLists || isList(sent[1]));
       const [offset, message] = hasOffset ? sent : [null, sent];
       sends.push({ op, key: keyOfStep(step), message, offset });
       continue;
     }
+    const polled = step.at(1) ?? null;
     if (polled === null) continue;
     const expected = '[:poll {KEY [[OFFSET MESSAGE] …]}]';
     if (!isFields(polled)) throw malformed(op, expected, polled);

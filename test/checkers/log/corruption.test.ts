@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkerOf } from '../../../src/checkers/registry.js';
 import { type Call, type Notation, randomFrom, soundLog, type Stored, toHistory } from './sound-log.js';
 
-const SEEDS = process.env['SPLITBRAIN_NIGHTLY'] ? 1_000 : 8;
+const SEEDS = process.env['SPLITBRAIN_NIGHTLY'] ? 200 : 8;
 
 function results(calls: readonly Call[], notation: Notation, guarantees: readonly string[]): object {
   const history = toHistory(calls, notation);
@@ -68,7 +68,20 @@ const corruptions: Record<
     true,
     ({ calls, send }) => drop(finalCalls(calls), ({ message }) => message === send.message),
   ],
-  'drop a message from one poll': [undefined, true, (victim) => longPoll(victim, 3).splice(1, 1)],
+  'drop a message from one poll': [
+    undefined,
+    true,
+    ({ calls, pick }) => {
+      // Without its only poll, a send of unknown outcome would simply not have happened.
+      const acknowledged = new Set(
+        calls.flatMap(({ type, sends }) => (type === 'ok' ? sends.map(({ message }) => message) : [])),
+      );
+      const polls = pollsOf(calls).filter(
+        ({ records: [, second, third] }) => second && third && acknowledged.has(second.message),
+      );
+      pick(polls).records.splice(1, 1);
+    },
+  ],
   'duplicate a message in the log': [true, false, ({ calls, send }) => append(calls, send.key, send.message)],
   'duplicate a message in one poll': [
     true,

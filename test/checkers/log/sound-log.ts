@@ -129,7 +129,7 @@ type Written = Pick<GivenEvent, 'f' | 'key' | 'final'> & { input: Value; output:
 const pairsOf = (records: readonly Stored[]): Value =>
   records.map(({ offset, message }) => [offset, message]);
 
-function inSplitbrain({ sends: [send], polls, final = undefined }: Call): Written {
+function inSplitbrain({ sends: [send], polls, final }: Call): Written {
   if (send) return { f: 'send', key: send.key, input: send.message, output: send.offset };
   const output = Object.fromEntries(
     polls.map(({ key, from, records }) => [key, { from, messages: pairsOf(records) }]),

@@ -44,7 +44,7 @@ async function run({ keeps = Infinity, lagMs = 0 }: Server, settings: Partial<Ru
           if (type !== 'poll') return reply({ offsets: {} });
           const msgs = Object.entries(offsets as Record<string, number>).map(([name, first]) => {
             const next = logs.get(name)?.find((entry) => entry.offset >= first && entry.visibleAt <= now);
-            return [name, next ? [[next.offset, next.message]] : []];
+            return [name, next ? [[next.offset, next.message]] : []] as const;
           });
           reply({ msgs: Object.fromEntries(msgs) });
         },
