@@ -64,6 +64,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
     violated('No single order explains the register'),
   [`${registerCsv} --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --words invoke=call,ok=return`]:
     violated('Stale read of the register'),
+  'check examples/histories/kafka.edn': violated('Duplicate message in log 3'),
   [`${queue} --model queue --time-unit ms --columns process=client,f=op,start=begin`]: overtaken,
   [`${queue} --time-unit ms --columns process=client,f=op,start=begin --model queue`]: overtaken,
   [`${queue} --model queue --columns process=client,f=op,start=begin --time-unit ms`]: overtaken,
