@@ -19,8 +19,8 @@ type Gap =
   | { readonly kind: 'unsupported'; readonly guarantee: Guarantee }
   /** The guarantee's checker found no violation, but too few operations could have shown one. */
   | { readonly kind: 'too-little-evidence'; readonly guarantee: Guarantee }
-  /** The guarantee's checker was stopped by the timeout. */
-  | { readonly kind: 'timeout'; readonly guarantee: Guarantee }
+  /** The timeout stopped the guarantee's checker, or, without a guarantee, the checks of single keys or sessions. */
+  | { readonly kind: 'timeout'; readonly guarantee?: Guarantee }
   /** The guarantee's checker could not decide for another reason, such as its search budget. */
   | { readonly kind: 'undecided'; readonly guarantee: Guarantee }
   /** The run needs modules that only its plan names, so they were not loaded. */

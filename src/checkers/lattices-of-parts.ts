@@ -20,6 +20,8 @@ export interface LatticePart {
   readonly lattice: Lattice;
   /** Guarantees that could not be judged, mostly for lack of chances. */
   readonly unknown: readonly Guarantee[];
+  /** Present for the parts that were not completely checked before the deadline. */
+  readonly timedOut?: true;
 }
 
 /**
@@ -33,21 +35,24 @@ export interface LatticePart {
  * @throws Error when two checkers contradict each other
  */
 export function latticesOfParts(aspect: Aspect, history: History, settings: CheckSettings): LatticePart[] {
-  const parts = aspect === 'key' ? byKey(history) : bySession(history);
+  const keys = aspect === 'key' ? byKey(history) : undefined;
+  const names = keys ? [...keys.keys()] : sessionsOf(history);
   const subject = subjectOf(history);
   if (!subject) return [];
-  const same = new Map<string, { names: string[]; lattice: Lattice; unknown: Guarantee[] }>();
-  for (const [name, operations] of parts) {
-    const part = { ...history, operations };
-    const checked = checkersAbout(subject, part).map((checker) => checkInTime(checker, part, settings));
+  const same = new Map<string, LatticePart & { names: string[] }>();
+  for (const name of names) {
+    const isLate = settings.deadline?.remainingMs() === 0;
+    const part = isLate ? undefined : { ...history, operations: keys?.get(name) ?? seenBy(name, history) };
+    const checked = part ? checkersAbout(subject, part).map((checker) => checkInTime(checker, part, settings)) : [];
     const results = drawConclusions(checked, settings);
     requireConsistency(results);
     const lattice = latticeOf(results);
     const unknown = results.filter(({ holds }) => holds === 'unknown').map(({ guarantee }) => guarantee);
-    const shape = formatJson([lattice, unknown]);
+    const timedOut = isLate || results.some((result) => result.timedOut);
+    const shape = formatJson([lattice, unknown, timedOut]);
     const known = same.get(shape);
     if (known) known.names.push(name);
-    else same.set(shape, { names: [name], lattice, unknown });
+    else same.set(shape, { names: [name], lattice, unknown, ...(timedOut && { timedOut }) });
   }
   const broken = ({ lattice }: LatticePart): number => lattice.weakestBroken.length;
   return [...same.values()].sort((a, b) => broken(b) - broken(a) || a.names.length - b.names.length);
@@ -84,16 +89,14 @@ function narrowed(inspection: Operation, key: string): Operation {
   return { ...inspection, output: held === undefined ? {} : { [key]: held } };
 }
 
-/** Returns all operations that change anything, together with the reads of each session. */
-function bySession({ operations }: History): Map<string, Operation[]> {
-  const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'multi-read' || f === 'inspect';
-  const readers = new Set(
-    operations.filter((one) => isRead(one) && !one.final).map(({ process }) => process),
-  );
-  return new Map(
-    [...readers].map((reader) => [
-      String(reader),
-      operations.filter((operation) => !isRead(operation) || operation.process === reader),
-    ]),
-  );
+const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'multi-read' || f === 'inspect';
+
+/** Returns the sessions that read anything before the final phase. */
+function sessionsOf({ operations }: History): string[] {
+  return [...new Set(operations.filter((op) => isRead(op) && !op.final).map(({ process }) => String(process)))];
+}
+
+/** Returns all operations that change anything, together with the reads of one session. */
+function seenBy(session: string, { operations }: History): Operation[] {
+  return operations.filter((operation) => !isRead(operation) || String(operation.process) === session);
 }

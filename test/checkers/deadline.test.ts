@@ -125,7 +125,7 @@ test('the checks of single keys stop at the deadline', () => {
     maxAnomalies: 1,
     deadline: deadlineIn(0),
   });
-  expect(part?.lattice.strongestHeld).toEqual([]);
+  expect(part).toMatchObject({ lattice: { strongestHeld: [] }, timedOut: true });
 });
 
 test('a search with a model that runs out of time has a timeout as its cause', async () => {

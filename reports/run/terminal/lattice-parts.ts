@@ -21,7 +21,7 @@ export function renderLatticeParts(
   return lines.join('\n');
 }
 
-function partLines(by: Aspect, { names, lattice }: LatticePart, palette: Palette, width: number): string[] {
+function partLines(by: Aspect, { names, lattice, timedOut }: LatticePart, palette: Palette, width: number): string[] {
   const { strongestHeld, weakestBroken } = lattice;
   const line = (label: string, guarantees: readonly Guarantee[]): string[] => {
     const titles = guarantees.map((guarantee) => titleOf(guarantee)).join(', ');
@@ -30,11 +30,11 @@ function partLines(by: Aspect, { names, lattice }: LatticePart, palette: Palette
   const mark =
     weakestBroken.length > 0
       ? palette.red('✗')
-      : strongestHeld.length > 0
+      : strongestHeld.length > 0 && !timedOut
         ? palette.green('✓')
         : palette.yellow('?');
   return [
-    `${mark} ${namesOf(by, names)}`,
+    `${mark} ${namesOf(by, names)}${timedOut ? ' (timed out)' : ''}`,
     ...line('Weakest that fail', weakestBroken),
     ...line('Strongest that hold', strongestHeld),
   ];

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import { DEFAULT_MEMORY_MB, DEFAULT_TIMEOUT_MS } from 'porcupine-ts';
 import type { CheckSettings } from '../../checkers/checker.js';
+import { type Cause, outcomeOf } from '../../checkers/cause.js';
+import type { Verdict } from '../../checkers/verdict.js';
 import { guarantees as allGuarantees } from '../../checkers/registry.js';
 import { type OwnHistoryOptions, withRequirements } from '../../checkers/judge-with-own.js';
 import { type Requirements, requirementsIn } from '../../checkers/requirements.js';
@@ -128,22 +130,28 @@ async function checkRun(
   const catalogue = await catalogueForReading(folder.planFile, given);
   sayUnloaded(catalogue);
   const plan = { ...folder.readPlan(catalogue), ...requirementsIn(given) };
-  const { history, verdict } = await checkStage(folder, plan, catalogue, limits.deadline);
-  const parts = partsBy(by, history, limits);
+  const { history, verdict: whole } = await checkStage(folder, plan, catalogue, limits.deadline);
+  const { verdict, ...parts } = partsBy(by, history, whole, limits);
   const run = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalogue);
   printVerdict({ run, data: { ...verdict, ...parts.data }, more: parts.text }, detail);
   process.exitCode = exitCodeOf(verdict.valid);
 }
 
-/** Judges each key or each session on its own. Returns the results as JSON, and as text that follows the verdict. */
+/**
+ * Judges each key or each session on its own. Returns the results as JSON, and as text that follows the verdict. If they time out,
+ * the verdict is not a pass.
+ */
 function partsBy(
   by: Aspect | undefined,
   history: History,
+  verdict: Verdict,
   limits: Limits,
-): { readonly data: object; readonly text: string } {
-  if (!by) return { data: {}, text: '' };
+): { readonly verdict: Verdict; readonly data: object; readonly text: string } {
+  if (!by) return { verdict, data: {}, text: '' };
   const parts = latticesOfParts(by, history, { ...limits, maxAnomalies: 1 });
-  return { data: { by: { [by]: parts } }, text: `\n\n${renderLatticeParts(by, parts, printing)}` };
+  const text = `The timeout passed before every ${by} was checked on its own.`;
+  const late: Cause[] = parts.some(({ timedOut }) => timedOut) ? [{ kind: 'timeout', valid: 'unknown', text }] : [];
+  return { verdict: { ...verdict, ...outcomeOf([...verdict.causes, ...late]) }, data: { by: { [by]: parts } }, text: `\n\n${renderLatticeParts(by, parts, printing)}` };
 }
 
 /** Judges whether a history is linearizable with a model. */
@@ -185,8 +193,8 @@ async function checkGuarantees(
   detail: Detail,
 ): Promise<void> {
   const { history: given } = await readAsWritten(file, importing);
-  const { history, verdict } = judgeOrAsk(given, options);
-  const parts = partsBy(by, history, { minEvidence: options.minEvidence ?? 1, deadline: options.deadline });
+  const { history, verdict: whole } = judgeOrAsk(given, options);
+  const { verdict, ...parts } = partsBy(by, history, whole, { minEvidence: options.minEvidence ?? 1, deadline: options.deadline });
   const run = { title: shortPath(file), history, verdict };
   printVerdict({ run, data: { ...verdict, ...parts.data }, more: parts.text }, detail);
   process.exitCode = exitCodeOf(verdict.valid);
