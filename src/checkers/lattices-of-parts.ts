@@ -43,7 +43,9 @@ export function latticesOfParts(aspect: Aspect, history: History, settings: Chec
   for (const name of names) {
     const isLate = settings.deadline?.remainingMs() === 0;
     const part = isLate ? undefined : { ...history, operations: keys?.get(name) ?? seenBy(name, history) };
-    const checked = part ? checkersAbout(subject, part).map((checker) => checkInTime(checker, part, settings)) : [];
+    const checked = part
+      ? checkersAbout(subject, part).map((checker) => checkInTime(checker, part, settings))
+      : [];
     const results = drawConclusions(checked, settings);
     requireConsistency(results);
     const lattice = latticeOf(results);
@@ -93,7 +95,9 @@ const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'multi-read'
 
 /** Returns the sessions that read anything before the final phase. */
 function sessionsOf({ operations }: History): string[] {
-  return [...new Set(operations.filter((op) => isRead(op) && !op.final).map(({ process }) => String(process)))];
+  return [
+    ...new Set(operations.filter((op) => isRead(op) && !op.final).map(({ process }) => String(process))),
+  ];
 }
 
 /** Returns all operations that change anything, together with the reads of one session. */

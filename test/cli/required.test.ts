@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Verdict } from '../../src/checkers/verdict.js';
 import type { Plan } from '../../src/plan/plan.js';
 import { splitbrain as run } from './splitbrain.js';
 
@@ -47,4 +48,23 @@ test('a requirement that the workload cannot check is named before the run, whic
   expect(code).toBe(2);
   expect(err).toContain('unique-ids will not be checked');
   expect(out).toContain('Not checked: unique-ids.');
+});
+
+test('a campaign names a requirement of the config file that it cannot check, and is unknown', async () => {
+  writeFileSync(join(cwd, 'unchecked.mjs'), "export default { require: ['serializability'] };\n");
+  const { code, out, err } = await splitbrain(
+    `torture ${careless} --config unchecked.mjs --seeds 1 --workers 1`,
+  );
+  expect(code, out + err).toBe(2);
+  expect(err).toContain('serializability will not be checked');
+});
+
+test('--timeout makes a check unknown, and leaves the stored verdict of a run alone', async () => {
+  const stored = (): string => readFileSync(join(cwd, 'store/latest/verdict.json'), 'utf8');
+  expect((await splitbrain(`test ${careless} --timeout 10m`)).code).toBe(0);
+  const before = stored();
+  const { code, out } = await splitbrain('check store/latest --timeout 0ms --by key --json');
+  expect(code).toBe(2);
+  expect(new Set((JSON.parse(out) as Verdict).causes.map(({ kind }) => kind))).toEqual(new Set(['timeout']));
+  expect(stored()).toBe(before);
 });

@@ -21,7 +21,12 @@ export function renderLatticeParts(
   return lines.join('\n');
 }
 
-function partLines(by: Aspect, { names, lattice, timedOut }: LatticePart, palette: Palette, width: number): string[] {
+function partLines(
+  by: Aspect,
+  { names, lattice, timedOut }: LatticePart,
+  palette: Palette,
+  width: number,
+): string[] {
   const { strongestHeld, weakestBroken } = lattice;
   const line = (label: string, guarantees: readonly Guarantee[]): string[] => {
     const titles = guarantees.map((guarantee) => titleOf(guarantee)).join(', ');

@@ -150,8 +150,14 @@ function partsBy(
   if (!by) return { verdict, data: {}, text: '' };
   const parts = latticesOfParts(by, history, { ...limits, maxAnomalies: 1 });
   const text = `The timeout passed before every ${by} was checked on its own.`;
-  const late: Cause[] = parts.some(({ timedOut }) => timedOut) ? [{ kind: 'timeout', valid: 'unknown', text }] : [];
-  return { verdict: { ...verdict, ...outcomeOf([...verdict.causes, ...late]) }, data: { by: { [by]: parts } }, text: `\n\n${renderLatticeParts(by, parts, printing)}` };
+  const late: Cause[] = parts.some(({ timedOut }) => timedOut)
+    ? [{ kind: 'timeout', valid: 'unknown', text }]
+    : [];
+  return {
+    verdict: { ...verdict, ...outcomeOf([...verdict.causes, ...late]) },
+    data: { by: { [by]: parts } },
+    text: `\n\n${renderLatticeParts(by, parts, printing)}`,
+  };
 }
 
 /** Judges whether a history is linearizable with a model. */
@@ -194,7 +200,10 @@ async function checkGuarantees(
 ): Promise<void> {
   const { history: given } = await readAsWritten(file, importing);
   const { history, verdict: whole } = judgeOrAsk(given, options);
-  const { verdict, ...parts } = partsBy(by, history, whole, { minEvidence: options.minEvidence ?? 1, deadline: options.deadline });
+  const { verdict, ...parts } = partsBy(by, history, whole, {
+    minEvidence: options.minEvidence ?? 1,
+    deadline: options.deadline,
+  });
   const run = { title: shortPath(file), history, verdict };
   printVerdict({ run, data: { ...verdict, ...parts.data }, more: parts.text }, detail);
   process.exitCode = exitCodeOf(verdict.valid);
