@@ -17,6 +17,12 @@ import { guaranteesShownBy } from './shown-guarantees.js';
 /** Minimum operation timeout for checking liveness, in milliseconds. With less, clients may give up before any system could respond. */
 const MIN_LIVENESS_TIMEOUT_MS = 300;
 
+/** Guarantees that every workload can check, if the plan has the setting that defines them. */
+const DEFINED_BY: Readonly<Record<Guarantee, { readonly setting: keyof Plan; readonly option: string }>> = {
+  availability: { setting: 'minAvailability', option: '--min-availability' },
+  'clean-logs': { setting: 'failOnLog', option: '--fail-on-log' },
+};
+
 /** The claims of a run, divided by what its workload can check. */
 export interface Claims {
   /** Guarantees that the run can check. */
@@ -82,6 +88,8 @@ export function whyUnsupported(
   catalogue: Catalogue,
 ): string {
   const waiver = required ? 'remove it from --require' : `pass --allow-unchecked ${guarantee}`;
+  const definition = DEFINED_BY[guarantee];
+  if (definition) return `It needs ${definition.option}. Set that, or ${waiver}.`;
   if (catalogue.workload(plan.workload).judges.includes(guarantee)) {
     return needsTruth.has(guarantee)
       ? `It needs replicas that record ground truth. Use --cluster simulation, or ${waiver}.`
@@ -111,7 +119,8 @@ export function claimNotices(plan: Plan, isSimulated: boolean, catalogue: Catalo
   const notices = withCounterparts(withRequired(claims, plan.required ?? []), checkable).flatMap((claim) => {
     const { guarantee, mappedFrom } = claim;
     if (mappedFrom) return `Workload ${plan.workload} checks ${mappedFrom.join(', ')} as ${guarantee}.`;
-    if (checkable.includes(guarantee)) return [];
+    const setting = DEFINED_BY[guarantee]?.setting;
+    if (checkable.includes(guarantee) || (setting && plan[setting] !== undefined)) return [];
     return `${guarantee} will not be checked, so the result cannot be a pass. ${whyUnsupported(claim, plan, catalogue)}`;
   });
   if (unchecked.length > 0)

@@ -109,6 +109,14 @@ test.each(['txn-list-append', 'txn-rw-register', 'long-fork', 'write-skew'])(
   },
 );
 
+test('required availability is checked only with a minimum, and the notice says so', async () => {
+  const without = await run(claiming('integrity'), { require: ['availability'] });
+  expect(without.notices).toEqual([expect.stringContaining('--min-availability')]);
+  expect(without.verdict.valid).toBe('unknown');
+  const defined = await run(claiming('integrity'), { require: ['availability'], minAvailability: 0.1 });
+  expect([defined.notices, defined.verdict.valid]).toEqual([[], true]);
+});
+
 test('a claim of liveness is checked under any faults', async () => {
   const { verdict } = await run(claiming('liveness'), { faults: ['kill'], timeLimitMs: 3_000 });
   expect(verdict.judgements.filter(({ promise }) => promise)).toMatchObject([{ guarantee: 'liveness' }]);
