@@ -11,9 +11,6 @@ import { INSPECT } from './inspection.js';
 export const isWorkloadOperation = ({ final, f, process }: Operation): boolean =>
   !final && f !== INSPECT && process < QUORUM_READERS;
 
-/** Maximum number of unserved operations that an anomaly shows as examples. */
-const MAX_EXAMPLES = 3;
-
 /**
  * Availability: at least a given share of the workload's operations is served, faults or not. This is yield in the terms of
  * Fox and Brewer, "Harvest, yield, and scalable tolerant systems", HotOS 1999.
@@ -41,7 +38,8 @@ export const availability = defineChecker({
     const facts = { served: executed - unserved.length, executed };
     const anomaly = {
       kind: 'low-availability',
-      operations: unserved.slice(0, MAX_EXAMPLES),
+      // One example only: campaigns group failures by the operations that they name.
+      operations: unserved.slice(0, 1),
       facts: { ...facts, minAvailability },
     };
     return {

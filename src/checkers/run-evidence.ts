@@ -173,13 +173,13 @@ function recoveryGaps(
   if (minRecovery === 0) return [];
   const advice =
     'Check the logs of the nodes; if they only need more time, raise --settle; if the system is not meant to recover by itself, use --min-recovery 0.';
-  const nodes = failedOn.length > 0 ? `; the others failed on ${showText(failedOn.join(', '), 80)}` : '';
+  const nodes = failedOn.length > 0 ? ` (failing: ${showText(failedOn.join(', '), 80)})` : '';
   return [
     expected?.hasFinalReads === true &&
       attempted === 0 &&
       'The run ended before its final reads, so it does not show that the system recovered. Run it again.',
     completed < minRecovery * attempted &&
-      `Only ${outOf(completed, attempted)} final reads completed after all faults had healed${nodes}. A pass needs ${formatShare(minRecovery)}. ${advice}`,
+      `${outOf(completed, attempted)} final reads completed after all faults had healed${nodes}. A pass needs ${formatShare(minRecovery)}. ${advice}`,
     ...recoveryProbes.map(
       ({ f, attempts, served }) =>
         !served &&
