@@ -154,6 +154,7 @@ export function planOf(
     operationTimeoutMs,
     quietMs: defaultSettings.quietMs,
     minEvidence: 0,
+    minRecovery: 0,
     keys: [...keys].sort(),
     ...(final && { final }),
     clients: clients.map((operations, at) => ({
