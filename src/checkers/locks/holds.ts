@@ -61,9 +61,9 @@ export class Lock {
     if (hold || this.#hasPassedFrom(this.#last, acquire)) this.passedOn.push(acquire);
     const before = this.#greatest;
     if ((before ?? hold)?.token !== undefined && other.token !== undefined) this.tokens++;
-    if (before && other.token !== undefined && other.token <= (before.token as Whole)) {
-      this.shrunk.push({ hold: before, other });
-    } else if (expired) this.shrunk.push({ hold: expired, other });
+    // A concurrent acquire may have been granted first, and have expired while its response was on its way.
+    if (before && hasNoSmallerToken(before, other)) this.shrunk.push({ hold: before, other });
+    else if (expired) this.shrunk.push({ hold: expired, other });
     this.#held.set(process, other);
   }
 

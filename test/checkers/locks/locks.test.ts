@@ -183,6 +183,13 @@ describe('tokens', () => {
     expect(check(history).anomalies).toMatchObject([{ operations: [0, 8], facts: { before: 33, token: 7 } }]);
   });
 
+  it('accepts a smaller token whose response was delayed until its lease had expired', () => {
+    expect(found(acquire(1, 0, 30, 1), acquire(2, 10, 15, 2), release(2, 20, 25))).toEqual([]);
+    expect(found(acquire(1, 0, 30, 2), acquire(2, 10, 15, 2), release(2, 20, 25))).toEqual([
+      'token-not-growing',
+    ]);
+  });
+
   it('accepts tokens that grow, also with gaps, and answers without tokens', () => {
     expect(found(acquire(1, 0, 5, 33), release(1, 10, 15), acquire(2, 20, 25, 99))).toEqual([]);
     expect(found(acquire(1, 0, 5, 'yes'), release(1, 10, 15), acquire(2, 20, 25, 'yes'))).toEqual([]);
@@ -311,6 +318,22 @@ function step({ holder, token }: State, { f, process, input, output, type }: Ope
   return { holder: process, token: given ?? token };
 }
 
+/** True if a smaller token arrived after a concurrent greater one. A lease can explain that; the reference has none. */
+function mayHaveExpired({ operations }: History): boolean {
+  const grants = operations.filter(
+    ({ f, type, output }) => f === 'acquire' && type === 'ok' && output !== null,
+  );
+  return grants.some((late) =>
+    grants.some(
+      ({ key, output, completedIndex }) =>
+        key === late.key &&
+        (output as number) > (late.output as number) &&
+        late.index < completedIndex &&
+        completedIndex < late.completedIndex,
+    ),
+  );
+}
+
 describe('random histories', () => {
   it('are judged by the definition', () => {
     const outcomes = new Set<boolean>();
@@ -319,7 +342,8 @@ describe('random histories', () => {
         const history = makeHistory(...drafts);
         const keeps = keepsMutualExclusion(history);
         outcomes.add(keeps);
-        expect(check(history).anomalyCount === 0).toBe(keeps);
+        if (keeps) expect(check(history).anomalyCount).toBe(0);
+        else if (!mayHaveExpired(history)) expect(check(history).anomalyCount).toBeGreaterThan(0);
       }),
       { numRuns: RUNS },
     );
