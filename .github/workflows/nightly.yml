@@ -101,5 +101,5 @@ jobs:
         with: { node-version: '22', cache: npm }
       - run: node scripts/setup.js
       # These tests do more at night.
-      - run: npx vitest run test/targets/databases test/checkers/planted-anomalies
+      - run: npx vitest run test/targets/databases test/checkers/planted-anomalies test/targets/shrunk-plans
         env: { SPLITBRAIN_NIGHTLY: 1 }

@@ -1,0 +1,17 @@
+import { describe, expect, test } from 'vitest';
+import { find, MOST_RUNS } from '../../bench/find-bug.js';
+import { targets } from '../../targets/registry.js';
+import { findingSeeds } from './finding-seeds.js';
+
+/** Shrinking all bugs to the end takes a quarter of an hour. */
+const maxRuns = process.env['SPLITBRAIN_NIGHTLY'] ? MOST_RUNS : 30;
+
+const bugs = targets.flatMap((target) => target.bugs.map((bug) => [target.name, bug.name] as const));
+
+describe('a shrunk plan fails with its planted bug, and does not fail without it', () => {
+  test.each(bugs)('%s %s', { timeout: 600_000 }, async (target, bug) => {
+    const firstSeed = findingSeeds[`${target} ${bug}`] ?? 0;
+    const found = await find({ target, bug, campaign: 0, shrinks: true, firstSeed, maxRuns });
+    expect(found?.shrunk?.withoutBug).toEqual([]);
+  });
+});
