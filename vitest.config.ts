@@ -36,7 +36,7 @@ const shortRealTime = [
 const large = [
   'packages/porcupine-ts/test/{explain,larger-histories,planted-violations,queue-order,set-order}.test.ts',
   'packages/porcupine-ts/test/models/*.test.ts',
-  'test/campaign/{known-failures,preconditions,run-campaign,run-seed,search-simulation,shrink}.test.ts',
+  'test/campaign/{confirm-regression,known-failures,preconditions,run-campaign,run-seed,search-simulation,shrink}.test.ts',
   'test/checkers/{lattice,planted-anomalies,reference,witness}.test.ts',
   'test/checkers/collections/set-full.test.ts',
   'test/checkers/{counterparts,deadline}.test.ts',
@@ -56,6 +56,7 @@ const large = [
   'test/run/{evidence,settling,stages}.test.ts',
   'test/targets/random-configurations.test.ts',
   'test/controller/final-phase.test.ts',
+  'test/targets/shrunk-plans.test.ts',
   'test/targets/*/{bugs,chain,drawn-options,membership,parallel-apply,partitions,promises,true-order}.test.ts',
 ];
 

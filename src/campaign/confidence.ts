@@ -65,6 +65,30 @@ export function runsToConvince(before: readonly Frequency[]): number {
   return enough;
 }
 
+/** A change to the target may make a bug rarer without fixing it, so samples are sized for a rate this many times lower. */
+const RATE_MARGIN = 3;
+/** Fewest runs of a sample, however often it failed. */
+const MIN_RUNS = 50;
+/** Most runs that a rare failure requires of one sample if the other samples make up for it, and if they do not. */
+const MAX_RUNS = { withOthers: 1_000, alone: 5_000 } as const;
+/** Failure rate that is assumed for a sample in which no failure was measured. */
+const ASSUMED_RATE = 0.01;
+
+/**
+ * Returns, for each sample, the number of runs that must pass before a failure counts as gone. Each sample is sized to be
+ * significant by itself, because a change may hide the failure from all perturbed plans and not from fresh ones.
+ * @param before failure rate of each sample; undefined where it was not measured
+ */
+export function requiredRuns(before: readonly (Frequency | undefined)[]): number[] {
+  const together = runsToConvince(before.filter((rate) => rate !== undefined));
+  const max = Math.min(Math.max(together, MAX_RUNS.withOthers), MAX_RUNS.alone);
+  return before.map((rate) => {
+    if (!rate?.failed) return Math.ceil(Math.log(CONVINCING) / Math.log(1 - ASSUMED_RATE));
+    const needed = runsToConvince([{ failed: rate.failed, of: rate.of * RATE_MARGIN }]);
+    return Math.max(MIN_RUNS, Math.min(needed, max));
+  });
+}
+
 /** Returns the natural logarithm of the binomial coefficient "n choose k"; -Infinity where that is 0. */
 function logChoose(n: number, k: number): number {
   if (k < 0 || k > n) return -Infinity;

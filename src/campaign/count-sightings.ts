@@ -12,7 +12,7 @@ export type Sample = (number: number) => Pick<ReproduceTask, 'plan' | 'neighbour
  * Runs of a plan's neighbours (`varyPlan`): the same operations and faults with other latencies and losses, every second
  * one at slightly different times. Number 0 is the plan itself.
  */
-export const neighboursOf =
+const neighboursOf =
   (plan: Plan): Sample =>
   (number) => ({ plan, neighbours: [number] });
 
@@ -21,10 +21,14 @@ export const futuresOf =
   (plan: Plan, moment: Moment): Sample =>
   (number) => ({ plan, neighbours: [number], moment });
 
+/** Returns a regression's fresh plan with this number. The same plans are used to measure its failure rate and to check a fix. */
+export const freshPlanOf = (origin: Origin, name: string, number: number, catalogue: Catalogue): Plan =>
+  freshPlan(origin, `${name} fresh ${number}`, catalogue);
+
 /** Runs of new plans that are drawn from the same settings. */
-export const freshPlansOf =
+const freshPlansOf =
   (origin: Origin, name: string, catalogue: Catalogue = builtIn): Sample =>
-  (number) => ({ plan: freshPlan(origin, `${name} fresh ${number}`, catalogue), neighbours: [0] });
+  (number) => ({ plan: freshPlanOf(origin, name, number, catalogue), neighbours: [0] });
 
 export interface CountOptions {
   readonly sample: Sample;
@@ -52,4 +56,36 @@ export async function countSightings(options: CountOptions): Promise<Frequency> 
   };
   await Promise.all(Array.from({ length: runner.workers }, work));
   return { failed, of };
+}
+
+/** Number of failures from which a rate is known well enough to size the runs that check a fix. */
+const ENOUGH_FAILURES = 10;
+/** Maximum number of rounds for measuring a rare failure. */
+const MAX_ROUNDS = 10;
+
+/**
+ * Measures how often the perturbed and fresh plans of a regression fail, in rounds of `count` plans each, until there are
+ * enough failures. The plan itself is left out: it was chosen because it fails.
+ */
+export async function measureRates(
+  { name, plan, origin }: { readonly name: string; readonly plan: Plan; readonly origin: Origin },
+  options: Pick<CountOptions, 'failure' | 'runner' | 'count' | 'signal'>,
+  catalogue: Catalogue,
+): Promise<{ readonly perturbed: Frequency; readonly fresh: Frequency }> {
+  const [perturbed, fresh] = [
+    { failed: 0, of: 0 },
+    { failed: 0, of: 0 },
+  ];
+  const samples = [
+    { rate: perturbed, sample: neighboursOf(plan), first: 1 },
+    { rate: fresh, sample: freshPlansOf(origin, name, catalogue), first: 0 },
+  ];
+  for (let round = 0; round < MAX_ROUNDS && perturbed.failed + fresh.failed < ENOUGH_FAILURES; round++) {
+    for (const { rate, sample, first } of samples) {
+      const more = await countSightings({ ...options, sample, from: first + rate.of });
+      rate.failed += more.failed;
+      rate.of += more.of;
+    }
+  }
+  return { perturbed, fresh };
 }

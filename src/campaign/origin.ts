@@ -2,7 +2,7 @@ import { requirementsIn } from '../checkers/requirements.js';
 import type { Plan } from '../plan/plan.js';
 import { builtIn, type Catalogue } from '../run/catalogue.js';
 import { drawPlan } from '../run/draw-plan.js';
-import type { RunSettings } from '../run/settings.js';
+import { defaultSettings, type RunSettings } from '../run/settings.js';
 import { drawSwarm } from './swarm.js';
 
 /** The settings that a plan was drawn from. Other seeds give new plans of the same settings. */
@@ -10,6 +10,8 @@ export interface Origin {
   readonly settings: Omit<RunSettings, 'seed'>;
   /** True if faults, rates and clients were drawn around the settings. */
   readonly swarm: boolean;
+  /** Name of the matrix cell that had these settings, which known failures may refer to. */
+  readonly cell?: string;
 }
 
 /** Draws a new plan from the same settings, for simulation even where the original ran on a cluster. */
@@ -18,8 +20,11 @@ export function freshPlan({ settings, swarm }: Origin, seed: string, catalogue: 
   return drawPlan(swarm ? drawSwarm(own, catalogue) : own, catalogue);
 }
 
-/** Returns the settings that a plan was drawn from; undefined when it was changed since, as by shrinking. */
-export function originOf(plan: Plan, catalogue: Catalogue = builtIn): Origin | undefined {
+/**
+ * Returns the settings that a plan was drawn from. A plan that was changed since, as by shrinking, no longer has its original
+ * length, and gets at least the default one.
+ */
+export function originOf(plan: Plan, catalogue: Catalogue = builtIn): Origin {
   const {
     target,
     workload,
@@ -52,11 +57,23 @@ export function originOf(plan: Plan, catalogue: Catalogue = builtIn): Origin | u
     minEvidence,
     ...(containerMemoryMb !== undefined && { containerMemoryMb }),
     ...requirementsIn(plan),
+    ...(plan.places && { places: countByRegion(plan) }),
+    ...(plan.capacity !== undefined && { capacity: plan.capacity }),
     ...(required && { require: required }),
     ...(plan.allowUnchecked && { allowUnchecked: plan.allowUnchecked }),
   };
   const origin: Origin = { settings, swarm: false };
   return JSON.stringify(freshPlan(origin, plan.seed, catalogue)) === JSON.stringify(plan)
     ? origin
-    : undefined;
+    : {
+        ...origin,
+        settings: { ...settings, timeLimitMs: Math.max(timeLimitMs, defaultSettings.timeLimitMs) },
+      };
+}
+
+function countByRegion({ nodes, places }: Plan): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const region of nodes.flatMap((node) => places?.nodes[node] ?? []))
+    counts[region] = (counts[region] ?? 0) + 1;
+  return counts;
 }

@@ -21,13 +21,13 @@ export interface Regression {
   readonly version: 1;
   readonly name: string;
   readonly failure: FailureKind;
-  /** Number of neighbours of the plan that were run when the failure was found, and of those that showed it. */
-  readonly seen: Frequency;
+  /** Number of neighbours of the plan that were run when the failure was found, and of those that showed it; absent if unknown. */
+  readonly seen?: Frequency;
   /**
    * The settings that its plan was drawn from, and how often new plans from them showed the failure when it was found;
    * absent where these are unknown.
    */
-  readonly origin?: Origin & { readonly seen: Frequency };
+  readonly origin?: Origin & { readonly seen?: Frequency };
   /** The simulation's rolling hash over everything that happened. */
   readonly hash: string;
   /** Commit at which it was found; absent outside of a repository. */
@@ -56,9 +56,14 @@ const schema = z.looseObject({
   version: z.literal(1),
   name: fileNameSchema,
   failure: z.looseObject({ guarantee: guaranteeSchema, kind: fileNameSchema }),
-  seen: frequency,
+  seen: frequency.optional(),
   origin: z
-    .looseObject({ settings: settingsSchema.partial({ seed: true }), swarm: z.boolean(), seen: frequency })
+    .looseObject({
+      settings: settingsSchema.partial({ seed: true }),
+      swarm: z.boolean(),
+      cell: z.string().optional(),
+      seen: frequency.optional(),
+    })
     .optional(),
   hash: z.string(),
   commit: z.string().optional(),

@@ -4,7 +4,7 @@ import type { History } from '../history/operation.js';
 import type { Plan } from '../plan/plan.js';
 import { simulate } from '../controller/simulate.js';
 import { builtIn, type Catalogue } from '../run/catalogue.js';
-import { drawPlan } from '../run/draw-plan.js';
+import { drawPlan, withAllOptions } from '../run/draw-plan.js';
 import { judgeSimulated } from '../run/judge-simulated.js';
 import { describeDivergence, verifyDeterminism } from '../run/verify-determinism.js';
 import { seedOutcome } from './evidence.js';
@@ -21,14 +21,16 @@ export async function runSeed(task: SeedTask, catalogue: Catalogue = builtIn): P
   const { settings, twice } = task;
   const began = performance.now();
   try {
-    const plan = drawPlan(settings, catalogue);
+    const plan = task.plan ?? drawPlan(settings, catalogue);
     const { run, history, verdict } = await judgeSimulated(plan, {
       promisedOnly: !twice,
       catalogue,
     });
     let crash: string | undefined;
     if (twice || verdict.valid === false) {
-      const again = await simulate(plan, catalogue.target(plan.target), { faults: catalogue });
+      const again = await simulate(withAllOptions(plan, catalogue), catalogue.target(plan.target), {
+        faults: catalogue,
+      });
       if (again.hash !== run.hash) {
         const divergence = await verifyDeterminism(plan, { catalogue });
         crash = `Not deterministic. ${divergence ? describeDivergence(divergence) : 'Two runs differed, but two further ones did not.'}`;

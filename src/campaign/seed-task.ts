@@ -1,4 +1,5 @@
 import type { Guarantee } from '../checkers/checker.js';
+import type { Plan } from '../plan/plan.js';
 import type { RunSettings } from '../run/settings.js';
 import type { EvidenceByName } from './evidence.js';
 import type { Failure } from './failure.js';
@@ -10,6 +11,8 @@ export interface SeedTask {
   /** Name of its cell in the matrix. */
   readonly cell: string;
   readonly settings: RunSettings;
+  /** Plan to simulate; default: the one that the settings generate. */
+  readonly plan?: Plan;
   /** Present when the run has a planted bug, to check that the campaign would find one. */
   readonly canary?: true;
   /** Present when the seed is to be run twice and compared, whatever its outcome. */

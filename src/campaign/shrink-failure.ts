@@ -88,7 +88,7 @@ export async function shrinkFailure(
     run.write(run.failureFile, {
       ...failure,
       ...noted,
-      ...(cell && { origin: { settings: cell.settings, swarm } satisfies Origin }),
+      ...(cell && { origin: { settings: cell.settings, swarm, cell: cell.name } satisfies Origin }),
     });
   }
   const { cutOffBy, seen, search, again } = run.readFailure() as FailureKind & Noted;

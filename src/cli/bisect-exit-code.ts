@@ -1,12 +1,13 @@
-import { seedOutcome } from '../campaign/evidence.js';
+import type { Confirmation } from '../campaign/confirm-regression.js';
+import type { Origin } from '../campaign/origin.js';
 import { isRegressionFile, readRegression } from '../campaign/regression.js';
-import { type FailureKind, shows } from '../campaign/reproduce.js';
+import type { FailureKind } from '../campaign/reproduce.js';
 import { visibleText } from '../../reports/words/visible-text.js';
-import type { Plan } from '../plan/plan.js';
 import type { Catalogue } from '../run/catalogue.js';
-import { judgeSimulated } from '../run/judge-simulated.js';
 import { planAt } from '../run/plan-at.js';
 import { catalogueOfFile, type GivenTrust } from './catalogue-of-file.js';
+import { loadConfigFile } from './config-file.js';
+import { rerunRegression } from './rerun-regression.js';
 import { sayLeftOut } from './say-left-out.js';
 
 const GOOD = 0;
@@ -15,36 +16,33 @@ const BAD = 1;
 const SKIP = 125;
 
 /**
- * Simulates the plan of a run or of a regression, and returns the exit code that `git bisect run` expects. The commit is
- * bad if the anomaly of a regression, or of a run that a campaign made smaller, occurs again; for other runs, if any
- * promise is broken. Commits at which the plan cannot be run or judged are skipped. Too little evidence does not count
- * as that, because small plans never have much.
+ * Runs a regression or the plan of a run, and returns the exit code that `git bisect run` expects. The commit is bad if
+ * the anomaly of a regression, or of a run that a campaign shrank, occurs again; for other runs, if any claim is violated.
+ * It is good only if perturbed and fresh plans pass too, as in `corpus run`. Otherwise it is skipped.
  */
 export async function bisectExitCode(path: string, given: GivenTrust): Promise<number> {
   try {
     const catalogue = await catalogueOfFile(path, given);
-    const { plan, failure } = planAndFailure(path, catalogue);
-    const { verdict } = await judgeSimulated(plan, { promisedOnly: true, catalogue });
-    const { valid } = seedOutcome(verdict, plan.minEvidence);
-    if (failure && shows(verdict, failure)) return say(BAD, `${failure.kind} is there`);
-    if (failure && valid === false)
-      return say(SKIP, `not ${failure.kind}, but: ${verdict.reasons.join(' ')}`);
-    if (valid === 'unknown') return say(SKIP, verdict.reasons.join(' '));
-    return valid
-      ? say(GOOD, failure ? `${failure.kind} is not there` : 'no promise was broken')
-      : say(BAD, verdict.reasons[0] ?? '');
+    const stored = storedAt(path, catalogue);
+    const { knownFailures } = await loadConfigFile(given.config);
+    const { outcome, text } = await rerunRegression({ regression: stored, catalogue, knownFailures });
+    return say({ back: BAD, gone: GOOD, other: SKIP, unknown: SKIP }[outcome], text);
   } catch (error) {
     return say(SKIP, (error as Error).message);
   }
 }
 
-function planAndFailure(
-  path: string,
-  catalogue: Catalogue,
-): { readonly plan: Plan; readonly failure: FailureKind | undefined } {
+/** Reads a regression, or treats a run as one whose failure rates were not measured. */
+function storedAt(path: string, catalogue: Catalogue): Confirmation['regression'] {
   if (isRegressionFile(path)) return readRegression(path, catalogue);
   const { plan, run } = planAt(path, sayLeftOut, catalogue);
-  return { plan, failure: run?.readFailure() };
+  const failure = run?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
+  return {
+    name: plan.seed,
+    plan,
+    ...(failure && { failure }),
+    ...(failure?.origin && { origin: failure.origin }),
+  };
 }
 
 function say(exitCode: number, why: string): number {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { chanceOfLuck, runsToConvince } from '../../src/campaign/confidence.js';
+import { chanceOfLuck, requiredRuns, runsToConvince } from '../../src/campaign/confidence.js';
 
 interface Counts {
   readonly failed: number;
@@ -89,4 +89,21 @@ describe('runsToConvince', () => {
   test('returns Infinity when no run ever failed', () => {
     expect(runsToConvince([{ failed: 0, of: 100 }])).toBe(Infinity);
   });
+});
+
+test('requiredRuns finds a failure that has become three times rarer with a probability of 99%', () => {
+  for (const failed of [5, 20, 100, 200]) {
+    const [runs = 0] = requiredRuns([{ failed, of: 200 }]);
+    expect((1 - failed / 200 / 3) ** runs).toBeLessThan(0.01);
+  }
+});
+
+test('requiredRuns has a default for samples without a measured failure, and a limit for rare ones', () => {
+  expect(requiredRuns([undefined, { failed: 0, of: 200 }])).toEqual([459, 459]);
+  const [frequent, rare] = [
+    { failed: 200, of: 200 },
+    { failed: 1, of: 200 },
+  ];
+  expect(requiredRuns([frequent, rare])).toEqual([50, 1_000]);
+  expect(requiredRuns([rare])).toEqual([5_000]);
 });

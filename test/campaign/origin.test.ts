@@ -16,20 +16,25 @@ const settings = {
 };
 
 test('originOf recovers the settings from an unchanged plan, also when a swarm drew them', () => {
-  for (const own of [settings, drawSwarm(settings)]) {
+  for (const own of [
+    settings,
+    drawSwarm(settings),
+    { ...settings, places: { eu: 3, us: 2 }, capacity: 900 },
+  ]) {
     const plan = drawPlan(own);
     const origin = originOf(plan);
-    expect(origin && freshPlan(origin, plan.seed)).toEqual(plan);
-    const other = origin && freshPlan(origin, 'another');
+    expect(freshPlan(origin, plan.seed)).toEqual(plan);
+    const other = freshPlan(origin, 'another');
     expect(other).toMatchObject({ target: 'leaderless', workload: 'session', bugs: ['amnesia'] });
-    expect(other?.clients).not.toEqual(plan.clients);
+    expect(other.clients).not.toEqual(plan.clients);
   }
 });
 
-test('originOf returns undefined for a plan that was changed', () => {
+test('originOf gives a plan that was shrunk the default length', () => {
   const plan = drawPlan(settings);
-  expect(originOf({ ...plan, timeLimitMs: 500 })).toBeUndefined();
-  expect(originOf(withoutNode(plan, 'n5'))).toBeUndefined();
+  const { timeLimitMs } = defaultSettings;
+  expect(originOf({ ...plan, timeLimitMs: 500 }).settings).toMatchObject({ timeLimitMs, nodes: 5 });
+  expect(originOf(withoutNode(plan, 'n5')).settings).toMatchObject({ timeLimitMs, nodes: 4 });
 });
 
 test('freshPlan draws new faults and rates for a swarm, and always plans a simulation', () => {

@@ -41,21 +41,22 @@ test('git bisect finds the commit that brought a bug in, over one that cannot be
   const [campaign = ''] = readdirSync(join(cwd, 'store/campaigns'));
   const failures = join(cwd, 'store/campaigns', campaign, 'failures');
   const name = readdirSync(failures).find((one) => one.endsWith('lost-write')) ?? '';
-  const plan = readFileSync(join(failures, name, 'plan.json'), 'utf8');
+  await splitbrain(['corpus', 'add', join(failures, name), '--name', 'lost', '--seeds', '10'], { cwd });
+  const plan = readFileSync(join(cwd, 'corpus', 'lost.json'), 'utf8');
   expect(plan).toContain('"amnesia"');
 
   // Commits differ in whether the bug is planted.
   git('init', '-q');
   mkdirSync(join(cwd, 'regression'));
   const commits = ['', 'broken', '', '"amnesia"', '"amnesia"'].map((bugs, number) => {
-    const text = bugs === 'broken' ? '{}' : plan.replace('"amnesia"', bugs);
-    writeFileSync(join(cwd, 'regression', 'plan.json'), text);
+    const text = bugs === 'broken' ? '{}' : plan.replaceAll('"amnesia"', bugs);
+    writeFileSync(join(cwd, 'regression', 'lost.json'), text);
     writeFileSync(join(cwd, 'number'), String(number));
     git('add', 'regression', 'number');
     git('commit', '-q', '-m', `number ${number}`);
     return git('rev-parse', 'HEAD').trim();
   });
   git('bisect', 'start', commits[4] as string, commits[0] as string);
-  const told = git('bisect', 'run', process.execPath, bin, 'bisect', 'regression');
+  const told = git('bisect', 'run', process.execPath, bin, 'bisect', 'regression/lost.json');
   expect(told).toContain(`${commits[3]} is the first bad commit`);
 });

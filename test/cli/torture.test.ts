@@ -330,25 +330,18 @@ describe('corpus', () => {
     const confirmed = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '300']);
     expect(confirmed).toMatchObject({ code: 0, out: expect.stringContaining('it is gone') as string });
 
-    expect(confirmed.out).toMatch(/of 50 neighbours failed before, 0 of 150 now;/);
-    expect(confirmed.out).toMatch(/of 50 fresh plans failed before, 0 of 150 now:/);
+    expect(confirmed.out).toMatch(/0 of 150 perturbed plans showed it \(before: \d+ of 50\)/);
+    expect(confirmed.out).toMatch(/0 of 150 fresh plans showed it \(before: \d+ of 50\)/);
+    expect((await splitbrain(['corpus', 'run', '--budget', '0'])).code).toBe(2);
 
     const rare = ['torture', '--confirm', 'corpus/lost.json', '--seeds', '50', '--before'];
     expect(await splitbrain([...rare, '7/1000'])).toMatchObject({
       code: 2,
-      out: expect.stringMatching(/7 of 1,000 runs failed before, 0 of 50 now.*--seeds \d+/) as string,
+      out: expect.stringMatching(
+        /--seeds \d+[^]*0 of 25 fresh plans showed it \(before: 7 of 1,000\)/,
+      ) as string,
     });
     expect((await splitbrain([...rare, '7'])).code).toBe(254);
-
-    // A file of an earlier version knows nothing of settings: neighbours alone are run.
-    const old = JSON.parse(readFileSync(file, 'utf8')) as { origin?: unknown };
-    delete old.origin;
-    writeFileSync(file, JSON.stringify(old));
-    const alone = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '300']);
-    expect(alone).toMatchObject({
-      code: 0,
-      out: expect.stringMatching(/of 50 runs failed before, 0 of 300 now: p < 0\.0001/) as string,
-    });
 
     // A damaged file does not keep the others from being run.
     writeFileSync(join(cwd, 'corpus', 'damaged.json'), '{"version": 7}');

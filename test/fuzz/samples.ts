@@ -171,7 +171,7 @@ export async function makeSamples(cwd: string, commands: Commands): Promise<read
       files: ['kept.json'],
       commands: [
         ['corpus', 'list', '--corpus', 'it'],
-        ['corpus', 'run', '--corpus', 'it'],
+        ['corpus', 'run', '--corpus', 'it', '--seeds', '2', '--workers', '1'],
         ['replay', 'it/kept.json', ...out],
         ['torture', '--confirm', 'it/kept.json', '--seeds', '2'],
       ],

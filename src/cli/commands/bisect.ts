@@ -6,7 +6,7 @@ import { withTrust } from '../catalogue-of-file.js';
 export function bisectCommand() {
   return withTrust(new Command('bisect'))
     .description(
-      'Simulates the plan of a regression or of a run, and says only what `git bisect run` wants to hear. Exit codes: 0 the failure is not there, 1 it is, 125 that cannot be told.',
+      'Runs a regression or the plan of a run, with perturbed and fresh plans as `corpus run` does, and says only what `git bisect run` wants to hear. Exit codes: 0 the failure is not there, 1 it is, 125 that cannot be told.',
     )
     .argument('<run>', 'a regression, the folder of a run, or a plan')
     .addHelpText(

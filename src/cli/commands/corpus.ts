@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
-import { countSightings, freshPlansOf, neighboursOf } from '../../campaign/count-sightings.js';
+import type { Confirmed } from '../../campaign/confirm-regression.js';
+import { measureRates } from '../../campaign/count-sightings.js';
 import { failuresOf } from '../../campaign/failure.js';
 import { type Origin, originOf } from '../../campaign/origin.js';
 import { Corpus, readRegression, type Regression, RegressionError } from '../../campaign/regression.js';
@@ -23,9 +24,11 @@ import { visibleText } from '../../../reports/words/visible-text.js';
 import { runnablePlan } from '../../run/draw-plan.js';
 import { requiring } from '../../run/required-guarantees.js';
 import { SettingsError } from '../../run/settings-error.js';
+import { loadConfigFile } from '../config-file.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
-import { parseList, parsePositiveCount } from '../parse-values.js';
+import { parseDuration, parseList, parsePositiveCount } from '../parse-values.js';
+import { type RerunOptions, rerunRegression } from '../rerun-regression.js';
 import { REQUIRE_HELP } from '../settings-options.js';
 import { shortPath } from '../../../reports/words/short-path.js';
 import { sayLeftOut } from '../say-left-out.js';
@@ -59,13 +62,13 @@ function addCommand() {
   return withTrust(withFolder('add'))
     .summary('keep the failure of a run')
     .description(
-      'Runs the plan once more, neighbours of it (the same operations and faults, other latencies and draws) and fresh plans of the settings that it was drawn from, to learn how often each fails, for `torture --confirm`.',
+      'Measures how often perturbed plans (the same operations and faults, other timing) and fresh plans from the same settings fail. `corpus run` derives from these rates how many runs must pass.',
     )
     .argument('<run>', 'the folder of a run that broke a promise, such as store/latest, or a plan')
     .option('--name <name>', 'what to call it (default: made of the anomaly and the target)')
     .option(
       '--seeds <count>',
-      'how many neighbours to run, and how many fresh plans',
+      'how many perturbed plans to run, and how many fresh plans; up to ten times as many if the failure is rare',
       parsePositiveCount,
       200,
     )
@@ -87,20 +90,20 @@ function addCommand() {
         modules: modulesOf(catalogue),
       });
       try {
-        const all = { failure, runner: pool, from: 0, count: seeds };
-        const { seen, fresh } = await interruptible(async (signal) => ({
-          seen: await countSightings({ ...all, sample: neighboursOf(plan), signal }),
-          fresh:
-            origin &&
-            (await countSightings({ ...all, sample: freshPlansOf(origin, called, catalogue), signal })),
-        }));
+        const { perturbed: seen, fresh } = await interruptible((signal) =>
+          measureRates(
+            { name: called, plan, origin },
+            { failure, runner: pool, count: seeds, signal },
+            catalogue,
+          ),
+        );
         const commit = currentCommit();
         const regression: Regression = {
           version: 1,
           name: called,
           failure,
           seen,
-          ...(origin && fresh && { origin: { ...origin, seen: fresh } }),
+          origin: { ...origin, seen: fresh },
           hash,
           ...(commit !== undefined && { commit }),
           addedAt: new Date().toISOString(),
@@ -108,8 +111,13 @@ function addCommand() {
         };
         const file = new Corpus(corpus).add(regression, replace);
         process.stdout.write(
-          `${shortPath(file)}: ${failure.kind} (${failure.guarantee}), in ${seen.failed} of ${seen.of} neighbours of the plan${fresh ? `, and in ${fresh.failed} of ${fresh.of} fresh plans of its settings` : ''}.\n`,
+          `${shortPath(file)}: ${failure.kind} (${failure.guarantee}), in ${seen.failed} of ${seen.of} neighbours of the plan, and in ${fresh.failed} of ${fresh.of} fresh plans of its settings.\n`,
         );
+        if (seen.failed + fresh.failed === 0) {
+          process.stderr.write(
+            'Only this exact schedule fails, so `corpus run` cannot tell a fix from luck, and will report unknown. Add it again with more --seeds, or add a run that fails more often.\n',
+          );
+        }
       } finally {
         await pool.close();
       }
@@ -164,7 +172,7 @@ function listCommand() {
             `${failure.kind} (${failure.guarantee})`,
             plan.target,
             `${counted(operations, 'operation')}, ${counted(faults, 'fault')}`,
-            `${seen.failed} of ${seen.of}`,
+            seen ? `${seen.failed} of ${seen.of}` : 'not measured',
             showText(`${addedAt.slice(0, 10)}${commit === undefined ? '' : ` at ${commit.slice(0, 10)}`}`),
           ];
         } catch (error) {
@@ -176,37 +184,43 @@ function listCommand() {
     });
 }
 
-/** Outcome of a regression. */
-type Outcome =
-  /** Its anomaly is back. */
-  | 'back'
-  /** Another promise broke. */
-  | 'other'
-  | 'gone'
-  /** The file or its plan cannot be run. */
-  | 'broken';
+/** Outcome of a regression; `broken` if its file or its plan cannot be run. */
+type Outcome = Confirmed['outcome'] | 'broken';
 
 function runCommand() {
   return withTrust(withFolder('run'))
-    .summary('replay them all; fail if an anomaly is back')
+    .summary('run them all again; pass only with evidence that each is gone')
+    .description(
+      'Runs the plan of each regression, then perturbed plans and fresh plans, in numbers that follow from how often they used to fail. A regression passes only if all of them pass.',
+    )
     .argument('[names...]', 'only these')
     .option('--require <names>', REQUIRE_HELP, parseList)
+    .option(
+      '--seeds <count>',
+      'runs for each regression (default: as many as a pass needs)',
+      parsePositiveCount,
+    )
+    .option('--budget <duration>', 'time for each regression; one that needs more is unknown', parseDuration)
+    .option('--workers <count>', 'threads (default: all cores)', parsePositiveCount)
+    .option('--store <folder>', 'where perturbed and fresh plans that fail are saved', 'store')
     .addHelpText(
       'after',
-      '\nExit codes: 0 none is back, 1 an anomaly is back or another promise broke, 254 a file cannot be run.',
+      '\nExit codes: 0 all are gone, 1 an anomaly is back or something else failed, 2 unknown, 254 a file cannot be run.',
     )
-    .action(async (names, { corpus: path, require: required, ...given }) => {
+    .action(async (names, { corpus: path, require: required, seeds, budget, workers, store, ...given }) => {
       const corpus = new Corpus(path);
       const files = names.length > 0 ? names.map((name) => corpus.fileNamed(name)) : corpus.files();
       if (files.length === 0) {
         process.stdout.write(`Nothing was replayed. ${emptyWords(path)}\n`);
         return;
       }
+      const { knownFailures } = await loadConfigFile(given.config);
       const outcomes: Outcome[] = [];
       await interruptible(async (signal) => {
+        const options = { runs: seeds, budgetMs: budget, workers, store, knownFailures, signal };
         for (const file of files) {
           signal.throwIfAborted();
-          const { outcome, text } = await replayRegression(file, required, given);
+          const { outcome, text } = await replayRegression(file, required, given, options);
           outcomes.push(outcome);
           process.stdout.write(`${text}\n`);
         }
@@ -214,13 +228,15 @@ function runCommand() {
       const count = (outcome: Outcome): number => outcomes.filter((one) => one === outcome).length;
       const parts = [
         `${count('back')} back`,
-        count('other') > 0 && `${count('other')} with another broken promise`,
+        count('other') > 0 && `${count('other')} with another failure`,
+        count('unknown') > 0 && `${count('unknown')} unknown`,
         `${count('gone')} no longer reproduced`,
         count('broken') > 0 && `${count('broken')} that cannot be run`,
       ].filter((part) => part !== false);
       process.stdout.write(`${counted(outcomes.length, 'regression')}: ${parts.join(', ')}.\n`);
       if (count('back') + count('other') > 0) process.exitCode = ExitCode.invalid;
       else if (count('broken') > 0) process.exitCode = ExitCode.badArguments;
+      else if (count('unknown') > 0) process.exitCode = ExitCode.unknown;
     });
 }
 
@@ -228,36 +244,31 @@ async function replayRegression(
   file: string,
   required: readonly string[] | undefined,
   given: GivenTrust,
+  options: Omit<RerunOptions, 'regression' | 'catalogue'>,
 ): Promise<{ outcome: Outcome; text: string }> {
   try {
     const catalogue = await catalogueOfFile(file, given);
-    const { name, failure, hash, plan } = readRegression(file, catalogue);
-    const { run, verdict } = await judgeSimulated(requiring(plan, required, catalogue), {
-      promisedOnly: true,
-      catalogue,
-    });
-    if (shows(verdict, failure)) {
-      const how = run.hash === hash ? 'event for event the same run' : 'by another run than then';
-      return { outcome: 'back', text: `${pc.red('✗ back')}   ${name}: ${failure.kind}, ${how}` };
-    }
-    if (verdict.valid === false) {
-      return {
-        outcome: 'other',
-        text: `${pc.red('✗ other')}  ${name}: ${showText(verdict.reasons.join(' '), 400)}`,
-      };
-    }
-    const why =
-      run.hash === hash
-        ? ', though the run is the same: what judges it has changed'
-        : ', in a run that goes another way than then. Mended, or only missed? torture --confirm says what that is worth';
-    return {
-      outcome: 'gone',
-      text: `${pc.green('✓ gone')}   ${name}: ${failure.kind} no longer reproduces${why}`,
+    const stored = readRegression(file, catalogue);
+    const { name, failure, origin } = stored;
+    const regression: Regression = {
+      ...stored,
+      plan: requiring(stored.plan, required, catalogue),
+      ...(origin &&
+        required && { origin: { ...origin, settings: { ...origin.settings, require: required } } }),
     };
+    const { outcome, text, hash } = await rerunRegression({ ...options, regression, catalogue });
+    const label = {
+      back: pc.red('✗ back   '),
+      other: pc.red('✗ other  '),
+      unknown: pc.yellow('? unknown'),
+      gone: pc.green('✓ gone   '),
+    }[outcome];
+    const same = hash === stored.hash ? ', event for event the same run' : '';
+    return { outcome, text: `${label} ${name}: ${failure.kind}${same}. ${text}` };
   } catch (error) {
     const { message } = error as Error;
     const text = error instanceof RegressionError ? message : `${shortPath(file)}: ${message}`;
-    return { outcome: 'broken', text: `${pc.red('! error')}  ${visibleText(text)}` };
+    return { outcome: 'broken', text: `${pc.red('! error  ')} ${visibleText(text)}` };
   }
 }
 

@@ -2,14 +2,16 @@ import { availableParallelism } from 'node:os';
 import { Option } from '@commander-js/extra-typings';
 import type { Campaign } from '../../campaign/campaign.js';
 import { cellsOf } from '../../campaign/matrix.js';
+import { readRegression } from '../../campaign/regression.js';
 import { catalogueOfFile } from '../catalogue-of-file.js';
 import { modulesOf } from '../../run/catalogue.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { SettingsError } from '../../run/settings-error.js';
+import { loadConfigFile } from '../config-file.js';
 import { loadProject } from '../load-project.js';
 import { printClaimNotices } from '../print-claim-notices.js';
 import { exitCodeOf } from '../exit-code.js';
-import { printConfirmation } from '../print-confirmation.js';
+import { cutShort } from '../interrupt.js';
 import {
   parseDuration,
   parseFrequency,
@@ -18,6 +20,7 @@ import {
   parsePositiveCount,
 } from '../parse-values.js';
 import { randomSeed, resolveSettings } from '../resolve-settings.js';
+import { rerunRegression, validOf } from '../rerun-regression.js';
 import { withSettings } from '../settings-options.js';
 import { parseShard, shardOf } from '../shard.js';
 import { runTorture } from '../run-torture.js';
@@ -65,7 +68,7 @@ export function tortureCommand() {
     .option('--canary <bug>', 'plant this bug in one seed of a hundred; fail if none of them is reported')
     .option(
       '--confirm <regression>',
-      'run a regression of the corpus, neighbours of it and fresh plans of its settings (half of --seeds each, default: 1000), and say what it is worth that it stays away',
+      'run a regression as `corpus run` does, but go on after a failure and report the failure rates; half of --seeds are perturbed plans, half fresh plans',
     )
     .option(
       '--before <failed/runs>',
@@ -130,16 +133,23 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
       const threads = { timeoutMs: seedTimeout, memoryMb: maxMemory };
       if (confirm !== undefined) {
         const catalogue = await catalogueOfFile(confirm, given);
-        const runs = seeds ?? 1_000;
-        const pool = { ...threads, workers: workers ?? threadsFor(runs), modules: modulesOf(catalogue) };
-        const valid = await printConfirmation({
-          file: confirm,
-          runs,
-          pool,
-          catalogue,
-          before,
-        });
-        process.exitCode = exitCodeOf(valid);
+        const regression = readRegression(confirm, catalogue);
+        const { knownFailures } = await loadConfigFile(given.config);
+        const limits = { runs: seeds, budgetMs: budget, workers, limits: threads };
+        const confirmed = await cutShort((signal) =>
+          rerunRegression({
+            ...limits,
+            regression,
+            catalogue,
+            before,
+            knownFailures,
+            store,
+            signal,
+            countsAll: true,
+          }),
+        );
+        process.stdout.write(`${regression.name}: ${regression.failure.kind}. ${confirmed.text}\n`);
+        process.exitCode = exitCodeOf(validOf(confirmed));
         return;
       }
       const { catalogue, config, given: named } = await loadProject(given);

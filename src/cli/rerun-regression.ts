@@ -1,0 +1,60 @@
+import { mkdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import pc from 'picocolors';
+import { visibleText } from '../../reports/words/visible-text.js';
+import { type Confirmation, type Confirmed, confirmRegression } from '../campaign/confirm-regression.js';
+import { SeedPool, type SeedPoolOptions } from '../campaign/seed-pool.js';
+import type { SeedTask } from '../campaign/seed-task.js';
+import { fileNameFor } from '../file-name.js';
+import { modulesOf } from '../run/catalogue.js';
+import { commandOn } from '../run/trust.js';
+import { replaceFile } from '../store/replace-file.js';
+import { StatusLine } from './status-line.js';
+
+/** A regression to run again from the command line. */
+export interface RerunOptions extends Omit<Confirmation, 'runner' | 'onProgress'> {
+  /** Number of threads; default: one for each core. */
+  readonly workers?: number | undefined;
+  readonly limits?: Pick<SeedPoolOptions, 'timeoutMs' | 'memoryMb'>;
+  /** Store in which a perturbed or fresh plan that fails is saved; absent to save nothing. */
+  readonly store?: string;
+}
+
+/** Runs a regression again on worker threads, with a status line. The text of the result is safe to print. */
+export async function rerunRegression({
+  workers = availableParallelism(),
+  limits = { timeoutMs: 60_000, memoryMb: 1024 },
+  store,
+  ...confirmation
+}: RerunOptions): Promise<Confirmed> {
+  const { regression, catalogue } = confirmation;
+  const status = new StatusLine();
+  // Threads take longer to start than a small plan takes to fail.
+  let pool: SeedPool | undefined;
+  const run = (task: SeedTask) =>
+    (pool ??= new SeedPool({ workers, ...limits, modules: modulesOf(catalogue) })).run(task);
+  try {
+    const confirmed = await confirmRegression({
+      ...confirmation,
+      runner: { workers, run },
+      onProgress: (done, planned) => status.show(() => pc.dim(`${done} of ${planned} runs`)),
+    });
+    const lines = [confirmed.text];
+    const { plan } = confirmed;
+    if (store !== undefined && plan && plan.seed !== regression.plan.seed) {
+      mkdirSync(join(store, 'regressions'), { recursive: true });
+      const file = join(store, 'regressions', `${fileNameFor(regression.name)}.json`);
+      replaceFile(file, `${JSON.stringify(plan)}\n`);
+      lines.push(commandOn('replay', file, plan, catalogue));
+    }
+    return { ...confirmed, text: visibleText(lines.join('\n  ')) };
+  } finally {
+    status.clear();
+    await pool?.close();
+  }
+}
+
+/** Returns whether a regression passed, in the terms of a verdict. */
+export const validOf = ({ outcome }: Pick<Confirmed, 'outcome'>): boolean | 'unknown' =>
+  outcome === 'unknown' ? 'unknown' : outcome === 'gone';
