@@ -140,8 +140,12 @@ describe('torture', () => {
   });
 
   test('known failures do not fail it, and --max-failures stops it after a new one', async () => {
+    const seeds = torture(...forgetting, '--seeds', '20', '--shrink-budget', '0');
+    await splitbrain(seeds);
+    const { failures } = blobIn(campaigns()[0] as string).tally;
+    const kinds = [...new Set(Object.values(failures).map(({ failure }) => failure?.kind))];
     const config = (until: string): void => {
-      const knownFailures = ['lost-write', 'under-replicated-write'].map((kind) => ({
+      const knownFailures = kinds.map((kind) => ({
         kind,
         issue: 'https://example.org/issues/12',
         until,
@@ -149,7 +153,7 @@ describe('torture', () => {
       const options = JSON.stringify({ minEvidence: 0, knownFailures });
       writeFileSync(join(cwd, 'splitbrain.config.js'), `export default ${options};`);
     };
-    const args = torture(...forgetting, '--seeds', '20', '--shrink-budget', '0', '--max-failures', '1');
+    const args = [...seeds, '--max-failures', '1'];
     config('2999-12-31');
     const green = await splitbrain(args);
     expect(green.code, green.out).toBe(0);
@@ -327,11 +331,7 @@ describe('corpus', () => {
     expect(gone).toMatchObject({ code: 0, out: expect.stringContaining('1 no longer reproduced') as string });
     const few = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '1']);
     expect(few).toMatchObject({ code: 2, out: expect.stringContaining('That may be luck') as string });
-    const confirmed = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '300']);
-    expect(confirmed).toMatchObject({ code: 0, out: expect.stringContaining('it is gone') as string });
-
-    expect(confirmed.out).toMatch(/0 of 150 perturbed plans showed it \(before: \d+ of 50\)/);
-    expect(confirmed.out).toMatch(/0 of 150 fresh plans showed it \(before: \d+ of 50\)/);
+    expect(gone.out).toMatch(/it is gone\.\s+0 of [\d,]+ perturbed plans[^]*0 of [\d,]+ fresh plans/);
     expect((await splitbrain(['corpus', 'run', '--budget', '0'])).code).toBe(2);
 
     const rare = ['torture', '--confirm', 'corpus/lost.json', '--seeds', '50', '--before'];

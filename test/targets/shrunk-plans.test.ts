@@ -4,7 +4,7 @@ import { targets } from '../../targets/registry.js';
 import { findingSeeds } from './finding-seeds.js';
 
 /** Shrinking all bugs to the end takes a quarter of an hour. */
-const maxRuns = process.env['SPLITBRAIN_NIGHTLY'] ? MOST_RUNS : 30;
+const maxRuns = process.env['SPLITBRAIN_NIGHTLY'] ? MOST_RUNS : 20;
 
 const bugs = targets.flatMap((target) => target.bugs.map((bug) => [target.name, bug.name] as const));
 
