@@ -10,17 +10,19 @@ import { defaultSettings } from '../../src/run/settings.js';
 import type { Target } from '../../targets/target.js';
 
 type Regression = Confirmation['regression'];
+type StartReplica = NonNullable<Target['start']>;
 
 const store = builtIn.target('leaderless');
+const startReplica = store.start as StartReplica;
 
 /** Returns a catalogue in which the store's replicas start differently, as after a commit. */
-function after(start: Target['start']): Catalogue {
+function after(start: StartReplica): Catalogue {
   return catalogueOf({ ...builtIn, targets: [{ ...store, start }] });
 }
 
 /** A change that fixes nothing and alters every schedule: nodes ping each other, and ignore the pings. */
 const harmlessChange = after((host, options) => {
-  const replica = store.start(host, options);
+  const replica = startReplica(host, options);
   const ping = (): void => {
     for (const node of host.nodes) if (node !== host.id) host.send(node, { type: 'ping' });
     host.after(100, ping);
