@@ -8,7 +8,7 @@ import type { Catalogue } from '../run/catalogue.js';
 import { judgeSimulated } from '../run/judge-simulated.js';
 import { chanceOfLuck, CONVINCING, requiredRuns } from './confidence.js';
 import { freshPlanOf } from './count-sightings.js';
-import { type EvidenceByName, summedEvidence, thinEvidence } from './evidence.js';
+import { ACTIVITY, type EvidenceByName, summedEvidence, thinEvidence } from './evidence.js';
 import { type KnownFailure, markedOccurrences, type Occurrence } from './known-failures.js';
 import { cellsOf } from './matrix.js';
 import { type Origin, originOf } from './origin.js';
@@ -58,8 +58,8 @@ export interface Confirmed {
 interface Sample {
   readonly noun: string;
   readonly planOf: (number: number) => Plan;
-  /** True if a plan may lack the fault under which the claim is made. Such plans were among those measured, too. */
-  readonly mayLackClaim: boolean;
+  /** True for generated plans. These may lack the fault under which the claim is made, as some of those measured did. */
+  readonly isFresh: boolean;
   /** Absent if the rate was never measured. */
   readonly before: Frequency | undefined;
   readonly now: { failed: number; of: number };
@@ -92,14 +92,14 @@ export async function confirmRegression(confirmation: Confirmation): Promise<Con
     {
       noun: 'perturbed plan',
       planOf: (number) => varyPlan(plan, number + 1),
-      mayLackClaim: false,
+      isFresh: false,
       before: regression.seen,
       now: { failed: 0, of: 0 },
     },
     {
       noun: 'fresh plan',
       planOf: (number) => freshPlanOf(origin, regression.name, number, catalogue),
-      mayLackClaim: true,
+      isFresh: true,
       before: confirmation.before ?? regression.origin?.seen,
       now: { failed: 0, of: 0 },
     },
@@ -108,14 +108,14 @@ export async function confirmRegression(confirmation: Confirmation): Promise<Con
   const counts = required.map((count) => (runs === undefined ? count : Math.ceil(runs / samples.length)));
   const isOver = (): boolean =>
     signal?.aborted === true || performance.now() >= deadline || (reruns.back !== undefined && !countsAll);
-  for (const [index, { noun, planOf, mayLackClaim, now }] of samples.entries()) {
+  for (const [index, { noun, planOf, isFresh, now }] of samples.entries()) {
     let next = 0;
     const work = async (): Promise<void> => {
       while (next < (counts[index] ?? 0) && !isOver()) {
         const number = next++;
         const candidate = planOf(number);
         const report = await runner.run(reruns.taskOf(candidate));
-        if (reruns.add(candidate, `${noun} ${number + 1}`, report, mayLackClaim)) now.failed++;
+        if (reruns.add(candidate, `${noun} ${number + 1}`, report, isFresh)) now.failed++;
         now.of++;
         onProgress?.(sum(samples.map((sample) => sample.now.of)), sum(counts));
       }
@@ -141,6 +141,8 @@ class Reruns {
   /** Names of the plans whose result is unknown. */
   readonly undecided: string[] = [];
   #evidence: EvidenceByName = {};
+  /** Evidence of the fresh plans alone: the few operations of a shrunk plan may all fall into a fault. */
+  #freshEvidence: EvidenceByName = {};
   readonly #confirmation: Confirmation;
   readonly #origin: Origin;
   readonly #startedAt = new Date().toISOString();
@@ -155,8 +157,9 @@ class Reruns {
     return this.#confirmation.regression.failure?.guarantee ?? 'a claim';
   }
 
-  /** True if all runs together had enough operations that could have violated the guarantee. A small plan alone never has. */
+  /** True if all runs together had enough operations that could have violated the guarantee, and the system served its clients. */
   get hasEvidence(): boolean {
+    if (thinEvidence(this.#freshEvidence).some((name) => name.startsWith(ACTIVITY))) return false;
     const thin = thinEvidence(this.#evidence);
     return Object.keys(this.#evidence).some((name) => this.#isAbout(name) && !thin.includes(name));
   }
@@ -176,10 +179,11 @@ class Reruns {
   }
 
   /** Records a run, and returns whether it reproduced the regression's anomaly. */
-  add(plan: Plan, name: string, report: SeedReport, mayLackClaim = false): boolean {
+  add(plan: Plan, name: string, report: SeedReport, isFresh = false): boolean {
     const { regression, knownFailures = [] } = this.#confirmation;
     const { failure } = regression;
     this.#evidence = summedEvidence(this.#evidence, report.evidence);
+    if (isFresh) this.#freshEvidence = summedEvidence(this.#freshEvidence, report.evidence);
     const wasStopped = report.crash !== undefined && isThreadEnd(report.crash);
     const found = wasStopped ? [] : markedOccurrences(report, { knownFailures, startedAt: this.#startedAt });
     const unexpected = found.find(({ known }) => !known);
@@ -191,7 +195,7 @@ class Reruns {
     const isChecked = Object.keys(report.evidence).some((subject) => this.#isAbout(subject));
     if (own) this.back ??= failed(own);
     else if (unexpected) this.other ??= failed(unexpected);
-    else if (isChecked ? report.valid === 'unknown' : !mayLackClaim || report.crash !== undefined) {
+    else if (isChecked ? report.valid === 'unknown' : !isFresh || report.crash !== undefined) {
       this.undecided.push(name);
     }
     return own !== undefined;

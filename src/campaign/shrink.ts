@@ -95,7 +95,10 @@ const ROUNDS_OF_NUMBERS = 3;
  * alone, not on the number of threads. Candidates that break a precondition of the violated claim are never run.
  * @returns undefined when the plan itself does not fail in this way under its own seed
  */
-export async function shrink(options: ShrinkOptions): Promise<Shrunk | undefined> {
+export async function shrink(given: ShrinkOptions): Promise<Shrunk | undefined> {
+  // A minimum availability is about the whole workload. The few operations that remain may all fall into a fault.
+  const { minAvailability: _, ...withoutMinimum } = given.plan;
+  const options = given.failure.guarantee === 'availability' ? given : { ...given, plan: withoutMinimum };
   const search = new Search(options);
   const first = await options.runner.reproduce({
     plan: options.plan,

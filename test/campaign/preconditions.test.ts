@@ -76,6 +76,13 @@ describe('preconditionsOf', () => {
   });
 });
 
+test('a plan that is shrunk for another guarantee no longer requires a minimum availability', async () => {
+  const plan = planOf({ minAvailability: 0.5 });
+  const runner = { workers: 1, reproduce: () => Promise.resolve({ neighbour: 0, hash: '' }) };
+  const shrunk = await shrink({ plan, failure: { guarantee: 'durability', kind: 'lost-write' }, runner });
+  expect(shrunk?.plan).not.toHaveProperty('minAvailability');
+});
+
 // The runner reports a failure for a third of all candidates, so that the search wanders through all kinds of edits.
 test.each<Partial<RunSettings>>([
   { target: 'multi-leader', workload: 'register', faults: ['partition', 'kill'] },
