@@ -64,6 +64,7 @@ export const fileSchema = z.looseObject({
     modules: z.array(z.string()).optional(),
     seeds: z.int().positive().optional(),
     swarm: z.boolean(),
+    checkTimeoutMs: z.number().nonnegative().optional(),
     canary: z.string().optional(),
   }),
   shard: z.looseObject({ index: z.int().positive(), count: z.int().positive() }),

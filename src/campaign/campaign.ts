@@ -21,6 +21,8 @@ export interface Campaign {
   readonly swarm: boolean;
   /** A planted bug that one seed in a hundred runs with, to check that the campaign would find one. */
   readonly canary?: string;
+  /** Time limit for checking each seed's history, in milliseconds; absent for no limit. */
+  readonly checkTimeoutMs?: number;
 }
 
 /** One seed in this many is run twice, to check that runs are deterministic. */
@@ -47,7 +49,7 @@ export function* tasksOf(
 }
 
 function taskOf(
-  { seed, swarm, canary }: Campaign,
+  { seed, swarm, canary, checkTimeoutMs }: Campaign,
   { name, settings }: Cell,
   number: number,
   catalogue: Catalogue,
@@ -64,6 +66,7 @@ function taskOf(
     settings: swarm ? drawSwarm(own, catalogue) : own,
     ...(isCanary && { canary: true }),
     ...(number % TWICE_EVERY === 0 && { twice: true }),
+    ...(checkTimeoutMs !== undefined && { checkTimeoutMs }),
   };
 }
 

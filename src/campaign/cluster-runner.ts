@@ -7,6 +7,7 @@ import { MachineFailedError } from '../cluster/processes/machine-failed-error.js
 import { isMachineError } from '../replica/machine-error.js';
 import { countProbes } from '../replica/probe-log.js';
 import type { Catalogue } from '../run/catalogue.js';
+import { startTimeout } from '../run/deadline-in.js';
 import { drawPlan } from '../run/draw-plan.js';
 import { executeRun } from '../run/execute-run.js';
 import { readNodeLogs } from '../run/read-node-logs.js';
@@ -64,7 +65,12 @@ export class ClusterRunner {
         folder,
         ...(signal && { signal }),
       });
-      const { history, verdict } = await checkStage(folder, plan, catalogue);
+      const { history, verdict } = await checkStage(
+        folder,
+        plan,
+        catalogue,
+        startTimeout(task.checkTimeoutMs),
+      );
       const wallMs = performance.now() - began;
       const report: SeedReport = {
         ...seedReport(task, plan, { history, verdict, wallMs }),

@@ -18,12 +18,13 @@ import type { SeedReport, SeedTask } from './seed-task.js';
  * Never throws: a run that does, or whose verdict contradicts what the simulation knows, is reported as a crash.
  */
 export async function runSeed(task: SeedTask, catalogue: Catalogue = builtIn): Promise<SeedReport> {
-  const { settings, twice } = task;
+  const { settings, twice, checkTimeoutMs } = task;
   const began = performance.now();
   try {
     const plan = task.plan ?? drawPlan(settings, catalogue);
     const { run, history, verdict } = await judgeSimulated(plan, {
       promisedOnly: !twice,
+      checkTimeoutMs,
       catalogue,
     });
     let crash: string | undefined;

@@ -17,6 +17,8 @@ export interface SeedTask {
   readonly canary?: true;
   /** Present when the seed is to be run twice and compared, whatever its outcome. */
   readonly twice?: true;
+  /** Time limit for checking each seed's history, in milliseconds; absent for no limit. */
+  readonly checkTimeoutMs?: number;
 }
 
 /** The result of a seed: all that a campaign keeps of its run. */

@@ -32,3 +32,7 @@ export function deadlineIn(timeoutMs: number): Deadline {
     },
   };
 }
+
+/** Starts an optional time limit for checkers. Returns undefined if there is none. */
+export const startTimeout = (timeoutMs: number | undefined): Deadline | undefined =>
+  timeoutMs === undefined ? undefined : deadlineIn(timeoutMs);

@@ -5,6 +5,7 @@ import type { History } from '../history/operation.js';
 import { pair } from '../history/pair.js';
 import type { Plan } from '../plan/plan.js';
 import { builtIn } from './catalogue.js';
+import { startTimeout } from './deadline-in.js';
 import { withAllOptions } from './draw-plan.js';
 import { judgeRun, type JudgeRunOptions } from './judge-run.js';
 
@@ -15,6 +16,12 @@ export interface JudgedSimulation {
   readonly verdict: Verdict;
 }
 
+/** Options for checking a simulated run. */
+export interface SimulatedCheckOptions extends Pick<JudgeRunOptions, 'promisedOnly' | 'catalogue'> {
+  /** Time limit for the checkers, in milliseconds from the end of the simulation; absent for no limit. */
+  readonly checkTimeoutMs?: number | undefined;
+}
+
 /**
  * Simulates a plan, judges its history, and compares the verdict with the truth of the simulation.
  * @throws ContradictionError, with the seed, if a checker contradicts another or the truth
@@ -22,14 +29,15 @@ export interface JudgedSimulation {
  */
 export async function judgeSimulated(
   plan: Plan,
-  options: Pick<JudgeRunOptions, 'promisedOnly' | 'catalogue'> = {},
+  { checkTimeoutMs, ...options }: SimulatedCheckOptions = {},
 ): Promise<JudgedSimulation> {
   const { catalogue = builtIn } = options;
   try {
     const target = catalogue.target(plan.target);
     const run = await simulate(withAllOptions(plan, catalogue), target, { faults: catalogue });
     const history = pair(run.events);
-    return { run, history, verdict: judgeRun(history, plan, run.revealed, options) };
+    const deadline = startTimeout(checkTimeoutMs);
+    return { run, history, verdict: judgeRun(history, plan, run.revealed, { ...options, deadline }) };
   } catch (cause) {
     if (cause instanceof ContradictionError) throw cause;
     throw new Error(`The run of seed ${plan.seed} failed: ${(cause as Error).message}`, { cause });

@@ -37,3 +37,10 @@ test.each([
     }
   },
 );
+
+test('a seed whose check runs out of time is unknown, not a failure', async () => {
+  const settings: RunSettings = { ...defaultSettings, faults, seed: 'timeout', timeLimitMs: 1_500 };
+  const run = (checkTimeoutMs: number) => runSeed({ number: 0, cell: '', settings, checkTimeoutMs });
+  expect((await run(0)).valid).toBe('unknown');
+  expect((await run(600_000)).valid).toBe(true);
+});

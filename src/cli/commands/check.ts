@@ -27,7 +27,8 @@ import { shortPath } from '../../../reports/words/short-path.js';
 import { readAsWritten, typedValue } from '../read-as-written.js';
 import { sayLeftOut } from '../say-left-out.js';
 import { showSeconds } from '../show-seconds.js';
-import { startTimeout, timeoutOption } from '../timeout-option.js';
+import { startTimeout } from '../../run/deadline-in.js';
+import { timeoutOption } from '../timeout-option.js';
 import { type Detail, jsonOption, printVerdict, quietOption, verboseOption } from '../verdict-output.js';
 
 /** `splitbrain check` judges a history. */

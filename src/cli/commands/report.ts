@@ -21,7 +21,8 @@ import { shortPath } from '../../../reports/words/short-path.js';
 import { recordOf, reportStage, storedVerdict } from '../../run/stages.js';
 import { readAsWritten } from '../read-as-written.js';
 import { sayLeftOut } from '../say-left-out.js';
-import { startTimeout, timeoutOption } from '../timeout-option.js';
+import { startTimeout } from '../../run/deadline-in.js';
+import { timeoutOption } from '../timeout-option.js';
 
 /** `splitbrain report` writes the HTML report of a run or of any history. */
 export function reportCommand() {

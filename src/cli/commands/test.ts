@@ -20,7 +20,8 @@ import { commandLine, resolveSettings } from '../resolve-settings.js';
 import { withSettings } from '../settings-options.js';
 import { checkStage, recordOf, reportStage } from '../../run/stages.js';
 import { runStage } from '../run-stage.js';
-import { startTimeout, timeoutOption } from '../timeout-option.js';
+import { startTimeout } from '../../run/deadline-in.js';
+import { timeoutOption } from '../timeout-option.js';
 
 /** Runs a plan, judges and reports it, and prints the verdict. */
 export async function testPlan(

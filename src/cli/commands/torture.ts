@@ -24,6 +24,7 @@ import { rerunRegression, validOf } from '../rerun-regression.js';
 import { withSettings } from '../settings-options.js';
 import { parseShard, shardOf } from '../shard.js';
 import { runTorture } from '../run-torture.js';
+import { timeoutOption } from '../timeout-option.js';
 
 const DEFAULT_SEEDS = 100;
 
@@ -80,6 +81,7 @@ export function tortureCommand() {
         .argParser(parseDuration)
         .default(60_000, '60s'),
     )
+    .addOption(timeoutOption)
     .option(
       '--max-memory <MiB>',
       'a thread that keeps more is ended; it has up to a quarter more for new objects',
@@ -128,7 +130,7 @@ Examples:
 Exit codes: 0 every seed kept every promise or failed in a known way, 1 one failed, 2 some could not be judged, 254 bad arguments, 255 crash.`,
     )
     .action(async ({ seeds, budget, workers, shard, shards, swarm, canary, fresh, store, ...more }) => {
-      const { seedTimeout, maxMemory, maxFailures, shrinkBudget, reruns, ...rest } = more;
+      const { seedTimeout, timeout, maxMemory, maxFailures, shrinkBudget, reruns, ...rest } = more;
       const { confirm, before, trend, ...given } = rest;
       const threads = { timeoutMs: seedTimeout, memoryMb: maxMemory };
       if (confirm !== undefined) {
@@ -189,6 +191,7 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
         ...(count !== undefined && { seeds: count }),
         swarm,
         ...(canary !== undefined && { canary }),
+        ...(timeout !== undefined && { checkTimeoutMs: timeout }),
       };
       if (canary !== undefined) {
         for (const cell of cells) drawPlan({ ...cell.settings, timeLimitMs: 1, bugs: [canary] }, catalogue);
