@@ -1,6 +1,7 @@
 import type { History } from '../src/history/operation.js';
 import { isolationCheckers } from '../src/checkers/isolation/checkers.js';
 import { listHistory } from './histories/list-history.js';
+import { longCycleHistory, longCycles } from './histories/long-cycle-history.js';
 import { transactionHistory } from './histories/transaction-history.js';
 
 /** Transactions that are judged by levels of isolation. */
@@ -11,6 +12,8 @@ export interface TransactionsCase {
   /** Maximum milliseconds after warming up, and maximum mebibytes. */
   readonly goalMs: number;
   readonly goalMb?: number;
+  /** True if some of the guarantees must fail. */
+  readonly isViolated?: true;
   readonly history: (transactions: number) => History;
 }
 
@@ -64,5 +67,13 @@ export const transactionsCases: readonly TransactionsCase[] = [
     goalMs,
     ...(transactions === 500_000 && { goalMb: 3_000 }),
     history: registers,
+  })),
+  ...(Object.keys(longCycles) as (keyof typeof longCycles)[]).map((shape): TransactionsCase => ({
+    name: `long cycle of ${shape}, all levels`,
+    transactions: 1_000,
+    guarantees: all,
+    goalMs: 500,
+    isViolated: true,
+    history: (length) => longCycleHistory(shape, length),
   })),
 ];

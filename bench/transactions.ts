@@ -13,14 +13,18 @@ export const transactionsGroup: Group = {
     const table: string[][] = [columns];
     const failures: string[] = [];
     const met = (is: boolean): string => (is ? 'yes' : 'no');
-    for (const [at, { name, transactions, goalMs, goalMb }] of transactionsCases.entries()) {
+    for (const [
+      at,
+      { name, transactions, goalMs, goalMb, isViolated = false },
+    ] of transactionsCases.entries()) {
       if (!isWanted(name)) continue;
       try {
         const { holds, coldMs, warmMs, peakMb } = await inOwnProcess<Measured>(
           'transactions-case.js',
           String(at),
         );
-        if (holds.some((one) => one !== true)) failures.push(`${name}: ${holds.join(', ')} instead of true`);
+        if (holds.includes('unknown') || holds.includes(false) !== isViolated)
+          failures.push(`${name}: ${holds.join(', ')} instead of ${!isViolated}`);
         const warm = median(warmMs);
         table.push([
           name,

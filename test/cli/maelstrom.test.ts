@@ -20,6 +20,10 @@ const cwd = projectFolder({
   'my node.js': node(),
   'noisy.js': node(`if (body.type === 'init' && me === 'n1') console.log('ready!');`),
   'plain.js': node(),
+  'garbage.js': node(`if (body.type === 'txn') {
+    const txn = body.txn.map(([f, key, value]) => [f, key, f === 'r' ? -7 : value]);
+    return console.log(JSON.stringify({ src: me, dest: src, body: { type: 'txn_ok', in_reply_to: body.msg_id, txn } }));
+  }`),
   'configured/splitbrain.config.mjs': `export default { bin: 'node ../plain.js', workload: 'echo', timeLimitMs: 500, faults: [] };`,
 });
 chmodSync(join(cwd, 'my node.js'), 0o755);
@@ -44,6 +48,30 @@ test('a line that is no message is said first, with its node and what was expect
   expect(out).toMatch(/Node n1 broke the protocol at [\d.]+ s: it wrote “ready!”/);
   expect(out).toMatch(/Expected one JSON object a\s+line/);
 });
+
+test.each(['txn-list-append', 'txn-rw-register'])(
+  'a node whose every read returns a value that nobody wrote fails read committed in %s',
+  async (workload) => {
+    const options = [
+      '--workload',
+      workload,
+      '--nodes',
+      '1',
+      '--time-limit',
+      '500ms',
+      '--faults',
+      'none',
+      '--store',
+      'none',
+    ];
+    const { code, out } = await splitbrain(
+      ['test', '--bin', 'node garbage.js', ...options, '--require', 'read-committed'],
+      { cwd },
+    );
+    expect(code).toBe(1);
+    expect(out).toContain('Value of unknown origin');
+  },
+);
 
 test('the config file may name the node', async () => {
   const { code, out } = await splitbrain(['test'], { cwd: join(cwd, 'configured') });

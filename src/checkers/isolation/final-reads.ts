@@ -53,7 +53,9 @@ export const transactionalConvergence = defineChecker({
         why ??= `The last reads of ${key} differ, which may be replication lag. Mark reads that follow a quiescence period as final.`;
       }
     }
-    return { anomalies, chances, ...(why !== undefined && { why }) };
+    // Such reads are no evidence either way, so the guarantee is left out unless it was requested.
+    if (why !== undefined && anomalies.length === 0) return { anomalies, chances: 0, why };
+    return { anomalies, chances };
   },
   anomalies: {
     /** Two final reads of a key return different values. */

@@ -28,6 +28,7 @@ describe('every planted bug breaks a promise within the budget of seeds, with an
 
 test.each([
   {},
+  { isolation: 'read-uncommitted', partitions: 2 },
   { isolation: 'read-committed', partitions: 3 },
   { isolation: 'snapshot', partitions: 2 },
   { isolation: 'snapshot', reads: 'followers' },
