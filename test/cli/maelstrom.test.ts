@@ -52,18 +52,7 @@ test('a line that is no message is said first, with its node and what was expect
 test.each(['txn-list-append', 'txn-rw-register'])(
   'a node whose every read returns a value that nobody wrote fails read committed in %s',
   async (workload) => {
-    const options = [
-      '--workload',
-      workload,
-      '--nodes',
-      '1',
-      '--time-limit',
-      '500ms',
-      '--faults',
-      'none',
-      '--store',
-      'none',
-    ];
+    const options = ['--workload', workload, '--nodes', '1', '--time-limit', '500ms', '--faults', 'none'];
     const { code, out } = await splitbrain(
       ['test', '--bin', 'node garbage.js', ...options, '--require', 'read-committed'],
       { cwd },

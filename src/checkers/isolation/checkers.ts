@@ -66,7 +66,10 @@ function levelFindings(
   const findings = check(transactions);
   if (!allowsDirtyReads || findings.count === 0 || isOfRows(transactions)) return findings;
   // Where dirty reads are allowed, a read does not prove that the writer committed. Removing writers only removes anomalies.
-  return { ...check(acknowledgedPartOf(transactions)), chances: findings.chances };
+  const proven = { ...check(acknowledgedPartOf(transactions)), chances: findings.chances };
+  // No outcome of its writer explains an element that is read twice.
+  const repeated = findings.anomalies.filter(({ kind }) => kind === 'repeated-element');
+  return proven.count === 0 ? { ...proven, anomalies: repeated, count: repeated.length } : proven;
 }
 
 /** Checks transactions, and returns the smallest counterexamples. */

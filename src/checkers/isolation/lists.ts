@@ -229,13 +229,17 @@ class List {
     const committed = new Map<number, Value>();
     /** Elements of failed transactions after which no committed one has come yet. */
     let failed: Value[] = [];
+    const shown = new Set<number>();
     let external = 0;
     for (const [index, element] of elements.entries()) {
       const append = this.#appends.get(identityOf(element));
       if (append === undefined) note('garbage-read', element);
-      else if (this.#hasFailed(append)) failed.push(element);
-      else if (committed.has(append)) note('repeated-element', element);
-      else {
+      else if (shown.has(append)) note('repeated-element', element);
+      else if (this.#hasFailed(append)) {
+        shown.add(append);
+        failed.push(element);
+      } else {
+        shown.add(append);
         committed.set(append, element);
         if (index >= length) continue;
         external++;

@@ -42,6 +42,12 @@ test.each<[name: string, guarantee: string, kind: string, drafts: readonly Draft
     'circular-information-in-time',
     [txn(0, 0, 1, ['r', 'a', 9], ['w', 'b', 4]), txn(1, 2, 3, ['w', 'a', 9])],
   ],
+  ...(['info', 'fail'] as const).map((type): [string, string, string, Draft[]] => [
+    `an element of a transaction with outcome ${type} that is read twice`,
+    'read-uncommitted',
+    'repeated-element',
+    [{ ...txn(0, 0, 1, ['append', 'a', 1]), type }, txn(1, 2, 3, ['r', 'a', [1, 1]])],
+  ]),
 ])('%s: violates %s', (_, guarantee, kind, drafts) => {
   const { verdict } = judgeHistory(makeHistory(...drafts), { guarantees: [guarantee] });
   expect(verdict.valid).toBe(false);

@@ -28,8 +28,8 @@ export function proveFrom(
   let needed: ReadonlySet<number> = transactionsOf(proof);
   // Of many transactions most are superfluous, so whole groups of them are left out first.
   for (let size = needed.size > FEW ? needed.size >> 1 : 1; size > 0; size >>= 1) {
-    // A long cycle that could not spare a large group is reported as it is.
-    if (needed.size > MAX_MINIMIZED && needed.size > 2 * size + 1) break;
+    // A long cycle that could not spare any large group is reported as it is.
+    if (needed.size > MAX_MINIMIZED && needed.size > FEW * size) break;
     const tried = [...needed];
     for (let at = 0; at < tried.length; at += size) {
       const left = new Set(tried.slice(at, at + size).filter((one) => needed.has(one)));
