@@ -44,7 +44,9 @@ function ownPromises(
     consumersMissNothing(options) &&
     (options.snapshots === 'exact' || options.snapshots === 'fuzzy') &&
     options.appliedPosition === 'atomic';
-  if (isOneHistory) {
+  // With commitRule=copies a new leader appends no entry of its own. Until a client writes, nothing truncates a follower's
+  // longer log, so the follower may keep showing entries that the leader lacks.
+  if (isOneHistory && options.commitRule === 'own-term') {
     kept.push({
       guarantee: 'convergence',
       because:
