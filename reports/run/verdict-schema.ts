@@ -119,7 +119,7 @@ const evidence = z.object({
   finalOutageMs: ms.describe('Time from the last success to the last invocation of the workload.'),
   finalReads: z.object({ attempted: count, completed: count, failedOn: z.array(z.string()) }),
   recoveryProbes: z
-    .array(z.object({ f: z.string(), attempts: count, served: z.boolean() }))
+    .array(z.object({ f: z.string(), node: z.string().optional(), attempts: count, served: z.boolean() }))
     .optional()
     .describe('Retries, after the final reads, of kinds of operations that had stopped working.'),
 });

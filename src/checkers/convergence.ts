@@ -2,7 +2,13 @@ import type { History } from '../history/operation.js';
 import type { Anomaly } from './checker.js';
 import { defineChecker, type Findings, operationsBeside } from './define-checker.js';
 import { registerOperations } from './define-register-checker.js';
-import { type FinalSight, inspectedVersions, nodesNotInspected } from './final-versions.js';
+import {
+  finalReads,
+  type FinalSight,
+  impossibleAmong,
+  inspectedVersions,
+  nodesNotInspected,
+} from './final-versions.js';
 import { impossibleRead } from './impossible-read.js';
 import { INSPECT } from './inspection.js';
 import type { Register, Version } from './register.js';
@@ -15,7 +21,7 @@ import { theActor, returnedBy } from '../../reports/words/telling.js';
 /**
  * Convergence (eventual consistency; Viotti and Vukolić, ACM Computing Surveys 2016): after writes have ended, faults
  * have healed and a quiet period has passed, all replicas hold the same value of each key. If the key is a register, a
- * client wrote that value.
+ * client wrote that value. If replicas of registers cannot be inspected, the final reads through each node stand for them.
  *
  *     p1  ├─ write x 1 ─┤
  *     n1                   ├─ final look: x=1 ─┤
@@ -30,14 +36,17 @@ export const convergence = defineChecker({
   what: 'final looks of replicas at written keys',
   find(history) {
     const registers = isOfRegisters(history) ? registersToldByValue(history) : undefined;
-    return registers ? registerAgreement(registers) : replicaAgreement(history);
+    if (!registers) return replicaAgreement(history);
+    const isInspected = history.operations.some(({ f }) => f === INSPECT);
+    const hasFinalReads = history.operations.some(({ final, node }) => final && node !== undefined);
+    return !isInspected && hasFinalReads ? readAgreement(registers) : registerAgreement(registers);
   },
   anomalies: {
     /** At the end two replicas hold different values. */
     'diverged-replicas': {
       headline: (key) => `Replicas hold different values of ${key} in the end`,
       tell(telling) {
-        const [one, other] = telling.operations.filter(({ f }) => f === 'inspect');
+        const [one, other] = telling.operations.filter(({ f, final }) => f === INSPECT || final);
         if (!one || !other) return undefined;
         const { key } = telling.anomaly;
         return {
@@ -63,6 +72,24 @@ function registerAgreement(registers: Registers): Findings {
     if (divergence) anomalies.push(divergence);
   }
   return { anomalies, chances, ...unseen(nodesNotInspected(registers)) };
+}
+
+function readAgreement(registers: Registers): Findings {
+  const anomalies: Anomaly[] = [];
+  const unread = new Set(registers.nodes);
+  let chances = 0;
+  for (const [register, sights] of finalReads(registers)) {
+    for (const { operation } of sights) unread.delete(operation.node ?? '');
+    const impossible = impossibleAmong('convergence', register, sights);
+    if (impossible) anomalies.push(impossible);
+    // A read may complete an indeterminate write by read repair, and so change what the next read returns.
+    const settled = sights.filter(({ version }) => version?.write?.type !== 'info');
+    if (settled.length < 2 || register.versions.length === 0) continue;
+    chances += settled.length;
+    const divergence = divergenceAmong(register, settled);
+    if (divergence) anomalies.push(divergence);
+  }
+  return { anomalies, chances, ...unseen([...unread].sort()) };
 }
 
 /** Returns the values that replicas hold although no write can have produced them. */

@@ -6,14 +6,14 @@
 // - activity: enough of the planned operations were executed, enough of those succeeded, every kind of operation succeeded
 //   at some time, and the workload did not end in a long outage;
 // - recovery: after all faults had healed, the final reads completed on every node, and kinds of operations that had stopped
-//   working were served again (see src/controller/probe-recovery.ts).
+//   working were served again (see src/controller/probe-recovery.ts). No long outage happened without a fault.
 //
 // A shortfall makes the verdict unknown. It never turns a failure into anything else. Campaigns add up the activity of their
 // seeds, because faults may rightly keep a system from serving most of one seed, but each seed must recover by itself.
 import { counted, formatCount, formatDuration, formatShare } from '../../reports/words/quantity.js';
 import { showText } from '../../reports/words/show-value.js';
 import type { History, Operation } from '../history/operation.js';
-import { isServed } from '../history/served.js';
+import { kindOf, showsProgress } from '../history/served.js';
 import { isWorkloadOperation } from './availability.js';
 import { type Cause, outcomeOf } from './cause.js';
 import { overlapWith } from './fault-evidence.js';
@@ -31,6 +31,9 @@ export const defaultThresholds = {
 
 /** By default, a final outage may last this many milliseconds, or half of the workload if that is longer. */
 const TOLERATED_OUTAGE_MS = 10_000;
+
+/** The same for an outage that no fault explains. */
+const TOLERATED_FAULT_FREE_OUTAGE_MS = 5_000;
 
 /** The thresholds as options of the command line and of config files. */
 export const thresholdOptions = {
@@ -66,8 +69,8 @@ export const thresholdOptions = {
     schema: requirementSchemas.maxOutageMs,
     option: '--max-outage <duration>',
     notation: 'duration',
-    help: 'longest time without any success with which the workload of a pass may end',
-    usually: `half of the workload, at least ${TOLERATED_OUTAGE_MS / 1000}s`,
+    help: 'longest outage that a pass may have at the end of the workload, or while no fault lasts',
+    usually: `half of the workload, at least ${TOLERATED_OUTAGE_MS / 1000}s and ${TOLERATED_FAULT_FREE_OUTAGE_MS / 1000}s`,
   },
 } as const;
 
@@ -93,8 +96,9 @@ export function measureEvidence(history: History, expected?: Expected): RunEvide
   const start = operations[0]?.invokedAt ?? 0;
   let [lastSuccess, lastInvocation] = [start, start];
   for (const operation of operations) {
-    const { f, type, process, invokedAt, completedAt } = operation;
+    const { type, process, invokedAt, completedAt } = operation;
     if (!isWorkloadOperation(operation) || process >= (expected?.firstFinalProcess ?? Infinity)) continue;
+    const f = kindOf(operation.f, operation.input);
     let kind = kinds.get(f);
     if (!kind) kinds.set(f, (kind = { f, executed: 0, succeeded: 0, unserved: 0 }));
     executed++;
@@ -105,7 +109,7 @@ export function measureEvidence(history: History, expected?: Expected): RunEvide
       kind.succeeded++;
       lastSuccess = Math.max(lastSuccess, completedAt);
       if (isDuringFault(invokedAt, completedAt)) duringFaults++;
-    } else if (!isServed(operation)) kind.unserved++;
+    } else if (!showsProgress(operation)) kind.unserved++;
   }
   return {
     ...(expected && { planned: Math.max(expected.operations, executed) }),
@@ -124,10 +128,10 @@ function finalReadsIn(operations: readonly Operation[]): RunEvidence['finalReads
   const reads = new Map<string, Operation>();
   for (const operation of operations) {
     if (!operation.final) continue;
-    const name = JSON.stringify([operation.node, operation.f, operation.key]);
-    if (!reads.has(name) || isServed(operation)) reads.set(name, operation);
+    const name = JSON.stringify([operation.node, operation.f, operation.key ?? operation.input]);
+    if (!reads.has(name) || showsProgress(operation)) reads.set(name, operation);
   }
-  const failed = [...reads.values()].filter((read) => !isServed(read));
+  const failed = [...reads.values()].filter((read) => !showsProgress(read));
   return {
     attempted: reads.size,
     completed: reads.size - failed.length,
@@ -147,7 +151,10 @@ export function withEvidence(
 ): Verdict {
   const evidence = measureEvidence(history, expected);
   const causes = [
-    ...recoveryGaps(evidence, thresholds, expected).map((text): Cause => ({
+    ...[
+      ...recoveryGaps(evidence, thresholds, expected),
+      ...outageGaps(history, evidence, thresholds, expected),
+    ].map((text): Cause => ({
       kind: 'recovery-not-shown',
       valid: 'unknown',
       text,
@@ -181,11 +188,44 @@ function recoveryGaps(
     completed < minRecovery * attempted &&
       `${outOf(completed, attempted)} final reads completed after all faults had healed${nodes}. A pass needs ${formatShare(minRecovery)}. ${advice}`,
     ...recoveryProbes.map(
-      ({ f, attempts, served }) =>
+      ({ f, node, attempts, served }) =>
         !served &&
-        `The system stopped serving ${showText(f, 30)} operations, and served none of ${counted(attempts, 'retry', 'retries')} after all faults had healed. ${advice}`,
+        `${node === undefined ? 'The system' : showText(node, 30)} stopped serving ${showText(f, 30)} operations, and served none of ${counted(attempts, 'retry', 'retries')} after all faults had healed. ${advice}`,
     ),
   ].filter((text) => text !== false);
+}
+
+/**
+ * Describes the first long outage of a kind of operation during which no fault lasted, even if the system came back later. A
+ * history from elsewhere may not record its faults, so it has none.
+ */
+function outageGaps(
+  { operations, faults }: History,
+  { workloadMs }: RunEvidence,
+  { minRecovery, maxOutageMs = Math.max(TOLERATED_FAULT_FREE_OUTAGE_MS, workloadMs / 2) }: Requirements,
+  expected: Expected | undefined,
+): string[] {
+  if (!expected || minRecovery === 0) return [];
+  const isDuringFault = overlapWith(faults);
+  const outages = new Map<string, { readonly since: number; attempts: number }>();
+  for (const operation of operations) {
+    const { process, invokedAt } = operation;
+    if (!isWorkloadOperation(operation) || process >= expected.firstFinalProcess) continue;
+    const f = kindOf(operation.f, operation.input);
+    if (showsProgress(operation)) {
+      outages.delete(f);
+      continue;
+    }
+    let outage = outages.get(f);
+    if (!outage || isDuringFault(outage.since, invokedAt))
+      outages.set(f, (outage = { since: invokedAt, attempts: 0 }));
+    if (++outage.attempts >= MIN_SAMPLE && invokedAt - outage.since > maxOutageMs * 1e6) {
+      return [
+        `From ${formatDuration(outage.since)} on, no ${showText(f, 30)} operation succeeded for more than ${formatDuration(maxOutageMs * 1e6)} (--max-outage), although no fault lasted. Check the logs of the nodes.`,
+      ];
+    }
+  }
+  return [];
 }
 
 function activityGaps(

@@ -4,10 +4,12 @@ import { join } from 'node:path';
 import pc from 'picocolors';
 import { visibleText } from '../../reports/words/visible-text.js';
 import { type Confirmation, type Confirmed, confirmRegression } from '../campaign/confirm-regression.js';
+import type { Regression } from '../campaign/regression.js';
 import { SeedPool, type SeedPoolOptions } from '../campaign/seed-pool.js';
 import type { SeedTask } from '../campaign/seed-task.js';
 import { fileNameFor } from '../file-name.js';
-import { modulesOf } from '../run/catalogue.js';
+import { type Catalogue, modulesOf } from '../run/catalogue.js';
+import { requiring } from '../run/required-guarantees.js';
 import { commandOn } from '../run/trust.js';
 import { replaceFile } from '../store/replace-file.js';
 import { StatusLine } from './status-line.js';
@@ -58,3 +60,20 @@ export async function rerunRegression({
 /** Returns whether a regression passed, in the terms of a verdict. */
 export const validOf = ({ outcome }: Pick<Confirmed, 'outcome'>): boolean | 'unknown' =>
   outcome === 'unknown' ? 'unknown' : outcome === 'gone';
+
+/**
+ * Returns a regression whose plan and fresh plans require these guarantees in place of those that they required before.
+ * @throws UnknownNameError if a name is no guarantee
+ */
+export function regressionRequiring(
+  regression: Regression,
+  names: readonly string[] | undefined,
+  catalogue: Catalogue,
+): Regression {
+  const { plan, origin } = regression;
+  return {
+    ...regression,
+    plan: requiring(plan, names, catalogue),
+    ...(origin && names && { origin: { ...origin, settings: { ...origin.settings, require: names } } }),
+  };
+}

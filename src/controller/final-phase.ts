@@ -10,6 +10,7 @@ import { checkers } from '../checkers/registry.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
+import { isReadStep, stepsOf } from '../history/steps.js';
 import { longestRoundTripMs } from '../plan/places.js';
 import { askedInTheEnd, type FinalRound, type Plan, type PlannedOperation } from '../plan/plan.js';
 import { firstFinalProcess } from './client-name.js';
@@ -27,6 +28,9 @@ const MAX_POLL_PAUSE_MS = 4_000;
 /** Minimum time, in milliseconds, that replicas get to make progress. Maelstrom allows the same. */
 const MIN_PATIENCE_MS = 10_000;
 
+/** The same in simulation, where waiting is cheap, for a target that declares no bound. It covers slow anti-entropy. */
+const SIMULATED_PATIENCE_MS = 60_000;
+
 /** Time after healing, in milliseconds, at which polling stops even if replicas still change. */
 const MAX_POLLING_MS = 120_000;
 
@@ -36,7 +40,7 @@ export type PolledTarget = Partial<Pick<Target, 'promises' | 'settling'>>;
 /** Everything that the final phase works with. */
 export interface FinalPhase {
   readonly plan: Plan;
-  readonly cluster: Pick<Cluster, 'now' | 'after'>;
+  readonly cluster: Pick<Cluster, 'kind' | 'now' | 'after'>;
   readonly target: PolledTarget;
   readonly recorder: Recorder;
   /** Opens a session that starts with this process number. */
@@ -52,14 +56,14 @@ interface Response {
 /** Runs the final phase, and calls back when it is over. The quiescence period must have just ended. */
 export function runFinalPhase(phase: FinalPhase, done: () => void): void {
   const { plan, cluster, target, recorder } = phase;
-  const rounds = plan.final ?? askedInTheEnd;
+  const rounds = roundsOf(plan, target);
   const runRounds = roundRunner(phase);
   const polled = polledRounds(plan, target, rounds);
   if (polled.length === 0) return runRounds(rounds, done);
 
   let startedAt = cluster.now();
   const sinceHealingMs = (): number => plan.quietMs + (cluster.now() - startedAt) / 1e6;
-  const patienceMs = patienceOf(plan, target);
+  const patienceMs = patienceOf(phase);
   let deadlineMs = patienceMs;
   const poll = (pauseMs: number, previous?: string): void => {
     const polledAtMs = sinceHealingMs();
@@ -84,10 +88,31 @@ export function runFinalPhase(phase: FinalPhase, done: () => void): void {
 }
 
 /** Returns how long replicas that disagree may go without any change before polling stops, in milliseconds. */
-function patienceOf({ options, faults, places }: Plan, target: PolledTarget): number {
+function patienceOf({ plan: { options, faults, places }, target, cluster }: FinalPhase): number {
+  if (!target.settling && cluster.kind === 'simulation') return SIMULATED_PATIENCE_MS;
   const kinds = [...new Set(faults.map(({ kind }) => kind))];
   const withinMs = target.settling?.(options, kinds, places && longestRoundTripMs(places)).withinMs ?? 0;
   return Math.max(MIN_PATIENCE_MS, Number.isFinite(withinMs) ? 2 * withinMs : 0);
+}
+
+/** Reads each written key in a transaction of its own. */
+const TRANSACTION_ROUND: FinalRound = { f: 'txn', each: 'key' };
+
+/** Returns the rounds of a plan. Workloads of transactions that have none get one if their convergence is requested. */
+function roundsOf(plan: Plan, target: PolledTarget): readonly FinalRound[] {
+  const rounds = plan.final ?? askedInTheEnd;
+  if (rounds.length > 0) return rounds;
+  const claims = target.promises?.(plan.options, plan.nodes.length, plan.workload) ?? [];
+  const isRequested = [
+    ...claims.filter(({ ifCheckable }) => !ifCheckable).map(({ guarantee }) => guarantee),
+    ...(plan.required ?? []),
+  ].some((guarantee) => guarantee === 'convergence' || guarantee === 'transactional-convergence');
+  return isRequested && keysWrittenInTransactions(plan).length > 0 ? [TRANSACTION_ROUND] : [];
+}
+
+function keysWrittenInTransactions({ clients }: Plan): Value[] {
+  const steps = clients.flatMap(({ operations }) => operations.flatMap(({ value }) => stepsOf(value)));
+  return [...new Set(steps.filter((step) => !isReadStep(step)).map(([, key]) => key))];
 }
 
 /**
@@ -99,6 +124,7 @@ function polledRounds(
   target: PolledTarget,
   rounds: readonly FinalRound[],
 ): readonly FinalRound[] {
+  if (rounds[0] === TRANSACTION_ROUND) return rounds;
   const claims = target.promises?.(plan.options, plan.nodes.length, plan.workload) ?? [];
   const claimed = new Set([...claims.map(({ guarantee }) => guarantee), ...(plan.required ?? [])]);
   const inspects = rounds[0]?.f === INSPECT;
@@ -107,7 +133,10 @@ function polledRounds(
     ({ guarantee, isAboutEnd }: DefinedChecker) => isAboutEnd && claimed.has(guarantee),
   );
   // A target that declares its bound has had that long already, and its reads need not ever agree.
-  const waitsForReads = claimed.has('eventual-visibility') || (dependsOnFinalReads && !target.settling);
+  const waitsForReads =
+    claimed.has('eventual-visibility') ||
+    claimed.has('convergence') ||
+    (dependsOnFinalReads && !target.settling);
   const readRound = inspects ? 1 : 0;
   return waitsForReads && rounds[readRound]?.f === 'read' ? rounds.slice(0, readRound + 1) : [];
 }
@@ -117,7 +146,7 @@ function viewsOf(responses: readonly Response[]): Map<string, string[]> {
   const views = new Map<string, string[]>();
   if (responses[0]?.operation.f !== INSPECT) {
     for (const { operation, value } of responses) {
-      const key = operation.key ?? '';
+      const key = operation.key ?? formatJson(operation.value);
       // Sets are returned in any order.
       const text = Array.isArray(value) ? value.map(formatJson).toSorted().join() : formatJson(value);
       views.set(key, [...(views.get(key) ?? []), text]);
@@ -155,7 +184,7 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
     let waiting = sessions.length;
     const responses = sessions.map((): Response[] => []);
     for (const [index, { node, session }] of sessions.entries()) {
-      const operations = operationsOf(round, node, plan.keys);
+      const operations = operationsOf(round, node, plan);
       const next = (position: number, retriesLeft: number, repeats = 0, previous?: string): void => {
         const operation = operations[position];
         if (!operation) {
@@ -176,7 +205,9 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
 }
 
 /** Returns the operations that one node receives in a round. */
-function operationsOf({ f, each }: FinalRound, node: string, keys: readonly string[]): PlannedOperation[] {
+function operationsOf({ f, each }: FinalRound, node: string, plan: Plan): PlannedOperation[] {
   if (each === 'node') return [{ atMs: 0, node, f, value: null }];
-  return keys.map((key) => ({ atMs: 0, node, f, key, value: null }));
+  if (f === TRANSACTION_ROUND.f)
+    return keysWrittenInTransactions(plan).map((key) => ({ atMs: 0, node, f, value: [['r', key, null]] }));
+  return plan.keys.map((key) => ({ atMs: 0, node, f, key, value: null }));
 }

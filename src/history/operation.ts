@@ -85,7 +85,13 @@ export interface Notations {
 }
 
 /** The outcome of retrying, after the final reads, a kind of operation that had stopped working. */
-export type RecoveryProbe = { readonly f: string; readonly attempts: number; readonly served: boolean };
+export type RecoveryProbe = {
+  readonly f: string;
+  /** Present if only this node had stopped responding. */
+  readonly node?: string;
+  readonly attempts: number;
+  readonly served: boolean;
+};
 
 /** The lines of one node's log that match one forbidden pattern: the first of them, and their number. */
 export type LogMatch = {

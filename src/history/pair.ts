@@ -213,7 +213,8 @@ const hasFields = (value: Value, types: Readonly<Record<string, string>>): boole
   );
 
 const isRecoveryProbe = (value: Value): value is RecoveryProbe =>
-  hasFields(value, { f: 'string', attempts: 'number', served: 'boolean' });
+  hasFields(value, { f: 'string', attempts: 'number', served: 'boolean' }) &&
+  (!Object.hasOwn(value as object, 'node') || hasFields(value, { node: 'string' }));
 
 const isLogMatch = (value: Value): value is LogMatch =>
   hasFields(value, { node: 'string', pattern: 'string', line: 'string', count: 'number' });

@@ -1,4 +1,6 @@
+import type { Value } from './event.js';
 import type { Operation } from './operation.js';
+import { isReadStep, stepsOf } from './steps.js';
 
 /** Operations that have no reason to fail. A compare-and-set may fail, but a read may not. */
 export const unconditionalOperations: ReadonlySet<string> = new Set([
@@ -27,4 +29,22 @@ export function isServed({ type, f, error }: Pick<Operation, 'type' | 'f' | 'err
   if (type !== 'fail') return type === 'ok';
   if (error?.kind === NO_SUCH_KEY) return true;
   return !unconditionalOperations.has(f) && !OUTAGE.test(error?.kind ?? '');
+}
+
+/** Operations that only concurrent operations give a reason to reject, so that a working system accepts some of them. */
+const CONTENDED_OPERATIONS: ReadonlySet<string> = new Set(['txn', 'send', 'poll', 'enqueue', 'drain']);
+
+/**
+ * Returns whether an operation shows that the system works. A transaction that conflicted was served, but a system that aborts
+ * every transaction, as after leaking a lock, does not work.
+ */
+export function showsProgress(operation: Pick<Operation, 'type' | 'f' | 'error'>): boolean {
+  return CONTENDED_OPERATIONS.has(operation.f) ? operation.type === 'ok' : isServed(operation);
+}
+
+/** Returns the kind of an operation: its name, except that read-only transactions do not show that writes work. */
+export function kindOf(f: string, value: Value): string {
+  if (f !== 'txn') return f;
+  const steps = stepsOf(value);
+  return steps.length > 0 && steps.every(isReadStep) ? 'read-only txn' : f;
 }

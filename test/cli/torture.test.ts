@@ -329,6 +329,12 @@ describe('corpus', () => {
     writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"amnesia"', ''));
     const gone = await splitbrain(['corpus', 'run']);
     expect(gone).toMatchObject({ code: 0, out: expect.stringContaining('1 no longer reproduced') as string });
+    const confirm = ['torture', '--confirm', 'corpus/lost.json', '--seeds', '2'];
+    expect((await splitbrain([...confirm, '--require', 'serializability'])).out).toContain('was not checked');
+    expect(await splitbrain([...confirm, '--min-availability', '1'])).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('--min-availability would have no effect') as string,
+    });
     const few = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '1']);
     expect(few).toMatchObject({ code: 2, out: expect.stringContaining('That may be luck') as string });
     expect(gone.out).toMatch(/it is gone\.\s+0 of [\d,]+ perturbed plans[^]*0 of [\d,]+ fresh plans/);

@@ -99,6 +99,21 @@ describe('polling for convergence', () => {
     expect(lastedMs).toBeGreaterThan(30_000);
   });
 
+  test('passes slow anti-entropy of a target that declares no bound', async () => {
+    expect((await run({ lagMs: followersLag(45_000) })).verdict.valid).toBe(true);
+  });
+
+  test.each([
+    [5_000, undefined, true],
+    [5_000, 1_000, true],
+    [Infinity, undefined, false],
+    [Infinity, 1_000, false],
+  ])('decides by final reads without inspections: lag %d ms, bound %s ms', async (ms, withinMs, valid) => {
+    const store = { lagMs: followersLag(ms), operations: ['read', 'write'] };
+    const { verdict } = await run({ ...store, ...(withinMs && { settling: bound(withinMs) }) });
+    expect(verdict.valid).toBe(valid);
+  });
+
   test('waits for the bound that the target declares', async () => {
     const { verdict } = await run({ lagMs: followersLag(70_000), settling: bound(80_000) });
     expect(verdict.valid).toBe(true);
@@ -109,8 +124,8 @@ describe('polling for convergence', () => {
     async (quietMs) => {
       const { verdict, lastedMs } = await run({ lagMs: followersLag(Infinity) }, { quietMs });
       expect(verdict.valid).toBe(false);
-      expect(lastedMs).toBeGreaterThan(10_000);
-      expect(lastedMs).toBeLessThan(11_000);
+      expect(lastedMs).toBeGreaterThan(60_000);
+      expect(lastedMs).toBeLessThan(61_000);
     },
   );
 

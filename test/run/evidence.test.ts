@@ -53,6 +53,20 @@ describe('evidence', () => {
     expect(verdictOf(await campaign('none', { faultDurationMs: 60_000 }))).toBe(true);
   });
 
+  test('a campaign passes a store whose followers reject writes', async () => {
+    expect(verdictOf(await campaign('read-only-followers', {}, 0, 4))).toBe(true);
+  });
+
+  test.each(['stalls', 'stalls-writes'])(
+    'a long outage without a fault is unknown although the store comes back (%s)',
+    async (flaw) => {
+      const calm = { faults: [], timeLimitMs: 10_000 };
+      expect((await run(flaw, calm)).verdict.causes).toMatchObject([{ kind: 'recovery-not-shown' }]);
+      expect(verdictOf(await campaign(flaw, calm, 0, 2))).toBe('unknown');
+      expect((await run(flaw, { ...calm, maxOutageMs: 7_000 })).verdict.valid).toBe(true);
+    },
+  );
+
   test('a store that was down until the end passes because it serves writes again', async () => {
     const { plan } = await run('none', { faults: ['kill'] });
     const kill = {

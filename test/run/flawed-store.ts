@@ -14,13 +14,18 @@ export const outages = [
   'sometimes-no-writes-after-restart',
   'follower-dead-after-restart',
   'no-writes-after-lost-message',
+  'follower-ignores-writes-after-restart',
 ] as const;
 
 /** A linearizable store: the first node is the primary, and the others forward requests to it. */
 const flawedStore = defineTarget({
   name: 'flawed',
   promises: ['linearizability'],
-  options: z.strictObject({ flaw: z.enum(['none', 'panics-after-restart', ...outages]).default('none') }),
+  options: z.strictObject({
+    flaw: z
+      .enum(['none', 'panics-after-restart', 'stalls', 'stalls-writes', 'read-only-followers', ...outages])
+      .default('none'),
+  }),
   start(host, { flaw }) {
     const primary = host.nodes[0] as string;
     const log = host.disk.read('log');
@@ -44,10 +49,20 @@ const flawedStore = defineTarget({
       (hasRestarted && flaw === 'sometimes-no-writes-after-restart' && host.random() < 0.25);
     const lastForwarded = new Map<string, number>();
     let forwarded = 0;
+    const startedMs = host.clock.monotonic();
     return {
       receive(from, body) {
         if (!isReady || isDead) return;
         if (body.type === 'relay') return host.send(body['client'] as string, body['response'] as never);
+        const isWrite = body.type === 'write';
+        const elapsedMs = host.clock.monotonic() - startedMs;
+        const stalls = flaw === 'stalls' || (flaw === 'stalls-writes' && isWrite);
+        if (stalls && elapsedMs > 2_000 && elapsedMs < 8_000) return;
+        if (host.id !== primary && isWrite) {
+          if (hasRestarted && flaw === 'follower-ignores-writes-after-restart') return;
+          if (flaw === 'read-only-followers')
+            return host.send(from, { type: 'error', in_reply_to: body.msg_id, code: 11, text: 'read-only' });
+        }
         if (host.id !== primary) return host.send(primary, { ...body, client: from, number: ++forwarded });
         const { key, value, client, number } = body;
         const respond = (fields: object): void => {

@@ -37,7 +37,8 @@ const transactions = (name: string, summary: string, change: string): Workload<T
   }),
   operations: ['txn'],
   judges: change === 'append' ? guaranteesOfLists : isolationGuarantees,
-  ...(change !== 'append' && { onRequest: sessionGuarantees }),
+  // Convergence needs final reads, which the final phase adds on request.
+  onRequest: [...(change === 'append' ? [] : sessionGuarantees), 'transactional-convergence'],
   final: [],
   quietMs: 0,
   step: ({ client, nodeCount, keys, knobs }) =>

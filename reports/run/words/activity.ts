@@ -17,8 +17,8 @@ export function activityWords(evidence: RunEvidence | undefined): string[] {
     duringFaults !== undefined && `${formatCount(duringFaults)} succeeded during faults`,
     finalReads.attempted > 0 && `${outOf(finalReads.completed, finalReads.attempted)} final reads completed`,
     ...recoveryProbes.map(
-      ({ f, attempts, served }) =>
-        `${showText(f, 30)}: ${served ? 'served again' : 'still not served'} after healing (${counted(attempts, 'attempt')})`,
+      ({ f, node, attempts, served }) =>
+        `${showText(f, 30)}${node === undefined ? '' : ` on ${showText(node, 30)}`}: ${served ? 'served again' : 'still not served'} after healing (${counted(attempts, 'attempt')})`,
     ),
   ].filter((phrase) => phrase !== false);
 }

@@ -21,6 +21,7 @@ import {
 export const transactionalConvergence = defineChecker({
   guarantee: 'transactional-convergence',
   title: 'Convergence, in transactions',
+  isAboutEnd: true,
   meaning: 'After the last write to a key, the final reads of all clients return the same value.',
   about: ['list-append', 'rw-register'],
   suits: ({ operations, isUntimed }) => isUntimed !== true && !operations.some(({ f }) => f === INSPECT),

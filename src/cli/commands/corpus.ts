@@ -28,7 +28,7 @@ import { loadConfigFile } from '../config-file.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import { parseDuration, parseList, parsePositiveCount } from '../parse-values.js';
-import { type RerunOptions, rerunRegression } from '../rerun-regression.js';
+import { regressionRequiring, type RerunOptions, rerunRegression } from '../rerun-regression.js';
 import { REQUIRE_HELP } from '../settings-options.js';
 import { shortPath } from '../../../reports/words/short-path.js';
 import { sayLeftOut } from '../say-left-out.js';
@@ -249,13 +249,8 @@ async function replayRegression(
   try {
     const catalogue = await catalogueOfFile(file, given);
     const stored = readRegression(file, catalogue);
-    const { name, failure, origin } = stored;
-    const regression: Regression = {
-      ...stored,
-      plan: requiring(stored.plan, required, catalogue),
-      ...(origin &&
-        required && { origin: { ...origin, settings: { ...origin.settings, require: required } } }),
-    };
+    const { name, failure } = stored;
+    const regression = regressionRequiring(stored, required, catalogue);
     const { outcome, text, hash } = await rerunRegression({ ...options, regression, catalogue });
     const label = {
       back: pc.red('✗ back   '),

@@ -6,6 +6,7 @@ import { readRegression } from '../../campaign/regression.js';
 import { catalogueOfFile } from '../catalogue-of-file.js';
 import { modulesOf } from '../../run/catalogue.js';
 import { drawPlan } from '../../run/draw-plan.js';
+import { type SettingName, settings } from '../../run/settings.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { loadConfigFile } from '../config-file.js';
 import { loadProject } from '../load-project.js';
@@ -20,8 +21,8 @@ import {
   parsePositiveCount,
 } from '../parse-values.js';
 import { randomSeed, resolveSettings } from '../resolve-settings.js';
-import { rerunRegression, validOf } from '../rerun-regression.js';
-import { withSettings } from '../settings-options.js';
+import { regressionRequiring, rerunRegression, validOf } from '../rerun-regression.js';
+import { type GivenSettings, withSettings } from '../settings-options.js';
 import { parseShard, shardOf } from '../shard.js';
 import { runTorture } from '../run-torture.js';
 import { timeoutOption } from '../timeout-option.js';
@@ -33,6 +34,26 @@ const SEEDS_PER_THREAD = 50;
 
 const threadsFor = (seeds = Infinity): number =>
   Math.min(availableParallelism(), Math.ceil(seeds / SEEDS_PER_THREAD));
+
+/** Settings that `--confirm` uses: `--require`, and those that allow the code which a regression names. */
+const CONFIRM_SETTINGS: ReadonlySet<SettingName> = new Set([
+  'require',
+  'target',
+  'workload',
+  'image',
+  'options',
+] as const);
+
+/** @throws SettingsError if a setting was given that a regression has itself, and that `--confirm` would ignore */
+function refuseWithConfirm(given: GivenSettings): void {
+  const ignored = (Object.keys(settings) as SettingName[])
+    .filter((name) => given[name] !== undefined && !CONFIRM_SETTINGS.has(name))
+    .map((name) => /--[\w-]+/.exec(settings[name].option)?.[0]);
+  if (ignored.length === 0) return;
+  throw new SettingsError(
+    `--confirm runs a regression with its own settings, so ${ignored.join(', ')} would have no effect. Remove that, or run a campaign without --confirm.`,
+  );
+}
 
 /** `splitbrain torture`: many seeds. */
 export function tortureCommand() {
@@ -134,8 +155,9 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
       const { confirm, before, trend, ...given } = rest;
       const threads = { timeoutMs: seedTimeout, memoryMb: maxMemory };
       if (confirm !== undefined) {
+        refuseWithConfirm(given);
         const catalogue = await catalogueOfFile(confirm, given);
-        const regression = readRegression(confirm, catalogue);
+        const regression = regressionRequiring(readRegression(confirm, catalogue), given.require, catalogue);
         const { knownFailures } = await loadConfigFile(given.config);
         const limits = { runs: seeds, budgetMs: budget, workers, limits: threads };
         const confirmed = await cutShort((signal) =>
