@@ -53,7 +53,7 @@ const large = [
   'test/fuzz/*.test.ts',
   'test/reports/campaign/outputs.test.ts',
   'test/reports/{experiment/documentation,hostile-fields,run/chrome-trace,run/junit,run/markdown,run/page,run/verdict-schema}.test.ts',
-  'test/run/{evidence,settling,stages}.test.ts',
+  'test/run/{evidence,settling,stages,transaction-evidence}.test.ts',
   'test/targets/random-configurations.test.ts',
   'test/controller/final-phase.test.ts',
   'test/targets/shrunk-plans.test.ts',

@@ -69,7 +69,8 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalogue: Catalog
       // Liveness is tested only by a minority of nodes that stays broken to the end.
       if (guarantee === 'liveness' && !plan.faults.some(({ kind }) => kind === 'minority')) continue;
       if (checkable.includes(guarantee) && !workload.onRequest?.includes(guarantee)) claims.push(claim);
-      else unchecked.push(guarantee);
+      // A required guarantee is checked, or makes the run unknown, whatever the target claims.
+      else if (!plan.required?.includes(guarantee)) unchecked.push(guarantee);
     }
   }
   const isImplied = (guarantee: Guarantee): boolean =>
