@@ -20,7 +20,7 @@ export type EvidenceByName = Readonly<Record<string, Evidence>>;
 export interface SeedOutcome {
   readonly valid: boolean | 'unknown';
   readonly evidence: EvidenceByName;
-  /** The reason why the seed is unknown. */
+  /** The reason why the seed is unknown, or would be without its failures. */
   readonly why?: string;
 }
 
@@ -55,11 +55,10 @@ export function seedOutcome(
     ({ holds, evidence: own, facts }) =>
       holds === 'unknown' && (own.chances >= needed || facts?.['undecidedAnomalies'] !== undefined),
   );
-  if (valid === false) return { valid, evidence };
-  const cause = causes.find(({ kind }) => !POOLED_CAUSES.has(kind));
-  if (!cause && !undecided && judged.length > 0) return { valid: true, evidence };
-  const why = cause?.text ?? undecided?.why;
-  return { valid: 'unknown', evidence, ...(why !== undefined && { why }) };
+  const gap = causes.find((cause) => cause.valid === 'unknown' && !POOLED_CAUSES.has(cause.kind));
+  if (valid !== false && !gap && !undecided && judged.length > 0) return { valid: true, evidence };
+  const why = gap?.text ?? undecided?.why;
+  return { valid: valid === false ? false : 'unknown', evidence, ...(why !== undefined && { why }) };
 }
 
 /** Beginning of the names of evidence about activity, as opposed to guarantees and faults. */

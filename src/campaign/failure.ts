@@ -34,7 +34,9 @@ const MOST_COUNTED = 12;
 export function failuresOf({ judgements }: Verdict, { operations }: History): Failure[] {
   const kinds = new Map<AnomalyKind, Failure>();
   const byIndex = new Map<number, Operation>();
-  for (const { guarantee, promise, holds, anomalies } of judgements) {
+  // A read of an impossible value violates most guarantees, and integrity is the one that describes it.
+  const rank = ({ guarantee }: { guarantee: Guarantee }): number => (guarantee === 'integrity' ? 0 : 1);
+  for (const { guarantee, promise, holds, anomalies } of judgements.toSorted((a, b) => rank(a) - rank(b))) {
     if (!promise || holds !== false) continue;
     for (const anomaly of anomalies) {
       const first = kinds.get(anomaly.kind);

@@ -76,8 +76,12 @@ export function withReport(tally: Tally, report: SeedReport, known?: KnownFailur
   if (canary) {
     return { ...all, canaries: { planted: planted + 1, reported: reported + (valid === false ? 1 : 0) } };
   }
-  const outcome = valid === 'unknown' ? 'unknown' : valid ? 'valid' : 'invalid';
-  const { number, seed, whyUnknown: why } = report;
+  const { number, seed, whyUnknown, crash } = report;
+  const failures = failuresIn(report, known);
+  // A known anomaly does not excuse the claims that its seed left undecided. A known crash explains them.
+  const isOnlyKnown = crash === undefined && Object.values(failures).every((failure) => failure.known);
+  const why = valid === 'unknown' || isOnlyKnown ? whyUnknown : undefined;
+  const outcome = valid === 'unknown' || why !== undefined ? 'unknown' : valid ? 'valid' : 'invalid';
   const before = outcomesOf(tally.cells, cell);
   return {
     ...all,
@@ -91,7 +95,7 @@ export function withReport(tally: Tally, report: SeedReport, known?: KnownFailur
         ...earlierUnknown(before.firstUnknown, why === undefined ? undefined : { number, seed, why }),
       },
     },
-    failures: mergedFailures(tally.failures, failuresIn(report, known)),
+    failures: mergedFailures(tally.failures, failures),
     seeds: tally.seeds + 1,
     operations: tally.operations + operations,
     simulatedMs: tally.simulatedMs + simulatedMs,

@@ -19,13 +19,13 @@ describe('failuresOf', () => {
     }));
     const verdict = judgePromises(history, { ...options, promises, maxAnomalies: 5 });
     expect(failuresOf(verdict, history)).toEqual([
-      { guarantee: 'regular-register', kind: 'stale-read', shape: '1 write, 1 read by 2' },
       {
         guarantee: 'integrity',
         kind: 'thin-air-read',
         shape: '1 read by 1',
-        alsoViolates: ['linearizability'],
+        alsoViolates: ['regular-register'],
       },
+      { guarantee: 'regular-register', kind: 'stale-read', shape: '1 write, 1 read by 2' },
     ]);
   });
 

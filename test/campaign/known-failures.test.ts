@@ -137,3 +137,11 @@ test.each([
 ])('knownFailureSchema refuses %j', (entry, why) => {
   expect(knownFailureSchema.safeParse(entry).error?.message).toContain(why);
 });
+
+test('a known anomaly does not turn the undecided claims of its seed into a pass', () => {
+  const known = { knownFailures: [{ kind: 'lost-write', issue, until }], startedAt };
+  const undecided = [seed(0, 'a', { failures: [lost], whyUnknown: 'The final reads did not complete.' })];
+  expect(verdictOf(tallied(undecided))).toBe(false);
+  expect(verdictOf(tallied(undecided, known))).toBe('unknown');
+  expect(verdictOf(tallied([seed(0, 'a', { failures: [lost] })], known))).toBe(true);
+});
