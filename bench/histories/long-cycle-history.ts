@@ -41,6 +41,13 @@ export const longCycles = {
   'rw on lists': (length) => ring(length, 'append', []),
   'wr on registers': (length) => ring(length, 'w', 1),
   'rw on registers': (length) => ring(length, 'w', null),
+  'wr on one register': (length) =>
+    upTo(length).map((index): Txn => [
+      0,
+      ['r', 'chain', index === 0 ? null : index],
+      ['w', 'chain', index + 1],
+      index === length - 1 ? ['r', 0, null] : ['w', index, 1],
+    ]),
 } satisfies Record<string, (length: number) => readonly Txn[]>;
 
 /** Returns a history with a cycle of `length` transactions, which run one after the other. */

@@ -78,6 +78,25 @@ export function valuesSeenFirst({ operations }: History, counts: 'begun' | 'ende
 }
 
 /**
+ * Returns whether one of these supposed initial values was read from a register before any write to it was acknowledged. Otherwise
+ * nothing suggests that the registers were loaded before the history began.
+ */
+export function isReadBeforeWrites({ operations }: History, values: InitialValues): boolean {
+  const firstAcknowledged = new Map<string | undefined, number>();
+  // Operations are in order of invocation, so every write that completed before one began has been visited.
+  return operations.some((operation) => {
+    const isEarly = ([key, value]: Entry): boolean =>
+      values.has(key) &&
+      isSame(value, values.get(key) ?? null) &&
+      operation.index < (firstAcknowledged.get(key) ?? Infinity);
+    if (seenBy(operation).some(isEarly)) return true;
+    for (const [key] of operation.type === 'ok' ? writtenBy(operation) : [])
+      firstAcknowledged.set(key, Math.min(operation.completedIndex, firstAcknowledged.get(key) ?? Infinity));
+    return false;
+  });
+}
+
+/**
  * Returns 0, `''` or false if the registers of a transaction history evidently start with it, as in many published histories: no read
  * returns null, and one returns that value from a key to which no transaction writes it. Any other value may be garbage, so only the
  * user can declare it to be the initial one.

@@ -2,16 +2,22 @@ import type { Value } from '../history/event.js';
 import type { History } from '../history/operation.js';
 import { askForInitial, askForKeys, askForLocks, askForNullReads, askForOrder } from './ambiguous-history.js';
 import { outcomeOf } from './cause.js';
-import type { Deadline, Guarantee } from './checker.js';
+import type { Checker, Deadline, Guarantee } from './checker.js';
 import { withCounterparts } from './counterparts.js';
 import { asIfFromZero, countsSeenFirst, withInitialCounts } from './initial-counts.js';
 import { withIndependentKeys } from './independent-keys.js';
-import { type InitialValues, valuesSeenFirst, zeroValueIn } from './initial-values.js';
+import { type InitialValues, isReadBeforeWrites, valuesSeenFirst, zeroValueIn } from './initial-values.js';
 import { countOutcomes, judgePromises, nothingChecked } from './judge.js';
 import { everywhere, isToldByValue, type Means, meansFor, meansFrom } from './means.js';
 import { hasNullReads, type NullReads, withEmptyReads, withoutNullReads } from './null-reads.js';
 import { withReadsTogether } from './read-together.js';
-import { guaranteesNamed, isDetermined, parametersIn, type ParameterValues } from './registry.js';
+import {
+  checkersAbout,
+  guaranteesNamed,
+  isDetermined,
+  parametersIn,
+  type ParameterValues,
+} from './registry.js';
 import type { Requirements } from './requirements.js';
 import { withOwnLocks } from './subjects/named-locks.js';
 import { subjectNamed, subjectOf, whyUnrecognised } from './subjects/recognise.js';
@@ -76,8 +82,21 @@ export function judgeHistory(given: History, requested: HistoryOptions = {}): Ju
   throw askForKeys(valid);
 }
 
+/**
+ * Detects the data type of a history. Transactions with at most one write each are checked as operations on plain registers, unless a
+ * requested guarantee, such as an isolation level, is defined only for transactions.
+ */
+function subjectFor(history: History, { guarantees = [] }: HistoryOptions): Subject | undefined {
+  const detected = subjectOf(history);
+  if (detected?.name !== 'long-fork') return detected;
+  const transactional = subjectNamed('rw-register');
+  const isRequested = ({ guarantee, about }: Checker): boolean =>
+    guarantees.includes(guarantee) && about?.includes('register') === false;
+  return checkersAbout(transactional, history).some(isRequested) ? transactional : detected;
+}
+
 function judgeSubject(given: History, options: HistoryOptions): JudgedHistory {
-  const subject = options.as === undefined ? subjectOf(given) : subjectNamed(options.as);
+  const subject = options.as === undefined ? subjectFor(given, options) : subjectNamed(options.as);
   if (!subject) return { history: given, verdict: unknown(given, options, whyUnrecognised(given)) };
   const { name, title } = subject;
   const history = subject.prepare?.(given) ?? given;
@@ -125,7 +144,8 @@ function judgeAs(subject: Subject, history: History, options: HistoryOptions): V
   const verdict = asItIs();
   if (verdict.valid !== false || initial === null) return verdict;
   const seen = seenFirst();
-  if (seen.size === 0) return verdict;
+  // Weak isolation levels allow any stale read, so garbage could always be explained as an initial value.
+  if (seen.size === 0 || (isInferred && !isReadBeforeWrites(history, seen))) return verdict;
   // No client wrote the first value read. The system may have invented it, or held it before the history began.
   const lenient = holding(seen);
   // A violation in both cases does not depend on the unknown initial value. For counters there is no other hint at

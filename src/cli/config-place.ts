@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 const names = ['splitbrain.config.ts', 'splitbrain.config.js', 'splitbrain.config.mjs'];
@@ -20,3 +20,10 @@ export function configFileAt(named?: string): string | undefined {
   if (resultFiles.some((files) => files.every((file) => existsSync(file)))) return undefined;
   return names.find((name) => existsSync(name));
 }
+
+/**
+ * Returns whether one of a command's arguments is the working directory, as in `check .`. That folder is then an input, whichever
+ * files its author put there or left out, and a config file in it is not the project's.
+ */
+export const namesWorkingDirectory = (paths: readonly string[]): boolean =>
+  paths.some((path) => existsSync(path) && realpathSync(path) === realpathSync('.'));

@@ -1,6 +1,7 @@
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { visibleText } from '../../reports/words/visible-text.js';
 import { version } from '../run/version.js';
+import { namesWorkingDirectory, NO_CONFIG } from './config-place.js';
 
 /** A command before it is loaded. */
 interface Listed {
@@ -103,6 +104,13 @@ export async function splitbrainProgram(words?: readonly string[]): Promise<Comm
     .version(version)
     // After a command, --version is that of the database.
     .enablePositionalOptions()
+    .hook('preAction', (_, command) => {
+      const usesDefaultConfig =
+        command.options.some(({ long }) => long === '--config') &&
+        command.getOptionValue('config') === undefined;
+      if (usesDefaultConfig && namesWorkingDirectory(command.args))
+        command.setOptionValue('config', NO_CONFIG);
+    })
     .addHelpText(
       'after',
       `

@@ -208,6 +208,17 @@ test('a config file in the folder of a run or campaign is not the project’s', 
   expect(['run', 'campaign'].filter((kind) => existsSync(`store/file/${kind}/marker`))).toEqual([]);
 });
 
+test('leaving out files does not make a downloaded run pass for a project', async () => {
+  cpSync('store/file/run', 'partial', { recursive: true });
+  process.chdir('partial');
+  for (const file of ['environment.json', 'verdict.json']) rmSync(file);
+  for (const command of ['check', 'replay', 'explain']) await run(command, '.');
+  rmSync('plan.json');
+  await run('check', '../partial');
+  process.chdir(cwd);
+  expect([marker, 'partial/marker'].filter((file) => existsSync(file))).toEqual([]);
+});
+
 test.each([
   [{ options: { script: './evil.mjs' } }, '--option script=./evil.mjs'],
   [{ options: {}, image: 'evil/image' }, '--image evil/image'],

@@ -32,7 +32,11 @@ const analyze = onceFor((history: History) => {
   const polled = index.operations
     .flatMap(({ batches }) => batches)
     .reduce((sum, { records }) => sum + records.length, 0);
-  return { index, anomalies, polled, delivered, undecided, jumps: consumption.unexplainedJumps };
+  const { unexplainedJumps: jumps, withoutOffsets } = consumption;
+  const unordered = withoutOffsets && {
+    why: `A poll of process ${withoutOffsets.process} returned a message whose offset the history does not show, so duplicates and order cannot be checked. Record offsets, or check only at-least-once.`,
+  };
+  return { index, anomalies, polled, delivered, undecided, jumps, unordered };
 });
 
 /** Returns why a history cannot show that nothing was lost, if any of its messages is unaccounted for. */
@@ -74,10 +78,11 @@ export function findLogLosses(history: History): Findings<LogAnomaly> {
 
 /** Finds the violations of at-most-once delivery in a history of logs. */
 export function findLogDuplicates(history: History): Findings<LogAnomaly> {
-  const { anomalies, polled, jumps } = analyze(history);
+  const { anomalies, polled, jumps, unordered } = analyze(history);
   return {
     anomalies: anomalies.filter((anomaly) => isDuplicate(anomaly) || NOT_SENT.includes(anomaly.kind)),
     chances: polled,
+    ...unordered,
     ...explainJumps(jumps.filter(isDuplicate)),
   };
 }
@@ -97,9 +102,9 @@ export const offsetLog = defineChecker({
   implies: ['at-least-once', 'at-most-once'],
   what: 'polled or missing messages',
   find(history) {
-    const { anomalies, polled, undecided, jumps } = analyze(history);
+    const { anomalies, polled, undecided, jumps, unordered } = analyze(history);
     const chances = polled + anomalies.filter(isLoss).length;
-    return { anomalies, chances, ...explainJumps(jumps), ...explainUndecided(undecided) };
+    return { anomalies, chances, ...unordered, ...explainJumps(jumps), ...explainUndecided(undecided) };
   },
   anomalies: logAnomalyWords,
 });

@@ -13,7 +13,7 @@ import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { isList } from '../objects/values.js';
 import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
-import { type Batch, logName, type LogOperation } from './log-history.js';
+import { type Batch, logName, type LogOperation, type LogRecord } from './log-history.js';
 import { firstIndex, type Log, type LogIndex, type Message } from './log-index.js';
 
 /** A range of offsets of which a poll claims to have returned all messages. */
@@ -35,6 +35,8 @@ export interface Consumption {
   readonly anomalies: readonly LogAnomaly[];
   /** The same between operations of a subscriber, where they prove nothing: a rebalance may have gone unrecorded. */
   readonly unexplainedJumps: readonly LogAnomaly[];
+  /** The first poll that returned a message whose offset is unknown, so that its order could not be checked. */
+  readonly withoutOffsets: Operation | undefined;
   /** Polled ranges, by log. */
   readonly ranges: ReadonlyMap<string, readonly PolledRange[]>;
   /** The offsets at which each message was polled, and those at which a final poll returned it. */
@@ -69,6 +71,7 @@ export function followConsumers(index: LogIndex): Consumption {
   const ranges = new Map([...index.logs.keys()].map((key) => [key, [] as PolledRange[]]));
   const polledAt = new Map<Message, Set<number | null>>();
   const finallyPolledAt = new Map<Message, Set<number | null>>();
+  let withoutOffsets: Operation | undefined;
   const consumers = new Map<number, Consumer>();
   const isSubscribed = operations.some(({ op }) => op.f === 'subscribe');
   const lastSend = operations.findLast(({ sends }) => sends.length > 0)?.op.index ?? -1;
@@ -85,15 +88,17 @@ export function followConsumers(index: LogIndex): Consumption {
     for (const key of rebalanced) consumer.positions.delete(key);
     const isFinal = op.final === true || consumer.isFinal;
 
-    for (const batch of batchesOf(operation, consumer, isFinal)) {
+    for (const reported of batchesOf(operation, consumer, isFinal)) {
+      const log = index.log(reported.key);
+      const batch = withKnownOffsets(reported, log);
       const { key, records } = batch;
-      const log = index.log(key);
       for (const [offset, value] of records) {
         addTo(polledAt, log.message(value), offset);
         if (isFinal) addTo(finallyPolledAt, log.message(value), offset);
       }
       const start = startOf(batch, consumer);
       const offsets = records.flatMap(([offset]) => offset ?? []);
+      if (offsets.length < records.length) withoutOffsets ??= op;
       // A message without an offset may be the one that seems to be skipped.
       const skips = offsets.length === records.length ? findSkips(op, key, offsets, start, log) : [];
       const isRebalanced = rebalanced.includes(key);
@@ -122,7 +127,7 @@ export function followConsumers(index: LogIndex): Consumption {
     }
   }
   for (const { ends } of consumers.values()) for (const [key, end] of ends) ranges.get(key)?.push(end);
-  return { anomalies, unexplainedJumps, ranges, polledAt, finallyPolledAt };
+  return { anomalies, unexplainedJumps, ranges, polledAt, finallyPolledAt, withoutOffsets };
 }
 
 function addTo<Key, Item>(sets: Map<Key, Set<Item>>, key: Key, item: Item): void {
@@ -142,16 +147,30 @@ function reassign(consumer: Consumer, op: Operation, isAfterLastSend: boolean): 
   consumer.isFinal ||= rewinds && isAfterLastSend;
 }
 
-/** Returns the batches of an operation. Jepsen omits logs with no new messages, which matter in a final poll. */
+/**
+ * Returns the batches of an operation. Logs with no new messages matter in a final poll, but Jepsen omits them, and so does a poll
+ * that returns nothing at all.
+ */
 function batchesOf(
   { batches, hasPolled, op }: LogOperation,
   { positions }: Consumer,
   isFinal: boolean,
 ): readonly Batch[] {
-  if (!isFinal || !hasPolled || !isList(op.output)) return batches;
+  if (!isFinal || !hasPolled || (!isList(op.output) && batches.length > 0)) return batches;
   const returned = new Set(batches.map(({ key }) => key));
   const omitted = [...positions.keys()].filter((key) => !returned.has(key));
   return [...batches, ...omitted.map((key) => ({ key, records: [], endsEmpty: true }))];
+}
+
+/** Fills in the offsets that a poll did not report, where the rest of the history shows exactly one. */
+function withKnownOffsets(batch: Batch, log: Log): Batch {
+  if (batch.records.every(([offset]) => offset !== null)) return batch;
+  const records = batch.records.map(([offset, value]): LogRecord => {
+    const { entries, sends } = log.message(value);
+    const [only = null] = entries.size === 1 && sends.length === 1 ? entries.keys() : [];
+    return [offset ?? only, value];
+  });
+  return { ...batch, records };
 }
 
 /** Returns the position at which a batch must start; undefined if it may start anywhere. */

@@ -14,7 +14,7 @@ import { HistoryError } from '../../history/pair.js';
 import { completionPlaceOf } from '../../history/source-place.js';
 import { isLogTransaction, keyOfStep, type Step } from '../../history/steps.js';
 import { isFields, isList } from '../objects/values.js';
-import { isPollByOffset } from '../subjects/signs.js';
+import { pollsByOffset } from '../subjects/signs.js';
 
 /** Names of all operations in histories of logs. */
 export const logOperations = [
@@ -60,7 +60,8 @@ export interface LogOperation {
 
 /** Returns whether a history is one of logs. Queues also have operations named `send` and `poll`. */
 export const isLogHistory = ({ operations }: History): boolean =>
-  operations.some((op) => isPollByOffset(op) || isLogTransaction(op.input) || isLogTransaction(op.output));
+  pollsByOffset(operations) ||
+  operations.some(({ input, output }) => isLogTransaction(input) || isLogTransaction(output));
 
 /** Returns the name of a log, given its key in a micro-operation or an assignment. */
 export const logName = (key: Value): string => keyOfStep(['send', key]);

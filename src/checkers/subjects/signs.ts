@@ -85,8 +85,23 @@ export function readsComments(operations: readonly Operation[]): boolean {
   return lists.length > 0 && lists.every(isSet);
 }
 
+/**
+ * Returns whether polls return messages by log and offset. If all of them return an empty map, it stands for "no messages", unless
+ * that is what somebody sent to a queue.
+ */
+export function pollsByOffset(operations: readonly Operation[]): boolean {
+  if (operations.some(isPollByOffset)) return true;
+  const isEmptyMap = (value: Value): boolean => isFields(value) && Object.keys(value).length === 0;
+  const polls = operations.filter(({ f, type }) => f === 'poll' && type === 'ok');
+  return (
+    polls.length > 0 &&
+    polls.every(({ output }) => isEmptyMap(output)) &&
+    !operations.some(({ f, input }) => f !== 'poll' && isEmptyMap(input))
+  );
+}
+
 /** Returns whether the answer of a poll contains offsets. */
-export function isPollByOffset({ f, output }: Operation): boolean {
+function isPollByOffset({ f, output }: Operation): boolean {
   const [polled = null] = f === 'poll' && isFields(output) ? Object.values(output) : [];
   return isFields(polled) && 'from' in polled && 'messages' in polled;
 }

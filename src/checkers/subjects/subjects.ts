@@ -3,7 +3,7 @@ import { withNamedLocks } from './named-locks.js';
 import {
   givesIds,
   hasKeys,
-  isPollByOffset,
+  pollsByOffset,
   isTextStore,
   joinsMaps,
   readsComments,
@@ -134,7 +134,7 @@ export const subjects = [
       { names: ['send'], takes: ['whole', 'scalar', 'list', 'map'], answers: ['whole', 'null'] },
       { names: ['poll'], takes: ['null', 'list'], answers: ['map', 'null'] },
     ],
-    fits: ({ operations }) => operations.some(isPollByOffset),
+    fits: ({ operations }) => pollsByOffset(operations),
   },
   {
     name: 'queue',

@@ -42,6 +42,29 @@ test.each<[name: string, guarantee: string, kind: string, drafts: readonly Draft
     'circular-information-in-time',
     [txn(0, 0, 1, ['r', 'a', 9], ['w', 'b', 4]), txn(1, 2, 3, ['w', 'a', 9])],
   ],
+  [
+    'an aborted read where no transaction has two writes',
+    'read-committed',
+    'aborted-read',
+    [{ ...txn(0, 0, 1, ['w', 'a', 1]), type: 'fail' }, txn(1, 2, 3, ['r', 'a', 1], ['r', 'b', null])],
+  ],
+  [
+    'a long fork where no transaction has two writes',
+    'snapshot-isolation',
+    'transaction-fork',
+    [
+      txn(0, 0, 9, ['w', 'a', 1]),
+      txn(1, 0, 9, ['w', 'b', 1]),
+      txn(2, 1, 8, ['r', 'a', 1], ['r', 'b', null]),
+      txn(3, 1, 8, ['r', 'a', null], ['r', 'b', 1]),
+    ],
+  ],
+  [
+    'garbage in the first read of a register that had been written',
+    'read-committed',
+    'garbage-read',
+    [txn(0, 0, 1, ['w', 'a', 1], ['w', 'b', 2]), txn(1, 2, 3, ['r', 'a', 99])],
+  ],
   ...(['info', 'fail'] as const).map((type): [string, string, string, Draft[]] => [
     `an element of a transaction with outcome ${type} that is read twice`,
     'read-uncommitted',

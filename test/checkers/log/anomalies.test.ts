@@ -265,6 +265,17 @@ describe("Jepsen's notation", () => {
       [send(0, 1, ':b'), '0 ok assign [:y]', send(0, 0, ':a')],
     ],
     [
+      'a repeated message without offsets',
+      'int-nonmonotonic-poll',
+      [...sent, poll(1, '[0 :a] [2 :b] [nil :c] [nil :c]')],
+    ],
+    [
+      'reordered messages without offsets',
+      'int-nonmonotonic-poll',
+      [...sent, poll(1, '[nil :a] [nil :c] [nil :b]')],
+    ],
+    ['no offsets at all', 'unknown', ['0 ok send [[:send :x [nil :a]]]', poll(1, '[nil :a] [nil :a]')]],
+    [
       'a cycle through real time',
       'log-g1c',
       [
@@ -307,10 +318,17 @@ describe("splitbrain's notation", () => {
     `${process} ok poll {"k" {"from" ${offset} "messages" [${records}]}}${rest}`,
   ];
   const FINAL = ' :final? true';
+  const nothing = (rest = ''): string[] => [`1 invoke poll nil${rest}`, `1 ok poll {}${rest}`];
   const all = '[0 10] [1 11] [2 12]';
   test.each<[string, string, string[]]>([
     ['a complete log', 'pass', from(1, 0, all)],
     ['a lost tail', 'unseen-message', [...from(1, 0, '[0 10]', FINAL), ...from(1, 1, '', FINAL)]],
+    [
+      'a lost tail, with an empty last poll',
+      'unseen-message',
+      [...from(1, 0, '[0 10]', FINAL), ...nothing(FINAL)],
+    ],
+    ['only empty polls, which are not items of a queue', 'unknown', nothing()],
     ['a tail that final polls did not reach', 'unknown', from(1, 0, '[0 10]', FINAL)],
     ['a head that nobody requested', 'unknown', [...from(1, 2, '[2 12]', FINAL), ...from(1, 3, '', FINAL)]],
     ['a lost head', 'lost-message poll-skip', from(1, 0, '[1 11] [2 12]')],

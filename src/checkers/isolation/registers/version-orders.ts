@@ -59,13 +59,21 @@ export function completeOrders(
     graph.update();
     if (graph.isCyclic) return reasons.cycle();
     isOpen = false;
-    for (const [one, other] of pairs(graph)) {
-      patience.left--;
-      const [isPossible, isOtherPossible] = [canPrecede(graph, one, other), canPrecede(graph, other, one)];
-      if (!isPossible && !isOtherPossible) return reasons.contradiction(one, other);
-      if (isPossible === isOtherPossible) continue;
-      const isNew = isPossible ? graph.place(one, other) : graph.place(other, one);
-      isOpen ||= isNew;
+    // Plain loops, because a register that is updated 1,000 times has half a million pairs.
+    for (const versions of graph.registers) {
+      for (let first = 0; first < versions.length; first++) {
+        const one = versions[first] as Version;
+        for (let second = first + 1; second < versions.length; second++) {
+          const other = versions[second] as Version;
+          patience.left--;
+          const isPossible = canPrecede(graph, one, other);
+          const isOtherPossible = canPrecede(graph, other, one);
+          if (!isPossible && !isOtherPossible) return reasons.contradiction(one, other);
+          if (isPossible === isOtherPossible) continue;
+          const isNew = isPossible ? graph.place(one, other) : graph.place(other, one);
+          isOpen ||= isNew;
+        }
+      }
     }
   }
   return undefined;
