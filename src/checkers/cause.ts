@@ -29,6 +29,8 @@ type Gap =
   | { readonly kind: 'too-little-activity' }
   /** After all faults had healed, final reads did not complete, or a kind of operation was still not served. */
   | { readonly kind: 'recovery-not-shown' }
+  /** The response of a transaction has other writes than its request. */
+  | { readonly kind: 'altered-write' }
   /** No guarantee was checked at all. */
   | { readonly kind: 'nothing-checked' }
   /** A kind of fault was planned, but no operation overlapped one. */

@@ -222,6 +222,7 @@ function withoutIdle(verdict: Verdict): Verdict {
   const causes = verdict.causes.filter(
     (cause) =>
       cause.valid === false ||
+      cause.kind === 'altered-write' ||
       ((verdict.valid === false || isUnclear || cause.kind !== 'too-little-evidence') &&
         'guarantee' in cause &&
         judgements.some(({ guarantee }) => guarantee === cause.guarantee)),

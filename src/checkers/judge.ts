@@ -1,6 +1,7 @@
 import type { History } from '../history/operation.js';
 import type { Revelation } from '../history/revelation.js';
 import { placeOf } from '../history/source-place.js';
+import { alteredWrites } from './altered-writes.js';
 import { type Cause, outcomeOf } from './cause.js';
 import {
   beforeDeadline,
@@ -119,6 +120,7 @@ export function judgePromises(given: History, options: JudgeOptions): Verdict {
       ? doubtsAbout(judged, options)
       : [nothingChecked(options.notJudged ?? whyNoPromise(suspended))]),
     ...unmetFaults(faults, faultKinds),
+    ...alteredWrites(history),
   ];
   return {
     version: 1,
