@@ -10,9 +10,6 @@ import { type Answer, findVersionOrders, type Patience } from './version-orders.
 /** Number of transactions that are left out one by one. */
 const FEW = 8;
 
-/** A proof with more versions of one register is not minimized, because every attempt compares all pairs of them. */
-const MAX_VERSIONS = 200;
-
 /**
  * Judges some transactions of a history. Returns a cycle of dependencies if they violate a level of isolation: between as few
  * transactions that the others alone would not violate it.
@@ -29,8 +26,6 @@ export function proveFrom(
   let proof = judge(some);
   if (typeof proof === 'string') return proof;
   let needed: ReadonlySet<number> = transactionsOf(proof);
-  if (excerptOf(transactions, [...needed]).registers.some(({ length }) => length > MAX_VERSIONS))
-    return proof;
   // Of many transactions most are superfluous, so whole groups of them are left out first.
   for (let size = needed.size > FEW ? needed.size >> 1 : 1; size > 0; size >>= 1) {
     // A long cycle that could not spare any large group is reported as it is.
