@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { gapSentences } from '../../reports/campaign/evidence-rows.js';
 import { renderRunJunit } from '../../reports/run/junit.js';
 import { summarizeVerdict } from '../../reports/run/terminal/summary.js';
@@ -170,6 +170,13 @@ describe('a forbidden log pattern', () => {
     expect(summarizeVerdict(record, { colour: false, width: 200 }, '')).toMatch(
       /Node n\d logged .*panic: torn index/,
     );
+  });
+
+  test('is also found in what a simulated node writes to stderr', async () => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    const { verdict } = await run('prints-panic-after-restart', { failOnLog });
+    expect(verdict.causes).toMatchObject([{ kind: 'violation', guarantee: 'clean-logs' }]);
   });
 
   test('fails a campaign, and its plan shrinks to one restart', async () => {

@@ -23,7 +23,15 @@ const flawedStore = defineTarget({
   promises: ['linearizability'],
   options: z.strictObject({
     flaw: z
-      .enum(['none', 'panics-after-restart', 'stalls', 'stalls-writes', 'read-only-followers', ...outages])
+      .enum([
+        'none',
+        'panics-after-restart',
+        'prints-panic-after-restart',
+        'stalls',
+        'stalls-writes',
+        'read-only-followers',
+        ...outages,
+      ])
       .default('none'),
   }),
   start(host, { flaw }) {
@@ -40,6 +48,8 @@ const flawedStore = defineTarget({
     host.disk.append('log', 'started\n');
     host.disk.sync('log', () => (isReady = true));
     host.log(hasRestarted && flaw === 'panics-after-restart' ? 'recovering\npanic: torn index' : 'started');
+
+    if (hasRestarted && flaw === 'prints-panic-after-restart') process.stderr.write('panic: torn index\n');
 
     const isDead =
       hasRestarted && flaw === (host.id === primary ? 'dead-after-restart' : 'follower-dead-after-restart');

@@ -10,7 +10,7 @@ import { ReplicaError } from '../../replica/replica-error.js';
 import { realNowMs, realPause } from '../real-pace.js';
 import { ClientRequests, numbered } from './client-requests.js';
 import { faultPort } from './fault-port.js';
-import { withForbiddenGlobals } from './forbidden-globals.js';
+import { withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
 import { freezeDeep } from './freeze-deep.js';
 import type { MessageTrace } from './message-trace.js';
 import type { NetworkLink } from './network-link.js';
@@ -43,7 +43,7 @@ export type SimulationPlan = Pick<
   Plan,
   'seed' | 'nodes' | 'options' | 'bugs' | 'network' | 'clocks' | 'disk'
 > &
-  Partial<Pick<Plan, 'target' | 'places' | 'capacity'>>;
+  Partial<Pick<Plan, 'target' | 'places' | 'capacity' | 'failOnLog'>>;
 
 /** Callbacks and recorders of a simulation. They do not change the run. */
 export interface SimulationOptions {
@@ -86,11 +86,16 @@ export class Simulation implements Cluster {
   readonly #options: SimulationOptions;
   readonly #controller = new EventGroup('controller');
   readonly #crashListeners: ((node: string, why: string) => void)[] = [];
+  /** The node whose code is running; undefined while clients and the controller run. */
+  #running: string | undefined;
+  /** True if logs are searched for forbidden patterns, and so must include what nodes write to stdout and stderr. */
+  readonly #logsOutput: boolean;
 
   constructor(plan: SimulationPlan, start: StartReplica | undefined, options: SimulationOptions = {}) {
     if (!start) throw new Error('Only replicas that are written on Host can be simulated.');
     this.nodes = plan.nodes;
     this.#options = options;
+    this.#logsOutput = (plan.failOnLog ?? []).length > 0;
     const timeline = new Timeline(options.trace, options.messages);
     this.#timeline = timeline;
     const { drawsOf = (label) => stream(plan.seed, label) } = options;
@@ -159,8 +164,12 @@ export class Simulation implements Cluster {
   }
 
   async start(): Promise<void> {
-    withForbiddenGlobals(() => {
-      for (const node of this.#byName.values()) node.start();
+    this.#simulate(() => {
+      for (const node of this.#byName.values()) {
+        this.#running = node.id;
+        node.start();
+      }
+      this.#running = undefined;
     });
   }
 
@@ -195,7 +204,7 @@ export class Simulation implements Cluster {
     for (let isFirst = true; !finished; isFirst = false) {
       signal?.throwIfAborted();
       const until = realNowMs() + SLICE_MS;
-      withForbiddenGlobals(() => {
+      this.#simulate(() => {
         if (isFirst) main(() => (finished = true));
         while (!finished && realNowMs() < until) {
           for (let step = 0; step < EVENTS_PER_LOOK && !finished; step++) this.#step();
@@ -208,6 +217,16 @@ export class Simulation implements Cluster {
 
   onCrash(listener: (node: string, why: string) => void): void {
     this.#crashListeners.push(listener);
+  }
+
+  /** Runs simulated code, isolated from the real world. */
+  #simulate(action: () => void): void {
+    const { onLog } = this.#options;
+    if (!this.#logsOutput) return withForbiddenGlobals(action);
+    const log = (text: string): void => {
+      if (this.#running !== undefined) onLog?.(this.#running, this.#timeline.now / NS_PER_MS, text);
+    };
+    withOutputCopied(log, () => withForbiddenGlobals(action));
   }
 
   /** Runs the next event. */
@@ -240,11 +259,13 @@ export class Simulation implements Cluster {
 
   /** Runs `action` on a node. An error thrown by it ends that node and nothing else. */
   #live<Given>(node: EventNode, action: (given: Given) => void, given?: Given): void {
+    this.#running = node.id;
     try {
       action(given as Given);
     } catch (thrown) {
       this.#crash(this.#node(node.id), thrown);
     }
+    this.#running = undefined;
   }
 
   /** Ends a node that threw an error. */

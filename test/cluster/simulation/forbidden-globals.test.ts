@@ -1,4 +1,7 @@
+import { stat } from 'node:fs';
+import { nextTick as importedNextTick } from 'node:process';
 import { Writable } from 'node:stream';
+import * as timers from 'node:timers';
 import { expect, test } from 'vitest';
 import {
   NondeterminismError,
@@ -38,6 +41,8 @@ test('withForbiddenGlobals restores the globals if the action throws', () => {
   expect(Date.now()).toBeGreaterThan(0);
 });
 
+const savedQueueMicrotask = queueMicrotask;
+
 const deferrals: Record<string, () => unknown> = {
   'await of a value': async () => await (1 as unknown as Promise<number>),
   'await of a promise that a callback resolves': async () => await new Promise(() => {}),
@@ -48,6 +53,11 @@ const deferrals: Record<string, () => unknown> = {
     for await (const value of [Promise.resolve(1)]) void value;
   },
   'process.nextTick()': () => process.nextTick(() => {}),
+  'an imported nextTick()': () => importedNextTick(() => {}),
+  'an imported setTimeout()': () => timers.setTimeout(() => {}, 0),
+  'an imported setImmediate()': () => timers.setImmediate(() => {}),
+  'a saved queueMicrotask()': () => savedQueueMicrotask(() => {}),
+  'a file operation with a callback': () => stat('.', () => {}),
 };
 
 test.each(Object.entries(deferrals))('%s is an error that names the call site', (_name, defer) => {
