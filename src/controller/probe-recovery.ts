@@ -88,8 +88,9 @@ export class RecoveryProber {
     let waiting = stopped.length;
     for (const [index, { subject, operations }] of stopped.entries()) {
       const session = new Session(cluster, connect, unrecorded, FIRST_PROCESS + index, stopped.length);
+      const nodes = subject.node === undefined ? plan.nodes : [subject.node];
       const attempt = (count: number): void => {
-        const node = subject.node ?? (plan.nodes[count % plan.nodes.length] as string);
+        const node = nodes[count % nodes.length] as string;
         const operation = { ...(operations[count % operations.length] as PlannedOperation), node };
         session.invoke(operation, { timeoutMs: plan.operationTimeoutMs }, (completion) => {
           const served =
