@@ -46,7 +46,7 @@ export function gapSentences(cells: Tally['cells']): string[] {
         .filter(([name, { met, needed }]) => invalid === 0 && name.startsWith(ACTIVITY) && met < needed)
         .map(
           ([name, { met, needed }]) =>
-            `Too few ${name}: ${formatCount(met)}, but a pass needs ${formatCount(needed)}. Use fewer or shorter faults or a lower --rate, or change the thresholds (--min-success, --min-executed, --min-during-faults).`,
+            `Too few ${name}: ${formatCount(met)}, but a pass needs ${formatCount(needed)}. Run one seed with splitbrain test to see the errors. If faults are the cause, use fewer or shorter ones, or change the thresholds (--min-success, --min-executed, --min-during-faults).`,
         ),
     ].map((sentence) => showText(hasSeveral ? `${cell}: ${sentence}` : sentence, 600)),
   );

@@ -238,7 +238,7 @@ function conclusion(
   }
   const chance = chanceOfLuck(measured);
   const p = chance < 0.0001 ? 'p < 0.0001' : `p = ${chance.toPrecision(2)}`;
-  if (chance < CONVINCING) return result('gone', `Luck alone does not explain this (${p}): it is gone.`);
+  if (chance < CONVINCING) return result('gone', `The failure is fixed (${p}).`);
   const advice = 'Run more plans (--seeds), or add the regression again with a plan that fails more often.';
   return result('unknown', `That may be luck (${p}): it failed too rarely before. ${advice}`);
 }

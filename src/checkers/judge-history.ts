@@ -200,7 +200,7 @@ function judgeBy({ history, model, nullReads, guarantees }: Means, options: Hist
     promises: claims,
     guarantees: claims.map(({ guarantee }) => guarantee).filter((name) => guarantees.includes(name)),
     whyUnsupported: () =>
-      'Neither it nor a counterpart can be checked on this history. Leave out --guarantee to check all that can.',
+      'It does not apply to the data type of this history. Omit --guarantee to check every guarantee that does.',
     model,
     ...(nullReads && { objects: { nullReads } }),
     asked: true,

@@ -199,6 +199,7 @@ export const guaranteeGroups: { readonly [name: string]: readonly Guarantee[] } 
     'terry-monotonic-writes',
     'terry-writes-follow-reads',
   ],
+  'exactly-once': ['at-least-once', 'at-most-once'],
   session: ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'],
   causal: ['pram', 'causal-consistency', 'causal-memory', 'causal-convergence'],
   quorum: ['safe-register', 'regular-register', 'durability', 'integrity', 'write-quorum'],

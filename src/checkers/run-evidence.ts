@@ -77,6 +77,9 @@ export const thresholdOptions = {
 /** Number of operations below which a share says nothing: hand-written histories and shrunk plans have fewer. */
 export const MIN_SAMPLE = 20;
 
+/** The same for one kind of operation in a run. Clients that wait for timeouts get to make few attempts. */
+const MIN_ATTEMPTS = 5;
+
 /** What the plan of a run adds to its history. */
 export interface Expected {
   /** Number of operations that clients were to invoke. */
@@ -190,7 +193,7 @@ function recoveryGaps(
     ...recoveryProbes.map(
       ({ f, node, attempts, served }) =>
         !served &&
-        `${node === undefined ? 'The system' : showText(node, 30)} stopped serving ${showText(f, 30)} operations, and served none of ${counted(attempts, 'retry', 'retries')} after all faults had healed. ${advice}`,
+        `${node === undefined ? 'The system' : showText(node, 30)} was not serving ${showText(f, 30)} operations when the workload ended, and served none of ${counted(attempts, 'retry', 'retries')} with no fault active. ${advice}`,
     ),
   ].filter((text) => text !== false);
 }
@@ -241,7 +244,9 @@ function activityGaps(
   const advice =
     planned === undefined
       ? ''
-      : ' Use fewer or shorter faults, a longer --fault-interval, or a less busy machine.';
+      : duringFaults === undefined
+        ? ' There were no faults: check the errors of the operations and the logs of the nodes.'
+        : ' Use fewer or shorter faults, a longer --fault-interval, or a less busy machine.';
   const gaps = [
     executed >= MIN_SAMPLE &&
       succeeded < minSuccess * executed &&
@@ -250,7 +255,7 @@ function activityGaps(
       (kind) =>
         minSuccess > 0 &&
         kind.succeeded === 0 &&
-        kind.unserved >= MIN_SAMPLE &&
+        kind.unserved >= (planned === undefined ? MIN_SAMPLE : MIN_ATTEMPTS) &&
         `No ${showText(kind.f, 30)} operation succeeded in ${counted(kind.executed, 'attempt')}; a pass needs one of every kind.${advice}`,
     ),
     executed - succeeded >= MIN_SAMPLE &&

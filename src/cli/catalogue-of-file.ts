@@ -4,7 +4,14 @@ import type { Plan } from '../plan/plan.js';
 import { planAt } from '../run/plan-at.js';
 import type { Catalogue } from '../run/catalogue.js';
 import { settings } from '../run/settings.js';
-import { catalogueForFile, namedIn, unloadedNotice, UntrustedError, whyUntrusted } from '../run/trust.js';
+import {
+  catalogueForFile,
+  hasMovedModules,
+  namedIn,
+  unloadedNotice,
+  UntrustedError,
+  whyUntrusted,
+} from '../run/trust.js';
 import { loadConfigFile } from './config-file.js';
 import { NO_CONFIG } from './config-place.js';
 import { DefinedOption } from './defined-option.js';
@@ -53,7 +60,7 @@ export async function catalogueOfFile(path: string, given: GivenTrust): Promise<
   const options = given.bin === undefined ? plan.options : { ...plan.options, bin: given.bin };
   const why = whyUntrusted({ ...plan, options }, catalogue);
   if (why !== undefined) throw new UntrustedError(why);
-  sayUnloaded(catalogue);
+  if (!hasMovedModules(plan, catalogue)) sayUnloaded(catalogue);
   return catalogue;
 }
 

@@ -15,7 +15,7 @@ import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
 import { parseJson } from '../history/parse-json.js';
 import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue, type Trust } from './catalogue.js';
+import { builtIn, type Catalogue, modulesOf, type Trust } from './catalogue.js';
 import { isRunFile } from './run-folder.js';
 
 /** Thrown if a file needs a module or command that neither the command line nor the config file names. */
@@ -141,7 +141,7 @@ const typed = (words: readonly string[]): string => words.map(shellWord).join(' 
 /** Returns the sentence that says which modules of a file were not loaded, and how to load them; undefined if all were. */
 export function unloadedNotice({ trust }: Catalogue): string | undefined {
   if (!trust?.unloaded.length) return undefined;
-  return `Modules that only a file names are not loaded. If you trust this code, add: ${typed(loadOption(trust.unloaded))}`;
+  return `This file uses modules that were not loaded, because neither the command line nor the config file names them. If you trust this code, add: ${typed(loadOption(trust.unloaded))}`;
 }
 
 /** Returns why a plan from a file may not run, with the options that would allow it; undefined if it may. */
@@ -177,6 +177,14 @@ export function requireTrusted(plan: Plan, catalogue: Catalogue): void {
   }
 }
 
+/** Returns whether the user has loaded everything that a plan needs, but from other paths than the plan names. */
+export function hasMovedModules(plan: CodeReferences, catalogue: Catalogue): boolean {
+  const { trust, sources } = catalogue;
+  return (
+    Boolean(trust?.unloaded.length) && sources.size > 0 && missingDefinitions(plan, catalogue).length === 0
+  );
+}
+
 /** Returns the command that replays or checks a stored run, with the options that allow the code it needs. */
 export function commandOn(
   command: 'replay' | 'check',
@@ -185,5 +193,6 @@ export function commandOn(
   catalogue: Catalogue,
 ): string {
   const programs = command === 'replay' ? commandOptions(plan, catalogue) : [];
-  return typed(['npx', 'splitbrain', command, shortPath(path), ...loadOption(plan.modules), ...programs]);
+  const modules = hasMovedModules(plan, catalogue) ? modulesOf(catalogue) : plan.modules;
+  return typed(['npx', 'splitbrain', command, shortPath(path), ...loadOption(modules), ...programs]);
 }

@@ -310,7 +310,7 @@ describe('corpus', () => {
     ]);
     expect(added.code, added.err).toBe(0);
     expect(added.out).toMatch(
-      /lost-write \(durability\), in \d+ of 50 neighbours of the plan, and in \d+ of 50 fresh plans/,
+      /lost-write \(durability\), in \d+ of 50 perturbed plans, and in \d+ of 50 fresh plans/,
     );
     expect(
       (await splitbrain(['corpus', 'add', join(failures, name), '--name', 'lost', '--seeds', '1'])).code,
@@ -328,7 +328,7 @@ describe('corpus', () => {
     const file = join(cwd, 'corpus', 'lost.json');
     writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"amnesia"', ''));
     const gone = await splitbrain(['corpus', 'run']);
-    expect(gone).toMatchObject({ code: 0, out: expect.stringContaining('1 no longer reproduced') as string });
+    expect(gone).toMatchObject({ code: 0, out: expect.stringContaining('1 fixed') as string });
     const confirm = ['torture', '--confirm', 'corpus/lost.json', '--seeds', '2'];
     expect((await splitbrain([...confirm, '--require', 'serializability'])).out).toContain('was not checked');
     expect(await splitbrain([...confirm, '--min-availability', '1'])).toMatchObject({
@@ -337,7 +337,9 @@ describe('corpus', () => {
     });
     const few = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '1']);
     expect(few).toMatchObject({ code: 2, out: expect.stringContaining('That may be luck') as string });
-    expect(gone.out).toMatch(/it is gone\.\s+0 of [\d,]+ perturbed plans[^]*0 of [\d,]+ fresh plans/);
+    expect(gone.out).toMatch(
+      /is fixed \(p[^)]*\)\.\s+0 of [\d,]+ perturbed plans[^]*0 of [\d,]+ fresh plans/,
+    );
     expect((await splitbrain(['corpus', 'run', '--budget', '0'])).code).toBe(2);
 
     const rare = ['torture', '--confirm', 'corpus/lost.json', '--seeds', '50', '--before'];
@@ -353,7 +355,7 @@ describe('corpus', () => {
     writeFileSync(join(cwd, 'corpus', 'damaged.json'), '{"version": 7}');
     const some = await splitbrain(['corpus', 'run']);
     expect(some.code).toBe(254);
-    expect(some.out).toMatch(/damaged\.json is not a regression of version 1[^]*1 no longer reproduced/);
+    expect(some.out).toMatch(/damaged\.json is not a regression of version 1[^]*1 fixed/);
     expect((await splitbrain(['corpus', 'remove', 'lost', 'damaged'])).code).toBe(0);
     expect((await splitbrain(['corpus', 'list'])).out).toContain('There are no regressions in corpus');
     expect((await splitbrain(['corpus', 'run'])).out).toContain('There are no regressions in corpus');

@@ -44,7 +44,9 @@ describe('evidence', () => {
     async (flaw) => {
       const tally = await campaign(flaw);
       expect(verdictOf(tally)).toBe('unknown');
-      expect(gapSentences(tally.cells)[0]).toMatch(/^Seed \d+ is unknown: .*after all faults had healed/);
+      expect(gapSentences(tally.cells)[0]).toMatch(
+        /^Seed \d+ is unknown: .*(after all faults had healed|with no fault active)/,
+      );
     },
   );
 

@@ -66,7 +66,7 @@ function neverDone(asked: readonly Operation[]): MostlyUnserved | undefined {
   if (!hopeless) return undefined;
   const { f, tries } = hopeless;
   return {
-    sentence: `None of ${formatCount(tries.length)} operations ${showText(f, 30)} succeeded.`,
+    sentence: `None of the ${formatCount(tries.length)} ${showText(f, 30)} operations succeeded.`,
     more: [causes(tries)],
   };
 }

@@ -15,7 +15,7 @@ const changing = [...writing, ...deleting];
 const reading = ['read', 'get'];
 
 /**
- * When all is quiet, a record is there if it was written last, and gone if it was deleted last. What reads show before
+ * When all is quiet, a record has the value that was written last, and is gone if it was deleted last. What reads show before
  * that is not judged, so it suits stores whose replicas lag.
  *
  *     p1  ├─ write x 1 ─┤
@@ -61,7 +61,7 @@ export const recordTotal = defineChecker({
         const [write, read] = telling.operations;
         if (!write || !read) return undefined;
         return {
-          sentence: say`${openingActor(write)} wrote ${telling.value(write.input)} to ${telling.key}, acknowledged at ${telling.at(write.completedAt)}, and nobody deleted it while that was under way or later. In the end, at ${telling.at(read.completedAt)}, ${theActor(read)} read ${telling.key}: ${strong('there was nothing.')}`,
+          sentence: say`${openingActor(write)} wrote ${telling.value(write.input)} to ${telling.key}, acknowledged at ${telling.at(write.completedAt)}, and nobody deleted it while that was under way or later. In the end, at ${telling.at(read.completedAt)}, ${theActor(read)} read ${telling.key}: ${isNothing(read.output) ? strong('there was nothing.') : say`it had the older value ${telling.value(read.output)}, and ${strong('the write was lost.')}`}`,
         };
       },
     },
@@ -84,8 +84,13 @@ function judged(operations: readonly Operation[]): readonly { readonly anomaly?:
       final && type === 'ok' && reading.includes(f) && index > last.completedIndex,
   );
   if (reads.length === 0) return [];
-  const wrong = reads.find(({ output }) => isNothing(output) !== isDeleted);
-  if (!wrong) return [garbageAmong(reads, changes)];
+  const garbage = garbageAmong(reads, changes);
+  if (garbage) return [{ anomaly: garbage }];
+  // Some replicas may lag, so an overwrite is lost only if no final read shows it.
+  const isLost =
+    replacing.includes(last.f) && reads.every(({ output }) => scalarOf(output) !== scalarOf(last.input));
+  const wrong = reads.find(({ output }) => isLost || isNothing(output) !== isDeleted);
+  if (!wrong) return [{}];
   return [
     {
       anomaly: new Witness()
@@ -102,18 +107,16 @@ function judged(operations: readonly Operation[]): readonly { readonly anomaly?:
 }
 
 /** Returns the anomaly of a final read whose value no client wrote, if there is one. */
-function garbageAmong(reads: readonly Operation[], changes: readonly Operation[]): { anomaly?: Anomaly } {
+function garbageAmong(reads: readonly Operation[], changes: readonly Operation[]): Anomaly | undefined {
   // Appends and compare-and-set produce values that are not the argument of any operation.
-  if (changes.some(({ f }) => !replacing.includes(f) && !deleting.includes(f))) return {};
+  if (changes.some(({ f }) => !replacing.includes(f) && !deleting.includes(f))) return undefined;
   const written = new Set(changes.map(({ input }) => scalarOf(input)));
   const read = reads.find(({ output }) => !isNothing(output) && !written.has(scalarOf(output)));
-  if (!read) return {};
-  return {
-    anomaly: new Witness().add(read).anomaly({
-      kind: 'thin-air-read',
-      guarantee: 'record-total',
-      ...(read.key !== undefined && { key: read.key }),
-      facts: { returned: read.output },
-    }),
-  };
+  if (!read) return undefined;
+  return new Witness().add(read).anomaly({
+    kind: 'thin-air-read',
+    guarantee: 'record-total',
+    ...(read.key !== undefined && { key: read.key }),
+    facts: { returned: read.output },
+  });
 }

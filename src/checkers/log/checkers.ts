@@ -45,7 +45,7 @@ function explainUndecided(sends: readonly Send[]): { why?: string } {
   if (!first) return {};
   const count = sends.length === 1 ? '1 committed message was' : `${sends.length} committed messages were`;
   return {
-    why: `${count} never polled, such as ${showValue(first.message, 32)} in log ${showKey(first.key)}, and no final poll reached the end of that log. End the history by polling every log until it returns nothing.`,
+    why: `${count} never polled, such as ${showValue(first.message, 32)} in log ${showKey(first.key)}, and no final poll reached the end of that log. End the history by polling every log until it returns nothing, and mark those polls as final (:final? true, or "final": true).`,
   };
 }
 

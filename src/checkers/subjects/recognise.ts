@@ -3,6 +3,7 @@ import type { History } from '../../history/operation.js';
 import { isReadStep, stepNames } from '../../history/steps.js';
 import { findNamed } from '../../named.js';
 import { type OperationUsage, operationUsage } from './operation-usage.js';
+import { pollsBatches } from './signs.js';
 import { isAbout, type Subject } from './subject.js';
 import { subjects as all } from './subjects.js';
 
@@ -35,6 +36,9 @@ export function whyUnrecognised(history: History): string {
   }
   if (usages.every(({ name }) => reading.includes(name))) {
     return 'It has only reads, which do not tell what was read: --as says it, such as --as bank.';
+  }
+  if (pollsBatches(history.operations)) {
+    return 'Its polls return lists of [offset, message]. For a log, expected {KEY: {"from": OFFSET, "messages": [[OFFSET, MESSAGE], …]}}.';
   }
   return whyStepsUnknown(history) ?? `I know of nothing whose operations are ${listOf(usages.map(inWords))}.`;
 }

@@ -105,3 +105,17 @@ function isPollByOffset({ f, output }: Operation): boolean {
   const [polled = null] = f === 'poll' && isFields(output) ? Object.values(output) : [];
   return isFields(polled) && 'from' in polled && 'messages' in polled;
 }
+
+/**
+ * Returns whether polls return batches of `[offset, message]` pairs although no such batch was sent. That is a log in
+ * an unknown notation; as a queue, every batch would look like an item that nobody enqueued.
+ */
+export function pollsBatches(operations: readonly Operation[]): boolean {
+  const isEntry = (entry: Value): boolean =>
+    isList(entry) && entry.length === 2 && Number.isInteger(entry[0]);
+  const isBatch = (value: Value): boolean => isList(value) && value.length > 0 && value.every(isEntry);
+  return (
+    operations.some(({ f, output }) => f === 'poll' && isBatch(output)) &&
+    !operations.some(({ input }) => isBatch(input))
+  );
+}

@@ -6,6 +6,7 @@ import {
   pollsByOffset,
   isTextStore,
   joinsMaps,
+  pollsBatches,
   readsComments,
   readsWhatIsWritten,
   showsWhatIsAdded,
@@ -140,12 +141,14 @@ export const subjects = [
     name: 'queue',
     title: 'queues that give items back in order',
     operations: queueOperations,
+    fits: ({ operations }) => !pollsBatches(operations),
     model: 'queue',
   },
   {
     name: 'unordered-queue',
     title: 'queues that give items back in any order',
     operations: queueOperations,
+    fits: ({ operations }) => !pollsBatches(operations),
   },
   {
     name: 'stack',

@@ -111,7 +111,7 @@ function addCommand() {
         };
         const file = new Corpus(corpus).add(regression, replace);
         process.stdout.write(
-          `${shortPath(file)}: ${failure.kind} (${failure.guarantee}), in ${seen.failed} of ${seen.of} neighbours of the plan, and in ${fresh.failed} of ${fresh.of} fresh plans of its settings.\n`,
+          `${shortPath(file)}: ${failure.kind} (${failure.guarantee}), in ${seen.failed} of ${seen.of} perturbed plans, and in ${fresh.failed} of ${fresh.of} fresh plans of its settings.\n`,
         );
         if (seen.failed + fresh.failed === 0) {
           process.stderr.write(
@@ -172,7 +172,7 @@ function listCommand() {
             `${failure.kind} (${failure.guarantee})`,
             plan.target,
             `${counted(operations, 'operation')}, ${counted(faults, 'fault')}`,
-            seen ? `${seen.failed} of ${seen.of}` : 'not measured',
+            seen ? `${seen.failed} of ${seen.of} perturbed plans failed` : 'not measured',
             showText(`${addedAt.slice(0, 10)}${commit === undefined ? '' : ` at ${commit.slice(0, 10)}`}`),
           ];
         } catch (error) {
@@ -227,10 +227,10 @@ function runCommand() {
       });
       const count = (outcome: Outcome): number => outcomes.filter((one) => one === outcome).length;
       const parts = [
-        `${count('back')} back`,
+        `${count('back')} still failing`,
         count('other') > 0 && `${count('other')} with another failure`,
         count('unknown') > 0 && `${count('unknown')} unknown`,
-        `${count('gone')} no longer reproduced`,
+        `${count('gone')} fixed`,
         count('broken') > 0 && `${count('broken')} that cannot be run`,
       ].filter((part) => part !== false);
       process.stdout.write(`${counted(outcomes.length, 'regression')}: ${parts.join(', ')}.\n`);
@@ -259,7 +259,10 @@ async function replayRegression(
       gone: pc.green('✓ gone   '),
     }[outcome];
     const same = hash === stored.hash ? ', event for event the same run' : '';
-    return { outcome, text: `${label} ${name}: ${failure.kind}${same}. ${text}` };
+    const { bugs } = regression.plan;
+    const planted =
+      outcome === 'back' && bugs.length > 0 ? ` Its plan enables --bug ${showText(bugs.join(','))}.` : '';
+    return { outcome, text: `${label} ${name}: ${failure.kind}${same}. ${text}${planted}` };
   } catch (error) {
     const { message } = error as Error;
     const text = error instanceof RegressionError ? message : `${shortPath(file)}: ${message}`;

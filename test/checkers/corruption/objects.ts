@@ -523,6 +523,14 @@ const records: DataType = {
   corruptions: [
     ofRecord('drop: a record is missing in the end', 'put', null),
     ofRecord('invent: a record ends with a value that nobody wrote', 'put', 'garbage'),
+    {
+      name: 'drop: the last overwrite of a record is lost',
+      violates: ['record-total', 'linearizability'],
+      apply: (step, position) =>
+        lastChange('put')(step, position)
+          ? [...position.before, step, { ...step, input: 'lost', value: 'lost' }, ...position.after]
+          : undefined,
+    },
     ofRecord('delay: a deleted record is still there', 'delete', 'value 1'),
   ],
 };

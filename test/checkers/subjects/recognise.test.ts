@@ -102,3 +102,9 @@ describe('does not recognise', () => {
 test('an unknown subject is an error that lists the known ones', () => {
   expect(() => subjectNamed('banks')).toThrow(/no subject "banks".*register.*bank/);
 });
+
+test('a log whose polls return lists of offsets and messages is not taken for a queue', () => {
+  const history = fromLines('0 send "a" → 0', '1 poll nil → [[0 "a"]]');
+  expect(subjectOf(history)).toBeUndefined();
+  expect(whyUnrecognised(history)).toContain('"messages"');
+});

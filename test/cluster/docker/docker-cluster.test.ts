@@ -89,7 +89,8 @@ describeWithDocker('a cluster of containers', () => {
       await sleep(100);
       await timed('resume two nodes', () => cluster.faults.resume(['n1', 'n2']));
       expect((await waiting).kind).toBe('reply');
-      expect(logOf('n2')).toMatch(/^--- paused at .*\n--- resumed at /m);
+      // The node reports its stall as soon as it runs again, which may be before the controller's note.
+      expect(logOf('n2')).toMatch(/^--- paused at [^]*^--- resumed at /m);
     });
 
     test('faults have their effect on nodes in any state, such as dead or paused ones', async () => {

@@ -129,7 +129,7 @@ describe('where most operations were not served', () => {
         : { ...one, type: 'fail', error: { kind: 'ReferenceError', text: 'url is not defined' } },
     );
     const text = plain(render({ ...run, history: { ...sample.history, operations: broken } }));
-    expect(text).toMatch(/None of \d+ operations write succeeded\./);
+    expect(text).toMatch(/None of the \d+ write operations succeeded\./);
     if (where !== 'JUnit') expect(text).toMatch(/Why: url is not defined \(\d+×\)/);
     expect(plain(render(sample))).not.toContain('None of');
   });
