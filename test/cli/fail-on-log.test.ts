@@ -37,7 +37,7 @@ test('a line in the middle of a huge stderr of a Maelstrom node fails the run, b
   const { judgements } = JSON.parse(out) as { judgements: { guarantee: string }[] };
   expect(judgements.find(({ guarantee }) => guarantee === 'clean-logs')).toMatchObject({
     anomalies: [
-      { facts: { node: 'n0', count: 1, line: expect.stringContaining('assertion failed: 1 < 0') } },
+      { facts: { node: 'n0', count: 1, line: expect.stringContaining('assertion failed: 1 < 0') as string } },
     ],
   });
 });
@@ -58,9 +58,9 @@ test('replay and check apply a pattern and a minimum availability to an earlier 
   expect((await splitbrain('test', ...faulty)).code).toBe(0);
   const latest = join(dir, 'store', 'latest');
   const checked = await runInProcess(['check', latest, '--min-availability', '99%']);
-  expect(checked).toMatchObject({ code: 1, out: expect.stringContaining('but 99% is required') });
+  expect(checked).toMatchObject({ code: 1, out: expect.stringContaining('but 99% is required') as string });
   const replayed = await splitbrain('replay', latest, '--fail-on-log', '^recovered');
-  expect(replayed).toMatchObject({ code: 1, out: expect.stringContaining('Forbidden log line') });
+  expect(replayed).toMatchObject({ code: 1, out: expect.stringContaining('Forbidden log line') as string });
   expect((await runInProcess(['check', latest])).code).toBe(1);
 });
 

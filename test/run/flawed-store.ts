@@ -85,7 +85,7 @@ const flawedStore = defineTarget({
         }
         if (body.type === 'read')
           return flaw === 'never-reads' ? undefined : respond({ value: values.get(key) ?? null });
-        const id = `${String(client ?? from)}/${body.msg_id}`;
+        const id = `${(client as string | undefined) ?? from}/${body.msg_id}`;
         if (ignoresWrites || seen.has(id)) return;
         if (hasRestarted && flaw === 'rejects-writes-after-restart')
           return respond({ type: 'error', code: 14, text: 'read-only' });

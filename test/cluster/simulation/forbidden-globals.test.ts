@@ -44,13 +44,19 @@ test('withForbiddenGlobals restores the globals if the action throws', () => {
 const savedQueueMicrotask = queueMicrotask;
 
 const deferrals: Record<string, () => unknown> = {
-  'await of a value': async () => await (1 as unknown as Promise<number>),
+  'await of a value': async () => {
+    const value: unknown = 1;
+    await value;
+  },
   'await of a promise that a callback resolves': async () => await new Promise(() => {}),
   'then()': () => Promise.resolve().then(() => {}),
   'finally()': () => Promise.resolve().finally(() => {}),
   'Promise.all()': () => Promise.all([1].map((value) => Promise.resolve(value))),
   'for await': async () => {
-    for await (const value of [Promise.resolve(1)]) void value;
+    const values = async function* () {
+      yield 1;
+    };
+    for await (const value of values()) void value;
   },
   'process.nextTick()': () => process.nextTick(() => {}),
   'an imported nextTick()': () => importedNextTick(() => {}),
