@@ -1,14 +1,14 @@
 import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
 import type { History, Operation } from '../history/operation.js';
-import { keyOfStep, type Step, stepsOf } from '../history/steps.js';
+import { isLogTransaction, keyOfStep, type Step, stepsOf } from '../history/steps.js';
 import type { Cause } from './cause.js';
 import { isList, scalarOf } from './objects/values.js';
 
 const WRITES: ReadonlySet<string> = new Set(['w', 'write', 'append', 'send']);
 
 /**
- * Returns a cause if the response of a transaction has another write in the place of a requested one. Checkers take the writes from
+ * Returns a cause if the response of a transaction alters a requested write or omits a send. Checkers take the writes from
  * the response, so a system that changes a value and reports the changed one would otherwise pass.
  */
 export function alteredWrites({ operations }: History): Cause[] {
@@ -21,9 +21,12 @@ export function alteredWrites({ operations }: History): Cause[] {
 
 function altersWrite({ type, input, output }: Operation): boolean {
   if (type !== 'ok') return false;
-  const [request, response] = [stepsOf(input), stepsOf(output)];
-  // A transaction with conditional writes may execute other steps than it lists.
-  if (request.length !== response.length) return false;
+  const isLog = isLogTransaction(input) && isLogTransaction(output);
+  const comparedSteps = (value: Value): readonly Step[] =>
+    stepsOf(value).filter(([name]) => !isLog || name === 'send');
+  const [request, response] = [comparedSteps(input), comparedSteps(output)];
+  // A transaction with conditional writes may execute other steps than it lists, but sends are unconditional.
+  if (request.length !== response.length) return isLog && response.length < request.length;
   return request.some((step, position) => {
     const value = step[2] ?? null;
     const reported = response[position] as Step;

@@ -15,6 +15,13 @@ test.each([
     '1 txn [[:r :x nil]] → [[:r :x 2]]',
   ],
   ['another message', ['altered-write'], '0 send [[:send 4 1]] → [[:send 4 [0 2]]]', polls],
+  ['a send missing', ['altered-write'], '0 send [[:send 4 2] [:send 4 3]] → [[:send 4 [0 2]]]', polls],
+  [
+    'another message and no poll',
+    ['altered-write'],
+    '0 txn [[:poll] [:send 4 1]] → [[:send 4 [0 2]]]',
+    polls,
+  ],
   ['an element that was left open', [], '0 txn [[:append :x nil]] → [[:append :x 2]]', readsList],
   ['the message and its offset', [], '0 send [[:send 4 2]] → [[:send 4 [0 2]]]', polls],
 ])('a response with %s has the causes %j', (_, kinds, ...lines) => {

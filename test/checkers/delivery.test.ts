@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { describeEvidence } from '../../reports/run/words/chances.js';
 import { explainAnomaly } from '../../reports/run/words/explain-anomaly.js';
 import { plainText } from '../../reports/words/sentence.js';
 import { judgeHistory } from '../../src/checkers/judge-history.js';
@@ -23,9 +24,18 @@ test('a redelivered item satisfies at-least-once, and the failure of total-queue
   expect(anomaly && plainText(explainAnomaly(anomaly, history).sentence)).toContain('check at-least-once');
 });
 
-test('at-least-once is unknown while an acknowledged item may still be in its queue', () => {
-  expect(valid('at-least-once', ...enqueues, '1 dequeue nil → 1')).toBe('unknown');
-  expect(valid('at-least-once', '1 dequeue nil → nil', ...enqueues, '1 dequeue nil → 1')).toBe('unknown');
+describe.each(['at-least-once', 'total-queue'])('%s', (guarantee) => {
+  test('is unknown while an acknowledged item may still be in its queue', () => {
+    expect(valid(guarantee, ...enqueues, '1 dequeue nil → 1')).toBe('unknown');
+    expect(valid(guarantee, '1 dequeue nil → nil', ...enqueues, '1 dequeue nil → 1')).toBe('unknown');
+  });
+
+  test('says how many missing items a timed-out dequeue excused', () => {
+    const history = fromLines(...enqueues, '1 dequeue nil → info', '2 drain nil → [2]');
+    const { valid: result, judgements } = judgeHistory(history, { guarantees: [guarantee] }).verdict;
+    expect(result).toBe(true);
+    expect(judgements.map(describeEvidence).join()).toContain('1 missing item excused');
+  });
 });
 
 test.each(['at-least-once', 'total-queue'])(

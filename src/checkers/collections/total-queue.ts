@@ -25,7 +25,8 @@ import { times } from '../../../reports/words/quantity.js';
  *     p2                  ├─ dequeue: empty ─┤
  *
  * A dequeue of unknown outcome may have removed an item, whenever it began. So an item is only certainly lost if there
- * are more missing items than such dequeues. Each key is a separate queue.
+ * are more missing items than such dequeues. Each key is a separate queue. The result is unknown while an acknowledged
+ * item may still be in its queue.
  */
 export const totalQueue = defineChecker({
   guarantee: 'total-queue',
@@ -36,8 +37,11 @@ export const totalQueue = defineChecker({
   what: 'items taken out',
   implies: ['at-most-once'],
   find(history): Findings {
-    const { anomalies, summary, afterUnknownDrain } = analyze(history);
-    return { anomalies, chances: summary.taken, facts: summary.facts(), ...afterUnknownDrain };
+    const { anomalies, summary, afterUnknownDrain, remaining } = analyze(history);
+    const findings = { anomalies, chances: summary.taken, facts: summary.facts(), ...afterUnknownDrain };
+    return remaining && anomalies.length === 0 && !afterUnknownDrain
+      ? { ...findings, ...notDrained(remaining) }
+      : findings;
   },
   anomalies: {
     /** Acknowledged items were never taken out, although the queue was empty at the end. */
@@ -144,16 +148,18 @@ const analyze = onceFor((history: History) => {
   return { anomalies, summary, afterUnknownDrain, remaining };
 });
 
-/**
- * Finds the violations of at-least-once delivery in a history of queues. Unlike `total-queue`, which allows items to
- * stay in a queue, it has no evidence unless the queues were emptied.
- */
+/** A queue that was not emptied has no evidence against loss. */
+const notDrained = ({ value }: QueueItem): Pick<Findings, 'chances' | 'why'> => ({
+  chances: 0,
+  why: `Item ${showValue(value, 32)} never came out, and its queue was not found empty afterward. End the history by draining every queue.`,
+});
+
+/** Finds the violations of at-least-once delivery in a history of queues. */
 export function findQueueLosses(history: History): Findings {
   const { anomalies, summary, afterUnknownDrain, remaining } = analyze(history);
   const violations = anomalies.filter(({ kind }) => kind !== 'duplicate-item');
-  if (!remaining) return { anomalies: violations, chances: summary.delivered, ...afterUnknownDrain };
-  const why = `Item ${showValue(remaining.value, 32)} never came out, and its queue was not found empty afterward. End the history by draining every queue.`;
-  return { anomalies: violations, chances: 0, why };
+  if (remaining) return { anomalies: violations, ...notDrained(remaining) };
+  return { anomalies: violations, chances: summary.delivered, facts: summary.facts(), ...afterUnknownDrain };
 }
 
 /** Finds the violations of at-most-once delivery in a history of queues. */

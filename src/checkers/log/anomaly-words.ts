@@ -73,7 +73,8 @@ class Facts {
   /** Says how far a poll got without a message. */
   get missed(): Sentence {
     const reached = this.has('reached') ? say`offset ${this.value('reached')}` : 'the end';
-    const polls = this.has('earlierPoll') ? 'final poll' : 'poll';
+    const committed = this.has('abortedPoll') ? 'committed poll' : 'poll';
+    const polls = this.has('earlierPoll') ? 'final poll' : committed;
     return say`${this.actor('poll', openingActor)} reached ${reached} of that log ${this.time('poll')}, but no ${polls} returned message ${this.value('message')}`;
   }
 
@@ -212,6 +213,12 @@ export const logAnomalyWords = {
   ),
   'nonmonotonic-send': explain('Non-monotonic send', ['previous', 'send'], reversedSends),
   'int-nonmonotonic-send': explain('Non-monotonic send within a transaction', ['send'], reversedSends),
+  'inserted-message': explain(
+    'Message inserted before a polled offset',
+    ['poll', 'send'],
+    (facts) =>
+      say`${facts.source('poll', 'otherMessage', 'otherOffset')}. ${facts.actor('send', openingActor)} began a send after that, which put ${facts.record()}: ${strong('a log grows only at its end.')}`,
+  ),
   'nonmonotonic-poll': explain(
     'Non-monotonic poll',
     ['poll'],

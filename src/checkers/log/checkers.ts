@@ -5,7 +5,12 @@ import { defineChecker, type Findings } from '../define-checker.js';
 import { onceFor } from '../once-for.js';
 import { logAnomalyWords } from './anomaly-words.js';
 import { followConsumers } from './consumers.js';
-import { findNonmonotonicSends, findPrecommittedReads, findWrongContents } from './contents.js';
+import {
+  findInsertedMessages,
+  findNonmonotonicSends,
+  findPrecommittedReads,
+  findWrongContents,
+} from './contents.js';
 import { findCycles } from './cycles.js';
 import type { LogAnomaly, LogAnomalyKind } from './log-anomaly.js';
 import { logOperations, parseLogHistory, type Send } from './log-history.js';
@@ -26,6 +31,7 @@ const analyze = onceFor((history: History) => {
     ...findWrongContents(index),
     ...consumption.anomalies,
     ...findNonmonotonicSends(index),
+    ...findInsertedMessages(index),
     ...findPrecommittedReads(index),
     ...(hasTransactions(history) ? findCycles(index, ['wr', 'rt']) : []),
   ];

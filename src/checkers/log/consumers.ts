@@ -6,7 +6,8 @@
  * A poll that names its first offset sets the position. Otherwise the rules are those of jepsen.tests.kafka:
  * - The first poll may start anywhere, and so may the first after an assignment that dropped the log.
  * - An assignment with `seek-to-beginning?` moves to the start of its logs.
- * - A transaction that does not commit leaves the position unchanged.
+ * - A transaction that does not commit leaves the position unchanged. If it aborted, it delivered nothing.
+ * - A crash replaces the consumer with a new one.
  * - A rebalance, which `rebalance-log` records, may move the position anywhere.
  */
 import type { Value } from '../../history/event.js';
@@ -25,8 +26,11 @@ export interface PolledRange {
   readonly isRequested: boolean;
   /** Last offset; `Infinity` for a final poll that reached the end of the log. */
   readonly to: number;
-  /** True for a poll of the final phase. */
-  readonly isFinal: boolean;
+  /**
+   * True if the range also proves the loss of messages that were polled earlier. That takes a final poll, and to reach
+   * the end one that is marked as final: a consumer that merely rewound may lag.
+   */
+  readonly isConclusive: boolean;
 }
 
 /** What the consumers of a history did. */
@@ -39,7 +43,7 @@ export interface Consumption {
   readonly withoutOffsets: Operation | undefined;
   /** Polled ranges, by log. */
   readonly ranges: ReadonlyMap<string, readonly PolledRange[]>;
-  /** The offsets at which each message was polled, and those at which a final poll returned it. */
+  /** The offsets at which each message was polled without an abort, and those at which a final poll returned it. */
   readonly polledAt: ReadonlyMap<Message, ReadonlySet<number | null>>;
   readonly finallyPolledAt: ReadonlyMap<Message, ReadonlySet<number | null>>;
 }
@@ -84,6 +88,11 @@ export function followConsumers(index: LogIndex): Consumption {
       consumers.set(op.process, consumer);
     }
     if (op.f === 'assign' || op.f === 'subscribe') reassign(consumer, op, op.index > lastSend);
+    if (op.f === 'crash' && op.type !== 'fail') {
+      consumer.positions.clear();
+      consumer.isFinal = false;
+    }
+    const isAborted = op.type === 'fail';
     const rebalanced = op.consumer?.rebalanced?.map(logName) ?? [];
     for (const key of rebalanced) consumer.positions.delete(key);
     const isFinal = op.final === true || consumer.isFinal;
@@ -92,7 +101,7 @@ export function followConsumers(index: LogIndex): Consumption {
       const log = index.log(reported.key);
       const batch = withKnownOffsets(reported, log);
       const { key, records } = batch;
-      for (const [offset, value] of records) {
+      for (const [offset, value] of isAborted ? [] : records) {
         addTo(polledAt, log.message(value), offset);
         if (isFinal) addTo(finallyPolledAt, log.message(value), offset);
       }
@@ -109,8 +118,8 @@ export function followConsumers(index: LogIndex): Consumption {
       }
 
       const last = offsets.reduce((a, b) => Math.max(a, b), -Infinity);
-      const range = { op, isRequested: batch.from !== undefined, isFinal };
-      if (offsets.length > 0)
+      const range = { op, isRequested: batch.from !== undefined, isConclusive: isFinal };
+      if (offsets.length > 0 && !isAborted)
         ranges.get(key)?.push({ ...range, from: mayJump ? undefined : start?.next, to: last });
       if (op.type !== 'ok') continue;
       let position = start;
@@ -122,7 +131,12 @@ export function followConsumers(index: LogIndex): Consumption {
       if (records.length > 0 || position) consumer.positions.set(key, position);
       // A subscriber also polls nothing when another member of its group has the log.
       if (isFinal && batch.endsEmpty && !mayJump)
-        consumer.ends.set(key, { ...range, from: position?.next, to: Infinity });
+        consumer.ends.set(key, {
+          ...range,
+          from: position?.next,
+          to: Infinity,
+          isConclusive: op.final === true,
+        });
       else consumer.ends.delete(key);
     }
   }

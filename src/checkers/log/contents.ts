@@ -1,19 +1,24 @@
+import type { Operation } from '../../history/operation.js';
 import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
 import type { Send } from './log-history.js';
-import type { Entry, LogIndex, Message } from './log-index.js';
+import {
+  type Entry,
+  firstIndex,
+  firstToComplete,
+  type LogIndex,
+  type Message,
+  writerOf,
+} from './log-index.js';
 
 /** Finds polled messages that should not exist, messages at several offsets, and offsets with several messages. */
 export function findWrongContents({ logs }: LogIndex): LogAnomaly[] {
   const anomalies: LogAnomaly[] = [];
   for (const [key, { messages, byOffset }] of logs) {
     for (const message of messages.values()) {
-      const invalid = findInvalidPoll(key, message);
-      if (invalid) anomalies.push(invalid);
-      const { entries, sends } = message;
-      if (entries.size <= Math.max(1, sends.length)) continue;
-      const all = [...entries.values()];
-      const counts = { copies: entries.size, sends: sends.length };
-      anomalies.push(conflict('duplicate-message', key, all[0] as Entry, all.at(-1) as Entry, counts));
+      for (const find of [findInvalidPoll, findDuplicate, findSharedOffset]) {
+        const anomaly = find(key, message);
+        if (anomaly) anomalies.push(anomaly);
+      }
     }
     for (const [first, second] of byOffset.values())
       if (first && second) anomalies.push(conflict('inconsistent-offsets', key, first, second));
@@ -33,6 +38,41 @@ function findInvalidPoll(key: string, message: Message): LogAnomaly | undefined 
   }
   if (!send) return logAnomaly('unexpected-message', key, { poll }, facts);
   return logAnomaly('future-message', key, { poll, send }, facts, relate(poll, send, 'real time'));
+}
+
+/** Finds a message that was at more offsets than sends of it had begun. */
+function findDuplicate(key: string, { entries, sends }: Message): LogAnomaly | undefined {
+  if (entries.size < 2) return undefined;
+  const all = [...entries.values()];
+  if (all.length > sends.length) {
+    const counts = { copies: all.length, sends: sends.length };
+    return conflict('duplicate-message', key, all[0] as Entry, all.at(-1) as Entry, counts);
+  }
+  const shown = all
+    .map((entry) => ({ ...entry, op: firstToComplete(entry.op, entry.firstPoll) }))
+    .sort((a, b) => a.op.completedIndex - b.op.completedIndex);
+  for (const [earlier, entry] of shown.entries()) {
+    const begun = firstIndex(sends, ({ op }) => op.index > entry.op.completedIndex);
+    if (earlier > 0 && begun <= earlier)
+      return conflict('duplicate-message', key, shown[0] as Entry, entry, {
+        copies: earlier + 1,
+        sends: begun,
+      });
+  }
+  return undefined;
+}
+
+/** Finds two acknowledged sends of equal messages that got the same offset. */
+function findSharedOffset(key: string, { entries, sends }: Message): LogAnomaly | undefined {
+  if (sends.length < 2) return undefined;
+  const taken = new Set<Entry>();
+  for (const { op, offset } of sends) {
+    const entry = op.type === 'ok' && offset !== null ? entries.get(offset) : undefined;
+    if (!entry) continue;
+    if (taken.has(entry)) return conflict('inconsistent-offsets', key, entry, { ...entry, op });
+    taken.add(entry);
+  }
+  return undefined;
 }
 
 const conflict = (
@@ -68,6 +108,41 @@ export function findPrecommittedReads(index: LogIndex): LogAnomaly[] {
     });
     return own ? [logAnomaly('precommitted-read', own.key, { poll: op }, { message: own.message })] : [];
   });
+}
+
+/** Finds messages below an offset that had been polled before their send began. That consumer will never get them. */
+export function findInsertedMessages(index: LogIndex): LogAnomaly[] {
+  const anomalies: LogAnomaly[] = [];
+  for (const [key, { order }] of index.logs) {
+    /** Of the entries at higher offsets, the one that was polled first. */
+    let higher: { readonly entry: Entry; readonly poll: Operation } | undefined;
+    for (const entry of order.toReversed()) {
+      const { message, offset, firstPoll } = entry;
+      const send = writerOf(message, offset);
+      // Duplicates and messages that were polled before they were sent are anomalies of their own.
+      if (!send || index.entryOf(send) !== entry) continue;
+      if (firstPoll && firstPoll.completedIndex < send.op.index) continue;
+      if (higher && higher.poll.completedIndex < send.op.index) {
+        anomalies.push(
+          logAnomaly(
+            'inserted-message',
+            key,
+            { poll: higher.poll, send: send.op, source: entry.op },
+            {
+              message: message.value,
+              offset,
+              otherMessage: higher.entry.message.value,
+              otherOffset: higher.entry.offset,
+            },
+            relate(higher.poll, send.op, 'real time'),
+          ),
+        );
+      }
+      if (firstPoll && firstPoll.completedIndex < (higher?.poll.completedIndex ?? Infinity))
+        higher = { entry, poll: firstPoll };
+    }
+  }
+  return anomalies;
 }
 
 /** Finds sends that are at a lower offset than the previous send of the same producer to the same log. */

@@ -9,6 +9,8 @@ export interface Entry {
   readonly offset: number;
   readonly message: Message;
   readonly op: Operation;
+  /** The first poll to complete among those that returned the message at this offset. */
+  firstPoll?: Operation;
 }
 
 /** Everything that a history shows about one message of one log. */
@@ -83,9 +85,10 @@ export class LogIndex {
         const log = this.log(key);
         for (const [offset, value] of records) {
           const message = log.message(value);
-          if (!message.firstPoll || op.completedIndex < message.firstPoll.completedIndex)
-            message.firstPoll = op;
           log.add(offset, message, op);
+          message.firstPoll = firstToComplete(op, message.firstPoll);
+          const entry = offset === null ? undefined : message.entries.get(offset);
+          if (entry) entry.firstPoll = firstToComplete(op, entry.firstPoll);
         }
       }
     }
@@ -133,6 +136,10 @@ export class LogIndex {
     return entries.size === 1 && sends.length === 1 ? entries.values().next().value : undefined;
   }
 }
+
+/** Returns the operation that completed first; `other` in a tie. */
+export const firstToComplete = (op: Operation, other: Operation | undefined): Operation =>
+  other && other.completedIndex <= op.completedIndex ? other : op;
 
 /** Returns the send that wrote a message at an offset; undefined if there is none or it is ambiguous. */
 export function writerOf({ sends }: Message, offset: number | null): Send | undefined {

@@ -65,7 +65,7 @@ export function findLosses(index: LogIndex, { ranges, polledAt, finallyPolledAt 
       {
         // Consumers that do not choose their offsets resume where their group stopped, so together they cover the log.
         ever: new Coverage(all, ({ from, isRequested }) => (isRequested ? from : -Infinity)),
-        final: new Coverage(all, ({ from, isFinal }) => (isFinal ? from : undefined)),
+        final: new Coverage(all, ({ from, isConclusive }) => (isConclusive ? from : undefined)),
       },
     ]),
   );
@@ -93,12 +93,18 @@ export function findLosses(index: LogIndex, { ranges, polledAt, finallyPolledAt 
         continue;
       }
       const facts = { message: send.message, offset: offset ?? null, reached: reachedBy(proof) };
-      if (op.type === 'ok' || wasPolled) {
-        const roles = { send: op, earlierPoll: wasPolled ? message.firstPoll : undefined, poll: proof.op };
+      const isAborted = !wasPolled && message.firstPoll?.type === 'fail';
+      if (op.type === 'ok' || wasPolled || isAborted) {
+        const roles = {
+          send: op,
+          earlierPoll: wasPolled ? message.firstPoll : undefined,
+          abortedPoll: isAborted ? message.firstPoll : undefined,
+          poll: proof.op,
+        };
         const kind = proof.to === Infinity ? 'unseen-message' : 'lost-message';
         anomalies.push(logAnomaly(kind, send.key, roles, facts, inRealTime(op, proof.op)));
       }
-      if (sibling && siblingPoll && !wasPolled) {
+      if (sibling && siblingPoll && !wasPolled && !isAborted) {
         anomalies.push(
           logAnomaly(
             'torn-transaction',

@@ -88,6 +88,10 @@ const examples: Record<LogAnomalyKind, readonly [explanation: string, ...lines: 
     "reversed a producer's messages",
     ...['0 info send [[:send :x :b] [:send :x :a]]', poll(1, '[0 :a] [1 :b]')],
   ],
+  'inserted-message': [
+    'a log grows only at its end',
+    ...[send(0, 5, ':a'), poll(1, '[5 :a]'), send(2, 3, ':b'), poll(3, '[3 :b] [5 :a]')],
+  ],
   'nonmonotonic-poll': [
     'up to offset 3, and its next poll returned message "b"',
     ...complete,
@@ -161,7 +165,58 @@ describe("Jepsen's notation", () => {
     [
       'a polled message that disappears',
       'unseen-message',
-      [...complete, rewind(1), poll(1, '[0 :a]'), poll(1, '')],
+      [...complete, rewind(1), poll(1, '[0 :a]'), poll(1, '', 'ok', ' :final? true')],
+    ],
+    ['a second reader that gets nothing', 'pass', [...complete, rewind(1), poll(1, '')]],
+    ['a second reader that gets a prefix', 'pass', [...complete, rewind(1), poll(1, '[0 :a]'), poll(1, '')]],
+    [
+      'a second reader that passes a polled message',
+      'lost-message poll-skip',
+      [...complete, rewind(1), poll(1, '[2 :b] [3 :c]')],
+    ],
+    ['a repetition after a crash', 'pass', again('9 ok crash nil', '9 ok assign [:x]')],
+    ['a jump after a crash', 'pass', jump('1 ok crash nil')],
+    ['a repetition after a crash that failed', 'nonmonotonic-poll', again('9 fail crash nil')],
+    [
+      'messages that only an aborted poll returned',
+      'unknown',
+      [...sent, poll(1, '[0 :a] [2 :b] [3 :c]', 'fail')],
+    ],
+    [
+      'a message that is passed after an aborted poll returned it',
+      'lost-message',
+      [...sent, poll(1, '[0 :a]'), poll(1, '[2 :b]', 'fail'), poll(2, '[3 :c]')],
+    ],
+    [
+      'an unacknowledged message that is passed after an aborted poll returned it',
+      'lost-message',
+      ['3 info send [[:send :x :a]]', send(0, 1, ':b'), poll(1, '[0 :a]', 'fail'), poll(2, '[1 :b]')],
+    ],
+    [
+      'a lower offset for a send that overlaps the poll',
+      'pass',
+      [
+        send(0, 5, ':a'),
+        '2 invoke send [[:send :x :b]]',
+        poll(1, '[5 :a]'),
+        send(2, 3, ':b'),
+        poll(3, '[3 :b]'),
+      ],
+    ],
+    [
+      'equal messages that were acknowledged at one offset',
+      'inconsistent-offsets',
+      [send(0, 0, ':a'), send(0, 0, ':a'), poll(1, '[0 :a]')],
+    ],
+    [
+      'a retry that gets the offset of its first attempt',
+      'pass',
+      [send(2, 0, ':a', 'info'), send(0, 0, ':a'), poll(1, '[0 :a]')],
+    ],
+    [
+      'a second copy before the second send',
+      'duplicate-message',
+      [send(0, 0, ':a'), poll(1, '[0 :a] [1 :a]'), send(0, 1, ':a')],
     ],
     [
       'one lagging final reader',
