@@ -3,12 +3,19 @@ import type { Order } from '../order-of-transactions.js';
 import { MAX_MINIMIZED } from '../smallest-proof.js';
 import type { Transactions } from '../transactions.js';
 import { excerptOf } from './excerpt.js';
+import { OrderGraph } from './order-graph.js';
 import { transactionsOf } from './reasons.js';
 import type { Rules } from './rules.js';
-import { type Answer, findVersionOrders, type Patience } from './version-orders.js';
+import { type Answer, completeOrders, findVersionOrders, type Patience } from './version-orders.js';
 
 /** Number of transactions that are left out one by one. */
 const FEW = 8;
+
+/** Maximum number of transactions for which an attempt to shorten a cycle compares all pairs of versions. */
+const MAX_EXHAUSTIVE = 200;
+
+/** Number of later versions with which each version is compared in larger attempts. */
+const NEIGHBORS = 8;
 
 /**
  * Judges some transactions of a history. Returns a cycle of dependencies if they violate a level of isolation: between as few
@@ -23,6 +30,16 @@ export function proveFrom(
 ): Answer {
   const judge = (numbers: readonly number[]): Answer =>
     findVersionOrders(excerptOf(transactions, numbers), rules, order, patience);
+  // Any cycle is a proof, and a missed one only leaves the counterexample longer, so large attempts skip the quadratic search.
+  const attempt = (numbers: readonly number[]): Answer =>
+    numbers.length <= MAX_EXHAUSTIVE
+      ? judge(numbers)
+      : (completeOrders(
+          new OrderGraph(excerptOf(transactions, numbers), rules, order),
+          [],
+          patience,
+          NEIGHBORS,
+        ) ?? 'unknown');
   let proof = judge(some);
   if (typeof proof === 'string') return proof;
   let needed: ReadonlySet<number> = transactionsOf(proof);
@@ -34,7 +51,7 @@ export function proveFrom(
     for (let at = 0; at < tried.length; at += size) {
       const left = new Set(tried.slice(at, at + size).filter((one) => needed.has(one)));
       if (left.size === 0) continue;
-      const answer: readonly Dependency[] | string = judge([...needed].filter((one) => !left.has(one)));
+      const answer: readonly Dependency[] | string = attempt([...needed].filter((one) => !left.has(one)));
       if (typeof answer === 'string') continue;
       proof = answer;
       needed = transactionsOf(proof);

@@ -46,11 +46,15 @@ export function findVersionOrders(
   ]);
 }
 
-/** Adds all orders of versions that are certain. Returns a cycle of dependencies if there is one. */
+/**
+ * Adds all orders of versions that are certain. Returns a cycle of dependencies if there is one.
+ * @param maxDistance compare each written version only with this many of the next ones, which is faster but may miss a cycle
+ */
 export function completeOrders(
   graph: OrderGraph,
   given: readonly Given[],
   patience: Patience,
+  maxDistance = Infinity,
 ): readonly Dependency[] | undefined {
   const reasons = new Reasons(graph, given);
   if (graph.isCyclic) return reasons.cycle();
@@ -63,7 +67,8 @@ export function completeOrders(
     for (const versions of graph.registers) {
       for (let first = 0; first < versions.length; first++) {
         const one = versions[first] as Version;
-        for (let second = first + 1; second < versions.length; second++) {
+        const end = one.by < 0 ? versions.length : Math.min(versions.length, first + 1 + maxDistance);
+        for (let second = first + 1; second < end; second++) {
           const other = versions[second] as Version;
           patience.left--;
           const isPossible = canPrecede(graph, one, other);
