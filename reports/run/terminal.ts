@@ -1,5 +1,5 @@
 import { activityWords } from './words/activity.js';
-import { describeEvidence } from './words/chances.js';
+import { chancesWords } from './words/chances.js';
 import type { Anomaly, Guarantee } from '../../src/checkers/checker.js';
 import type { Judgement } from '../../src/checkers/verdict.js';
 import { type AnomalyGroup, anomalyGroups } from './anomaly-groups.js';
@@ -135,11 +135,10 @@ function observedStatus({ holds, anomalyCount }: Judgement, { dim, yellow }: Pal
   return [yellow('•'), yellow(`violated ×${formatCount(anomalyCount)}`)] as const;
 }
 
-function evidenceOf(judgement: Judgement, { dim }: Palette): string {
-  const { holds, why, impliedBy } = judgement;
+function evidenceOf({ holds, why, impliedBy, evidence }: Judgement, { dim }: Palette): string {
   if (impliedBy) return dim(`as ${titleOf(impliedBy)} ${holds === true ? 'holds' : 'is violated'}`);
   if (holds === 'unknown' && why !== undefined) return dim(showText(why, 200));
-  return dim(describeEvidence(judgement));
+  return dim(chancesWords(evidence));
 }
 
 function anomalyLines(page: Page, { anomaly, count, promised, guarantees }: AnomalyGroup): string[] {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { describeEvidence } from '../../reports/run/words/chances.js';
+import { summarizeVerdict } from '../../reports/run/terminal/summary.js';
 import { explainAnomaly } from '../../reports/run/words/explain-anomaly.js';
 import { plainText } from '../../reports/words/sentence.js';
 import { judgeHistory } from '../../src/checkers/judge-history.js';
@@ -32,9 +32,11 @@ describe.each(['at-least-once', 'total-queue'])('%s', (guarantee) => {
 
   test('says how many missing items a timed-out dequeue excused', () => {
     const history = fromLines(...enqueues, '1 dequeue nil → info', '2 drain nil → [2]');
-    const { valid: result, judgements } = judgeHistory(history, { guarantees: [guarantee] }).verdict;
-    expect(result).toBe(true);
-    expect(judgements.map(describeEvidence).join()).toContain('1 missing item excused');
+    const { verdict } = judgeHistory(history, { guarantees: [guarantee] });
+    expect(verdict.valid).toBe(true);
+    expect(
+      summarizeVerdict({ title: 'queue', history, verdict }, { colour: false, width: 120 }, ''),
+    ).toContain('1 missing item not counted as lost');
   });
 });
 

@@ -1,5 +1,5 @@
 import type { Judgement } from '../../../src/checkers/verdict.js';
-import { describeEvidence } from '../words/chances.js';
+import { chancesWords } from '../words/chances.js';
 import { factsWords } from '../words/facts.js';
 import { meaningOf, titleOf } from '../words/guarantee-words.js';
 import { worthTelling } from '../../../src/checkers/variants.js';
@@ -76,14 +76,14 @@ function summaryOf(judgements: readonly Judgement[]): string {
 }
 
 function judgementRow(judgement: Judgement, asked = false): Markup {
-  const { guarantee, holds, why, impliedBy, promise } = judgement;
+  const { guarantee, holds, evidence, why, impliedBy, promise } = judgement;
   const tone = promise || holds !== false ? toneOf(holds) : 'observed';
   return html`<li id="guarantee-${guarantee}" class="${tone}">
     ${icon(tone)}
     <div class="name"><strong>${titleOf(guarantee)}</strong><span>${meaningOf(judgement)}</span></div>
     <div class="status"><span class="chip">${statusOf(judgement, asked)}</span></div>
     <div class="evidence">
-      <span>${describeEvidence(judgement)}</span
+      <span>${chancesWords(evidence)}</span
       >${why !== undefined && html`<span>${showText(why, 300)}</span>`}${impliedBy && html`<span>As ${titleOf(impliedBy)} ${holds === true ? 'holds' : 'is violated'}.</span>`}${promise && !asked && html`<span class="because">${promise.required ? 'Not promised, but required.' : `Promised because ${showText(promise.because, 400)}.`}</span>`}${factsList(judgement)}
     </div>
   </li>`;

@@ -71,9 +71,19 @@ function workLines({ run, palette, width }: Page): string[] {
     ...failed,
     ...figures,
     ...levels,
+    excusedWords(verdict),
   ]
     .filter((words) => words !== '')
     .flatMap((words) => indent(wrap(words, width - 4).map(palette.dim), '  '));
+}
+
+/** Says how many missing items of queues were not counted as lost, because a pass does not vouch for them. */
+function excusedWords({ judgements }: RunRecord['verdict']): string {
+  const excused = judgements
+    .map(({ facts }) => facts?.['perhapsLost'])
+    .find((count) => typeof count === 'number');
+  if (!excused) return '';
+  return `${counted(excused, 'missing item')} not counted as lost: dequeues with unknown outcomes may have removed ${excused === 1 ? 'it' : 'them'}.`;
 }
 
 /** Tells the most telling anomaly, and names some others. */
