@@ -24,7 +24,8 @@ export async function experimentPicture(
 ): Promise<string | undefined> {
   const { history } = run;
   const told = mostTellingAnomaly(experiment, run);
-  const all = history.operations.filter(({ final }) => !final);
+  // Polls for convergence are inspections that are not final.
+  const all = history.operations.filter(({ final, f }) => !final && f !== 'inspect');
   if (!told && (all.length === 0 || all.length > MOST_OPERATIONS)) return undefined;
   const anomaly: Anomaly = told ?? {
     kind: 'stale-read',
