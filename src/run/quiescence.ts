@@ -36,11 +36,17 @@ export function convergenceBound(plan: Plan, catalogue: Catalogue): Settling {
   return (
     catalogue
       .target(plan.target)
-      .settling?.(plan.options, kinds, plan.places && longestRoundTripMs(plan.places)) ?? {
-      withinMs: catalogue.workload(plan.workload).quietMs || defaultSettings.quietMs,
-      because: 'the target declares no bound of its own (settling)',
-    }
+      .settling?.(plan.options, kinds, plan.places && longestRoundTripMs(plan.places)) ??
+    defaultBound(plan, catalogue)
   );
+}
+
+/** Returns the convergence bound for a target that declares none. */
+function defaultBound({ workload }: Plan, catalogue: Catalogue): Settling {
+  return {
+    withinMs: catalogue.workload(workload).quietMs || defaultSettings.quietMs,
+    because: 'the target declares no bound of its own (settling)',
+  };
 }
 
 /** Returns the milliseconds between healing and the final reads, including polling; undefined without final reads. */
@@ -53,8 +59,7 @@ function waitedMs({ operations }: History, plan: Plan): number | undefined {
 }
 
 /** Returns why lag may explain what the final reads saw, if they came before the convergence bound. */
-function whyTooEarly(history: History, plan: Plan, catalogue: Catalogue): string | undefined {
-  const { withinMs, because } = convergenceBound(plan, catalogue);
+function whyTooEarly(history: History, plan: Plan, { withinMs, because }: Settling): string | undefined {
   const waited = plan.quietMs >= withinMs ? undefined : waitedMs(history, plan);
   if (waited === undefined || waited >= withinMs) return undefined;
   const need = Number.isFinite(withinMs)
@@ -86,7 +91,13 @@ export function checkersAllowingForLag(
   stalls: Standstills = {},
 ): readonly Checker[] {
   const stalled = whyStalled(stalls);
-  const behind = whyTooEarly(history, plan, catalogue) ?? stalled;
+  const bound = convergenceBound(plan, catalogue);
+  const behind = whyTooEarly(history, plan, bound) ?? stalled;
+  // That a design may never converge is no excuse when the user requires that it does: the default bound applies.
+  const mayNeverConverge = bound.withinMs === Infinity && plan.capacity === undefined;
+  const behindRequirement = mayNeverConverge
+    ? (whyTooEarly(history, plan, defaultBound(plan, catalogue)) ?? stalled)
+    : behind;
   const overloaded =
     plan.capacity === undefined
       ? undefined
@@ -97,7 +108,7 @@ export function checkersAllowingForLag(
   }: Checker & Pick<DefinedChecker, 'isAboutEnd'>): string | undefined => {
     if (guarantee === 'liveness') return stalled ?? overloaded;
     if (guarantee === 'availability') return stalled;
-    return isAboutEnd && behind;
+    return isAboutEnd && (plan.required?.includes(guarantee) ? behindRequirement : behind);
   };
   if (behind === undefined && overloaded === undefined) return catalogue.checkers;
   return catalogue.checkers.map((checker): Checker => {

@@ -59,7 +59,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'report examples/histories/write-skew.edn': { exit: [0, 1] },
   // The run before may have broken a promise.
   'check store/latest --by session --json': { exit: [0, 1] },
-  'check examples/histories/initial-value.edn --initial null': violated('Weakest that fail: Integrity'),
+  'check examples/histories/initial-value.edn --initial null': violated('out of thin air'),
   [`${registerCsv} --model register --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --words invoke=call,ok=return`]:
     violated('No single order explains the register'),
   [`${registerCsv} --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --words invoke=call,ok=return`]:
@@ -90,7 +90,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
 
   // The regression is there: nobody has mended the bug.
   'corpus run': violated('✗ back lost-on-restart'),
-  'torture --confirm corpus/lost-on-restart.json --seeds 2000': violated('It is still there.'),
+  'torture --confirm corpus/lost-on-restart.json --seeds 2000': violated('It is still there:'),
   'replay store/campaigns/…/failures/seed-7-durability-lost-write': violated('promises were broken'),
   'replay …/failures/seed-1-safe-register-stale-read': violated('promises were broken'),
   'bisect corpus/lost-on-restart.json': { exit: [1] },

@@ -79,7 +79,7 @@ describe.runIf(why === '')(`a cluster that is there already, over ssh${why && ` 
       expect(count(deed), deed).toBeGreaterThan(0);
       expect(count(undoing), undoing).toBe(count(deed));
     }
-    const calm = await run('--faults none --time-limit 500ms --settle 0ms --seed 2');
+    const calm = await run('--faults none --time-limit 1500ms --settle 0ms --seed 2');
     expect(calm.code, `${calm.out}\n${calm.err}`).toBe(0);
     expect(deeds()).toEqual(done);
   });
