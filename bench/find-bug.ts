@@ -12,7 +12,7 @@ import { defaultFaultsWith } from '../src/run/possible-faults.js';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { judgeSimulated } from '../src/run/judge-simulated.js';
 import { serves } from '../src/run/possible-settings.js';
-import { defaultSettings } from '../src/run/settings.js';
+import { defaultSettings, type RunSettings } from '../src/run/settings.js';
 import { workloads } from '../workloads/registry.js';
 
 /** Number of seeds after which a bug counts as missed. */
@@ -31,6 +31,8 @@ export interface Search {
   readonly firstSeed?: number;
   /** Maximum number of runs for shrinking. */
   readonly maxRuns?: number;
+  /** Settings that aim at a rare bug. They replace the swarm and the rotation through all workloads. */
+  readonly aimed?: Partial<RunSettings> | undefined;
 }
 
 /** A planted bug that a campaign found, and the size of its shrunk failure. */
@@ -49,7 +51,7 @@ export interface Find {
 const inline: CandidateRunner = { workers: 1, reproduce };
 
 /** Returns the campaign that `splitbrain torture --bug` runs, over all workloads, but with runs half as long. */
-function campaignOf({ target, bug, campaign }: Search): Campaign {
+function campaignOf({ target, bug, campaign, aimed }: Search): Campaign {
   const settings = {
     ...defaultSettings,
     target,
@@ -57,6 +59,12 @@ function campaignOf({ target, bug, campaign }: Search): Campaign {
     timeLimitMs: 5_000,
     seed: '',
   };
+  if (aimed)
+    return {
+      seed: `planted ${campaign}`,
+      cells: cellsOf({ ...settings, faults: [], ...aimed }, {}),
+      swarm: false,
+    };
   const served = workloads.filter((workload) => serves(builtIn.target(target), workload));
   const cells = cellsOf(
     { ...settings, faults: defaultFaultsWith(settings) },

@@ -75,14 +75,22 @@ export function preconditionsOf(
     JSON.stringify([timeLimitMs, clients.map(({ operations: own }) => own.map(({ node, f }) => [node, f]))]);
   const load = guarantee === 'availability' ? loadOf(original) : undefined;
 
+  // Session guarantees are often claimed only for clients that stay with one node.
+  const mustBeSticky = isSticky(original);
+
   const maxConflicts = scheduleConflicts(original, catalogue);
   return (plan) =>
     (load === undefined || loadOf(plan) === load) &&
+    (!mustBeSticky || isSticky(plan)) &&
     keepsConfiguration(plan) &&
     scheduleConflicts(plan, catalogue) <= maxConflicts &&
     (configurationOf(plan) === configurationOf(original) ||
       plan.faults.every((fault) => fitsCluster(plan, fault)));
 }
+
+/** Returns whether each client sends all of its operations to one node. */
+const isSticky = ({ clients }: Plan): boolean =>
+  clients.every(({ operations }) => operations.every(({ node }) => node === operations[0]?.node));
 
 const configurationOf = ({ nodes, options }: Plan): string => JSON.stringify([nodes, options]);
 

@@ -32,6 +32,18 @@ const withOptions = (plan: Plan, options: Plan['options']): Plan => ({
 });
 
 describe('preconditionsOf', () => {
+  test.each([
+    ['register', false],
+    ['session', true],
+  ])(
+    'a client that moves between nodes is accepted only if the workload has them: %s',
+    (workload, isAccepted) => {
+      const plan = planOf({ target: 'multi-leader', workload });
+      const operations = plan.clients.flatMap((client) => client.operations).sort((a, b) => a.atMs - b.atMs);
+      expect(accepts(plan, { ...plan, clients: [{ operations }] })).toBe(isAccepted);
+    },
+  );
+
   test('rejects a smaller cluster in which the final fault leaves no quorum', () => {
     const plan = planOf({ faults: ['minority'] });
     const failed = plan.faults[0]?.['nodes'] as string[];

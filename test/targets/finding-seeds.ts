@@ -50,6 +50,7 @@ export const findingSeeds: Readonly<Record<string, number>> = {
   'single-leader ignore-disk-error': 178,
   'single-leader lag-from-hearing': 67,
   'single-leader learner-counts': 154,
+  'single-leader removed-counts': 1549,
   'single-leader restart-forgets-members': 779,
   'single-leader skip-after-snapshot': 8,
   'single-leader skip-consistency-check': 29,
