@@ -84,7 +84,8 @@ function judged(operations: readonly Operation[]): readonly { readonly anomaly?:
       final && type === 'ok' && reading.includes(f) && index > last.completedIndex,
   );
   if (reads.length === 0) return [];
-  const garbage = garbageAmong(reads, changes);
+  // A deleted record that is there is reported as such, whatever its value.
+  const garbage = isDeleted ? undefined : garbageAmong(reads, changes);
   if (garbage) return [{ anomaly: garbage }];
   // Some replicas may lag, so an overwrite is lost only if no final read shows it.
   const isLost =
