@@ -3,69 +3,46 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { MixedOrder } from './test/mixed-order.js';
 
+import tsconfig from './tsconfig.json' with { type: 'json' };
+
 const results = process.env['SPLITBRAIN_TEST_RESULTS'];
 
-/** What has real time in it: processes, containers, sockets, browsers. */
+/** Tests that run in real time, with processes, containers, sockets or browsers. */
 const realTime = [
   'test/bundle/*.test.ts',
-  'test/campaign/{run-alone,shrink-on-cluster}.test.ts',
   'test/cli/**/*.test.ts',
   'test/cluster/**/*.test.ts',
   'test/examples/**/*.test.ts',
   'test/experiments/docker.test.ts',
   'test/package.test.ts',
-  'test/replica/**/*.test.ts',
-  'test/reports/run/app/**/*.test.ts',
-  'test/reports/run/prepared/**/*.test.ts',
+  'test/reports/**/{app,prepared,serve}/**/*.test.ts',
   'test/run/trace-messages.test.ts',
-  'test/serve/**/*.test.ts',
+  'test/search/campaign/{run-alone,shrink-on-cluster}.test.ts',
   'test/targets/databases/**/*.test.ts',
 ];
 
-/** Files with real time in them that take no more than some seconds, and see whether the whole stands together. */
+/** The real-time tests that take only a few seconds each. */
 const shortRealTime = [
   'test/bundle/*.test.ts',
   'test/cli/{coverage-sample,guard-output,nested-values}.test.ts',
-  'test/cluster/simulation/**/*.test.ts',
-  'test/cluster/tcp/**/*.test.ts',
-  'test/replica/**/*.test.ts',
-  'test/targets/databases/{,*/}{client,connection,pages,promises,retrying}.test.ts',
+  'test/cluster/{replica,simulation,tcp}/**/*.test.ts',
+  'test/targets/databases/{,*/}{client,connection,pages,claims,retrying}.test.ts',
 ];
 
-/** Files without real time in them that take more than some seconds: campaigns, large histories, thousands of random ones. */
-const large = [
-  'packages/porcupine-ts/test/{explain,larger-histories,planted-violations,queue-order,set-order}.test.ts',
-  'packages/porcupine-ts/test/models/*.test.ts',
-  'test/campaign/{confirm-regression,known-failures,preconditions,run-campaign,run-seed,search-simulation,shrink}.test.ts',
-  'test/checkers/{lattice,planted-anomalies,reference,witness}.test.ts',
-  'test/checkers/collections/set-full.test.ts',
-  'test/checkers/{counterparts,deadline}.test.ts',
-  'test/run/claims.test.ts',
-  'test/checkers/corruption/*.test.ts',
-  'test/checkers/log/corruption.test.ts',
-  'test/checkers/isolation/{adya,corruption,long-cycles}.test.ts',
-  'test/checkers/staleness/reference.test.ts',
-  'test/checkers/totals/*.test.ts',
-  'test/checkers/truth/{campaign,strong-eventual-consistency}.test.ts',
-  'test/exhaust/{exhaust,search}.test.ts',
-  'test/experiments/*.test.ts',
-  'test/explain/planted-bugs.test.ts',
-  'test/fuzz/*.test.ts',
-  'test/reports/campaign/outputs.test.ts',
-  'test/reports/{experiment/documentation,hostile-fields,run/chrome-trace,run/junit,run/markdown,run/page,run/verdict-schema}.test.ts',
-  'test/run/{evidence,settling,stages,transaction-evidence}.test.ts',
-  'test/targets/random-configurations.test.ts',
-  'test/controller/final-phase.test.ts',
-  'test/targets/shrunk-plans.test.ts',
-  'test/targets/*/{bugs,chain,drawn-options,membership,parallel-apply,partitions,promises,true-order}.test.ts',
-];
+/** CPU-bound tests that take more than a few seconds: campaigns, large histories, thousands of random ones. */
+const large = ['{packages/*/,}test/**/*.large.test.ts'];
 
 // On a machine that is busy with something else a deadline may pass for no reason of ours.
 const retry = process.env['CI'] ? 2 : 0;
 
 export default defineConfig({
-  // The packages' sources, so that tests see a change at once.
-  resolve: { alias: { 'porcupine-ts': join(import.meta.dirname, 'packages/porcupine-ts/src/index.ts') } },
+  // Packages resolve to their sources, so that tests see a change without a build.
+  resolve: {
+    alias: Object.entries(tsconfig.compilerOptions.paths).map(([name, [path = '']]) => ({
+      find: new RegExp(`^${name}$`),
+      replacement: join(import.meta.dirname, path),
+    })),
+  },
   test: {
     // They end what hangs, and say nothing about speed: machines that others slow down take several times as long.
     testTimeout: 120_000,

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkOperations, register, type RegisterInput, type TimedOperation } from 'porcupine-ts';
-import { objectHistory } from '../src/checkers/objects/object-history.js';
-import { importHistory } from '../src/history/import/import-history.js';
+import { objectHistory } from '../src/check/object/object-history.js';
+import { importHistory } from '../src/history/formats/import-history.js';
 import type { Group, Measurement } from './group.js';
 import { registerHistory, type RegisterOperation, withoutKeys } from './histories/register-history.js';
 import { median, ms, timed } from './measure.js';
@@ -60,12 +60,12 @@ export const againstPorcupineGroup: Group = {
       await check(histories[0] as Operation[]);
       const ours: Checked[] = [];
       for (const history of histories) ours.push(await check(history));
-      for (const [at, { verdict }] of ours.entries()) {
-        const other = verdicts[(theirs[at] as PorcupineResult).verdict];
+      for (const [index, { verdict }] of ours.entries()) {
+        const other = verdicts[(theirs[index] as PorcupineResult).verdict];
         if (other !== 'unknown' && other !== verdict)
-          failures.push(`${name}, ${at}: porcupine-ts found ${verdict}, Porcupine ${other}.`);
+          failures.push(`${name}, ${index}: porcupine-ts found ${verdict}, Porcupine ${other}.`);
       }
-      const behind = Math.max(...ours.map((one, at) => one.ms - (theirs[at] as PorcupineResult).ms));
+      const behind = Math.max(...ours.map((our, index) => our.ms - (theirs[index] as PorcupineResult).ms));
       table.push([
         name,
         String(histories.length),
@@ -85,13 +85,13 @@ function fewValues(
   fewestClients: number,
   mostClients: number,
 ): RegisterOperation[][] {
-  return Array.from({ length: HISTORIES }, (_, at) => {
-    const share = at / (HISTORIES - 1);
+  return Array.from({ length: HISTORIES }, (_, index) => {
+    const share = index / (HISTORIES - 1);
     const operations = Math.round(least + share * (most - least));
-    const clients = fewestClients + (at % (mostClients - fewestClients + 1));
-    const unknown = Math.round((operations * (at % 3) * 0.1) / 2);
+    const clients = fewestClients + (index % (mostClients - fewestClients + 1));
+    const unknown = Math.round((operations * (index % 3) * 0.1) / 2);
     const shape = { reads: 0.4, writes: 0.3, values: 5, operations, clients, unknown };
-    return registerHistory({ seed: `${NAME} ${at}`, ...shape });
+    return registerHistory({ seed: `${NAME} ${index}`, ...shape });
   });
 }
 
@@ -152,7 +152,7 @@ function go(words: readonly string[], input = ''): string {
 
 /** Returns the median and the longest time. */
 function summary(results: readonly { readonly ms: number }[]): string {
-  const times = results.map((one) => one.ms);
+  const times = results.map((result) => result.ms);
   return times.length === 1
     ? ms(times[0] as number)
     : `${ms(median(times))}, at most ${ms(Math.max(...times))}`;

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { interruptible } from '../src/cli/interrupt.js';
 import { currentCommit } from '../src/run/current-commit.js';
 import { targets } from '../targets/registry.js';
-import { type Find, MOST_SEEDS, type Search } from './find-bug.js';
+import { type Find, MAX_SEEDS, type Search } from './find-bug.js';
 import { findBugs } from './find-bugs.js';
 import type { Group, Measurement } from './group.js';
 import { median } from './measure.js';
@@ -75,8 +75,8 @@ function rowOf(bug: Bug, ended: readonly (Find | null)[]): string[] {
 function shortfalls(findsByBug: ReadonlyMap<Bug, readonly Find[]>): string[] {
   const shrunk = [...findsByBug].filter(([, finds]) => shrunkOf(finds).length > 0);
   if (shrunk.length === 0) return [];
-  const middle = (finds: readonly Find[], at: number): number =>
-    median(shrunkOf(finds).map((figures[at] as (typeof figures)[number]).of));
+  const middle = (finds: readonly Find[], index: number): number =>
+    median(shrunkOf(finds).map((figures[index] as (typeof figures)[number]).of));
   const [operations = 0, faults = 0] = [0, 1].map((at) =>
     median(shrunk.map(([, finds]) => middle(finds, at))),
   );
@@ -109,7 +109,7 @@ export const bugsGroup: Group = {
   onlyWhenAsked: true,
   isMarkdown: true,
   async measure(isWanted): Promise<Measurement> {
-    const wanted = bugs.filter((one) => isWanted(nameOf(one)));
+    const wanted = bugs.filter((bug) => isWanted(nameOf(bug)));
     // One campaign of each bug first, so that an interrupted measurement has something on all of them.
     const searches = Array.from({ length: CAMPAIGNS }, (_, campaign) =>
       wanted.map((one): Search => ({ ...one, campaign, shrinks: campaign < SHRUNK })),
@@ -128,7 +128,7 @@ export const bugsGroup: Group = {
       const all = endedOf(bug);
       const count = all.length - findsIn(all).length;
       if (all.length < CAMPAIGNS) return [`${nameOf(bug)}: ${all.length} of ${CAMPAIGNS} campaigns were run`];
-      return count > 0 ? [`${nameOf(bug)}: ${count} campaigns did not find it in ${MOST_SEEDS} seeds`] : [];
+      return count > 0 ? [`${nameOf(bug)}: ${count} campaigns did not find it in ${MAX_SEEDS} seeds`] : [];
     });
     const found = new Map(wanted.map((bug) => [bug, findsIn(endedOf(bug))]));
     const table = [columns, ...wanted.map((bug) => rowOf(bug, endedOf(bug)))];

@@ -1,10 +1,10 @@
 // Measures one case of campaigns, in a thread like theirs.
 import { EventQueue, type Scheduled } from '../src/cluster/simulation/event-queue.js';
-import { simulate } from '../src/controller/simulate.js';
 import { pair } from '../src/history/pair.js';
-import { builtIn } from '../src/run/catalogue.js';
+import { builtIn } from '../src/run/catalog.js';
+import { simulate } from '../src/run/controller/simulate.js';
 import { drawPlan } from '../src/run/draw-plan.js';
-import { judgeRun } from '../src/run/judge-run.js';
+import { checkRun } from '../src/run/judge-run.js';
 import { defaultFaults } from '../src/run/possible-faults.js';
 import { defaultSettings, type RunSettings } from '../src/run/settings.js';
 import { measure, median, RUNS } from './measure.js';
@@ -40,7 +40,7 @@ export default async function measureSeeds(one: Seeds): Promise<Measured> {
 export interface Pass {
   readonly drawMs: number;
   readonly simulateMs: number;
-  readonly judgeMs: number;
+  readonly checkMs: number;
   readonly totalMs: number;
   readonly operations: number;
   readonly events: number;
@@ -59,7 +59,7 @@ const settingsOf = ({ settings, name, target, workload }: Seeds, number: number)
 });
 
 async function pass(one: Seeds): Promise<Pass> {
-  let [drawMs, simulateMs, judgeMs, operations, events] = [0, 0, 0, 0, 0];
+  let [drawMs, simulateMs, checkMs, operations, events] = [0, 0, 0, 0, 0];
   const failed: string[] = [];
   for (let number = 0; number < one.seeds; number++) {
     const settings = settingsOf(one, number);
@@ -69,15 +69,15 @@ async function pass(one: Seeds): Promise<Pass> {
     const run = await simulate(plan, builtIn.target(plan.target));
     const simulated = performance.now();
     const history = pair(run.events);
-    const { valid } = judgeRun(history, plan, run.revealed, { promisedOnly: true });
-    judgeMs += performance.now() - simulated;
+    const { valid } = checkRun(history, plan, run.revealed, { claimedOnly: true });
+    checkMs += performance.now() - simulated;
     simulateMs += simulated - drawn;
     drawMs += drawn - began;
     operations += history.operations.length;
     events += run.happenings;
     if (valid === false) failed.push(settings.seed);
   }
-  return { drawMs, simulateMs, judgeMs, totalMs: drawMs + simulateMs + judgeMs, operations, events, failed };
+  return { drawMs, simulateMs, checkMs, totalMs: drawMs + simulateMs + checkMs, operations, events, failed };
 }
 
 interface BareEvent extends Scheduled<BareEvent> {

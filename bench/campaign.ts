@@ -1,5 +1,5 @@
+import { startThreads } from '../src/base/thread-pool.js';
 import { defaultSettings } from '../src/run/settings.js';
-import { startThreads } from '../src/threads/thread-pool.js';
 import { targets } from '../targets/registry.js';
 import type { Measured, Pass, Seeds } from './campaign-case.js';
 import type { Group, Measurement } from './group.js';
@@ -33,7 +33,7 @@ const higherGoals: Readonly<Record<string, Record<Case['goal']['of'], number>>> 
 
 const cases: readonly Case[] = targets
   .filter(({ start }) => start !== undefined)
-  .flatMap(({ name: target, usual }) =>
+  .flatMap(({ name: target, defaults: usual }) =>
     sizes.map(({ size, ...one }) => ({
       ...one,
       goal: { ...one.goal, perSecond: higherGoals[target]?.[one.goal.of] ?? one.goal.perSecond },
@@ -79,7 +79,7 @@ async function rowOf(one: Case): Promise<{ row: string[]; failures: string[] }> 
     ms(totalMs / seeds),
     share((each) => each.drawMs),
     share((each) => each.simulateMs),
-    share((each) => each.judgeMs),
+    share((each) => each.checkMs),
     (totalMs / bareMs).toFixed(1),
   ];
   return { row, failures: failed.map((seed) => `seed ${seed} breaks a promise that the target keeps`) };

@@ -1,24 +1,24 @@
 // Finds a planted bug with a campaign, shrinks the failure, and checks that the result is a true counterexample.
-import { builtIn } from '../src/run/catalogue.js';
-import { type Campaign, taskNumber } from '../src/campaign/campaign.js';
-import type { Failure } from '../src/campaign/failure.js';
-import { cellsOf } from '../src/campaign/matrix.js';
-import { reproduce } from '../src/campaign/reproduce.js';
-import { runSeed } from '../src/campaign/run-seed.js';
-import { type CandidateRunner, shrink } from '../src/campaign/shrink.js';
-import type { Plan } from '../src/plan/plan.js';
+import type { Plan } from '../src/api/plan.js';
 import { planSize } from '../src/plan/shrinking/plan-size.js';
-import { defaultFaultsWith } from '../src/run/possible-faults.js';
+import { builtIn } from '../src/run/catalog.js';
 import { drawPlan } from '../src/run/draw-plan.js';
-import { judgeSimulated } from '../src/run/judge-simulated.js';
+import { checkSimulated } from '../src/run/judge-simulated.js';
+import { defaultFaultsWith } from '../src/run/possible-faults.js';
 import { serves } from '../src/run/possible-settings.js';
 import { defaultSettings, type RunSettings } from '../src/run/settings.js';
+import { type Campaign, taskNumber } from '../src/search/campaign/campaign.js';
+import type { Failure } from '../src/search/campaign/failure.js';
+import { cellsOf } from '../src/search/campaign/matrix.js';
+import { reproduce } from '../src/search/campaign/reproduce.js';
+import { runSeed } from '../src/search/campaign/run-seed.js';
+import { type CandidateRunner, shrink } from '../src/search/campaign/shrink.js';
 import { workloads } from '../workloads/registry.js';
 
 /** Number of seeds after which a bug counts as missed. */
-export const MOST_SEEDS = 2_000;
+export const MAX_SEEDS = 2_000;
 /** Maximum number of runs for shrinking a failure. */
-export const MOST_RUNS = 5_000;
+export const MAX_RUNS = 5_000;
 
 /** A search for a planted bug, by a campaign with seeds of its own. */
 export interface Search {
@@ -78,7 +78,7 @@ async function firstFailure(
   campaign: Campaign,
   firstSeed = 0,
 ): Promise<{ readonly seeds: number; readonly plan: Plan; readonly failure: Failure } | undefined> {
-  for (let number = firstSeed; number < firstSeed + MOST_SEEDS; number++) {
+  for (let number = firstSeed; number < firstSeed + MAX_SEEDS; number++) {
     const task = taskNumber(campaign, number);
     const [failure] = (await runSeed(task)).failures;
     if (failure) return { seeds: number + 1, plan: drawPlan(task.settings), failure };
@@ -96,14 +96,14 @@ export async function find(search: Search): Promise<Find | null> {
   const { seeds, plan, failure } = found;
   if (!search.shrinks) return { seeds, kind: failure.kind };
   const began = process.cpuUsage();
-  const shrunk = await shrink({ plan, failure, runner: inline, maxRuns: search.maxRuns ?? MOST_RUNS });
+  const shrunk = await shrink({ plan, failure, runner: inline, maxRuns: search.maxRuns ?? MAX_RUNS });
   if (!shrunk) throw new Error(`${search.bug}: seed ${plan.seed} did not fail a second time`);
   const { user, system } = process.cpuUsage(began);
   const { operations, faults } = planSize(shrunk.plan);
-  if (!(await reproduce({ plan: shrunk.plan, failure, neighbours: [0] }))) {
+  if (!(await reproduce({ plan: shrunk.plan, failure, neighbors: [0] }))) {
     throw new Error(`${search.bug}: the shrunk plan of seed ${plan.seed} does not show ${failure.kind}`);
   }
-  const { verdict } = await judgeSimulated({ ...shrunk.plan, bugs: [] }, { promisedOnly: true });
+  const { verdict } = await checkSimulated({ ...shrunk.plan, bugs: [] }, { claimedOnly: true });
   const withoutBug = verdict.valid === false ? verdict.reasons : [];
   return {
     seeds,

@@ -1,9 +1,9 @@
 // Measures the checkers of guarantees on one history, in a process of its own, and prints JSON.
-import { checkerOf, guaranteesNamed } from '../src/checkers/registry.js';
-import { measureStaleness } from '../src/checkers/staleness/measure-staleness.js';
+import { checkerOf, guaranteesNamed } from '../src/check/pipeline/registry.js';
+import { measureStaleness } from '../src/check/staleness/measure-staleness.js';
+import { checksOf } from './guarantees-cases.js';
 import { laggingHistory } from './histories/lagging-history.js';
 import { objectHistory } from './histories/object-history.js';
-import { checksOf } from './guarantees-cases.js';
 import { timed } from './measure.js';
 import { peakMemoryMb } from './own-process.js';
 
@@ -34,7 +34,9 @@ const objects = guarantees.map((guarantee) => objectHistory(guarantee, share));
 const check = () => {
   const again = { ...history };
   if (guarantees.length === 0) return [measureStaleness(again, { maxKeys: 20 })?.k.atMost === 1];
-  return guarantees.map((guarantee, at) => checkerOf(guarantee).check(objects[at] ?? again, SETTINGS).holds);
+  return guarantees.map(
+    (guarantee, index) => checkerOf(guarantee).check(objects[index] ?? again, SETTINGS).holds,
+  );
 };
 
 const began = performance.now();

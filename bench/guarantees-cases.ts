@@ -33,7 +33,7 @@ export const guaranteesCases: readonly GuaranteesCase[] = [
  * @throws Error when there is no case of this name
  */
 export function checksOf(name: string): readonly string[] {
-  const found = guaranteesCases.find((one) => one.name === name);
+  const found = guaranteesCases.find((guaranteesCase) => guaranteesCase.name === name);
   if (!found) throw new Error(`There is no case ${name}.`);
   return found.guarantees;
 }

@@ -26,7 +26,9 @@ export const guaranteesGroup: Group = {
   async measure(isWanted): Promise<Measurement> {
     const table: string[][] = [columns];
     const failures: string[] = [];
-    for (const { name, goalMs } of guaranteesCases.filter((one) => isWanted(one.name))) {
+    for (const { name, goalMs } of guaranteesCases.filter((guaranteesCase) =>
+      isWanted(guaranteesCase.name),
+    )) {
       for (const operations of SIZES) {
         const goal = goalMs !== undefined && operations === 1_000_000 ? goalMs : undefined;
         try {

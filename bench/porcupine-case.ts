@@ -21,12 +21,12 @@ export interface Measured {
 const TIMEOUT_MS = 10_000;
 /** Milliseconds for which short checks are repeated, to warm up and to be independent of the clock's precision. */
 const WARM_MS = 1_500;
-const MOST_RUNS = 101;
+const MAX_RUNS = 101;
 
 /** Repeats an action while there is time, at least three times. */
 async function repeated(action: () => unknown): Promise<number[]> {
   const runs: number[] = [];
-  for (const began = performance.now(); runs.length < MOST_RUNS;) {
+  for (const began = performance.now(); runs.length < MAX_RUNS;) {
     runs.push(await timed(action));
     if (runs.length >= 3 && performance.now() - began > WARM_MS) break;
   }

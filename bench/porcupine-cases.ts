@@ -62,8 +62,8 @@ function ofContainer(name: string, goalMs: number, operations: number, kind: Con
 function sumOfNoOrder(key: string, adds: number): TimedOperation<unknown, unknown>[] {
   const time = { call: 0, return: 10, outcome: 'ok' } as const;
   return [
-    ...Array.from({ length: adds }, (_, at) => ({
-      input: { key, input: { f: 'add', amount: 3 ** at } },
+    ...Array.from({ length: adds }, (_, index) => ({
+      input: { key, input: { f: 'add', amount: 3 ** index } },
       output: null,
       ...time,
     })),

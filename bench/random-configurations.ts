@@ -1,19 +1,19 @@
 // Random legal configurations of the reference stores. No bug is planted, so every failure is a mistake in a store, in one of
 // its claims, or in a checker. Options and workload options come from their schemas, so new ones are covered automatically.
 import { z, type ZodType } from 'zod';
-import { runSeed } from '../src/campaign/run-seed.js';
-import { drawSwarm } from '../src/campaign/swarm.js';
+import { placeNames } from '../src/api/regions.js';
+import type { Target } from '../src/api/target.js';
 import { commandLine, resolveSettings } from '../src/cli/resolve-settings.js';
 import type { GivenSettings } from '../src/cli/settings-options.js';
 import type { Value } from '../src/history/event.js';
-import { placeNames } from '../src/plan/places.js';
 import { stream } from '../src/plan/stream.js';
-import { builtIn } from '../src/run/catalogue.js';
+import { builtIn } from '../src/run/catalog.js';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { serves } from '../src/run/possible-settings.js';
 import { SettingsError } from '../src/run/settings-error.js';
 import type { RunSettings } from '../src/run/settings.js';
-import type { Target } from '../targets/target.js';
+import { runSeed } from '../src/search/campaign/run-seed.js';
+import { drawSwarm } from '../src/search/campaign/swarm.js';
 
 /** The reference stores, repeated roughly in proportion to the number of their options. */
 const STORES = Object.entries({
@@ -84,11 +84,11 @@ function drawRegions(dice: Dice): Record<string, number> {
 }
 
 /** Draws kinds of faults. Those that suspend claims are rare, because little can fail under them. */
-function drawFaults(dice: Dice, { orders = [] }: Target, hasRegions: boolean): string[] {
+function drawFaults(dice: Dice, { adminCommands: orders = [] }: Target, hasRegions: boolean): string[] {
   const possible = builtIn.faults.filter(
-    ({ order, needsPlaces, mayBreak }) =>
+    ({ adminCommand: order, needsRegions, mayBreak }) =>
       (order === undefined || orders.includes(order)) &&
-      (hasRegions || !needsPlaces) &&
+      (hasRegions || !needsRegions) &&
       (mayBreak?.guarantees !== 'all' || dice.chance(0.15)),
   );
   const count = dice.pick([0, 1, 2, 2, 3, 3, 4, 8]);
@@ -100,9 +100,9 @@ function drawSettings(dice: Dice, target: Target): GivenSettings {
   const served = builtIn.workloads.filter((workload) => serves(target, workload));
   const workload =
     preset?.workload && dice.chance(0.5) ? builtIn.workload(preset.workload) : dice.pick(served);
-  const places = preset?.places ?? (!preset && dice.chance(0.2) ? drawRegions(dice) : undefined);
-  const nodes = places
-    ? Object.values(places).reduce((sum, count) => sum + count)
+  const regions = preset?.regions ?? (!preset && dice.chance(0.2) ? drawRegions(dice) : undefined);
+  const nodes = regions
+    ? Object.values(regions).reduce((sum, count) => sum + count)
     : (preset?.nodes ?? (preset ? 5 : dice.pick([1, 2, 2, 3, 3, 3, 3, 4, 5, 5, 7])));
   const timeLimitMs = dice.pick([1_000, 1_000, 1_000, 1_000, 1_000, 1_500, 1_500, 2_000, 2_000, 5_000]);
   const schema = target.options(nodes);
@@ -111,7 +111,7 @@ function drawSettings(dice: Dice, target: Target): GivenSettings {
   return {
     target: target.name,
     ...(preset && { preset: preset.name }),
-    ...(places ? { places } : { nodes }),
+    ...(regions ? { regions } : { nodes }),
     workload: workload.name,
     options: drawProperties(
       dice,
@@ -119,8 +119,8 @@ function drawSettings(dice: Dice, target: Target): GivenSettings {
       target.name === 'single-leader' ? changed : 1.5 * changed,
       preset?.options,
     ),
-    knobs: drawProperties(dice, workload.knobs, 0.2),
-    faults: drawFaults(dice, target, places !== undefined),
+    workloadOptions: drawProperties(dice, workload.options, 0.2),
+    faults: drawFaults(dice, target, regions !== undefined),
     timeLimitMs,
     rate: dice.pick([30, 50, 80, 80, 120, 120, 200, 320]),
     concurrency: dice.between(1, 12),

@@ -1,7 +1,7 @@
 // Measures how long it takes to read a history file, in a process of its own, and prints JSON.
 import { readFileSync } from 'node:fs';
 import { checkOperations } from 'porcupine-ts';
-import { type ObjectHistory, objectHistory } from '../src/checkers/objects/object-history.js';
+import { type ObjectHistory, objectHistory } from '../src/check/object/object-history.js';
 import { readHistory } from '../src/history/jsonl.js';
 import { timed } from './measure.js';
 import { peakMemoryMb } from './own-process.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { renderReport } from '../reports/run/page.js';
-import { judgePromises } from '../src/checkers/judge.js';
+import { checkClaims } from '../src/check/pipeline/judge.js';
 import { pair } from '../src/history/pair.js';
 import type { Group, Measurement } from './group.js';
 import { recordedEvents } from './histories/recorded-events.js';
@@ -64,8 +64,8 @@ async function rowOf(
 ): Promise<string[]> {
   const shape = { seed: name, reads: 0.4, writes: 0.3, keys: 20, clients: 20, operations };
   const history = pair([...recordedEvents(registerHistory(shape))]);
-  const settings = { promises: [], guarantees: [], minEvidence: 1, maxAnomalies: 1, faultKinds: [] };
-  const text = renderReport({ title: name, history, verdict: judgePromises(history, settings) });
+  const settings = { claims: [], guarantees: [], minEvidence: 1, maxAnomalies: 1, faultKinds: [] };
+  const text = renderReport({ title: name, history, verdict: checkClaims(history, settings) });
   const file = join(folder, 'index.html');
   writeFileSync(file, text);
   const openedMs: number[] = [];

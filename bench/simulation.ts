@@ -1,10 +1,10 @@
 import { resolveSettings } from '../src/cli/resolve-settings.js';
-import { builtIn } from '../src/run/catalogue.js';
-import { judgeSimulated } from '../src/run/judge-simulated.js';
-import { simulate } from '../src/controller/simulate.js';
 import { pair } from '../src/history/pair.js';
+import { builtIn } from '../src/run/catalog.js';
+import { simulate } from '../src/run/controller/simulate.js';
 import { drawPlan } from '../src/run/draw-plan.js';
-import { judgeRun } from '../src/run/judge-run.js';
+import { checkRun } from '../src/run/judge-run.js';
+import { checkSimulated } from '../src/run/judge-simulated.js';
 import type { RunSettings } from '../src/run/settings.js';
 import { targets } from '../targets/registry.js';
 import type { Group, Measurement } from './group.js';
@@ -37,7 +37,7 @@ async function rowsOf(target: string): Promise<Row[]> {
       name: `${target}: simulate, record and check`,
       amount,
       unit: 'operations',
-      runsMs: await measure(() => judgeSimulated(plan)),
+      runsMs: await measure(() => checkSimulated(plan)),
     },
     {
       name: `${target}: simulate only`,
@@ -49,7 +49,7 @@ async function rowsOf(target: string): Promise<Row[]> {
       name: `${target}: join and check only`,
       amount,
       unit: 'operations',
-      runsMs: await measure(() => judgeRun(pair(run.events), plan)),
+      runsMs: await measure(() => checkRun(pair(run.events), plan)),
     },
     {
       name: `${target}: events of the simulation`,

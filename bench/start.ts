@@ -22,7 +22,7 @@ export const startGroup: Group = {
     try {
       const node = await firstWords(['-e', 'console.log()'], cwd);
       const rows: string[][] = [];
-      for (const { name, words, goalMs } of commands.filter((one) => isWanted(one.name))) {
+      for (const { name, words, goalMs } of commands.filter((command) => isWanted(command.name))) {
         const times = await firstWords([join(packageFolder, 'bin', 'splitbrain.js'), ...words], cwd);
         const middle = median(times);
         const ratio = `${(middle / median(node)).toFixed(1)}×`;

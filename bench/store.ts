@@ -1,11 +1,11 @@
 import { linkSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keepRun } from '../src/run/stages.js';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { RunFolder } from '../src/run/run-folder.js';
 import { defaultSettings } from '../src/run/settings.js';
-import { StoreIndex } from '../src/store/store-index.js';
+import { keepRun } from '../src/run/stages.js';
+import { StoreIndex } from '../src/run/store/store-index.js';
 import type { Group, Measurement } from './group.js';
 import { ms, timed } from './measure.js';
 

@@ -1,5 +1,5 @@
 // Judges the transactions of one case by levels of isolation, in a process of its own, and prints JSON.
-import { checkerOf } from '../src/checkers/registry.js';
+import { checkerOf } from '../src/check/pipeline/registry.js';
 import type { Measured } from './guarantees-case.js';
 import { timed } from './measure.js';
 import { peakMemoryMb } from './own-process.js';

@@ -1,5 +1,5 @@
+import { isolationCheckers } from '../src/check/transaction/checkers.js';
 import type { History } from '../src/history/operation.js';
-import { isolationCheckers } from '../src/checkers/isolation/checkers.js';
 import { listHistory } from './histories/list-history.js';
 import { longCycleHistory, longCycles } from './histories/long-cycle-history.js';
 import { transactionHistory } from './histories/transaction-history.js';

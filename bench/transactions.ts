@@ -14,14 +14,14 @@ export const transactionsGroup: Group = {
     const failures: string[] = [];
     const met = (is: boolean): string => (is ? 'yes' : 'no');
     for (const [
-      at,
+      index,
       { name, transactions, goalMs, goalMb, isViolated = false },
     ] of transactionsCases.entries()) {
       if (!isWanted(name)) continue;
       try {
         const { holds, coldMs, warmMs, peakMb } = await inOwnProcess<Measured>(
           'transactions-case.js',
-          String(at),
+          String(index),
         );
         if (holds.includes('unknown') || holds.includes(false) !== isViolated)
           failures.push(`${name}: ${holds.join(', ')} instead of ${!isViolated}`);

@@ -1,8 +1,7 @@
-import type { History } from '../src/index.js';
-import { checkerOf } from '../src/checkers/index.js';
-import { type Experiment, type Rule, observationOf } from '../src/experiment/experiment.js';
+import { type Experiment, type History, observationOf, type Rule } from 'splitbrain';
+import { checkerOf } from 'splitbrain/checkers';
+import { down, promoted, read, readAll, type ScriptedFault, write } from '../src/api/script.js';
 import { writesDuringFaults } from './writes-during-faults.js';
-import { down, promoted, read, readAll, type ScriptedFault, write } from '../src/experiment/script.js';
 
 /** A cluster of three nodes. `n1` always becomes the first leader when nothing fails. */
 const three = { target: 'single-leader', nodes: 3 } as const;
@@ -23,7 +22,9 @@ function oneNodeForks(history: History): boolean {
   const nodes = new Set(history.operations.map(({ node }) => node));
   const prefix = checkerOf('consistent-prefix');
   return [...nodes].some((node) => {
-    const operations = history.operations.filter((one) => one.f === 'write' || one.node === node);
+    const operations = history.operations.filter(
+      (operation) => operation.f === 'write' || operation.node === node,
+    );
     return prefix.check({ ...history, operations }, { minEvidence: 0, maxAnomalies: 1 }).holds === false;
   });
 }
@@ -31,7 +32,7 @@ function oneNodeForks(history: History): boolean {
 const oneForks: Rule = {
   what: 'one node alone shows a long fork',
   isSeen: oneNodeForks,
-  chances: ({ operations }) => operations.filter(({ f, type }) => f === 'multi-read' && type === 'ok').length,
+  checked: ({ operations }) => operations.filter(({ f, type }) => f === 'multi-read' && type === 'ok').length,
 };
 
 const sound = ['durability', 'linearizability', 'convergence', 'integrity'] as const;
@@ -43,7 +44,7 @@ export const acknowledgementExperiments: readonly Experiment[] = [
     workload: 'register',
     id: 'SL2-any',
     design: 'synchronous replication to all followers, and any follower may be promoted',
-    story: 'The leader dies, and whoever is promoted has every write that was acknowledged: all have.',
+    description: 'The leader dies, and whoever is promoted has every write that was acknowledged: all have.',
     options: { copies: 3, candidate: 'any' },
     optionsOn: (nodes) => ({ copies: nodes }),
     never: sound,
@@ -59,7 +60,7 @@ export const acknowledgementExperiments: readonly Experiment[] = [
     workload: 'register',
     id: 'SL3b-standin',
     design: 'semi-synchronous replication: one follower must have a write, whichever it is',
-    story: 'The follower that confirmed the writes goes down, and the other takes its place at once.',
+    description: 'The follower that confirmed the writes goes down, and the other takes its place at once.',
     options: { copies: 2 },
     shows: writesGoOn,
     never: sound,
@@ -76,7 +77,7 @@ export const acknowledgementExperiments: readonly Experiment[] = [
     id: 'SL7-fork',
     design:
       'a write may be acknowledged and shown before an earlier one that waits; standbys show the log’s order',
-    story:
+    description:
       'One transaction waits for its copies, and another that does not is acknowledged and shown at the leader. There a reader sees only the second, at a standby only the first.',
     options: {
       waits: 'even-sessions',

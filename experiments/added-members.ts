@@ -1,8 +1,7 @@
-import type { History } from '../src/index.js';
-import type { Experiment } from '../src/experiment/experiment.js';
+import type { Experiment, History } from 'splitbrain';
+import { apart, membersAre, promoted, repeated, type Script, write } from '../src/api/script.js';
 import { finalStates, replicasAgree } from './final-states.js';
 import { writesDuringFaults } from './writes-during-faults.js';
-import { apart, membersAre, promoted, repeated, type Script, write } from '../src/experiment/script.js';
 
 /** A fourth node is added while a client writes. The first entries are no longer in the leader's log. */
 const addedUnderLoad: Script = {
@@ -46,7 +45,7 @@ export const addedMemberExperiments: readonly Experiment[] = [
     id: 'SU6',
     design:
       'a node is added while others write: a snapshot at an exact position, then the log, then it counts',
-    story:
+    description:
       'Nobody waits for it: it counts when it has caught up, by an entry of the log, which is committed like any other.',
     options: { snapshotEvery: 16, retain: 2, spares: 1 },
     shows: joinsUnderLoad,
@@ -58,7 +57,7 @@ export const addedMemberExperiments: readonly Experiment[] = [
     id: 'SU6-late',
     design:
       'a node is added while others write, with a snapshot that is tied to where the log ends when it is sent',
-    story:
+    description:
       'What was written after the snapshot was taken the new node never gets, and it is a member all the same.',
     options: { snapshotEvery: 16, retain: 2, spares: 1, snapshots: 'late' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
@@ -69,7 +68,7 @@ export const addedMemberExperiments: readonly Experiment[] = [
     ...growing,
     id: 'SU6-counts',
     design: 'a node that catches up counts among the copies of a write before it is a member',
-    story:
+    description:
       'A write is acknowledged when the leader and the new node have it. The members elect another leader without asking that node, and the write is gone.',
     options: { snapshotEvery: 16, retain: 2, spares: 1 },
     bugs: ['learner-counts'],
@@ -87,7 +86,7 @@ export const addedMemberExperiments: readonly Experiment[] = [
         faultDurationMs: 800,
         timeLimitMs: 10_000,
         rate: 60,
-        knobs: { keys: 100 },
+        workloadOptions: { keys: 100 },
       },
     },
   },

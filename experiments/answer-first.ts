@@ -1,5 +1,4 @@
-import type { History, Operation, Value } from '../src/index.js';
-import { type Rule, observationOf } from '../src/experiment/experiment.js';
+import { type History, observationOf, type Operation, type Rule, type Value } from 'splitbrain';
 
 /** In the workload `question-answer` a client reads an answer but not the question that it answers. */
 export const answerFirst: Rule = {
@@ -8,7 +7,7 @@ export const answerFirst: Rule = {
       .filter(isWithoutQuestion)
       .flatMap(({ answered, listened }) => [answered, ...listened]),
   ),
-  chances: (history) => heard(history).length,
+  checked: (history) => heard(history).length,
 };
 
 /** An answer that a client has read, and what the client read of the question, together with it or afterwards. */

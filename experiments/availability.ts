@@ -1,6 +1,5 @@
-import type { History, Operation } from '../src/index.js';
-import { type Experiment, observationOf, type Rule } from '../src/experiment/experiment.js';
-import { down, read, type Script, write } from '../src/experiment/script.js';
+import { type Experiment, type History, observationOf, type Operation, type Rule } from 'splitbrain';
+import { down, read, type Script, write } from '../src/api/script.js';
 
 const three = {
   target: 'leaderless',
@@ -12,14 +11,14 @@ const three = {
 /** Returns the operations of one name that began while nodes were down, and did not succeed only later. */
 const meanwhile = ({ operations, faults }: History, f: string): readonly Operation[] =>
   operations.filter(
-    (one) =>
-      one.f === f &&
+    (operation) =>
+      operation.f === f &&
       faults.some(
         ({ kind, from, to }) =>
           kind === 'kill' &&
-          one.invokedAt > from &&
-          one.invokedAt < to &&
-          (one.type !== 'ok' || one.completedAt < to),
+          operation.invokedAt > from &&
+          operation.invokedAt < to &&
+          (operation.type !== 'ok' || operation.completedAt < to),
       ),
   );
 
@@ -28,7 +27,7 @@ const whileDown = (f: 'read' | 'write', ends: 'succeeds' | 'fails'): Rule => ({
   ...observationOf(`a ${f} ${ends} while a node is down`, (history) =>
     meanwhile(history, f).filter(({ type }) => (type === 'ok') === (ends === 'succeeds')),
   ),
-  chances: (history) => meanwhile(history, f).length,
+  checked: (history) => meanwhile(history, f).length,
 });
 
 /** A node is down for a second, and users at the others go on. */
@@ -57,7 +56,7 @@ export const availabilityExperiments: readonly Experiment[] = [
     ...three,
     id: 'AV1',
     design: 'w=3, r=1: all three replicas must have a write, and one answers a read',
-    story: 'While one is down, reads go on and no write succeeds.',
+    description: 'While one is down, reads go on and no write succeeds.',
     options: { w: 3, r: 1, repair: 'none' },
     shows: whileDown('read', 'succeeds'),
     never: [whileDown('write', 'succeeds'), 'regular-register'],
@@ -68,7 +67,7 @@ export const availabilityExperiments: readonly Experiment[] = [
     ...three,
     id: 'AV2',
     design: 'w=1, r=3, and versions by the clock, so that a write asks nobody',
-    story: 'While one is down, writes go on and no read succeeds.',
+    description: 'While one is down, writes go on and no read succeeds.',
     options: { w: 1, r: 3, order: 'last-write-wins' },
     shows: whileDown('write', 'succeeds'),
     never: [whileDown('read', 'succeeds'), 'integrity'],
@@ -79,7 +78,8 @@ export const availabilityExperiments: readonly Experiment[] = [
     ...three,
     id: 'AV3',
     design: 'w=2, r=2, and each client has a node that asks the replicas for it',
-    story: 'Two replicas are there, which is enough. But who has always asked the third node gets no answer.',
+    description:
+      'Two replicas are there, which is enough. But who has always asked the third node gets no answer.',
     options: { w: 2, r: 2 },
     shows: whileDown('write', 'fails'),
     never: ['linearizability'],
@@ -90,7 +90,7 @@ export const availabilityExperiments: readonly Experiment[] = [
     ...three,
     id: 'AV3-client',
     design: 'the same, and clients ask all replicas themselves',
-    story: 'No client depends on one node. While any two are there, everything goes on.',
+    description: 'No client depends on one node. While any two are there, everything goes on.',
     options: { w: 2, r: 2, coordinator: 'client' },
     never: ['linearizability'],
     script: ownIsDown,

@@ -1,6 +1,6 @@
-import { type Experiment, observationOf } from '../src/experiment/experiment.js';
+import { type Experiment, observationOf } from 'splitbrain';
+import { apart, down, read, type Script, write } from '../src/api/script.js';
 import { writesDuringFaults } from './writes-during-faults.js';
-import { apart, down, read, type Script, write } from '../src/experiment/script.js';
 
 /** A chain of three nodes, `n1` → `n2` → `n3`, which is its order when nothing fails. */
 const chain = {
@@ -39,7 +39,7 @@ export const chainExperiments: readonly Experiment[] = [
     ...chain,
     id: 'CR1',
     design: 'the end of a chain answers reads for as long as it believes to be the end',
-    story:
+    description:
       'The end of the chain is cut off and left out; a client that still reaches it reads what was overwritten elsewhere. Chain replication assumes a master that never takes the living for dead.',
     options: { ...chain.options, tailReads: 'local' },
     shows: { guarantee: 'regular-register', kinds: ['stale-read'] },
@@ -52,7 +52,8 @@ export const chainExperiments: readonly Experiment[] = [
     ...chain,
     id: 'CR2',
     design: 'the end of a chain answers reads while it holds a lease',
-    story: 'Whoever is left out has been silent for longer than its lease, so nobody reads there any more.',
+    description:
+      'Whoever is left out has been silent for longer than its lease, so nobody reads there any more.',
     never: sound,
     script: readAtOldEnd,
     onlyNodes: 'it cuts off the last node of a chain of three',
@@ -62,7 +63,7 @@ export const chainExperiments: readonly Experiment[] = [
     ...chain,
     id: 'CR3',
     design: 'a broken chain is repaired without its middle',
-    story:
+    description:
       'A write waits for all in the chain, until the dead node is left out; when it is back and has caught up it joins at the end.',
     shows: observationOf('a write is acknowledged while a node of the chain is down', (history) =>
       writesDuringFaults(history),

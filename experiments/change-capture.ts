@@ -1,13 +1,13 @@
-import type { Experiment } from '../src/experiment/experiment.js';
+import type { Experiment } from 'splitbrain';
+import { apart, down, type Script, write } from '../src/api/script.js';
 import { finalStates, replicasAgree } from './final-states.js';
-import { apart, down, type Script, write } from '../src/experiment/script.js';
 
 /** Three replicas whose first leader is `n1`, and the consumer `n4`, which rebuilds their data from captured changes. */
 const warehouse = { target: 'single-leader', workload: 'register', nodes: 4 } as const;
 
 /** Several clients write at the same time, each to a row of its own. */
 const manyWriters: Script['clients'] = [1, 2, 3, 4, 5, 6].map((client) =>
-  Array.from({ length: 10 }, (_, at) => write(600 + 100 * at + client, 'n1', `k${client}`, at + 1)),
+  Array.from({ length: 10 }, (_, index) => write(600 + 100 * index + client, 'n1', `k${client}`, index + 1)),
 );
 
 /** The consumer goes down, and then the leader. In the meantime the log is truncated behind a snapshot. */
@@ -38,7 +38,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     ...warehouse,
     id: 'RL3-capture',
     design: 'an external consumer rebuilds the data from a log of rows, with a position of its own',
-    story:
+    description:
       'It goes down, the leader goes down, the log is dropped behind a snapshot; in the end it has what the replicas have.',
     options: { consumers: 1, copies: 2, snapshotEvery: 16, retain: 4 },
     shows: agrees,
@@ -50,7 +50,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     ...warehouse,
     id: 'RL3-capture-lost',
     design: 'the same with asynchronous replication, and the consumer’s position is (term, position)',
-    story:
+    description:
       'The consumer took over a write that the next leader never had. It is told so, and starts again from a snapshot.',
     options: { consumers: 1, copies: 1, votes: 'majority' },
     shows: {
@@ -68,7 +68,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     ...warehouse,
     id: 'RL2-capture',
     design: 'an external consumer of a log that holds pages',
-    story: 'Only the storage engine that wrote them can read them: the consumer has nothing.',
+    description: 'Only the storage engine that wrote them can read them: the consumer has nothing.',
     options: { consumers: 1, copies: 2, logForm: 'pages' },
     shows: {
       what: 'the consumer says that it cannot read the log, and has nothing',
@@ -84,7 +84,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     id: 'RL4',
     design:
       'triggers number changes in a table, and a process asks for numbers greater than the last it has seen',
-    story:
+    description:
       'A transaction takes a number and commits only after one with a greater number, which the process has seen by then. It never asks for the smaller one again.',
     options: { consumers: 1, copies: 2, capture: 'id-order', transactionMs: 150 },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
@@ -96,7 +96,8 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     ...warehouse,
     id: 'RL4-part',
     design: 'triggers note changes in a table, and a process takes those of one table only',
-    story: 'Replication inside the store copies everything. Outside it the process chooses what it needs.',
+    description:
+      'Replication inside the store copies everything. Outside it the process chooses what it needs.',
     options: { consumers: 1, copies: 2, capture: 'commit-order', consumerKeys: 'k4' },
     shows: {
       what: 'the consumer holds k4 as the replicas do, and nothing else',
@@ -115,7 +116,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     id: 'RL4-commit-order',
     design:
       'triggers note changes in a table, and a process asks for what committed after the last it has seen',
-    story: 'Whatever numbers the transactions took, nothing commits behind where the process is.',
+    description: 'Whatever numbers the transactions took, nothing commits behind where the process is.',
     options: { consumers: 1, copies: 2, capture: 'commit-order', transactionMs: 150 },
     shows: agrees,
     never: sound,

@@ -1,5 +1,5 @@
-import type { Experiment, Rule } from '../src/experiment/experiment.js';
-import { act, apart, read, type Script } from '../src/experiment/script.js';
+import type { Experiment, Rule } from 'splitbrain';
+import { act, apart, read, type Script } from '../src/api/script.js';
 
 const three = { target: 'single-leader', nodes: 3 } as const;
 
@@ -34,10 +34,10 @@ const appends: Script = {
 const countedTwice: Rule = {
   what: 'a counter holds more than anybody added',
   isSeen: (_history, { verdict }) =>
-    verdict.judgements.some(({ anomalies }) => anomalies.some(({ kind }) => kind === 'surplus-increment')),
-  judged: ['counter-total'],
-  chances: (_history, { verdict }) =>
-    verdict.judgements.find(({ guarantee }) => guarantee === 'counter-total')?.evidence.chances ?? 0,
+    verdict.results.some(({ anomalies }) => anomalies.some(({ kind }) => kind === 'surplus-increment')),
+  guarantees: ['counter-total'],
+  checked: (_history, { verdict }) =>
+    verdict.results.find(({ guarantee }) => guarantee === 'counter-total')?.evidence.checked ?? 0,
 };
 
 /** Variants of SL1 on counters, sets and logs instead of registers, and of its remedy SL9d. */
@@ -47,7 +47,7 @@ export const counterAndLogExperiments: readonly Experiment[] = [
     id: 'SL1-counter',
     workload: 'counter',
     design: 'a counter under asynchronous replication with failover',
-    story:
+    description:
       'The leader counts increments that no follower has yet, and is cut off. Who is promoted goes on from a smaller number, and nobody can tell afterwards which increments are missing.',
     options: asynchronous,
     shows: { guarantee: 'counter-total', kinds: ['lost-increment'] },
@@ -60,7 +60,7 @@ export const counterAndLogExperiments: readonly Experiment[] = [
     id: 'SL1-log',
     workload: 'append-log',
     design: 'a list that is appended to, under asynchronous replication with failover',
-    story:
+    description:
       'What only the old leader has appended is gone, and where it stood the new leader has put something else: the list has two histories.',
     options: { ...asynchronous, leaderReads: 'local' },
     shows: { guarantee: 'log-prefix', kinds: ['diverged-log'] },
@@ -73,7 +73,7 @@ export const counterAndLogExperiments: readonly Experiment[] = [
     id: 'SL1-elements',
     workload: 'append-log',
     design: 'the same list, read only where it is sure who leads',
-    story: 'An element was acknowledged, and no read ever shows it.',
+    description: 'An element was acknowledged, and no read ever shows it.',
     options: asynchronous,
     shows: { guarantee: 'set-full', kinds: ['lost-element'] },
     never: [],
@@ -85,7 +85,7 @@ export const counterAndLogExperiments: readonly Experiment[] = [
     id: 'SL9d-counter',
     workload: 'counter',
     design: 'a counter where terms fence old leaders, and an increment needs a quorum',
-    story:
+    description:
       'The old leader, cut off, acknowledges no increment. Those that time out are counted once, or never.',
     options: {},
     never: ['linearizability', 'counter-bounds', 'counter-total'],
@@ -97,7 +97,7 @@ export const counterAndLogExperiments: readonly Experiment[] = [
     id: 'SL9d-log',
     workload: 'append-log',
     design: 'a list where terms fence old leaders, and an element needs a quorum',
-    story: 'The old leader, cut off, acknowledges nothing, and lets nobody see what has no quorum.',
+    description: 'The old leader, cut off, acknowledges nothing, and lets nobody see what has no quorum.',
     options: {},
     never: ['linearizability', 'set-full', 'set-recency', 'log-prefix'],
     script: appends,

@@ -1,35 +1,26 @@
-import type { History, Operation } from '../src/index.js';
-import { type Experiment, observationOf, type Rule } from '../src/experiment/experiment.js';
-import {
-  act,
-  apart,
-  read,
-  repeated,
-  type Script,
-  type ScriptedFault,
-  write,
-} from '../src/experiment/script.js';
+import { type Experiment, type History, observationOf, type Operation, type Rule } from 'splitbrain';
+import { act, apart, read, repeated, type Script, type ScriptedFault, write } from '../src/api/script.js';
 import { writesDuringFaults } from './writes-during-faults.js';
 
 /** Two data centres, in Frankfurt and in Virginia: a message takes 46 ms from one to the other. */
-const twoCentres = { nodes: 4, places: { eu: 2, us: 2 } } as const;
+const twoCenters = { nodes: 4, regions: { eu: 2, us: 2 } } as const;
 
 /** In each of them a leader with a follower. */
-const leaderInEach = { ...twoCentres, target: 'multi-leader', options: { followers: 1 } } as const;
+const leaderInEach = { ...twoCenters, target: 'multi-leader', options: { followers: 1 } } as const;
 
-const oneLeader = { ...twoCentres, target: 'single-leader' } as const;
+const oneLeader = { ...twoCenters, target: 'single-leader' } as const;
 
 /** Returns the rule that fewer than a quarter of the acknowledged operations of one name take longer than `ms`. */
 function areSlow(f: string, ms: number): Rule {
   const answered = ({ operations }: History): readonly Operation[] =>
-    operations.filter((one) => one.f === f && one.type === 'ok' && !one.final);
+    operations.filter((operation) => operation.f === f && operation.type === 'ok' && !operation.final);
   return {
     ...observationOf(`a quarter of all ${f}s take longer than ${ms} ms`, (history) => {
       const all = answered(history);
       const slow = all.filter(({ invokedAt, completedAt }) => completedAt - invokedAt > ms * 1e6);
       return 4 * slow.length >= all.length ? slow : [];
     }),
-    chances: (history) => answered(history).length,
+    checked: (history) => answered(history).length,
   };
 }
 
@@ -122,18 +113,18 @@ const crowd = {
   capacity: 400,
   rate: 900,
   concurrency: 30,
-  knobs: { reads: 0.98 },
+  workloadOptions: { reads: 0.98 },
   operationTimeoutMs: 5_000,
 } as const;
 
 /** Experiments DC: data centres, devices that are offline, and why there are copies at all. */
-export const dataCentreExperiments: readonly Experiment[] = [
+export const dataCenterExperiments: readonly Experiment[] = [
   {
     ...oneLeader,
     id: 'DC1',
     workload: 'register',
     design: 'one leader for users on two continents',
-    story: 'Whoever is far from the leader waits for the ocean with every write.',
+    description: 'Whoever is far from the leader waits for the ocean with every write.',
     options: { copies: 1, votes: 'majority' },
     shows: areSlow('write', 80),
     never: ['convergence', 'integrity'],
@@ -146,7 +137,7 @@ export const dataCentreExperiments: readonly Experiment[] = [
     id: 'DC1-near',
     workload: 'register',
     design: 'a leader in each data centre, which sends its writes to the other one later',
-    story: 'Everybody writes and reads nearby.',
+    description: 'Everybody writes and reads nearby.',
     never: [areSlow('write', 40), 'convergence', 'integrity'],
     script: writesInBoth,
     onlySimulated: distant,
@@ -157,7 +148,7 @@ export const dataCentreExperiments: readonly Experiment[] = [
     id: 'DC2',
     workload: 'register',
     design: 'the same, and a whole data centre is down',
-    story: 'The other one goes on as if nothing had happened, and tells it later what it has missed.',
+    description: 'The other one goes on as if nothing had happened, and tells it later what it has missed.',
     shows: writesMeanwhile,
     never: ['convergence', 'integrity'],
     script: {
@@ -172,7 +163,7 @@ export const dataCentreExperiments: readonly Experiment[] = [
     id: 'ML18',
     workload: 'register',
     design: 'the same, and the network between the data centres fails',
-    story:
+    description:
       'Each goes on, with old data of the other. Afterwards both have written x, and only one of the writes is left.',
     shows: { guarantee: 'regular-register', kinds: ['stale-read'] },
     never: ['convergence', 'integrity'],
@@ -180,12 +171,12 @@ export const dataCentreExperiments: readonly Experiment[] = [
     campaign: { seeds: 20, settings: { faults: ['outage'] } },
   },
   {
-    ...twoCentres,
+    ...twoCenters,
     target: 'multi-leader',
     id: 'ML18-home',
     workload: 'devices',
     design: 'each record has a home data centre, where all devices of its user write and read',
-    story: 'What one device has written, the other one finds: both were sent to the same place.',
+    description: 'What one device has written, the other one finds: both were sent to the same place.',
     options: { followers: 1, writes: 'home', reads: 'home' },
     never: ['user-read-your-writes', 'convergence', 'integrity'],
     script: {
@@ -201,11 +192,11 @@ export const dataCentreExperiments: readonly Experiment[] = [
   {
     target: 'single-leader',
     nodes: 4,
-    places: { eu: 1, us: 1, japan: 1, australia: 1 },
+    regions: { eu: 1, us: 1, japan: 1, australia: 1 },
     id: 'DC3',
     workload: 'register',
     design: 'a leader waits for followers on all continents',
-    story: 'Each write takes as long as the way to the farthest follower and back.',
+    description: 'Each write takes as long as the way to the farthest follower and back.',
     options: { copies: 4 },
     shows: areSlow('write', 150),
     never: ['convergence', 'integrity'],
@@ -223,7 +214,7 @@ export const dataCentreExperiments: readonly Experiment[] = [
     id: 'OFF1',
     workload: 'cart',
     design: 'a calendar on a phone and a laptop, each of which is a leader',
-    story:
+    description:
       'The phone is offline for two days. Both take new entries all the time, each without those of the other; when they meet again, both have all.',
     options: { retryMs: 60_000 },
     shows: { guarantee: 'set-recency', kinds: ['stale-element'] },
@@ -239,7 +230,7 @@ export const dataCentreExperiments: readonly Experiment[] = [
     id: 'RS1',
     workload: 'register',
     design: 'all reads go to the leader, and there are more than it can answer',
-    story: 'Each node processes 400 messages per second. More readers only make the queue longer.',
+    description: 'Each node processes 400 messages per second. More readers only make the queue longer.',
     options: {},
     shows: {
       what: `clients want more than ${WANTED} operations per second, and get fewer`,
@@ -255,7 +246,7 @@ export const dataCentreExperiments: readonly Experiment[] = [
     id: 'RS1-followers',
     workload: 'register',
     design: 'the same number of reads, spread over the leader and two followers',
-    story: 'Three nodes answer three times as many. What they answer may be a little old.',
+    description: 'Three nodes answer three times as many. What they answer may be a little old.',
     options: { reads: 'any' },
     shows: {
       what: `they get more than ${WANTED} operations per second`,

@@ -1,13 +1,14 @@
-import type { History, Operation } from '../src/index.js';
 import {
   type Experiment,
-  type Rule,
+  type History,
   type Observation,
   observationOf,
+  type Operation,
+  type Rule,
   type Traces,
-} from '../src/experiment/experiment.js';
+} from 'splitbrain';
+import { apart, read, type Script, write } from '../src/api/script.js';
 import { lostWrites } from './lost-writes.js';
-import { apart, read, type Script, write } from '../src/experiment/script.js';
 
 /** A cluster of three nodes. `n1` always becomes the first leader when nothing fails. */
 const three = { target: 'single-leader', workload: 'register', nodes: 3 } as const;
@@ -17,7 +18,7 @@ const writesAtOldLeader: Script = {
   clients: [
     [
       write(600, 'n1', 'x', 1),
-      ...[1_100, 1_400, 2_200, 3_000].map((atMs, at) => write(atMs, 'n1', 'x', at + 2)),
+      ...[1_100, 1_400, 2_200, 3_000].map((atMs, index) => write(atMs, 'n1', 'x', index + 2)),
     ],
     [read(4_500, 'n2', 'x')],
   ],
@@ -44,9 +45,9 @@ function isLostLongAfter(ms: number): Rule {
       (history, traces) =>
         lostWrites(history, traces).filter(({ completedAt }) => isLongAfter(completedAt, history)),
     ),
-    judged: ['durability'],
+    guarantees: ['durability'],
     // Writes at a leader that was cut off for this long: without self-demotion it could have acknowledged them.
-    chances: (history) =>
+    checked: (history) =>
       history.operations.filter(
         ({ f, invokedAt }: Operation) =>
           f === 'write' &&
@@ -68,8 +69,8 @@ const flapping: Observation = {
 /** Nothing fails, but messages take up to 330 ms. */
 const slowMessages: Script = {
   clients: Array.from({ length: 4 }, (_, client) =>
-    Array.from({ length: 40 }, (__, at) =>
-      write(500 + at * 100 + client * 25, `n${(client % 3) + 1}`, `k${client}-${at}`, at),
+    Array.from({ length: 40 }, (__, index) =>
+      write(500 + index * 100 + client * 25, `n${(client % 3) + 1}`, `k${client}-${index}`, index),
     ),
   ),
   faults: [],
@@ -85,7 +86,7 @@ const cutsOnly = {
   faultDurationMs: 3_000,
   timeLimitMs: 8_000,
   rate: 60,
-  knobs: { keys: 60 },
+  workloadOptions: { keys: 60 },
 };
 
 /**
@@ -97,7 +98,7 @@ export const failureDetectionExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL9b-late',
     design: 'terms fence old leaders, replication is asynchronous, and a leader never gives up by itself',
-    story: 'As long as the old leader is cut off it acknowledges what will be lost: there is no bound.',
+    description: 'As long as the old leader is cut off it acknowledges what will be lost: there is no bound.',
     options: { ...asynchronous, demoteMs: 0, electionTimeoutMs: 1_000 },
     shows: isLostLongAfter(1_200),
     never: ['convergence', 'integrity'],
@@ -109,7 +110,7 @@ export const failureDetectionExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL9c',
     design: 'the same, but a leader steps down when no follower has answered for 600 ms',
-    story:
+    description:
       'What it acknowledges in that time is lost; then it refuses, so the loss ends with the window and the heartbeat at which it notices.',
     options: { ...asynchronous, demoteMs: 600, electionTimeoutMs: 1_000 },
     shows: { guarantee: 'durability', kinds: ['lost-write'] },
@@ -122,7 +123,7 @@ export const failureDetectionExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL13-safe',
     design: 'the election timeout is shorter than messages may take, and a write needs a quorum',
-    story:
+    description:
       'Leaders are deposed without need, again and again, which the nodes’ logs say; but nothing is lost.',
     options: { electionTimeoutMs: 60, leaseMs: 60, preVote: false },
     shows: flapping,

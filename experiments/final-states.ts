@@ -1,4 +1,4 @@
-import type { History } from '../src/index.js';
+import type { History } from 'splitbrain';
 
 /** Returns the final state of each replica: its values by key, without versions. Keys without a value are absent. */
 export function finalStates({ operations }: History): readonly Readonly<Record<string, unknown>>[] {

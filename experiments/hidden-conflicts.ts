@@ -1,5 +1,5 @@
-import type { Experiment, Rule } from '../src/experiment/experiment.js';
-import { act, apart, down, read, type Script } from '../src/experiment/script.js';
+import type { Experiment, Rule } from 'splitbrain';
+import { act, apart, down, read, type Script } from '../src/api/script.js';
 import { finalStates } from './final-states.js';
 import { leaders } from './write-conflicts.js';
 
@@ -35,7 +35,7 @@ const countedOften: Rule = {
         return key.endsWith('/count') && Number(count) > Object.keys(rows ?? {}).length;
       }),
     ),
-  chances: (history) =>
+  checked: (history) =>
     finalStates(history).filter((state) => Object.keys(state).some((key) => key.endsWith('/count'))).length,
 };
 
@@ -48,7 +48,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML4',
     workload: 'bookings',
     design: 'each leader refuses bookings that overlap one that it knows',
-    story:
+    description:
       'No field of any record is written twice, so nothing looks like a conflict. But two users have the room at ten.',
     options: {},
     shows: doubleBooking,
@@ -61,7 +61,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML4-name',
     workload: 'bookings',
     design: 'user names must be unique, and each leader looks only at those that it knows',
-    story: 'Two users sign up with the same name at two leaders, and both are told that it is theirs.',
+    description: 'Two users sign up with the same name at two leaders, and both are told that it is theirs.',
     options: {},
     shows: doubleBooking,
     never: ['convergence'],
@@ -77,7 +77,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML4-home',
     workload: 'bookings',
     design: 'all bookings of a room go to the same leader, its home',
-    story: 'The home knows them all, and refuses the second.',
+    description: 'The home knows them all, and refuses the second.',
     options: { writes: 'home' },
     never: ['no-double-booking', 'convergence'],
     script: {
@@ -91,7 +91,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML4-moved',
     workload: 'bookings',
     design: 'the same, and another leader takes the bookings while the home is down',
-    story:
+    description:
       'The home has a booking that nobody else has heard of when it fails. The next leader takes another one for the same time.',
     options: { writes: 'home-or-next' },
     shows: doubleBooking,
@@ -113,7 +113,8 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML5',
     workload: 'auto-increment',
     design: 'new rows get the next id after all that the leader knows',
-    story: 'Two users sign up at two leaders, and get the same id. One of them is shown the other’s page.',
+    description:
+      'Two users sign up at two leaders, and get the same id. One of them is shown the other’s page.',
     options: { ids: 'next' },
     shows: { guarantee: 'own-row', kinds: ['foreign-row'] },
     never: ['convergence'],
@@ -125,7 +126,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML5-steps',
     workload: 'auto-increment',
     design: 'each leader has ids of its own: 1, 4, 7 and 2, 5, 8 and 3, 6, 9',
-    story: 'No id can be given out twice (offset and increment of MySQL).',
+    description: 'No id can be given out twice (offset and increment of MySQL).',
     options: {},
     never: ['unique-ids', 'own-row', 'convergence'],
     script: twoUsers,
@@ -136,7 +137,8 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML5-trigger',
     workload: 'auto-increment',
     design: 'a trigger counts the rows of a table, at each leader that a row reaches',
-    story: 'One row arrives at three leaders, each counts it, and each tells the others: the count is three.',
+    description:
+      'One row arrives at three leaders, each counts it, and each tells the others: the count is three.',
     options: { triggers: 'everywhere' },
     shows: { ...countedOften, what: 'a trigger has counted more rows than there are' },
     never: ['convergence'],
@@ -148,7 +150,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     id: 'ML5-trigger-once',
     workload: 'auto-increment',
     design: 'the trigger runs only at the leader that took the row',
-    story: 'What it has written travels like any other write.',
+    description: 'What it has written travels like any other write.',
     options: { triggers: 'origin' },
     never: [countedOften, 'convergence'],
     script: twoUsers,

@@ -1,5 +1,5 @@
-import type { Experiment } from '../src/experiment/experiment.js';
-import { apart, membersAre, read, type Script, write } from '../src/experiment/script.js';
+import type { Experiment } from 'splitbrain';
+import { apart, membersAre, read, type Script, write } from '../src/api/script.js';
 
 /** Three members and a spare node; reads and writes need two nodes. */
 const four = {
@@ -56,7 +56,7 @@ export const leaderlessExperiments: readonly Experiment[] = [
     ...four,
     id: 'LL14',
     design: 'a fourth node is added to three, and quorums stay at two',
-    story:
+    description:
       'Two of three always met two of three. Of four, two can have the write, and the other two answer: the new node and the one that had missed it.',
     options: { ...pairs, join: 'at-once' },
     shows: stale,
@@ -68,7 +68,7 @@ export const leaderlessExperiments: readonly Experiment[] = [
     ...four,
     id: 'LL14-sized',
     design: 'quorums are chosen for the four that there may be: w=3, r=2',
-    story: 'Any two of four meet any three of them, whoever knows already that there are four.',
+    description: 'Any two of four meet any three of them, whoever knows already that there are four.',
     options: { ...pairs, w: 3, join: 'at-once' },
     never: ['regular-register', 'durability', 'integrity'],
     script: addedAndWritten,
@@ -78,7 +78,7 @@ export const leaderlessExperiments: readonly Experiment[] = [
     ...four,
     id: 'LL14-replaced',
     design: 'a fourth node takes the place of one of three, and first copies what two of the others hold',
-    story:
+    description:
       'There are never more than three members. What two of them had, one has when the first is gone, and two when the new one has copied it: whoever asks two finds it.',
     options: pairs,
     never: ['regular-register', 'durability', 'integrity'],
@@ -89,7 +89,7 @@ export const leaderlessExperiments: readonly Experiment[] = [
     ...four,
     id: 'LL14-uncopied',
     design: 'a fourth node takes the place of one of three, and answers at once',
-    story:
+    description:
       'It knows nothing of what was written before it came, and with one more that has missed it is a quorum.',
     options: pairs,
     bugs: ['join-without-copying'],

@@ -1,11 +1,11 @@
-import { type Experiment, observationOf } from '../src/experiment/experiment.js';
-import { read, type Script, write } from '../src/experiment/script.js';
+import { type Experiment, observationOf } from 'splitbrain';
+import { read, type Script, write } from '../src/api/script.js';
 
 /** Three nodes in Frankfurt and three in Virginia, and every key on all of them. */
-const twoCentres = {
+const twoCenters = {
   target: 'leaderless',
   nodes: 6,
-  places: { eu: 3, us: 3 },
+  regions: { eu: 3, us: 3 },
   onlyNodes: 'its quorums are chosen for two places with three nodes each',
 } as const;
 
@@ -54,11 +54,11 @@ const outages = { seeds: 50, settings: { faults: ['outage'] } } as const;
 /** Experiments LL34 and LL35: quorums in several data centres. */
 export const localQuorumExperiments: readonly Experiment[] = [
   {
-    ...twoCentres,
+    ...twoCenters,
     id: 'LL34',
     workload: 'session',
     design: 'two replicas in the data centre of the client suffice, and the others get writes later',
-    story:
+    description:
       'Both data centres go on while they are cut off from each other, and each reads old data of the other.',
     options: { quorums: 'local', w: 2, r: 2 },
     shows: { guarantee: 'regular-register', kinds: ['stale-read'] },
@@ -67,11 +67,11 @@ export const localQuorumExperiments: readonly Experiment[] = [
     campaign: outages,
   },
   {
-    ...twoCentres,
+    ...twoCenters,
     id: 'LL34-moved',
     workload: 'session',
     design: 'the same, and a user moves to the other data centre',
-    story: 'The own write has not come along.',
+    description: 'The own write has not come along.',
     options: { quorums: 'local', w: 2, r: 2 },
     shows: { guarantee: 'read-your-writes', kinds: ['read-your-writes-violation'] },
     never: ['integrity'],
@@ -79,11 +79,11 @@ export const localQuorumExperiments: readonly Experiment[] = [
     campaign: outages,
   },
   {
-    ...twoCentres,
+    ...twoCenters,
     id: 'LL35',
     workload: 'session',
     design: 'a write waits for two replicas in each data centre, and a read for two nearby',
-    story:
+    description:
       'What was acknowledged is read everywhere, and quickly. But where one data centre is cut off, nobody writes.',
     options: { quorums: 'each', w: 2, r: 2 },
     shows: refusedMeanwhile,
@@ -92,11 +92,11 @@ export const localQuorumExperiments: readonly Experiment[] = [
     campaign: outages,
   },
   {
-    ...twoCentres,
+    ...twoCenters,
     id: 'LL35-all',
     workload: 'session',
     design: 'four of all six must have a write, and three must answer a read',
-    story: 'No data centre can do without the other one, and everybody waits for the ocean.',
+    description: 'No data centre can do without the other one, and everybody waits for the ocean.',
     options: { w: 4, r: 3 },
     shows: refusedMeanwhile,
     never: ['linearizability', 'integrity'],

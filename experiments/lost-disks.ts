@@ -1,5 +1,5 @@
-import type { Experiment } from '../src/experiment/experiment.js';
-import { apart, down, read, type Script, write } from '../src/experiment/script.js';
+import type { Experiment } from 'splitbrain';
+import { apart, down, read, type Script, write } from '../src/api/script.js';
 
 /** A cluster of three nodes. `n1` always becomes the first leader when nothing fails. */
 const three = { target: 'single-leader', workload: 'register', nodes: 3 } as const;
@@ -23,7 +23,7 @@ export const lostDiskExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL6-wiped',
     design: `${quorum}, and one of the two comes back empty`,
-    story:
+    description:
       'It has forgotten the write and helps to elect the third, which never had it: what a quorum acknowledged is lost.',
     options: {},
     shows: lost,
@@ -36,7 +36,7 @@ export const lostDiskExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL6-restored',
     design: `${quorum}, and one of the two comes back from an old copy of its disk`,
-    story: 'It votes for a node without the write, as if it had never confirmed it.',
+    description: 'It votes for a node without the write, as if it had never confirmed it.',
     options: {},
     shows: lost,
     never: ['integrity'],
@@ -48,7 +48,8 @@ export const lostDiskExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL6-lying',
     design: `${quorum}, as far as these say, but one of them lies`,
-    story: 'The power of that node fails. What its disk had said to be synced is gone, and so is the write.',
+    description:
+      'The power of that node fails. What its disk had said to be synced is gone, and so is the write.',
     options: {},
     shows: lost,
     never: ['integrity'],
@@ -60,7 +61,7 @@ export const lostDiskExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL6-honest',
     design: `${quorum}, and disks keep what they say they have`,
-    story:
+    description:
       'The power of one of the two fails as well. It comes back with the write, and lets nobody lead without it.',
     options: {},
     never: ['durability', 'linearizability', 'convergence', 'integrity'],

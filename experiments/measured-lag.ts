@@ -1,6 +1,6 @@
-import type { Experiment } from '../src/experiment/experiment.js';
+import type { Experiment } from 'splitbrain';
+import { read, readAll, type Script, skewed, write } from '../src/api/script.js';
 import { follower, lagging } from './replication-lag.js';
-import { read, readAll, type Script, skewed, write } from '../src/experiment/script.js';
 
 /** A follower is cut off before a write, and a client reads there much later. */
 const cutOff: Script = {
@@ -21,7 +21,7 @@ export const measuredLagExperiments: readonly Experiment[] = [
     id: 'LA9',
     design:
       'replicas that lag more than 300 ms are not read; their lag is that of what they show behind what they received',
-    story: 'A replica that is cut off receives nothing, so it says 0, and is read long after.',
+    description: 'A replica that is cut off receives nothing, so it says 0, and is read long after.',
     options: { reads: 'fresh', lag: 'received', maxLagMs: 300 },
     shows: tooStale,
     maxStaleMs: 350,
@@ -33,7 +33,7 @@ export const measuredLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA9-heartbeat',
     design: 'their lag is the time on their own clock since the leader stamped what they show',
-    story:
+    description:
       'The stamps grow old, and the client goes to another replica. No clock is wrong by more than 25 ms, and no read is older than 300 ms and the two clocks’ errors.',
     options: { reads: 'fresh', lag: 'heartbeats', maxLagMs: 300 },
     maxStaleMs: 350,
@@ -48,7 +48,7 @@ export const measuredLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA9-clock',
     design: 'their lag is the time on their own clock since the leader stamped what they show',
-    story: 'The follower’s clock is behind by 5 s, so the stamps look as if they were new.',
+    description: 'The follower’s clock is behind by 5 s, so the stamps look as if they were new.',
     options: { reads: 'fresh', lag: 'heartbeats', maxLagMs: 300 },
     shows: tooStale,
     maxStaleMs: 350,
@@ -61,7 +61,7 @@ export const measuredLagExperiments: readonly Experiment[] = [
     id: 'LA9-echo',
     design:
       'their lag is the time since they said the time of their own clock that the leader sends back once it knows that it still leads',
-    story: 'Only one clock is asked, and none is compared with another: no read is older than 300 ms.',
+    description: 'Only one clock is asked, and none is compared with another: no read is older than 300 ms.',
     options: { reads: 'fresh', lag: 'echoes', maxLagMs: 300 },
     maxStaleMs: 300,
     never: ['bounded-staleness', 'durability', 'consistent-prefix', 'convergence', 'integrity'],

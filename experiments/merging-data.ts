@@ -1,5 +1,5 @@
-import { type Experiment, observationOf } from '../src/experiment/experiment.js';
-import { act, apart, read, type Script } from '../src/experiment/script.js';
+import { type Experiment, observationOf } from 'splitbrain';
+import { act, apart, read, type Script } from '../src/api/script.js';
 import { leaders } from './write-conflicts.js';
 
 /** One user takes an item out of a cart while another one puts something in, at another leader. */
@@ -79,7 +79,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML10',
     workload: 'cart',
     design: 'concurrent carts are merged to one with everything that is in either',
-    story:
+    description:
       'Milk was taken out of one cart and is still in the other. Merged, it is back: so did Amazon’s shopping cart behave.',
     options: { sets: 'union' },
     shows: backInCart,
@@ -92,7 +92,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML10-observed',
     workload: 'cart',
     design: 'a removal takes out the item as its leader knew it, and other changes stay',
-    story:
+    description:
       'The set of the observed-remove kind: what was taken out stays away, and what was put in meanwhile is there.',
     options: {},
     never: ['set-total', 'convergence'],
@@ -104,7 +104,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML10-forgotten',
     workload: 'cart',
     design: 'removals are kept as tombstones, for half a second',
-    story:
+    description:
       'A leader that was cut off for longer brings what was removed meanwhile, and nobody remembers that it was.',
     options: { sets: 'last-write-wins', tombstoneMs: 500, delivery: 'arrival' },
     shows: backInCart,
@@ -128,7 +128,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML12',
     workload: 'counter',
     design: 'leaders send each other their whole state, and join it with their own',
-    story:
+    description:
       'Messages get lost, come twice and overtake each other. Joining does not care, so nothing is lost and nothing counts twice.',
     options: { exchange: 'states' },
     never: ['counter-total', 'convergence'],
@@ -140,7 +140,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML12-cart',
     workload: 'cart',
     design: 'the same for a cart with removals',
-    story:
+    description:
       'A state says what its leader has seen, so who lacks an item there knows whether it was removed or never known.',
     options: { exchange: 'states' },
     never: ['set-total', 'convergence'],
@@ -152,7 +152,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML13',
     workload: 'counter',
     design: 'leaders send each other additions, which count whenever they arrive',
-    story: 'The network is slow, a leader hears no answer and sends again: one addition counts twice.',
+    description: 'The network is slow, a leader hears no answer and sends again: one addition counts twice.',
     options: { counters: 'additions', tags: 'off' },
     shows: { guarantee: 'counter-total', kinds: ['surplus-increment'] },
     never: [],
@@ -164,7 +164,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML13-once',
     workload: 'counter',
     design: 'the same, and each leader remembers which writes it has had',
-    story: 'What arrives twice counts once.',
+    description: 'What arrives twice counts once.',
     options: { counters: 'additions' },
     never: ['counter-total', 'convergence'],
     script: { ...counting, network: slowNetwork },
@@ -175,7 +175,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML13-order',
     workload: 'cart',
     design: 'leaders send each other adds and removals, which are applied as they arrive',
-    story: 'A removal overtakes the add, and finds nothing to remove. Then the item arrives, for ever.',
+    description: 'A removal overtakes the add, and finds nothing to remove. Then the item arrives, for ever.',
     options: { delivery: 'arrival' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
     never: [],
@@ -187,7 +187,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML14',
     workload: 'text',
     design: 'each letter gets a position between its neighbours (Logoot)',
-    story:
+    description:
       'Two users type at the same place. All leaders show the same text, and the two words are mixed in it.',
     options: { texts: 'logoot' },
     shows: { guarantee: 'intention-preservation', kinds: ['broken-word'] },
@@ -200,7 +200,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML14-fugue',
     workload: 'text',
     design: 'each letter hangs on the one before which it was typed (Fugue)',
-    story: 'The words stand one after the other, in the same order everywhere.',
+    description: 'The words stand one after the other, in the same order everywhere.',
     options: {},
     never: ['intention-preservation', 'convergence'],
     script: typing,
@@ -211,7 +211,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ED-lock',
     workload: 'text',
     design: 'a document is locked while somebody edits it',
-    story:
+    description:
       'All leaders must agree that nobody else is writing. Whoever types at the same moment is refused, and while one leader cannot be asked nobody can type.',
     options: { writes: 'agreed' },
     shows: observationOf(
@@ -238,7 +238,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML15',
     workload: 'text',
     design: 'edits name positions, and a server puts them in one order (operational transformation)',
-    story:
+    description:
       'Everybody sees their own edits at once. Each node moves the positions of what comes later in the server’s order, and all get the same text.',
     options: {},
     never: ['intention-preservation', 'convergence'],
@@ -250,7 +250,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     id: 'ML16',
     workload: 'text',
     design: 'edits name positions, and each leader moves them by itself, as they arrive',
-    story:
+    description:
       'One types after the letter a, one erases it, and one types before it. Without a server’s order two leaders end with another text: no way to move positions helps in all cases.',
     options: { texts: 'transformed' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },

@@ -1,6 +1,6 @@
-import type { Experiment } from '../src/experiment/experiment.js';
+import type { Experiment } from 'splitbrain';
+import { apart, read, readAll, type Script, skewed, write } from '../src/api/script.js';
 import { asynchronous, cutOff, durability, three } from './single-leader.js';
-import { apart, read, readAll, type Script, skewed, write } from '../src/experiment/script.js';
 
 /** Two leaders write x: the one that is cut off, and the one that was elected without it. */
 const bothWrite: Script = {
@@ -28,7 +28,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL9a',
     design: 'no fencing: whoever takes itself for the leader leads',
-    story:
+    description:
       'Split brain: two leaders acknowledge writes at the same time, and neither ever follows the other.',
     options: { ...asynchronous, votes: 'alone', fencing: 'none', demoteMs: 0, leaderReads: 'local' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
@@ -40,7 +40,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL9b',
     design: 'terms fence old leaders, and replication is asynchronous',
-    story:
+    description:
       'The old leader needs no follower to acknowledge, so its writes are lost; but all replicas agree in the end.',
     options: { ...asynchronous, demoteMs: 0 },
     shows: durability,
@@ -53,7 +53,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     workload: 'session',
     id: 'SL9d',
     design: 'terms fence old leaders, and a write needs a quorum',
-    story: 'The old leader, cut off, acknowledges nothing: its writes time out, of unknown outcome.',
+    description: 'The old leader, cut off, acknowledges nothing: its writes time out, of unknown outcome.',
     options: {},
     never: ['durability', 'linearizability', 'convergence', 'consistent-prefix', 'integrity'],
     script: readTogether(cutOff),
@@ -63,7 +63,8 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL10a',
     design: 'fencing protects writes only, and a leader answers reads alone',
-    story: 'The old leader does not know that another was elected, and answers a read with an old value.',
+    description:
+      'The old leader does not know that another was elected, and answers a read with an old value.',
     options: { leaderReads: 'local', demoteMs: 0 },
     shows: { guarantee: 'regular-register', kinds: ['stale-read'] },
     never: ['durability', 'convergence', 'integrity'],
@@ -74,7 +75,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL10b',
     design: 'a leader answers reads while it holds a lease by a sound clock',
-    story: 'The old leader’s lease has run out before another can be elected.',
+    description: 'The old leader’s lease has run out before another can be elected.',
     options: { leaderReads: 'lease' },
     never: ['linearizability', 'durability', 'convergence', 'integrity'],
     script: readAtOldLeader,
@@ -84,7 +85,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL10c',
     design: 'a leader answers reads while it holds a lease by its wall clock',
-    story: 'The old leader’s clock jumps back, so its lease seems to hold although another leads.',
+    description: 'The old leader’s clock jumps back, so its lease seems to hold although another leads.',
     options: { leaderReads: 'lease', leaseClock: 'wall', demoteMs: 0 },
     shows: { guarantee: 'regular-register', kinds: ['stale-read'] },
     never: ['durability', 'convergence', 'integrity'],
@@ -98,7 +99,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL10c-monotonic',
     design: 'a leader answers reads while it holds a lease by a clock that nobody sets',
-    story: 'Its wall clock jumps as far, and the lease is over when it is over.',
+    description: 'Its wall clock jumps as far, and the lease is over when it is over.',
     options: { leaderReads: 'lease', demoteMs: 0 },
     never: ['linearizability', 'durability', 'convergence', 'integrity'],
     script: {
@@ -111,7 +112,8 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL14a',
     design: 'an old leader rejoins and keeps the effects of its tail',
-    story: 'It takes the new leader’s log, but not back what only it had done: its data differs for ever.',
+    description:
+      'It takes the new leader’s log, but not back what only it had done: its data differs for ever.',
     options: { ...asynchronous, rejoin: 'keep', leaderShows: 'appended', leaderReads: 'local' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
     never: ['integrity'],
@@ -129,7 +131,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL14b',
     design: 'an old leader rejoins by position alone',
-    story: 'Something else stands at the same positions of its log, and it does not notice.',
+    description: 'Something else stands at the same positions of its log, and it does not notice.',
     options: { ...asynchronous, rejoin: 'position' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
     never: ['integrity'],
@@ -140,7 +142,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL14c',
     design: 'an old leader goes back to the last common (term, position)',
-    story: 'It loses what was acknowledged in vain, but all replicas agree.',
+    description: 'It loses what was acknowledged in vain, but all replicas agree.',
     options: asynchronous,
     shows: durability,
     never: ['convergence', 'integrity'],

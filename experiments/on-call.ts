@@ -1,5 +1,4 @@
-import { observationOf, type Rule } from '../src/experiment/experiment.js';
-import type { History, Operation } from '../src/index.js';
+import { type History, observationOf, type Operation, type Rule } from 'splitbrain';
 
 /** Returns the registers that a transaction has read. */
 const registersReadBy = ({ output }: Operation): readonly string[] =>
@@ -9,7 +8,10 @@ const registersReadBy = ({ output }: Operation): readonly string[] =>
 
 /** Returns the transactions that have read the registers of both doctors of a shift. */
 const looksAtShift = ({ operations }: History): readonly Operation[] =>
-  operations.filter((one) => one.f === 'txn' && one.type === 'ok' && registersReadBy(one).length === 2);
+  operations.filter(
+    (operation) =>
+      operation.f === 'txn' && operation.type === 'ok' && registersReadBy(operation).length === 2,
+  );
 
 /** Both doctors of a shift have left, each because the other one was still there. */
 export const nobodyOnCall = observationOf('a doctor is needed, and nobody is on call', (history) =>
@@ -17,4 +19,4 @@ export const nobodyOnCall = observationOf('a doctor is needed, and nobody is on 
 );
 
 /** The rule that this never happens. */
-export const alwaysOnCall: Rule = { ...nobodyOnCall, chances: (history) => looksAtShift(history).length };
+export const alwaysOnCall: Rule = { ...nobodyOnCall, checked: (history) => looksAtShift(history).length };

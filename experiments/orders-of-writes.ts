@@ -1,5 +1,5 @@
-import type { Experiment } from '../src/experiment/experiment.js';
-import { apart, down, read, type Script, skewed, write } from '../src/experiment/script.js';
+import type { Experiment } from 'splitbrain';
+import { apart, down, read, type Script, skewed, write } from '../src/api/script.js';
 
 const three = {
   target: 'leaderless',
@@ -77,7 +77,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL15',
     design: 'each node numbers the writes that it takes by itself',
-    story: 'Number 1 of one node came after number 2 of another one, and is taken for the older one.',
+    description: 'Number 1 of one node came after number 2 of another one, and is taken for the older one.',
     options: {},
     bugs: ['local-counter'],
     shows: hidden,
@@ -89,7 +89,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL16',
     design: 'the clock of the node that takes a write says how new it is',
-    story:
+    description:
       'One clock is ten seconds slow. What is written there is gone at once, although it was acknowledged.',
     options: { order: 'last-write-wins' },
     shows: hidden,
@@ -101,7 +101,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL16-cache',
     design: 'the same, and the store is a cache',
-    story:
+    description:
       'A lost write costs a question to the source. What a cache must not do is to answer what nobody wrote, and it does not.',
     options: { order: 'last-write-wins' },
     never: ['integrity'],
@@ -112,7 +112,8 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL17',
     design: 'writes are numbered by what a quorum knows, and nothing tells two with the same number apart',
-    story: 'Two come at once. Some replicas keep one, some the other, and each believes to have the newest.',
+    description:
+      'Two come at once. Some replicas keep one, some the other, and each believes to have the newest.',
     options: {},
     bugs: ['no-tie-break'],
     shows: anyOrder,
@@ -124,7 +125,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL18',
     design: 'numbers by what a quorum knows, and reads that repair nothing',
-    story: 'While the second write is on its way, one read finds it and the next one does not.',
+    description: 'While the second write is on its way, one read finds it and the next one does not.',
     options: { w: 2, r: 2, repair: 'none' },
     shows: { guarantee: 'linearizability', kinds: ['new-old-inversion', 'non-linearizable'] },
     never: ['regular-register', 'integrity'],
@@ -144,7 +145,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL19',
     design: 'numbers by what a quorum knows, and a tag that no other write has',
-    story: 'All replicas agree which of the two is newer.',
+    description: 'All replicas agree which of the two is newer.',
     options: {},
     never: ['linearizability', 'integrity'],
     script: atTheSameTime,
@@ -154,7 +155,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL20',
     design: 'the tag is the name of the node',
-    story:
+    description:
       'A node forgets a write that was not on its disk when it crashed, but had sent it already. The next write gets the same number and the same tag: two values that nobody can tell apart.',
     options: {},
     bugs: ['reuse-writer'],
@@ -168,7 +169,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL21',
     design: 'the tag also has the number of the node’s life, and that of the write in it',
-    story: 'No tag comes twice.',
+    description: 'No tag comes twice.',
     options: {},
     never: ['linearizability', 'integrity'],
     script: writtenAnew,
@@ -178,7 +179,7 @@ export const orderExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL22',
     design: 'a write that too few replicas confirmed is not taken back',
-    story:
+    description:
       'Its client hears that it may have failed. Then it is there for whoever asks the one replica that has it, gone for the next, and there again.',
     options: { repair: 'none', order: 'last-write-wins' },
     shows: { guarantee: 'linearizability', kinds: ['new-old-inversion', 'non-linearizable'] },

@@ -1,5 +1,4 @@
-import { observationOf, type Rule } from '../src/experiment/experiment.js';
-import type { History, Operation } from '../src/index.js';
+import { type History, observationOf, type Operation, type Rule } from 'splitbrain';
 
 type Step = readonly [name: string, group: string, row: unknown];
 
@@ -50,4 +49,4 @@ export const phantom = observationOf(
 );
 
 /** The rule that this never happens. */
-export const noPhantom: Rule = { ...phantom, chances: (history) => insertionsIn(history).length };
+export const noPhantom: Rule = { ...phantom, checked: (history) => insertionsIn(history).length };

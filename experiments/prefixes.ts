@@ -1,7 +1,7 @@
+import type { Experiment } from 'splitbrain';
+import { apart, read, readAll, type Script, write } from '../src/api/script.js';
 import { answerFirst } from './answer-first.js';
-import type { Experiment } from '../src/experiment/experiment.js';
 import { follower, lagging } from './replication-lag.js';
-import { apart, read, readAll, type Script, write } from '../src/experiment/script.js';
 
 /**
  * Conversations on three nodes. Where keys are placed one by one, `n1` leads the partition of `x/question` and `n2` that
@@ -65,7 +65,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...conversing,
     id: 'LA7',
     design: 'keys are spread over partitions, each with a log of its own, and clients read at any replica',
-    story:
+    description:
       'One asks, another reads that and answers. At a replica where the question’s partition lags, a listener hears the answer first.',
     options: { ...apartKeys, reads: 'any' },
     shows: { guarantee: 'causal-consistency', kinds: ['causality-violation'] },
@@ -78,7 +78,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...conversing,
     id: 'LA7-both',
     design: 'keys are spread over partitions, and clients read several keys at one replica',
-    story: 'A listener asks one replica for both, and gets the answer without the question.',
+    description: 'A listener asks one replica for both, and gets the answer without the question.',
     options: { ...apartKeys, reads: 'any' },
     shows: gap,
     never: ['durability', 'convergence', 'integrity'],
@@ -90,7 +90,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...conversing,
     id: 'LA7-session',
     design: 'clients carry a position for each partition, of what they saw themselves',
-    story: 'The listener has not seen the question, so nothing demands it when the answer is there.',
+    description: 'The listener has not seen the question, so nothing demands it when the answer is there.',
     options: { ...apartKeys, reads: 'token' },
     shows: answerFirst,
     never: ['read-your-writes', 'monotonic-reads', 'durability', 'convergence', 'integrity'],
@@ -102,7 +102,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...conversing,
     id: 'LA7-group',
     design: 'question and answer live in one partition, and clients read both at one replica',
-    story: 'The replica lags with both: it has neither yet.',
+    description: 'The replica lags with both: it has neither yet.',
     options: { partitions: 2, placement: 'group', reads: 'any' },
     never: ['consistent-prefix', 'durability', 'convergence', 'integrity'],
     script: together,
@@ -113,7 +113,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...conversing,
     id: 'LA7-tracked',
     design: 'a write keeps what its client had seen, and who reads it demands that from then on',
-    story:
+    description:
       'With the answer the listener gets the question’s position, and the replica that lacks it refuses.',
     options: { ...apartKeys, reads: 'token', dependencies: 'tracked' },
     never: [
@@ -133,7 +133,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA8',
     design: 'followers apply the log in its order',
-    story: 'A follower lags, but what it shows of several keys stood together once.',
+    description: 'A follower lags, but what it shows of several keys stood together once.',
     options: { reads: 'any' },
     never: ['consistent-prefix', 'durability', 'convergence', 'integrity'],
     script: {
@@ -159,7 +159,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA8-parallel',
     design: 'followers apply several entries of the log at once, and show each as soon as it is done',
-    story:
+    description:
       'A client writes x and then y. The worker that has x takes longer, and a follower shows y without it.',
     options: { reads: 'any', apply: 'parallel', applyMs: 100 },
     shows: gap,
@@ -171,7 +171,7 @@ export const prefixExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA8-commit-order',
     design: 'followers apply several entries of the log at once, and show them in its order',
-    story: 'The worker that has y waits for its turn, so the follower shows neither or both.',
+    description: 'The worker that has y waits for its turn, so the follower shows neither or both.',
     options: { reads: 'any', apply: 'commit-order', applyMs: 100 },
     never: ['consistent-prefix', 'durability', 'convergence', 'integrity'],
     script: oneThenTheOther,

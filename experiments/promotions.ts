@@ -1,6 +1,6 @@
-import type { Experiment } from '../src/experiment/experiment.js';
+import type { Experiment } from 'splitbrain';
+import { apart, down, promoted, read, type Script, write } from '../src/api/script.js';
 import { durability, three } from './single-leader.js';
-import { apart, down, promoted, read, type Script, write } from '../src/experiment/script.js';
 
 /**
  * One follower lags. The leader goes down after a write that only the other follower has, and an operator promotes nodes.
@@ -19,7 +19,10 @@ function leaderDies(...promotions: Script['faults']): Script {
  */
 const longTail: Script = {
   clients: [
-    [write(600, 'n1', 'x', 1), ...[5, 6, 7, 8, 9].map((value, at) => write(1_050 + at, 'n1', 'y', value))],
+    [
+      write(600, 'n1', 'x', 1),
+      ...[5, 6, 7, 8, 9].map((value, index) => write(1_050 + index, 'n1', 'y', value)),
+    ],
     [write(1_500, 'n2', 'x', 2)],
     [write(1_051, 'n1', 'z', 10)],
     [write(1_051, 'n1', 'z', 11)],
@@ -63,7 +66,7 @@ export const promotionExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL3a',
     design: 'semi-synchronous replication, and any follower may be promoted',
-    story:
+    description:
       'One follower has the write and one has not. The leader dies, and the one that has not is promoted: the acknowledged write is lost.',
     options: { copies: 2, candidate: 'any' },
     shows: durability,
@@ -75,7 +78,7 @@ export const promotionExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL3b',
     design: 'semi-synchronous replication; who is promoted has the newest (term, position) of a quorum',
-    story: 'The follower that lacks the write asks to lead, and the one that has it refuses.',
+    description: 'The follower that lacks the write asks to lead, and the one that has it refuses.',
     options: { copies: 2 },
     never: ['durability', 'linearizability', 'convergence', 'integrity'],
     script: leaderDies(promoted(1_200, 'n3'), promoted(1_400, 'n2')),
@@ -85,7 +88,7 @@ export const promotionExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL3c',
     design: 'semi-synchronous replication; who has the longest log is promoted',
-    story:
+    description:
       'A leader of an older term comes back with a long tail that nobody acknowledged. It beats the follower that has the newer term’s acknowledged write, which is lost.',
     options: { copies: 2, candidate: 'longest' },
     shows: durability,
@@ -103,7 +106,7 @@ export const promotionExperiments: readonly Experiment[] = [
         rate: 40,
         concurrency: 30,
         operationTimeoutMs: 300,
-        knobs: { keys: 10, reads: 0 },
+        workloadOptions: { keys: 10, reads: 0 },
       },
     },
   },
@@ -112,7 +115,7 @@ export const promotionExperiments: readonly Experiment[] = [
     nodes: 5,
     id: 'SL3d',
     design: 'a leader counts entries of older terms as committed once they have their copies',
-    story:
+    description:
       'Figure 8 of the paper on Raft: an old entry gets its copies and is read; then a node with an entry of a newer term is elected, and replaces it.',
     options: { commitRule: 'copies', failover: 'manual', demoteMs: 0 },
     shows: { guarantee: 'linearizability', kinds: ['non-linearizable', 'stale-read', 'new-old-inversion'] },
@@ -125,7 +128,7 @@ export const promotionExperiments: readonly Experiment[] = [
     nodes: 5,
     id: 'SL3d-own-term',
     design: 'a leader commits an entry of its own term first',
-    story:
+    description:
       'The same schedule: the old entry is behind one of the newer term, so whoever lacks it is not elected.',
     options: { failover: 'manual', demoteMs: 0 },
     never: ['durability', 'linearizability', 'convergence', 'integrity'],

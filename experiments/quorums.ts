@@ -1,7 +1,6 @@
-import type { History } from '../src/index.js';
-import { measureStaleness, type Staleness } from '../src/checkers/index.js';
-import type { Experiment, Rule } from '../src/experiment/experiment.js';
-import { apart, read, repeated, type Script, write } from '../src/experiment/script.js';
+import type { Experiment, History, Rule } from 'splitbrain';
+import { measureStaleness, type Staleness } from 'splitbrain/checkers';
+import { apart, read, repeated, type Script, write } from '../src/api/script.js';
 
 const three = { target: 'leaderless', workload: 'session', nodes: 3 } as const;
 const five = { ...three, nodes: 5 } as const;
@@ -73,7 +72,7 @@ const stalerThanExpected: Rule = {
     const { reads, stale: missed, prediction } = measured(history) ?? { reads: 0, stale: 0 };
     return missed > reads * (prediction?.missAtLeast[0] ?? 1);
   },
-  chances: (history) => measured(history)?.reads ?? 0,
+  checked: (history) => measured(history)?.reads ?? 0,
 };
 
 const measured = (history: History): Staleness | undefined =>
@@ -85,7 +84,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL1',
     design: 'one of three replicas suffices for a write, and one for a read: w=1, r=1',
-    story: 'Whoever asks another replica than the one with the write knows nothing of it.',
+    description: 'Whoever asks another replica than the one with the write knows nothing of it.',
     options: { w: 1, r: 1, repair: 'none', ...oneWriter },
     shows: stale,
     never: ['integrity'],
@@ -97,7 +96,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL2',
     design: 'w=2, r=1: together no more than there are replicas',
-    story: 'Two have the write, and the third is asked.',
+    description: 'Two have the write, and the third is asked.',
     options: { w: 2, r: 1, repair: 'none', ...oneWriter },
     shows: stale,
     never: ['integrity'],
@@ -109,7 +108,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL3',
     design: 'the same, and reads write back what they return',
-    story:
+    description:
       'A read that finds nothing new has nothing to repair: repair does not replace overlapping quorums.',
     options: { w: 2, r: 1, ...oneWriter },
     shows: stale,
@@ -125,7 +124,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL4',
     design: 'w=2, r=2: every read asks a replica that has the last acknowledged write',
-    story:
+    description:
       'But a write that is still on its way may be found by one read, and not by the next: both ask two replicas, only not the same.',
     options: { w: 2, r: 2, repair: 'none', ...oneWriter },
     shows: inversion,
@@ -138,7 +137,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL5',
     design: 'the same, and reads repair after they have answered',
-    story: 'Between the answer and the repair somebody else asks.',
+    description: 'Between the answer and the repair somebody else asks.',
     options: { w: 2, r: 2, repair: 'async', ...oneWriter },
     shows: inversion,
     never: ['regular-register', 'integrity'],
@@ -151,7 +150,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL6',
     design: 'reads first bring the replicas that answered up to date',
-    story: 'Then two of three have what was read, and every later read meets one of them.',
+    description: 'Then two of three have what was read, and every later read meets one of them.',
     options: { w: 2, r: 2, repair: 'responders', ...oneWriter },
     never: ['linearizability', 'integrity'],
     script: duringWrite,
@@ -162,7 +161,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL7',
     design: 'reads first write back what they return to two replicas',
-    story:
+    description:
       'This is the register of Attiya, Bar-Noy and Dolev. With versions by number, not by clock, it is the default of this store.',
     options: { w: 2, r: 2, ...oneWriter },
     never: ['linearizability', 'integrity'],
@@ -174,7 +173,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL8',
     design: 'w=3, r=1: all have a write before it is acknowledged, so one may be asked',
-    story:
+    description:
       'While it is on its way some have it and some do not, and the old value is read after the new one.',
     options: { w: 3, r: 1, repair: 'none', ...oneWriter },
     shows: inversion,
@@ -187,7 +186,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL9',
     design: 'the same, and a read repairs the replica that answered',
-    story: 'It is the one that has the value. Such a repair does nothing.',
+    description: 'It is the one that has the value. Such a repair does nothing.',
     options: { w: 3, r: 1, repair: 'responders', ...oneWriter },
     shows: inversion,
     never: ['regular-register', 'integrity'],
@@ -199,7 +198,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL10',
     design: 'the same, and a read first writes back to all three',
-    story:
+    description:
       'It leaves its value on so many replicas that no later read can miss it. Its price: reads need all three nodes.',
     options: { w: 3, r: 1, ...oneWriter },
     never: ['linearizability', 'integrity'],
@@ -211,7 +210,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL11',
     design: 'w=1, r=3: reads ask all replicas',
-    story: 'Whatever one of them has is found, without any repair; but no node may be down.',
+    description: 'Whatever one of them has is found, without any repair; but no node may be down.',
     options: { w: 1, r: 3, repair: 'none', ...oneWriter },
     never: ['linearizability', 'integrity'],
     script: duringWrite,
@@ -222,7 +221,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...five,
     id: 'LL12',
     design: 'five replicas, w=4, r=2, and reads bring the two that answered up to date',
-    story: 'Two of five have the value then. Another read asks two of the other three.',
+    description: 'Two of five have the value then. Another read asks two of the other three.',
     options: { w: 4, r: 2, repair: 'responders', ...oneWriter },
     shows: inversion,
     never: ['regular-register', 'integrity'],
@@ -234,7 +233,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...five,
     id: 'LL13',
     design: 'the same, and reads first write back to four',
-    story: 'Of five replicas four have the value, so any two include one that has.',
+    description: 'Of five replicas four have the value, so any two include one that has.',
     options: { w: 4, r: 2, ...oneWriter },
     never: ['linearizability', 'integrity'],
     script: duringWriteOnFive,
@@ -245,7 +244,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL25',
     design: 'w=1, r=1, and a user who writes at one node and reads at another one',
-    story: 'The own write is not there.',
+    description: 'The own write is not there.',
     options: { w: 1, r: 1, repair: 'none', ...oneWriter },
     shows: { guarantee: 'read-your-writes', kinds: ['read-your-writes-violation'] },
     never: ['integrity'],
@@ -261,7 +260,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL26',
     design: 'the same user with w=2, r=2',
-    story:
+    description:
       'Every read quorum meets every write quorum, so own writes are always there. Where it is said that quorums do not give this, they are sloppy, or clocks are wrong, or a write was not acknowledged.',
     options: { w: 2, r: 2, repair: 'none', ...oneWriter },
     never: ['read-your-writes', 'regular-register', 'integrity'],
@@ -277,7 +276,7 @@ export const quorumExperiments: readonly Experiment[] = [
     ...three,
     id: 'LL42',
     design: 'w=1, r=1, and nothing fails',
-    story:
+    description:
       'If a write stayed on one of three replicas, two of three reads would miss it. It goes to all three, so hardly any does.',
     options: { w: 1, r: 1, repair: 'none', ...oneWriter },
     never: [stalerThanExpected, 'integrity'],

@@ -1,32 +1,31 @@
-import { findNamed } from '../src/named.js';
+import { type Experiment, findNamed } from 'splitbrain';
 import { acknowledgementExperiments } from './acknowledgements.js';
 import { addedMemberExperiments } from './added-members.js';
-import { changeCaptureExperiments } from './change-capture.js';
+import { availabilityExperiments } from './availability.js';
 import { chainExperiments } from './chain-replication.js';
+import { changeCaptureExperiments } from './change-capture.js';
 import { counterAndLogExperiments } from './counters-and-logs.js';
-import { dataCentreExperiments } from './data-centres.js';
+import { dataCenterExperiments } from './data-centres.js';
 import { failureDetectionExperiments } from './detecting-failure.js';
 import { hiddenConflictExperiments } from './hidden-conflicts.js';
-import type { Experiment } from '../src/experiment/experiment.js';
-import { availabilityExperiments } from './availability.js';
 import { leaderlessExperiments } from './leaderless.js';
 import { localQuorumExperiments } from './local-quorums.js';
-import { repairExperiments } from './repair.js';
-import { siblingExperiments } from './siblings.js';
-import { sloppyQuorumExperiments } from './sloppy-quorums.js';
-import { orderExperiments } from './orders-of-writes.js';
-import { quorumExperiments } from './quorums.js';
 import { lostDiskExperiments } from './lost-disks.js';
 import { measuredLagExperiments } from './measured-lag.js';
 import { mergingDataExperiments } from './merging-data.js';
 import { oldLeaderExperiments } from './old-leaders.js';
+import { orderExperiments } from './orders-of-writes.js';
 import { prefixExperiments } from './prefixes.js';
 import { promotionExperiments } from './promotions.js';
+import { quorumExperiments } from './quorums.js';
+import { repairExperiments } from './repair.js';
 import { replicationLagExperiments } from './replication-lag.js';
 import { replicationLogExperiments } from './replication-logs.js';
 import { secondSystemExperiments } from './second-systems.js';
 import { settingUpExperiments } from './setting-up.js';
+import { siblingExperiments } from './siblings.js';
 import { singleLeaderExperiments } from './single-leader.js';
+import { sloppyQuorumExperiments } from './sloppy-quorums.js';
 import { topologyExperiments } from './topologies.js';
 import { transactionExperiments } from './transactions.js';
 import { writeConflictExperiments } from './write-conflicts.js';
@@ -68,7 +67,7 @@ export const experimentGroups: readonly ExperimentGroup[] = [
   },
   {
     about: 'Copies in other places: data centres, devices that are offline, more readers',
-    experiments: dataCentreExperiments,
+    experiments: dataCenterExperiments,
   },
   {
     about: 'Several leaders: writes that do not know of each other, and what becomes of them',

@@ -1,5 +1,5 @@
-import type { Experiment } from '../src/experiment/experiment.js';
-import { act, apart, down, read, type Script, type ScriptedFault, write } from '../src/experiment/script.js';
+import type { Experiment } from 'splitbrain';
+import { act, apart, down, read, type Script, type ScriptedFault, write } from '../src/api/script.js';
 
 const three = {
   target: 'leaderless',
@@ -45,7 +45,7 @@ export const repairExperiments: readonly Experiment[] = [
     id: 'LL24',
     workload: 'session',
     design: 'w=2, r=2, and one of the two replicas with a write comes back with an empty disk',
-    story: 'Only one has it now. A read asks the other two.',
+    description: 'Only one has it now. A read asks the other two.',
     options: pairs,
     shows: stale,
     never: ['integrity'],
@@ -57,7 +57,7 @@ export const repairExperiments: readonly Experiment[] = [
     id: 'LL24-restored',
     workload: 'session',
     design: 'the same, and it comes back from an old copy of its disk',
-    story: 'What it acknowledged since is gone there, and nobody knows.',
+    description: 'What it acknowledged since is gone there, and nobody knows.',
     options: pairs,
     shows: stale,
     never: ['integrity'],
@@ -72,7 +72,7 @@ export const repairExperiments: readonly Experiment[] = [
     id: 'LL24-compared',
     workload: 'session',
     design: 'the same, and replicas compare what they have every 100 ms',
-    story: 'Before anybody asks, the write is on two replicas again.',
+    description: 'Before anybody asks, the write is on two replicas again.',
     options: { ...pairs, antiEntropyMs: 100 },
     never: ['regular-register', 'convergence', 'integrity'],
     script: wiped,
@@ -83,30 +83,30 @@ export const repairExperiments: readonly Experiment[] = [
     id: 'LL32',
     workload: 'register',
     design: 'reads repair replicas that are behind, and nothing else does',
-    story: 'x is read, and repaired. Nobody reads y: the replica that was down never learns of it.',
+    description: 'x is read, and repaired. Nobody reads y: the replica that was down never learns of it.',
     options: { ...pairs, repair: 'async' },
     shows: diverged,
     never: ['integrity'],
     script: oneIsRead,
-    campaign: { seeds: 20, settings: { faults: ['partition', 'kill'], knobs: { keys: 200 } } },
+    campaign: { seeds: 20, settings: { faults: ['partition', 'kill'], workloadOptions: { keys: 200 } } },
   },
   {
     ...three,
     id: 'LL32-compared',
     workload: 'register',
     design: 'replicas compare what they have by a Merkle tree',
-    story: 'Also what nobody reads becomes the same everywhere.',
+    description: 'Also what nobody reads becomes the same everywhere.',
     options: { ...pairs, repair: 'async', antiEntropyMs: 200 },
     never: ['convergence', 'integrity'],
     script: oneIsRead,
-    campaign: { seeds: 100, settings: { faults: ['partition', 'kill'], knobs: { keys: 200 } } },
+    campaign: { seeds: 100, settings: { faults: ['partition', 'kill'], workloadOptions: { keys: 200 } } },
   },
   {
     ...three,
     id: 'LL33',
     workload: 'records',
     design: 'replicas forget after half a second that a record was deleted',
-    story:
+    description:
       'A replica that was down for longer still has it. To all others it looks like something new, and the record is back.',
     options: { ...pairs, tombstoneMs: 500 },
     shows: { guarantee: 'record-total', kinds: ['returned-record'] },
@@ -114,7 +114,7 @@ export const repairExperiments: readonly Experiment[] = [
     script: deletedMeanwhile,
     campaign: {
       seeds: 200,
-      settings: { faults: ['kill', 'partition'], faultDurationMs: 1_500, knobs: { keys: 100 } },
+      settings: { faults: ['kill', 'partition'], faultDurationMs: 1_500, workloadOptions: { keys: 100 } },
     },
   },
   {
@@ -122,13 +122,13 @@ export const repairExperiments: readonly Experiment[] = [
     id: 'LL33-kept',
     workload: 'records',
     design: 'they remember it for longer than any replica is down',
-    story: 'The deletion is newer than the record, and wins.',
+    description: 'The deletion is newer than the record, and wins.',
     options: pairs,
     never: ['record-total'],
     script: deletedMeanwhile,
     campaign: {
       seeds: 100,
-      settings: { faults: ['kill', 'partition'], faultDurationMs: 1_500, knobs: { keys: 100 } },
+      settings: { faults: ['kill', 'partition'], faultDurationMs: 1_500, workloadOptions: { keys: 100 } },
     },
   },
 ];

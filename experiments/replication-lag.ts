@@ -1,5 +1,5 @@
-import type { Experiment } from '../src/experiment/experiment.js';
-import { apart, down, read, readAll, type Script, skewed, write } from '../src/experiment/script.js';
+import type { Experiment } from 'splitbrain';
+import { apart, down, read, readAll, type Script, skewed, write } from '../src/api/script.js';
 
 /** Three nodes whose first leader is `n1`, and clients that read at any of them. */
 export const lagging = { target: 'single-leader', workload: 'session', nodes: 3 } as const;
@@ -72,7 +72,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA1',
     design: 'clients read at any replica',
-    story: 'A client writes, reads at a follower that lags, and does not find what it wrote.',
+    description: 'A client writes, reads at a follower that lags, and does not find what it wrote.',
     options: { reads: 'any' },
     shows: ownWriteMissed,
     never: ['durability', 'consistent-prefix', 'convergence', 'integrity'],
@@ -83,7 +83,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA1-back',
     design: 'clients read at any replica, one after the other',
-    story: 'A client reads a new value at one replica, then an old one at another: time goes back.',
+    description: 'A client reads a new value at one replica, then an old one at another: time goes back.',
     options: { reads: 'any' },
     shows: backInTime,
     never: ['durability', 'consistent-prefix', 'convergence', 'integrity'],
@@ -101,7 +101,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA2',
     design: 'clients read at the leader what they have written, and anything else anywhere',
-    story: 'The client finds its own write. What others wrote it reads at a follower that lags.',
+    description: 'The client finds its own write. What others wrote it reads at a follower that lags.',
     options: { reads: 'own-at-leader' },
     shows: stale,
     never: ['read-your-writes', 'durability', 'convergence', 'integrity'],
@@ -124,7 +124,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA3',
     design: 'clients read at the leader for half a second after a write',
-    story:
+    description:
       'Right after the write the client finds it. The follower lags longer than half a second, and later it does not.',
     options: { reads: 'leader-after-write', leaderForMs: 500 },
     shows: ownWriteMissed,
@@ -136,7 +136,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA3-short',
     design: 'clients read at the leader for longer than any follower lags',
-    story: 'Nothing fails, followers lag by milliseconds, and the client finds what it wrote.',
+    description: 'Nothing fails, followers lag by milliseconds, and the client finds what it wrote.',
     options: { reads: 'leader-after-write', leaderForMs: 2_000 },
     never: ['read-your-writes', 'durability', 'consistent-prefix', 'convergence', 'integrity'],
     script: { ...readAtFollower, faults: [] },
@@ -146,7 +146,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA4a',
     design: 'clients carry the (term, position) of what they saw, and replicas wait for it',
-    story: 'The follower that lags refuses after a while instead of answering with an old value.',
+    description: 'The follower that lags refuses after a while instead of answering with an old value.',
     options: { reads: 'token' },
     never: [
       'sequential-consistency',
@@ -164,7 +164,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     id: 'LA4b',
     design:
       'clients carry the wall-clock time of their writes, and replicas compare it with when they last heard the leader',
-    story:
+    description:
       'The follower’s clock is ahead: it believes that it heard the leader after the write, and answers without it.',
     options: { reads: 'wall-clock-token', asOf: 'received' },
     shows: ownWriteMissed,
@@ -177,7 +177,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     id: 'LA4b-bound',
     design:
       'replicas compare it with the leader’s time in its last message, and allow for how far clocks may be apart',
-    story:
+    description:
       'No clock is wrong by more than the bound, so the follower knows that it may lack the write, and waits.',
     options: { reads: 'wall-clock-token', clockBoundMs: 100 },
     never: ['read-your-writes', 'durability', 'consistent-prefix', 'convergence', 'integrity'],
@@ -188,7 +188,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA4c',
     design: 'tokens are positions without terms, and replication is asynchronous',
-    story:
+    description:
       'After a failover something else stands at the token’s position. The replica takes that for what the client saw, and answers without its write.',
     options: { reads: 'position-token', copies: 1, votes: 'majority' },
     shows: ownWriteMissed,
@@ -200,7 +200,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA4c-term',
     design: 'tokens are (term, position), and replication is asynchronous',
-    story:
+    description:
       'The replica sees that another term stands at the token’s position, and says that the write was lost.',
     options: { reads: 'token', copies: 1, votes: 'majority' },
     shows: { guarantee: 'durability', kinds: ['lost-write'] },
@@ -212,7 +212,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...onDevices,
     id: 'LA5',
     design: 'each device of a user has a token of its own',
-    story:
+    description:
       'A user writes on one device and reads on another, which knows nothing of the write and finds an old value.',
     options: { reads: 'token' },
     shows: { guarantee: 'user-read-your-writes', kinds: ['user-write-missed'] },
@@ -224,7 +224,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...onDevices,
     id: 'LA5-central',
     design: 'the leader knows the newest position of all devices of a user',
-    story: 'The other device asks for it first, and the follower that lags refuses.',
+    description: 'The other device asks for it first, and the follower that lags refuses.',
     options: { reads: 'central-token' },
     never: [
       'linearizability',
@@ -241,7 +241,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA6',
     design: 'each client always reads at the same replica',
-    story: 'The client’s replica dies, and it is sent to one that lags more: time goes back.',
+    description: 'The client’s replica dies, and it is sent to one that lags more: time goes back.',
     options: { reads: 'sticky' },
     shows: backInTime,
     never: ['durability', 'consistent-prefix', 'convergence', 'integrity'],
@@ -259,7 +259,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     ...lagging,
     id: 'LA6-own',
     design: 'each client always reads at the same replica, which is a follower',
-    story: 'It never goes back in time, but does not find what it wrote itself.',
+    description: 'It never goes back in time, but does not find what it wrote itself.',
     options: { reads: 'sticky' },
     shows: ownWriteMissed,
     never: ['durability', 'consistent-prefix', 'convergence', 'integrity'],

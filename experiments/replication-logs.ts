@@ -1,7 +1,14 @@
-import type { History, Operation, PlannedOperation, Value } from '../src/index.js';
-import { type Experiment, type Rule, observationOf } from '../src/experiment/experiment.js';
+import {
+  type Experiment,
+  type History,
+  observationOf,
+  type Operation,
+  type PlannedOperation,
+  type Rule,
+  type Value,
+} from 'splitbrain';
+import { act, besideRegister, down, promoted, read, type Script, write } from '../src/api/script.js';
 import { finalStates, replicasAgree, replicasDiffer } from './final-states.js';
-import { act, besideRegister, down, promoted, read, type Script, write } from '../src/experiment/script.js';
 
 /** A cluster of three nodes. `n1` always becomes the first leader when nothing fails. */
 const three = { target: 'single-leader', workload: 'register', nodes: 3 } as const;
@@ -39,7 +46,7 @@ const takeOne = besideRegister({
   clients: [
     [
       // Not in the order of their keys, so that replicas that search in key order find another job.
-      ...['job/c', 'job/a', 'job/b'].map((key, at) => statement(600 + 20 * at, 'write', key, 'free')),
+      ...['job/c', 'job/a', 'job/b'].map((key, index) => statement(600 + 20 * index, 'write', key, 'free')),
       statement(700, 'update-one', 'job', { from: 'free', to: 'taken' }),
     ],
   ],
@@ -86,12 +93,17 @@ const damagedPage: Script = {
  * Few writes and many keys: damage is found at the end only where the row was not overwritten, but another on its page
  * was.
  */
-const rareWrites = { faults: ['bad-memory'], faultIntervalMs: 3_000, rate: 20, knobs: { keys: 20 } } as const;
+const rareWrites = {
+  faults: ['bad-memory'],
+  faultIntervalMs: 3_000,
+  rate: 20,
+  workloadOptions: { keys: 20 },
+} as const;
 
 /** Several clients insert rows at the same time, which are numbered in the order of their arrival. */
 const numbered = besideRegister({
   clients: [1, 2, 3].map((client) =>
-    Array.from({ length: 5 }, (_, at) => statement(600 + 10 * at + client, 'insert', 'row')),
+    Array.from({ length: 5 }, (_, index) => statement(600 + 10 * index + client, 'insert', 'row')),
   ),
   faults: [],
   untilMs: 2_000,
@@ -127,7 +139,7 @@ const writes = ({ operations }: History) => operations.filter(({ f }) => f === '
 const differs = {
   what: 'replicas hold something different in the end',
   isSeen: replicasDiffer,
-  judged: ['convergence'],
+  guarantees: ['convergence'],
 } as const;
 const agrees = { what: 'all replicas hold the same in the end', isSeen: replicasAgree } as const;
 
@@ -151,8 +163,8 @@ function unsoundNodes({ faults }: History): ReadonlySet<unknown> {
 const damageSpreads: Rule = {
   what: 'replicas whose memory is sound hold what no client wrote',
   isSeen: (history) => damagedReplicas(history) > unsoundNodes(history).size,
-  judged: ['integrity'],
-  chances: (history) => (damagedReplicas(history) > 0 ? finalStates(history).length - 1 : 0),
+  guarantees: ['integrity'],
+  checked: (history) => (damagedReplicas(history) > 0 ? finalStates(history).length - 1 : 0),
 };
 
 /** Groups inserts by table and the number that their row was given. */
@@ -171,11 +183,11 @@ const reusedIds: Rule = {
     'a number is given to two rows',
     (history) => [...numberedRows(history).values()].find(({ length }) => length > 1) ?? [],
   ),
-  chances: (history) => numberedRows(history).size - 1,
+  checked: (history) => numberedRows(history).size - 1,
 };
 
 /** A part of the random operations acts on registers that no statement changes. */
-const besideRegisters = { knobs: { registers: 0.3 } } as const;
+const besideRegisters = { workloadOptions: { registers: 0.3 } } as const;
 
 /** Experiments RL: what the replication log contains. */
 export const replicationLogExperiments: readonly Experiment[] = [
@@ -184,7 +196,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     workload: 'statements',
     id: 'RL1',
     design: 'the log holds statements, which every replica carries out',
-    story: 'NOW() and RAND() return something else at each of them, and replicas differ for ever.',
+    description: 'NOW() and RAND() return something else at each of them, and replicas differ for ever.',
     options: { logForm: 'statements' },
     shows: differs,
     never: ['integrity'],
@@ -195,7 +207,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL1-deterministic',
     design: 'the log holds statements, which return the same wherever they are carried out in the same order',
-    story: 'Several clients insert rows whose numbers count up. All replicas number them in the log’s order.',
+    description:
+      'Several clients insert rows whose numbers count up. All replicas number them in the log’s order.',
     options: { logForm: 'statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -206,7 +219,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL1-fixed',
     design: 'the log holds statements, with what NOW() and RAND() returned at the leader',
-    story: 'Every replica takes the leader’s time and number for its own.',
+    description: 'Every replica takes the leader’s time and number for its own.',
     options: { logForm: 'fixed-statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -219,7 +232,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     id: 'RL1-order',
     design:
       'the log holds statements with all that functions returned, and a replica has another storage engine',
-    story:
+    description:
       'UPDATE … LIMIT 1 changes the first row that a scan comes upon. One engine keeps rows in the order of their keys, the other as they came: each changes another row.',
     options: { logForm: 'fixed-statements', upgraded: 1 },
     shows: differs,
@@ -232,7 +245,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     workload: 'statements',
     id: 'RL1-trigger',
     design: 'the log holds statements with all that functions returned, and a trigger has a side effect',
-    story:
+    description:
       'What the trigger does is not in the statement, so nobody fixed it: every replica notes that the row was inserted at itself.',
     options: { logForm: 'fixed-statements' },
     shows: differs,
@@ -245,7 +258,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     workload: 'statements',
     id: "RL1'",
     design: 'the log holds statements, with the time and the seed for their functions',
-    story: 'UUID() and SYSDATE() take neither from the log, and return something else everywhere.',
+    description: 'UUID() and SYSDATE() take neither from the log, and return something else everywhere.',
     options: { logForm: 'seeded-statements' },
     shows: differs,
     never: ['integrity'],
@@ -256,7 +269,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: "RL1'-seeded",
     design: 'the same log, and statements that ask only for the time and for random numbers',
-    story: 'NOW() and RAND() return at every replica what they returned at the leader.',
+    description: 'NOW() and RAND() return at every replica what they returned at the leader.',
     options: { logForm: 'seeded-statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -267,7 +280,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL2',
     design: 'the log holds what the storage engine wrote, and most replicas have a newer version of it',
-    story:
+    description:
       'They cannot read what the leader sends, so no write gets its copies until a node with their version leads: there is no upgrade without an outage.',
     options: { logForm: 'pages', upgraded: 2, failover: 'manual' },
     optionsOn: (nodes) => ({ upgraded: nodes - 1 }),
@@ -287,7 +300,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL2-same-version',
     design: 'the log holds what the storage engine wrote, and all replicas have the same version',
-    story: 'Replicas have the leader’s bytes, whatever its functions returned.',
+    description: 'Replicas have the leader’s bytes, whatever its functions returned.',
     options: { logForm: 'pages' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -298,7 +311,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL2-corruption',
     design: 'the log holds pages, and one is damaged in the leader’s memory',
-    story:
+    description:
       'Another row of that page is written, and the page is shipped as it is. Checksums find nothing, for it was damaged before; every replica has the damage now.',
     options: { logForm: 'pages', snapshotEvery: 0 },
     shows: damageSpreads,
@@ -310,7 +323,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL2-corruption-rows',
     design: 'the log holds rows, and a page is damaged in the leader’s memory',
-    story: 'Only the row that was written is shipped, so the damage stays where it happened.',
+    description: 'Only the row that was written is shipped, so the damage stays where it happened.',
     options: { snapshotEvery: 0 },
     shows: {
       what: 'one replica alone holds what no client wrote',
@@ -324,7 +337,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL3',
     design: 'the log holds rows, and nodes have different versions',
-    story: 'Rows mean the same to all of them: nodes are upgraded one by one, and writes go on.',
+    description: 'Rows mean the same to all of them: nodes are upgraded one by one, and writes go on.',
     options: { upgraded: 2 },
     shows: {
       what: 'every write is acknowledged',
@@ -338,7 +351,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     id: 'RL3-functions',
     design: 'the log holds rows, which functions gave their values at the leader',
-    story: 'What NOW() and RAND() returned is in the rows, so replicas agree.',
+    description: 'What NOW() and RAND() returned is in the rows, so replicas agree.',
     options: {},
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -350,7 +363,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     workload: 'records',
     id: 'RL3-delete',
     design: 'the log holds rows, and a deletion names its row by the key',
-    story: 'Two rows hold the same, and one is deleted. All replicas delete that one.',
+    description: 'Two rows hold the same, and one is deleted. All replicas delete that one.',
     options: {},
     shows: agrees,
     never: ['record-total', 'convergence'],
@@ -373,7 +386,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     workload: 'statements',
     id: 'RL3-no-key',
     design: 'the log holds rows of a table without a key, known by what they held',
-    story:
+    description:
       'Two rows hold the same, and the second is changed. Followers change the first one that they come upon.',
     options: { rowIdentity: 'values' },
     shows: differs,
@@ -386,7 +399,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     workload: 'statements',
     id: 'RL3-sequences',
     design: 'the log holds rows, and not the state of auto-increments',
-    story: 'The next leader has the rows, but begins to count anew: it gives numbers out that are taken.',
+    description:
+      'The next leader has the rows, but begins to count anew: it gives numbers out that are taken.',
     options: { sequences: 'local' },
     shows: reusedIds,
     never: ['integrity'],
@@ -398,7 +412,7 @@ export const replicationLogExperiments: readonly Experiment[] = [
     workload: 'statements',
     id: 'RL3-sequences-shipped',
     design: 'the log holds rows, and the state of auto-increments among them',
-    story: 'The next leader goes on where the last one ended.',
+    description: 'The next leader goes on where the last one ended.',
     options: {},
     never: ['integrity', 'durability', 'convergence', 'linearizability', reusedIds],
     script: numberedByTwo,

@@ -1,6 +1,5 @@
-import type { History, Operation } from '../src/index.js';
-import { type Experiment, observationOf } from '../src/experiment/experiment.js';
-import { act, apart, type Script } from '../src/experiment/script.js';
+import { type Experiment, type History, observationOf, type Operation } from 'splitbrain';
+import { act, apart, type Script } from '../src/api/script.js';
 
 const ids = { target: 'single-leader', workload: 'auto-increment', nodes: 3 } as const;
 const locks = { target: 'single-leader', workload: 'lock', nodes: 3 } as const;
@@ -55,7 +54,7 @@ const freedLock: Script = {
 };
 
 /** Clients are paused for longer than the lock lasts more often than by default. */
-const stalls = { knobs: { stalls: 0.4, stallMs: 800 } } as const;
+const stalls = { workloadOptions: { stalls: 0.4, stallMs: 800 } } as const;
 
 const asynchronous = { copies: 1, votes: 'majority', leaderReads: 'local' } as const;
 
@@ -72,7 +71,7 @@ export const secondSystemExperiments: readonly Experiment[] = [
     ...locks,
     id: 'SL11',
     design: 'a lock that times out, and a resource that trusts whoever believes to hold it',
-    story:
+    description:
       'A holder stands still for longer than the lock lasts. Another gets it and writes; then the first one goes on, and overwrites what the second wrote.',
     options: { lockTtlMs: 300, resource: 'trusts-holders' },
     shows: { guarantee: 'fencing', kinds: ['stale-token-accepted'] },
@@ -84,7 +83,7 @@ export const secondSystemExperiments: readonly Experiment[] = [
     ...locks,
     id: 'SL11-overlap',
     design: 'a lock that times out, with fencing tokens that the resource checks',
-    story:
+    description:
       'Two hold the lock at once all the same: no lock that times out can help that, for who stands still does not know it.',
     options: { lockTtlMs: 300 },
     shows: { guarantee: 'mutual-exclusion', kinds: ['two-holders'] },
@@ -96,7 +95,8 @@ export const secondSystemExperiments: readonly Experiment[] = [
     ...locks,
     id: 'SL11-token',
     design: 'the same: what the tokens are for',
-    story: 'The second holder’s token is greater, and the resource refuses the late write of the first.',
+    description:
+      'The second holder’s token is greater, and the resource refuses the late write of the first.',
     options: { lockTtlMs: 300 },
     shows: observationOf('a late write is refused by the resource', refusedWrites),
     never: ['fencing'],
@@ -107,7 +107,7 @@ export const secondSystemExperiments: readonly Experiment[] = [
     ...locks,
     id: 'SL11-for-good',
     design: 'a lock that never times out',
-    story: 'Nobody else gets it, however long its holder stands still, or even if it is gone for ever.',
+    description: 'Nobody else gets it, however long its holder stands still, or even if it is gone for ever.',
     options: {},
     never: ['mutual-exclusion', 'fencing'],
     script: freedLock,
@@ -118,7 +118,7 @@ export const secondSystemExperiments: readonly Experiment[] = [
     id: 'SL12',
     design:
       'ids are counted on by whoever leads, replication is asynchronous, and a cache knows rows by their ids',
-    story:
+    description:
       'The new leader lacks the last users, and gives their ids to others. The cache still has the pages of the former: a user is shown another’s (GitHub, September 2012).',
     options: asynchronous,
     shows: { guarantee: 'own-row', kinds: ['foreign-row'] },
@@ -130,7 +130,7 @@ export const secondSystemExperiments: readonly Experiment[] = [
     ...ids,
     id: 'SL12-ids',
     design: 'the same: what the ids do by themselves',
-    story: 'One id is given out twice.',
+    description: 'One id is given out twice.',
     options: asynchronous,
     shows: { guarantee: 'unique-ids', kinds: ['duplicate-id'] },
     never: [],
@@ -141,7 +141,8 @@ export const secondSystemExperiments: readonly Experiment[] = [
     ...ids,
     id: 'SL12-epoch',
     design: 'the same with ids that begin with the leader’s term',
-    story: 'Rows are still lost, but no leader gives out an id of another: nobody is shown another’s page.',
+    description:
+      'Rows are still lost, but no leader gives out an id of another: nobody is shown another’s page.',
     options: { ...asynchronous, ids: 'epoch' },
     never: ['unique-ids', 'own-row'],
     script: signUps,
@@ -151,7 +152,7 @@ export const secondSystemExperiments: readonly Experiment[] = [
     ...ids,
     id: 'SL12-quorum',
     design: 'ids are counted on by whoever leads, and an insert needs a quorum',
-    story: 'Whoever leads next has every id that was given out.',
+    description: 'Whoever leads next has every id that was given out.',
     options: {},
     never: ['unique-ids', 'own-row'],
     script: signUps,

@@ -1,7 +1,4 @@
-import type { History, PlannedOperation } from '../src/index.js';
-import type { Experiment } from '../src/experiment/experiment.js';
-import { replicasAgree, replicasDiffer } from './final-states.js';
-import { writesDuringFaults } from './writes-during-faults.js';
+import type { Experiment, History, PlannedOperation } from 'splitbrain';
 import {
   apart,
   besideRegister,
@@ -12,7 +9,9 @@ import {
   repeated,
   type Script,
   write,
-} from '../src/experiment/script.js';
+} from '../src/api/script.js';
+import { replicasAgree, replicasDiffer } from './final-states.js';
+import { writesDuringFaults } from './writes-during-faults.js';
 
 /** A cluster of three nodes. `n1` always becomes the first leader when nothing fails. */
 const three = { target: 'single-leader', workload: 'register', nodes: 3 } as const;
@@ -113,7 +112,7 @@ const diverges = { guarantee: 'convergence', kinds: ['diverged-replicas'] } as c
 const differs = {
   what: 'replicas hold different counts in the end',
   isSeen: replicasDiffer,
-  judged: ['convergence'],
+  guarantees: ['convergence'],
 } as const;
 const agrees = { what: 'all replicas hold the same count in the end', isSeen: replicasAgree } as const;
 
@@ -123,7 +122,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU1-late',
     design: 'a snapshot is tied to a position of the log that is too late',
-    story:
+    description:
       'A follower takes a snapshot, and then the log from where that ended when it was sent. What was written between the two it never gets.',
     options: { ...shortLogs, snapshots: 'late' },
     shows: diverges,
@@ -136,19 +135,19 @@ export const settingUpExperiments: readonly Experiment[] = [
     id: 'SU1-early',
     workload: 'statements',
     design: 'a snapshot is tied to a position that is too early, and the log holds statements',
-    story:
+    description:
       'A follower takes a snapshot, and replays the log from before it. What was added in between is added twice.',
     options: { ...shortLogs, snapshots: 'early', logForm: 'fixed-statements' },
     shows: differs,
     never: ['integrity'],
     script: addsMissed,
-    campaign: { seeds: 200, settings: { knobs: { adds: 1, registers: 0.3 } } },
+    campaign: { seeds: 200, settings: { workloadOptions: { adds: 1, registers: 0.3 } } },
   },
   {
     ...three,
     id: 'SU1-early-rows',
     design: 'a snapshot is tied to a position that is too early, and the log holds rows',
-    story:
+    description:
       'What is replayed twice sets rows to what they were set to before: the follower goes back in time, and arrives where all others are.',
     options: { ...shortLogs, snapshots: 'early' },
     shows: agrees,
@@ -160,7 +159,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU1-exact',
     design: 'a snapshot is tied to its exact position, and the log holds statements',
-    story: 'The follower takes over each addition once: in the snapshot, or from the log.',
+    description: 'The follower takes over each addition once: in the snapshot, or from the log.',
     options: { ...shortLogs, logForm: 'fixed-statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -172,7 +171,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     id: 'SU2',
     workload: 'session',
     design: 'a snapshot is copied row by row while others write, and shown before the log is replayed',
-    story:
+    description:
       'A reader at the new follower sees the first row from before a write and the last row from after a later one: a state that never was.',
     options: { ...shortLogs, snapshots: 'fuzzy-shown', reads: 'any' },
     shows: { guarantee: 'consistent-prefix', kinds: ['prefix-violation', 'long-fork'] },
@@ -186,7 +185,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     id: 'SU2-replayed',
     workload: 'session',
     design: 'the same copy, shown only when the log is replayed to where the copy ended',
-    story: 'Rows are set again to what the log says, until all of them are of one place in it.',
+    description: 'Rows are set again to what the log says, until all of them are of one place in it.',
     options: { ...shortLogs, snapshots: 'fuzzy', reads: 'any' },
     never: ['consistent-prefix', 'integrity', 'durability', 'convergence'],
     script: writesDuringCopy,
@@ -197,7 +196,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU3',
     design: 'the log is truncated while a follower is away, and the follower takes a snapshot',
-    story:
+    description:
       'The leader has no longer what the follower lacks next, so it sends a snapshot and what follows it.',
     options: shortLogs,
     never: ['durability', 'convergence', 'linearizability', 'integrity'],
@@ -208,7 +207,8 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU3-log',
     design: 'a follower dies, and goes on from where its own log ends',
-    story: 'The leader still has all that it missed, and sends the rest of the log, while others write.',
+    description:
+      'The leader still has all that it missed, and sends the rest of the log, while others write.',
     options: {},
     shows: caughtUp,
     never: ['durability', 'convergence', 'linearizability', 'integrity'],
@@ -219,7 +219,8 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU3-load',
     design: 'a follower is set up from a snapshot while others go on writing',
-    story: 'What is written after the position of the snapshot comes from the log, and nothing waits for it.',
+    description:
+      'What is written after the position of the snapshot comes from the log, and nothing waits for it.',
     options: shortLogs,
     shows: caughtUp,
     never: ['durability', 'convergence', 'linearizability', 'integrity'],
@@ -230,7 +231,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU3-skip',
     design: 'the log is truncated while a follower is away, which goes on where the log begins',
-    story: 'What was truncated the follower never gets, and nobody notices.',
+    description: 'What was truncated the follower never gets, and nobody notices.',
     options: shortLogs,
     bugs: ['skip-truncated'],
     shows: diverges,
@@ -242,7 +243,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU4',
     design: 'the leader changes while a follower catches up, which compares positions only',
-    story:
+    description:
       'The follower has entries of its dead leader where the new one has others. By their numbers it has them already, and keeps what nobody else has.',
     options: { copies: 1, votes: 'majority', candidate: 'any', rejoin: 'position', failover: 'manual' },
     shows: diverges,
@@ -254,7 +255,7 @@ export const settingUpExperiments: readonly Experiment[] = [
     ...three,
     id: 'SU4-term',
     design: 'the leader changes while a follower catches up, which compares (term, position)',
-    story: 'The follower goes back to the last common entry, and takes the rest from the new leader.',
+    description: 'The follower goes back to the last common entry, and takes the rest from the new leader.',
     options: { copies: 1, votes: 'majority', candidate: 'any', failover: 'manual' },
     never: ['convergence', 'integrity'],
     script: leaderChanges,
@@ -265,18 +266,18 @@ export const settingUpExperiments: readonly Experiment[] = [
     id: 'SU5',
     workload: 'statements',
     design: 'a follower stores its position after the data, and the log holds statements',
-    story: 'It dies between the two. When it comes back, it applies again what is in its data already.',
+    description: 'It dies between the two. When it comes back, it applies again what is in its data already.',
     options: { appliedPosition: 'apart', logForm: 'fixed-statements' },
     shows: differs,
     never: ['integrity'],
     script: diesWhileApplying,
-    campaign: { seeds: 200, settings: { knobs: { adds: 1, registers: 0.3 } } },
+    campaign: { seeds: 200, settings: { workloadOptions: { adds: 1, registers: 0.3 } } },
   },
   {
     ...three,
     id: 'SU5-atomic',
     design: 'a follower stores its position in one record with the data',
-    story: 'Whatever it loses, the position fits the data: the rest is replayed from there.',
+    description: 'Whatever it loses, the position fits the data: the rest is replayed from there.',
     options: { logForm: 'fixed-statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],

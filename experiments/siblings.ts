@@ -1,6 +1,5 @@
-import type { History, Operation } from '../src/index.js';
-import { type Experiment, observationOf, type Rule } from '../src/experiment/experiment.js';
-import { act, apart, down, read, repeated, type Script } from '../src/experiment/script.js';
+import { type Experiment, type History, observationOf, type Operation, type Rule } from 'splitbrain';
+import { act, apart, down, read, repeated, type Script } from '../src/api/script.js';
 
 const three = { target: 'leaderless', nodes: 3 } as const;
 
@@ -23,13 +22,17 @@ const opens = ({ operations }: History): readonly Operation[] =>
 
 /** Returns the number of processes that have saved a page. */
 const writersOf = ({ operations }: History, key: string | undefined): number =>
-  new Set(operations.filter((one) => one.f === 'save' && one.key === key).map(({ process }) => process)).size;
+  new Set(
+    operations
+      .filter((operation) => operation.f === 'save' && operation.key === key)
+      .map(({ process }) => process),
+  ).size;
 
 const pilesUp: Rule = {
   ...observationOf('a page has more versions than users who have saved it', (history) =>
     opens(history).filter((one) => versionsIn(one) > writersOf(history, one.key)),
   ),
-  chances: (history) => opens(history).length,
+  checked: (history) => opens(history).length,
 };
 
 /** Two users save the same page at the same time, at different nodes. */
@@ -90,7 +93,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL36',
     workload: 'wiki',
     design: 'one version vector for all versions of a page',
-    story:
+    description:
       'It cannot say that a user has seen the own last version, but not that of somebody else. So every save adds a version, and none ever goes.',
     options: { versions: 'whole', antiEntropyMs: 100 },
     shows: pilesUp,
@@ -103,7 +106,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL37',
     workload: 'wiki',
     design: 'a version vector, and for each version the write that it comes from',
-    story:
+    description:
       'Each user’s save replaces the own last one. There are two versions: as many as users who do not know of each other.',
     options: {},
     never: [pilesUp, 'informed-overwrites'],
@@ -115,7 +118,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL38',
     workload: 'wiki',
     design: 'a version number for each page, which the client sends back',
-    story:
+    description:
       'That suffices where one server has the page. Of three replicas two give the same number to different versions. They compare what they have, find nothing to do, and never agree.',
     options: { versions: 'numbers', antiEntropyMs: 100 },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
@@ -129,7 +132,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL39',
     workload: 'wiki',
     design: 'clients number their own writes, from 1 when they connect',
-    story:
+    description:
       'After a timeout a client connects again. Its next save has a number that was there before, and is taken for an old one that came twice.',
     options: { versions: 'clients' },
     shows: lostUpdate,
@@ -142,7 +145,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL40',
     workload: 'wiki',
     design: 'clients do not say which versions they have seen',
-    story: 'So nothing is ever replaced, and the page has more and more versions.',
+    description: 'So nothing is ever replaced, and the page has more and more versions.',
     options: { context: 'forgotten', antiEntropyMs: 100 },
     shows: pilesUp,
     never: ['convergence'],
@@ -154,18 +157,18 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL40-cart',
     workload: 'cart',
     design: 'clients read all versions of a cart, join them, and write the result back',
-    story: 'Two clients fill the same cart at the same time. In the end everything is in it.',
+    description: 'Two clients fill the same cart at the same time. In the end everything is in it.',
     options: { carts: 'union' },
     never: ['set-full'],
     script: groceries,
-    campaign: { seeds: 20, settings: { knobs: { removals: 0 } } },
+    campaign: { seeds: 20, settings: { workloadOptions: { removals: 0 } } },
   },
   {
     ...three,
     id: 'LL41',
     workload: 'cart',
     design: 'the same, and something is taken out again',
-    story: 'It is still in the other version. Joined, it is back.',
+    description: 'It is still in the other version. Joined, it is back.',
     options: { carts: 'union' },
     shows: { guarantee: 'set-total', kinds: ['resurrected-element'] },
     never: [],
@@ -177,7 +180,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL41-tombstones',
     workload: 'cart',
     design: 'clients leave a mark for what they take out',
-    story: 'Whoever joins the versions sees the mark.',
+    description: 'Whoever joins the versions sees the mark.',
     options: { carts: 'tombstones' },
     never: ['set-total'],
     script: outAndIn,
@@ -188,7 +191,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL41-observed',
     workload: 'cart',
     design: 'the store itself merges: a removal takes out what its replica has seen',
-    story: 'No marks are left, and no client needs to know how carts are joined.',
+    description: 'No marks are left, and no client needs to know how carts are joined.',
     options: {},
     never: ['set-total', 'set-full'],
     script: outAndIn,
@@ -199,7 +202,7 @@ export const siblingExperiments: readonly Experiment[] = [
     id: 'LL41-counted',
     workload: 'counter',
     design: 'the same for a counter: each replica counts for itself',
-    story: 'Joined, nothing is lost and nothing counts twice.',
+    description: 'Joined, nothing is lost and nothing counts twice.',
     options: {},
     never: ['counter-total'],
     script: {

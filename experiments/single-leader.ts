@@ -1,7 +1,6 @@
-import type { History, Operation } from '../src/index.js';
-import { type Experiment, type Rule, observationOf } from '../src/experiment/experiment.js';
+import { type Experiment, type History, observationOf, type Operation, type Rule } from 'splitbrain';
+import { apart, down, paused, read, type Script, write } from '../src/api/script.js';
 import { lostWrites } from './lost-writes.js';
-import { apart, down, paused, read, type Script, write } from '../src/experiment/script.js';
 
 /** A cluster of three nodes. `n1` always becomes the first leader when nothing fails. */
 export const three = { target: 'single-leader', workload: 'register', nodes: 3 } as const;
@@ -31,7 +30,7 @@ const powerCuts = {
   faultDurationMs: 300,
   timeLimitMs: 2_000,
   rate: 150,
-  knobs: { keys: 100, reads: 0.2 },
+  workloadOptions: { keys: 100, reads: 0.2 },
 };
 
 /** Asynchronous replication: the leader does not wait for followers, and any node with a majority of votes may lead. */
@@ -61,8 +60,9 @@ const inSyncLost: Rule = {
     `a write is lost that was acknowledged in less than ${DEGRADE_MS} ms, and so by a follower`,
     (history, traces) => lostWrites(history, traces).filter(isInSync),
   ),
-  judged: ['durability'],
-  chances: ({ operations }) => operations.filter((one) => one.f === 'write' && isInSync(one)).length,
+  guarantees: ['durability'],
+  checked: ({ operations }) =>
+    operations.filter((operation) => operation.f === 'write' && isInSync(operation)).length,
 };
 
 /** Returns the first write with an unknown outcome whose value was read, and that read. */
@@ -84,7 +84,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL1',
     design: 'asynchronous replication with failover',
-    story:
+    description:
       'The leader acknowledges writes that no follower has yet, and is cut off. A follower is promoted, and when the old leader comes back it takes its tail back: acknowledged writes are lost.',
     options: asynchronous,
     shows: durability,
@@ -96,7 +96,8 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL2',
     design: 'synchronous replication to all followers, on disk before the acknowledgement',
-    story: 'Whoever is promoted has everything; but while one follower is down, no write is acknowledged.',
+    description:
+      'Whoever is promoted has everything; but while one follower is down, no write is acknowledged.',
     options: { copies: 3 },
     optionsOn: (nodes) => ({ copies: nodes }),
     shows: observationOf('writes wait while a follower is down', waitingWrites),
@@ -112,7 +113,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL4',
     design: 'semi-synchronous replication that goes on alone after a while',
-    story:
+    description:
       'Nobody confirms the write for 100 ms, so the leader acknowledges it alone. Then a follower is promoted without it.',
     options: { copies: 2, degradeMs: DEGRADE_MS },
     shows: durability,
@@ -124,7 +125,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL5',
     design: 'writes are acknowledged before disks have them',
-    story: 'The power of all nodes fails before the disks have synced what was acknowledged.',
+    description: 'The power of all nodes fails before the disks have synced what was acknowledged.',
     options: { ack: 'received' },
     shows: durability,
     never: [],
@@ -136,7 +137,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL5-synced',
     design: 'writes are acknowledged once disks have them',
-    story: 'The power of all nodes fails; what was acknowledged is on a quorum of disks.',
+    description: 'The power of all nodes fails; what was acknowledged is on a quorum of disks.',
     options: {},
     never: ['durability', 'linearizability', 'convergence', 'integrity'],
     script: powerLoss,
@@ -147,7 +148,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL7',
     design: 'the leader shows writes before followers have them',
-    story:
+    description:
       'A client reads a write at a leader that is cut off. The next leader never had it: what was read is gone.',
     options: { leaderShows: 'appended', leaderReads: 'local' },
     shows: { guarantee: 'monotonic-reads', kinds: ['non-monotonic-read'] },
@@ -166,7 +167,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL7-standby',
     design: 'followers show what they receive before it is committed',
-    story: 'A follower shows a write that has no quorum, and takes it back under the next leader.',
+    description: 'A follower shows a write that has no quorum, and takes it back under the next leader.',
     options: { followerShows: 'received', reads: 'any' },
     shows: { guarantee: 'monotonic-reads', kinds: ['non-monotonic-read'] },
     never: ['durability', 'convergence'],
@@ -185,7 +186,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL8',
     design: 'a client gives up while its write waits for copies',
-    story:
+    description:
       'Followers are paused, and the client’s time runs out. Nobody knows what became of the write: here it survives. Its outcome is unknown, never a failure.',
     options: {},
     shows: observationOf('a write of unknown outcome takes effect', unknownWriteSurvives),
@@ -203,15 +204,15 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     ...three,
     id: 'SL13',
     design: 'the election timeout is shorter than messages may take',
-    story:
+    description:
       'Nothing fails, but messages take longer than the timeout: leaders are deposed without need. With asynchronous replication each change may lose acknowledged writes.',
     options: { ...asynchronous, electionTimeoutMs: 60, demoteMs: 0, preVote: false },
     shows: durability,
     never: ['convergence', 'integrity'],
     script: {
       clients: Array.from({ length: 4 }, (_, client) =>
-        Array.from({ length: 40 }, (__, at) =>
-          write(500 + at * 100 + client * 25, `n${(client % 3) + 1}`, `k${client}-${at}`, at),
+        Array.from({ length: 40 }, (__, index) =>
+          write(500 + index * 100 + client * 25, `n${(client % 3) + 1}`, `k${client}-${index}`, index),
         ),
       ),
       faults: [],

@@ -1,5 +1,5 @@
-import { type Experiment, observationOf } from '../src/experiment/experiment.js';
-import { act, apart, down, read, type Script, write } from '../src/experiment/script.js';
+import { type Experiment, observationOf } from 'splitbrain';
+import { act, apart, down, read, type Script, write } from '../src/api/script.js';
 import { writesDuringFaults } from './writes-during-faults.js';
 
 /** Five nodes, three of which have each key: `x` and `cart` are at home on n1, n3 and n4. */
@@ -59,7 +59,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     id: 'LL23',
     workload: 'session',
     design: 'other nodes stand in for replicas that cannot be reached, and count in quorums',
-    story:
+    description:
       'The write is on one replica and on stand-ins. Whoever reads on the other side of the cut asks two replicas that know nothing of it: w + r > n does not help.',
     options: sloppy,
     shows: stale,
@@ -72,7 +72,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     id: 'LL23-open',
     workload: 'session',
     design: 'the same',
-    story: 'That is the use of it: wherever any two nodes are reachable, writes go on.',
+    description: 'That is the use of it: wherever any two nodes are reachable, writes go on.',
     options: sloppy,
     shows: writtenAway,
     never: ['integrity'],
@@ -84,7 +84,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     id: 'LL23-strict',
     workload: 'session',
     design: 'only the replicas of a key count',
-    story:
+    description:
       'Where two of the three cannot be reached, a write is refused. What is acknowledged is always read.',
     options: strict,
     never: ['regular-register', 'durability', 'integrity'],
@@ -96,7 +96,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     id: 'LL30',
     workload: 'cart',
     design: 'stand-ins throw away what they have kept after 300 ms',
-    story:
+    description:
       'The cut lasts longer. Of two nodes that had confirmed the write, one has forgotten it, and the loss of one disk is enough to lose what was acknowledged.',
     options: { ...sloppy, hintTtlMs: 300 },
     shows: { guarantee: 'set-full', kinds: ['lost-element'] },
@@ -104,7 +104,12 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     script: putInDuringCut,
     campaign: {
       seeds: 200,
-      settings: { ...faults, faults: ['partition', 'wipe'], faultDurationMs: 1_500, knobs: { keys: 100 } },
+      settings: {
+        ...faults,
+        faults: ['partition', 'wipe'],
+        faultDurationMs: 1_500,
+        workloadOptions: { keys: 100 },
+      },
     },
   },
   {
@@ -112,7 +117,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     id: 'LL30-kept',
     workload: 'cart',
     design: 'stand-ins keep it until it is delivered',
-    story: 'When the cut ends, the replicas get what they have missed, and one disk may be lost.',
+    description: 'When the cut ends, the replicas get what they have missed, and one disk may be lost.',
     options: sloppy,
     never: ['set-total'],
     script: putInDuringCut,
@@ -123,7 +128,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     id: 'LL31',
     workload: 'session',
     design: 'what was kept for a replica replaces what it has',
-    story: 'It comes late. The replica has got something newer meanwhile, and loses it.',
+    description: 'It comes late. The replica has got something newer meanwhile, and loses it.',
     options: sloppy,
     bugs: ['replay-blindly'],
     shows: stale,
@@ -137,7 +142,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     id: 'LL31-joined',
     workload: 'cart',
     design: 'what was kept for a replica is joined with what it has',
-    story: 'Late or not, nothing newer is lost.',
+    description: 'Late or not, nothing newer is lost.',
     options: sloppy,
     never: ['set-total'],
     script: {

@@ -1,5 +1,5 @@
-import type { Experiment, Observation } from '../src/experiment/experiment.js';
-import { apart, down, membersAre, read, type Script, write } from '../src/experiment/script.js';
+import type { Experiment, Observation } from 'splitbrain';
+import { apart, down, membersAre, read, type Script, write } from '../src/api/script.js';
 import { leaders } from './write-conflicts.js';
 
 /** Five leaders; in a tree the first one is the root, and the second one is above the last two. */
@@ -21,7 +21,7 @@ const oneDown = (dead: string, reader: string, more: Script['faults'] = []): Scr
 });
 
 /** Writes seldom enough that even endless ones can be simulated. */
-const rarely = { timeLimitMs: 400, quietMs: 1_500, rate: 20, faults: [] } as const;
+const rarely = { timeLimitMs: 400, quiescenceMs: 1_500, rate: 20, faults: [] } as const;
 
 /** Returns the number of times that a write was sent on, according to the logs. */
 const mostHops = (logs: readonly { readonly text: string }[]): number =>
@@ -59,7 +59,7 @@ const overtaken: Script = {
 
 /** Many reads and few writes, so that what a read shows can be told from what was written beside it. */
 const mostlyRead = {
-  knobs: { keys: 30, reads: 0.8 },
+  workloadOptions: { keys: 30, reads: 0.8 },
   rate: 1_000,
   faults: ['partition'],
   faultIntervalMs: 300,
@@ -78,11 +78,11 @@ export const topologyExperiments: readonly Experiment[] = [
     ...five,
     id: 'ML6',
     design: 'writes travel in a circle, and name the leaders that they have passed',
-    story: 'Each leader sends a write on unless the next one has had it: after one round it ends.',
+    description: 'Each leader sends a write on unless the next one has had it: after one round it ends.',
     options: { topology: 'circle' },
     never: [
       'convergence',
-      { ...endless, chances: ({ operations }) => operations.filter(({ f }) => f === 'write').length },
+      { ...endless, checked: ({ operations }) => operations.filter(({ f }) => f === 'write').length },
     ],
     script: aWrite,
     campaign: { seeds: 50 },
@@ -91,7 +91,7 @@ export const topologyExperiments: readonly Experiment[] = [
     ...five,
     id: 'ML6-endless',
     design: 'writes travel in a circle, and do not say where they have been',
-    story: 'Nobody notices that it has had this write before, so a single one keeps all leaders busy.',
+    description: 'Nobody notices that it has had this write before, so a single one keeps all leaders busy.',
     options: { topology: 'circle', tags: 'off' },
     shows: endless,
     never: ['integrity'],
@@ -102,7 +102,8 @@ export const topologyExperiments: readonly Experiment[] = [
     ...five,
     id: 'ML7',
     design: 'writes travel in a circle, and one leader fails',
-    story: 'Whatever comes before it in the circle no longer reaches those behind it, although they all run.',
+    description:
+      'Whatever comes before it in the circle no longer reaches those behind it, although they all run.',
     options: { topology: 'circle' },
     shows: stale,
     maxStaleMs,
@@ -115,7 +116,7 @@ export const topologyExperiments: readonly Experiment[] = [
     ...five,
     id: 'ML7-around',
     design: 'the same, and an operator leads the circle around the dead leader',
-    story: 'The leader before it gets another successor, and sends that what it has missed.',
+    description: 'The leader before it gets another successor, and sends that what it has missed.',
     options: { topology: 'circle' },
     maxStaleMs,
     never: ['bounded-staleness', 'integrity', 'convergence'],
@@ -129,7 +130,7 @@ export const topologyExperiments: readonly Experiment[] = [
     ...five,
     id: 'ML7-star',
     design: 'all writes travel through one leader, and that fails',
-    story: 'Each of the others still takes writes, and none hears of another’s.',
+    description: 'Each of the others still takes writes, and none hears of another’s.',
     options: { topology: 'star' },
     shows: stale,
     maxStaleMs,
@@ -141,7 +142,7 @@ export const topologyExperiments: readonly Experiment[] = [
     ...five,
     id: 'ML7-tree',
     design: 'writes travel along a tree, and the leader above two others fails',
-    story: 'Everything below it is cut off. A leader at the end of a branch would have hurt nobody.',
+    description: 'Everything below it is cut off. A leader at the end of a branch would have hurt nobody.',
     options: { topology: 'tree' },
     shows: stale,
     maxStaleMs,
@@ -153,7 +154,7 @@ export const topologyExperiments: readonly Experiment[] = [
     ...five,
     id: 'ML7-all',
     design: 'every leader sends its writes to every other, and one fails',
-    story: 'Nobody depends on the dead one to hear of the others.',
+    description: 'Nobody depends on the dead one to hear of the others.',
     options: {},
     maxStaleMs,
     never: ['bounded-staleness', 'integrity', 'convergence'],
@@ -165,7 +166,7 @@ export const topologyExperiments: readonly Experiment[] = [
     id: 'ML8',
     workload: 'register',
     design: 'every leader sends its writes to every other, and they are applied as they arrive',
-    story: 'The answer overtakes its question: who reads there hears an answer to nothing.',
+    description: 'The answer overtakes its question: who reads there hears an answer to nothing.',
     options: { delivery: 'arrival' },
     shows: { guarantee: 'causal-consistency', kinds: ['causality-violation'] },
     never: ['convergence', 'integrity'],
@@ -177,7 +178,7 @@ export const topologyExperiments: readonly Experiment[] = [
     id: 'ML8-update',
     workload: 'register',
     design: 'the same, and a leader keeps the write that came last',
-    story:
+    description:
       'An update arrives before the insert that it changes, and the insert then overwrites it: this leader differs for ever.',
     options: { delivery: 'arrival', conflicts: 'last-arrival' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
@@ -190,7 +191,7 @@ export const topologyExperiments: readonly Experiment[] = [
     id: 'ML8-vectors',
     workload: 'register',
     design: 'a write carries a version vector, and waits for all that its leader had seen',
-    story: 'The answer waits until the question is there.',
+    description: 'The answer waits until the question is there.',
     options: {},
     never: ['causal-convergence', 'convergence', 'integrity'],
     script: overtaken,
@@ -201,7 +202,7 @@ export const topologyExperiments: readonly Experiment[] = [
     id: 'ML8-update-vectors',
     workload: 'register',
     design: 'the same for the update that overtakes its insert',
-    story: 'The update waits for its insert, and comes last everywhere.',
+    description: 'The update waits for its insert, and comes last everywhere.',
     options: {},
     never: ['causal-convergence', 'convergence', 'integrity'],
     script: updateFirst,

@@ -1,5 +1,5 @@
-import type { Experiment } from '../src/experiment/experiment.js';
-import { apart, readAll, type Script } from '../src/experiment/script.js';
+import type { Experiment } from 'splitbrain';
+import { apart, readAll, type Script } from '../src/api/script.js';
 import { alwaysOnCall, nobodyOnCall } from './on-call.js';
 import { noPhantom, phantom } from './phantoms.js';
 
@@ -108,7 +108,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX1',
     workload: 'txn-list-append',
     design: 'read committed: a transaction sees only what was committed, but not always the same',
-    story:
+    description:
       'Two clients read a list and then change it. The second does not know what the first has done in between, and decides by old data.',
     options: { isolation: 'read-committed', ...slowly },
     shows: { guarantee: 'snapshot-isolation', kinds: ['lost-update'] },
@@ -121,7 +121,8 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX1-snapshot',
     workload: 'txn-list-append',
     design: 'snapshot isolation: of two transactions that change the same, the first to commit wins',
-    story: 'The second client is told that somebody else was faster, and can begin again from the new list.',
+    description:
+      'The second client is told that somebody else was faster, and can begin again from the new list.',
     options: { isolation: 'snapshot', ...slowly },
     never: ['snapshot-isolation'],
     script: twoUpdates,
@@ -132,7 +133,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX2',
     workload: 'write-skew',
     design: 'snapshot isolation: each transaction reads the data of one moment',
-    story:
+    description:
       'Two doctors leave at the same time, each because the other one is still there. Nobody has changed what somebody else changed, so the database has no objection.',
     options: { isolation: 'snapshot', ...slowly },
     shows: nobodyOnCall,
@@ -145,7 +146,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX2-locks',
     workload: 'write-skew',
     design: 'serializable by locks: nobody may change what a transaction has read until it ends',
-    story: 'One of the doctors must wait or begin again, and then sees that the other one has left.',
+    description: 'One of the doctors must wait or begin again, and then sees that the other one has left.',
     options: { isolation: 'serializable', conflicts: 'locks', ...slowly },
     never: [alwaysOnCall, 'serializability'],
     script: twoLeave,
@@ -156,7 +157,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX2-validation',
     workload: 'write-skew',
     design: 'serializable by validation: a transaction is refused if what it has read has changed',
-    story: 'Both doctors may try, and the one who commits second is told to begin again.',
+    description: 'Both doctors may try, and the one who commits second is told to begin again.',
     options: { isolation: 'serializable', conflicts: 'validation', ...slowly },
     never: [alwaysOnCall, 'serializability'],
     script: twoLeave,
@@ -167,7 +168,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX6',
     workload: 'predicate',
     design: 'snapshot isolation: conflicts are looked for among rows that are there',
-    story:
+    description:
       'Two clients find a room free, and each inserts a booking. No row was changed twice. What each of them has not seen is called a phantom.',
     options: { isolation: 'snapshot', ...slowly },
     shows: phantom,
@@ -180,7 +181,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX6-conditions',
     workload: 'predicate',
     design: 'serializable: who selects rows locks the condition, and not only what fulfils it',
-    story: 'The second client cannot book before the first has ended, and is refused.',
+    description: 'The second client cannot book before the first has ended, and is refused.',
     options: { isolation: 'serializable', ...slowly },
     never: [noPhantom, 'serializability', 'convergence'],
     script: twoBookings,
@@ -191,7 +192,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX3',
     workload: 'bank',
     design: 'no transactions: each step stands for itself',
-    story:
+    description:
       'Money is taken from one account and put into another. Whoever adds them up in between finds less than there is, and the application has to know that this can happen.',
     options: { isolation: 'none', ...slowly },
     shows: { guarantee: 'bank-totals', kinds: ['wrong-total'] },
@@ -204,7 +205,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX3-transactions',
     workload: 'bank',
     design: 'a transfer is a transaction, and so is a look at all accounts',
-    story: 'The application need not think of what else happens at the same time: the database does.',
+    description: 'The application need not think of what else happens at the same time: the database does.',
     options: { isolation: 'snapshot', ...slowly },
     never: ['bank-totals', 'convergence'],
     script: oneTransfer,
@@ -216,7 +217,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX4',
     workload: 'long-fork',
     design: 'followers copy each partition by itself, and answer reads',
-    story:
+    description:
       'One follower has the first change and not the second, another one the second and not the first. Their readers have seen two different pasts.',
     options: { isolation: 'snapshot', reads: 'followers', partitions: 2 },
     shows: { guarantee: 'snapshot-isolation', kinds: ['transaction-fork'] },
@@ -230,7 +231,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX4-one',
     workload: 'long-fork',
     design: 'followers copy one log of all changes, and answer reads',
-    story: 'What a follower shows may be old, but all of them go through the same past.',
+    description: 'What a follower shows may be old, but all of them go through the same past.',
     options: { isolation: 'snapshot', reads: 'followers' },
     never: ['snapshot-isolation', 'convergence'],
     script: twoFollowers,
@@ -241,7 +242,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX7',
     workload: 'txn-list-append',
     design: 'serializable, with reads at followers',
-    story:
+    description:
       'The order of the transactions is right, but it is not that of time: somebody is told that a change is saved, and another one does not see it.',
     options: { isolation: 'serializable', reads: 'followers' },
     shows: { guarantee: 'strict-serializability', kinds: ['read-skew-in-time'] },
@@ -254,7 +255,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX7-asked',
     workload: 'txn-list-append',
     design: 'strictly serializable: a follower first asks the leader how far it must be',
-    story: 'While the follower cannot reach the leader it answers nobody.',
+    description: 'While the follower cannot reach the leader it answers nobody.',
     options: { isolation: 'strict-serializable', reads: 'followers' },
     never: ['strict-serializability'],
     script: laterRead,
@@ -265,7 +266,7 @@ export const transactionExperiments: readonly Experiment[] = [
     id: 'TX5',
     workload: 'txn-list-append',
     design: 'two leaders take transactions, and conflicts are resolved row by row',
-    story:
+    description:
       'Both transactions were committed. Of the row that both have changed one version stays, and of the other transaction only a half is left.',
     options: { leaders: 'all' },
     shows: { guarantee: 'snapshot-isolation', kinds: ['read-skew'] },

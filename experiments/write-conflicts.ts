@@ -1,6 +1,5 @@
-import { type Experiment, type Observation, observationOf } from '../src/experiment/experiment.js';
-import { act, apart, read, type Script, skewed, write } from '../src/experiment/script.js';
-import type { History } from '../src/index.js';
+import { type Experiment, type History, type Observation, observationOf } from 'splitbrain';
+import { act, apart, read, type Script, skewed, write } from '../src/api/script.js';
 import { finalStates } from './final-states.js';
 
 /** Three leaders, each of which takes writes. */
@@ -22,7 +21,7 @@ const twoTitlesLeft: Script = { ...twoTitles, clients: twoTitles.clients.slice(0
 
 /** Three users save at the same time, and their saves arrive in different orders. */
 const threeValues = (values: readonly [string | number, string | number, string | number]): Script => ({
-  clients: values.map((value, at) => [act(1_000, `n${at + 1}`, 'save', 'page', value)]),
+  clients: values.map((value, index) => [act(1_000, `n${index + 1}`, 'save', 'page', value)]),
   faults: [apart(900, 1_500, ['n1'], ['n2'])],
   untilMs: 2_500,
 });
@@ -96,7 +95,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML1',
     workload: 'wiki',
     design: 'the write with the latest time wins',
-    story:
+    description:
       'Two users open a page, and both save a new title, at different leaders. Both are told that it is saved; one title is gone.',
     options: {},
     shows: lostUpdate,
@@ -109,7 +108,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML1-kept',
     workload: 'wiki',
     design: 'both writes are kept, and shown to whoever opens the page next',
-    story: 'The next user sees both titles, and saves one that replaces them.',
+    description: 'The next user sees both titles, and saves one that replaces them.',
     options: { conflicts: 'keep-all' },
     never: ['informed-overwrites', 'convergence'],
     script: twoTitles,
@@ -121,7 +120,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     workload: 'wiki',
     design:
       'a leader saves only when all others have agreed, and refuses whoever has not seen the last version',
-    story:
+    description:
       'The conflict is detected before it happens, as by a single leader. But now each save waits for every leader, and while one is cut off nobody saves: nothing is left of what several leaders were for.',
     options: { writes: 'agreed', staleSaves: 'refused' },
     never: ['informed-overwrites', 'convergence'],
@@ -140,7 +139,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML1-refused',
     workload: 'wiki',
     design: 'all saves of a page go to one leader, which refuses whoever has not seen the last version',
-    story: 'The second user is told at once, and can look at what the first one has written.',
+    description: 'The second user is told at once, and can look at what the first one has written.',
     options: { writes: 'home', staleSaves: 'refused' },
     shows: observationOf('a save is refused because somebody else has saved', ({ operations }) =>
       operations.filter(({ f, type }) => f === 'save' && type === 'fail'),
@@ -154,7 +153,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML1-records',
     workload: 'pairs',
     design: 'a transaction writes two records, and the latest write of each record wins',
-    story:
+    description:
       'Two transactions write both records at two leaders, one in the other order. Conflicts are resolved record by record, and what is left is half of each.',
     options: {},
     shows: halfOfEach,
@@ -175,7 +174,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML2',
     workload: 'register',
     design: 'the write with the latest time wins, and one clock is ahead',
-    story:
+    description:
       'The second client has seen the first write before it writes itself, and its write is lost all the same: its time is earlier.',
     options: { clock: 'wall' },
     shows: { guarantee: 'durability', kinds: ['lost-write'] },
@@ -188,7 +187,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML2-hybrid',
     workload: 'register',
     design: 'the same with times that are later than all that the leader has seen',
-    story: 'Whoever has seen a write gets a later time than it, whatever the clocks say.',
+    description: 'Whoever has seen a write gets a later time than it, whatever the clocks say.',
     options: {},
     never: ['causal-convergence', 'convergence', 'integrity'],
     script: laterWrite,
@@ -199,7 +198,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML2-delete',
     workload: 'records',
     design: 'a deletion is a write like any other, and one clock is ahead',
-    story:
+    description:
       'A record is deleted by somebody who has read it. Its write has a later time than the deletion, so it comes back.',
     options: { clock: 'wall' },
     shows: { guarantee: 'record-total', kinds: ['returned-record'] },
@@ -212,7 +211,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML2-delete-home',
     workload: 'records',
     design: 'all changes of a record go to the same leader, whose times only grow',
-    story: 'The home gives the deletion a later time than the write that it knows.',
+    description: 'The home gives the deletion a later time than the write that it knows.',
     options: { writes: 'home' },
     never: ['record-total', 'convergence'],
     script: laterDeletion,
@@ -223,7 +222,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML3',
     workload: 'register',
     design: 'the latest time wins, and of two equal times each leader keeps the write that it had first',
-    story: 'Two writes have the same time. Each leader keeps its own, for ever.',
+    description: 'Two writes have the same time. Each leader keeps its own, for ever.',
     options: { clock: 'wall' },
     bugs: ['no-tie-break'],
     shows: diverged,
@@ -241,7 +240,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML3-leader',
     workload: 'register',
     design: 'of two writes that do not know of each other that of the leader with the higher number wins',
-    story: 'No clock decides. The leaders agree, and the other write is lost as well.',
+    description: 'No clock decides. The leaders agree, and the other write is lost as well.',
     options: { conflicts: 'highest-leader' },
     never: ['convergence', 'integrity'],
     script: {
@@ -256,7 +255,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML3-arrival',
     workload: 'register',
     design: 'each leader keeps the write that came last',
-    story: 'There is no order on which all agree: each leader ends with the other one’s write.',
+    description: 'There is no order on which all agree: each leader ends with the other one’s write.',
     options: { conflicts: 'last-arrival' },
     shows: diverged,
     never: ['integrity'],
@@ -272,7 +271,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML9',
     workload: 'wiki',
     design: 'concurrent values are merged to their mean, two at a time, as they arrive',
-    story:
+    description:
       'The mean of three numbers depends on which two come first, so the leaders hold different ones. A merge must not care about order, grouping or repetition.',
     options: { conflicts: 'average' },
     shows: diverged,
@@ -285,7 +284,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML9-longest',
     workload: 'wiki',
     design: 'the longest of concurrent texts stays, and of two equally long ones that which came first',
-    story: 'Of two equally long titles each leader keeps another one.',
+    description: 'Of two equally long titles each leader keeps another one.',
     options: { conflicts: 'longest' },
     shows: diverged,
     never: [],
@@ -297,7 +296,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML9-merged',
     workload: 'wiki',
     design: 'concurrent titles are joined in alphabetical order',
-    story: 'Whatever came first, all leaders hold the same: a title made of all of them.',
+    description: 'Whatever came first, all leaders hold the same: a title made of all of them.',
     options: { conflicts: 'merge' },
     never: ['convergence'],
     script: threeValues(['C', 'A', 'B']),
@@ -308,7 +307,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML17',
     workload: 'wiki',
     design: 'texts are merged by what each user has changed, as Git does, in the order in which they arrive',
-    story:
+    description:
       'Three users change the same text. There is no conflict that anybody would be asked about, but two leaders merge the changes in another order, and get another text.',
     options: { conflicts: 'three-way-as-arrived' },
     shows: diverged,
@@ -321,7 +320,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML17-sorted',
     workload: 'wiki',
     design: 'the same, and all leaders merge in the order of the times of the changes',
-    story: 'They do the same in the same order, and agree.',
+    description: 'They do the same in the same order, and agree.',
     options: { conflicts: 'three-way' },
     never: ['convergence'],
     script: threeEdits,
@@ -332,7 +331,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML11',
     workload: 'wiki',
     design: 'a handler resolves conflicts when a write arrives',
-    story:
+    description:
       'It runs in the background, on every leader that hears of the conflict, and nobody is asked: it must do the same each time.',
     options: { conflicts: 'merge' },
     shows: resolvedOften,
@@ -345,7 +344,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     id: 'ML11-read',
     workload: 'wiki',
     design: 'conflicts are recorded, and resolved by whoever reads next',
-    story:
+    description:
       'The application gets all versions, and decides or asks its user. Its next save replaces those that it was shown (CouchDB).',
     options: { conflicts: 'keep-all' },
     shows: versionsShown,

@@ -1,4 +1,4 @@
-import type { History, Operation } from '../src/index.js';
+import type { History, Operation } from 'splitbrain';
 
 /**
  * Returns the writes that were invoked and acknowledged during one and the same fault; with `kind`, only during faults of

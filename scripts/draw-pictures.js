@@ -7,21 +7,21 @@ const UNIT = 36;
 const ROW = 34;
 const LEFT = 92;
 const ink = '#6e7781';
-const colours = { plain: '#57606a', good: '#1a7f37', bad: '#cf222e', one: '#0969da', two: '#bf8700' };
+const colors = { plain: '#57606a', good: '#1a7f37', bad: '#cf222e', one: '#0969da', two: '#bf8700' };
 
 const escape = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-const text = (x, y, words, { colour = ink, anchor = 'start', weight = 400 } = {}) =>
-  `<text x="${x}" y="${y}" fill="${colour}" text-anchor="${anchor}" font-weight="${weight}">${escape(words)}</text>`;
+const text = (x, y, words, { color = ink, anchor = 'start', weight = 400 } = {}) =>
+  `<text x="${x}" y="${y}" fill="${color}" text-anchor="${anchor}" font-weight="${weight}">${escape(words)}</text>`;
 
 /** An operation as a bar with its words on it; `at` marks the moment when it takes effect. */
 function bar({ from, to, words, kind = 'plain', at }, y) {
   const [x, width] = [LEFT + from * UNIT, (to - from) * UNIT];
-  const colour = colours[kind];
+  const color = colors[kind];
   const mark =
-    at === undefined ? '' : `<circle cx="${LEFT + at * UNIT}" cy="${y + 22}" r="4" fill="${colour}"/>`;
+    at === undefined ? '' : `<circle cx="${LEFT + at * UNIT}" cy="${y + 22}" r="4" fill="${color}"/>`;
   return (
-    `<rect x="${x}" y="${y}" width="${width}" height="22" rx="4" fill="${colour}" fill-opacity="0.14" stroke="${colour}"/>` +
-    text(x + width / 2, y + 15, words, { colour, anchor: 'middle' }) +
+    `<rect x="${x}" y="${y}" width="${width}" height="22" rx="4" fill="${color}" fill-opacity="0.14" stroke="${color}"/>` +
+    text(x + width / 2, y + 15, words, { color, anchor: 'middle' }) +
     mark
   );
 }
@@ -39,14 +39,14 @@ function draw(file, { rows, cuts = [], caption }) {
     const x = LEFT + at * UNIT;
     return `<path d="M${x} 4V${rows.length * ROW + 6}" stroke="${ink}" stroke-dasharray="3 4"/>`;
   });
-  const picture = [
+  const diagram = [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" font-family="ui-sans-serif, system-ui, sans-serif" font-size="12" role="img" aria-label="${escape(caption)}">`,
     ...dashed,
     ...lines,
     text(10, height - 14, caption, { weight: 600 }),
     '</svg>\n',
   ].join('\n');
-  writeFileSync(join(folder, `${file}.svg`), picture);
+  writeFileSync(join(folder, `${file}.svg`), diagram);
 }
 
 draw('linearizable', {

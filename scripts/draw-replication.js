@@ -2,21 +2,21 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { experimentNamed } from '../dist/experiments/registry.js';
-import { recordSimulation } from '../dist/src/experiment/record-simulation.js';
-import { runExperiment } from '../dist/src/experiment/run-experiment.js';
-import { scriptedPlan } from '../dist/src/experiment/scripted-plan.js';
+import { recordSimulation } from '../dist/src/search/experiment/record-simulation.js';
+import { runExperiment } from '../dist/src/search/experiment/run-experiment.js';
+import { scriptedPlan } from '../dist/src/search/experiment/scripted-plan.js';
 import {
   blocksIn,
   experimentBlock,
-  pictureFile,
+  diagramFile,
   withBlocks,
 } from '../dist/reports/experiment/documentation.js';
-import { experimentPicture } from '../dist/reports/experiment/picture.js';
+import { experimentDiagram } from '../dist/reports/experiment/picture.js';
 
 const folder = join(import.meta.dirname, '..', 'docs', 'replication');
-const pictures = join(folder, 'pictures');
-rmSync(pictures, { recursive: true, force: true });
-mkdirSync(pictures, { recursive: true });
+const diagrams = join(folder, 'pictures');
+rmSync(diagrams, { recursive: true, force: true });
+mkdirSync(diagrams, { recursive: true });
 
 for (const name of readdirSync(folder).filter((file) => file.endsWith('.md'))) {
   const page = readFileSync(join(folder, name), 'utf8');
@@ -24,9 +24,9 @@ for (const name of readdirSync(folder).filter((file) => file.endsWith('.md'))) {
   for (const [id] of blocksIn(page)) {
     const experiment = experimentNamed(id);
     const run = await runExperiment(experiment, scriptedPlan(experiment));
-    const picture = await experimentPicture(experiment, run, await recordSimulation(run.plan));
-    if (picture) writeFileSync(join(pictures, pictureFile(id)), picture);
-    texts.set(id, experimentBlock(experiment, run, picture !== undefined));
+    const diagram = await experimentDiagram(experiment, run, await recordSimulation(run.plan));
+    if (diagram) writeFileSync(join(diagrams, diagramFile(id)), diagram);
+    texts.set(id, experimentBlock(experiment, run, diagram !== undefined));
   }
   writeFileSync(
     join(folder, name),

@@ -1,32 +1,73 @@
-export type { ConfigFile } from './cli/config-file.js';
-export * from './define.js';
-export type { HistoryEvent, Value } from './history/event.js';
-export { type GivenEvent, HistoryError, pair } from './history/pair.js';
-export { readEvents, readHistory } from './history/jsonl.js';
+// Functions that define systems, workloads, faults and guarantees. They are bundled with replicas, so nothing here may import code that runs these.
+export { default as fc } from 'fast-check';
+export { z } from 'zod';
+export { defineTarget, type TargetDefinition } from './api/define-target.js';
+export { plainClient } from './api/plain-client.js';
+export type { SendRequest, Client, Completion, PlantedBug, Session, Settling, Target } from './api/target.js';
+export { defineWorkload, type WorkloadDefinition } from './api/define-workload.js';
+export type { Workload, WorkloadContext } from './api/workload.js';
+export type { Checker, CheckSettings } from './api/checker.js';
+export type { Findings, FoundAnomaly } from './api/define-checker.js';
 export {
-  ImportError,
-  importEvents,
-  importHistory,
-  type ImportOptions,
-  parseEvents,
-} from './history/import/import-history.js';
-export { type FormatName, formats } from './history/import/format.js';
-export type { Mapping } from './history/import/mapping.js';
-export { formatEdnEvent } from './history/export/jepsen-edn.js';
-export { objectHistory, UnfitOperationError } from './checkers/objects/object-history.js';
-export type { Anomaly, CheckResult, Deadline, Guarantee } from './checkers/checker.js';
-export { guarantees } from './checkers/registry.js';
-export { AmbiguousHistoryError } from './checkers/ambiguous-history.js';
-export type { HistoryOptions } from './checkers/judge-history.js';
-export { judge, type JudgingOptions } from './checkers/judge-with-own.js';
-export type { Cause } from './checkers/cause.js';
-export type { GuaranteePromise, Judgement, Verdict } from './checkers/verdict.js';
-export type { Plan } from './plan/plan.js';
-export { drawPlan } from './run/draw-plan.js';
-export { SettingsError } from './run/settings-error.js';
-export { defaultSettings, type RunSettings } from './run/settings.js';
-export { simulate, type SimulatedRun } from './controller/simulate.js';
-export { deadlineIn } from './run/deadline-in.js';
-export { judgeRun } from './run/judge-run.js';
-export { builtIn, type Catalogue, catalogueOf, type Source } from './run/catalogue.js';
-export { loadCatalogue, ModuleError } from './run/load-catalogue.js';
+  defineOwnChecker as defineChecker,
+  type OwnCheckerDefinition as CheckerDefinition,
+} from './api/own-checker.js';
+export type { FaultWindow, History, Operation } from './history/operation.js';
+export type { RequestResult, AdminPort } from './api/cluster.js';
+export {
+  type Call,
+  type ClientFunctions,
+  type ClientContext,
+  type OpenClient,
+  Refused,
+} from './api/client-functions.js';
+export {
+  type Command,
+  existing,
+  type ExistingDefinition,
+  type ExistingNode,
+  type FaultCommands,
+} from './api/existing.js';
+export {
+  type Failover,
+  type MemberCommands,
+  type NodeAddress,
+  server,
+  type ServerDefinition,
+  type ServerContext,
+} from './api/server.js';
+export { defineConfig } from './define-config.js';
+export { defineFault, type FaultDefinition } from './api/define-fault.js';
+export type { Fault, Heal, Later, MayBreak } from './api/fault.js';
+export type { OperationDraft, StepDraft } from './plan/generate-plan.js';
+export type { PlannedOperation } from './api/plan.js';
+export type { AppliedWrite, Clock, Disk, Host, Replica, StartReplica, Timer } from './api/host.js';
+export { type Body, type ErrorBody, ErrorCode } from './api/message.js';
+export type { Metrics } from './api/metrics.js';
+export { withGlobalsOf } from './cluster/replica/with-globals-of.js';
+export type { ConfigFile } from './cli/config-file.js';
+export {
+  type Experiment,
+  observationOf,
+  type Rule,
+  type Observation,
+  type Traces,
+} from './api/experiment.js';
+export { type Value, MALFORMED_ANSWER } from './history/event.js';
+export { findNamed } from './base/named.js';
+export { type Claim } from './api/verdict.js';
+export { perWorkload } from './api/per-workload.js';
+export { shippedFolder } from './base/compiled-file.js';
+export { type Guarantee } from './api/checker.js';
+export { type OperationFunction } from './api/client-functions.js';
+export { within } from './cluster/servers/within.js';
+export { type TargetDefaults, type ReplicatedTarget, type Preset } from './api/target.js';
+export { isError } from './api/message.js';
+export { formatJson } from './history/format-json.js';
+export { topologyNames } from './cluster/maelstrom/topologies.js';
+export { type Inabilities } from './api/capabilities.js';
+export { type ClusterKind } from './api/cluster.js';
+export { findProgram } from './cluster/maelstrom/find-program.js';
+export { completionOf } from './api/completion-of.js';
+export { cachedByNodeCount } from './api/cached-by-node-count.js';
+export { type FinalRound } from './api/plan.js';

@@ -1,26 +1,26 @@
-import { leaderless } from './leaderless/target.js';
-import { maelstrom } from './maelstrom/target.js';
-import { singleLeader } from './single-leader/target.js';
-import { multiLeader } from './multi-leader/target.js';
-import { transactional } from './transactional/target.js';
-import { cassandra } from './databases/cassandra/target.js';
-import { etcd } from './databases/etcd/target.js';
-import { zookeeper } from './databases/zookeeper/target.js';
-import { mongodb } from './databases/mongodb/target.js';
-import { couchdb } from './databases/couchdb/target.js';
-import { kafka } from './databases/kafka/target.js';
-import { postgres } from './databases/postgres/target.js';
-import { patroni } from './databases/patroni/target.js';
-import { rabbitmq } from './databases/rabbitmq/target.js';
-import { mariadb } from './databases/mariadb/target.js';
-import { redisSentinel } from './databases/redis-sentinel/target.js';
-import { galera } from './databases/galera/target.js';
-import { nats } from './databases/nats/target.js';
-import { git } from './databases/git/target.js';
+import type { Target } from 'splitbrain';
 import { bucardo } from './databases/bucardo/target.js';
+import { cassandra } from './databases/cassandra/target.js';
+import { couchdb } from './databases/couchdb/target.js';
+import { etcd } from './databases/etcd/target.js';
 import { etherpad } from './databases/etherpad/target.js';
-import { textServer } from './text-server/target.js';
-import type { Target } from './target.js';
+import { galera } from './databases/galera/target.js';
+import { git } from './databases/git/target.js';
+import { kafka } from './databases/kafka/target.js';
+import { mariadb } from './databases/mariadb/target.js';
+import { mongodb } from './databases/mongodb/target.js';
+import { nats } from './databases/nats/target.js';
+import { patroni } from './databases/patroni/target.js';
+import { postgres } from './databases/postgres/target.js';
+import { rabbitmq } from './databases/rabbitmq/target.js';
+import { redisSentinel } from './databases/redis-sentinel/target.js';
+import { zookeeper } from './databases/zookeeper/target.js';
+import { maelstrom } from './maelstrom/target.js';
+import { leaderless } from './reference/leaderless/target.js';
+import { multiLeader } from './reference/multi-leader/target.js';
+import { singleLeader } from './reference/single-leader/target.js';
+import { textServer } from './reference/text-server/target.js';
+import { transactional } from './reference/transactional/target.js';
 
 /** The targets that come with splitbrain. */
 export const targets: readonly Target[] = [

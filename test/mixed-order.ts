@@ -16,7 +16,7 @@ export function mixed<Item>(items: readonly Item[], isOfFirst: (item: Item) => b
   const first = items.filter(isOfFirst);
   const second = items.filter((item) => !isOfFirst(item));
   const placed = [first, second].flatMap((kind) =>
-    kind.map((item, at) => ({ item, place: at / kind.length })),
+    kind.map((item, index) => ({ item, place: index / kind.length })),
   );
   return placed.sort((a, b) => a.place - b.place).map(({ item }) => item);
 }

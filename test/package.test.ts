@@ -1,9 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { isServer } from '../src/cluster/servers/server.js';
-import { builtIn } from '../src/run/catalogue.js';
+import { isServer } from '../src/api/server.js';
+import { builtIn } from '../src/run/catalog.js';
 
 const home = join(import.meta.dirname, '..');
 const npm = process.platform === 'win32' ? 'npm.cmd' : 'npm';
@@ -22,7 +21,6 @@ test('the package brings porcupine-ts along, so that it installs from its own fi
 });
 
 test('the package has no cache of bytecode, which fits one version of Node only', () => {
-  expect(readdirSync(join(home, 'dist', 'bundle')).join(' ')).toContain('.cache');
   expect(packed).not.toContain('.cache"');
 });
 

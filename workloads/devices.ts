@@ -1,13 +1,12 @@
 import fc from 'fast-check';
+import type { OperationDraft, Workload } from 'splitbrain';
 import { z } from 'zod';
-import type { OperationDraft } from '../src/plan/generate-plan.js';
 import { mixed } from './mixed.js';
 import { session } from './session.js';
 import { uniqueValue } from './unique-value.js';
 import { userNumber } from './users.js';
-import type { Workload } from './workload.js';
 
-type DevicesKnobs = {
+type DevicesOptions = {
   readonly keys: number;
   readonly reads: number;
   readonly own: number;
@@ -20,10 +19,10 @@ const DEVICES = 2;
  * Users with two devices write on one and read on the other (Kleppmann, "Designing Data-Intensive Applications", 2017,
  * chapter 5). Each user has a register, which both devices use most, and sometimes reads those of others.
  */
-export const devices: Workload<DevicesKnobs> = {
+export const devices: Workload<DevicesOptions> = {
   name: 'devices',
   summary: 'users with two devices each, who write on one and read on the other',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(100).default(5).describe('number of registers'),
     reads: z.number().min(0).max(1).default(0.6).describe('share of reads among the operations'),
     own: z
@@ -35,13 +34,13 @@ export const devices: Workload<DevicesKnobs> = {
   }),
   operations: ['read', 'write', 'inspect'],
   devices: DEVICES,
-  judges: ['user-read-your-writes', ...session.judges.filter((name) => name !== 'consistent-prefix')],
-  step: ({ client, nodeCount, keys, knobs }) => {
+  guarantees: ['user-read-your-writes', ...session.guarantees.filter((name) => name !== 'consistent-prefix')],
+  step: ({ client, nodeCount, keys, options }) => {
     const ownKey = keys[userNumber(client, DEVICES) % keys.length] as string;
-    const key = mixed(knobs.own, fc.constant(ownKey), fc.constantFrom(...keys));
+    const key = mixed(options.own, fc.constant(ownKey), fc.constantFrom(...keys));
     const node = fc.nat({ max: nodeCount - 1 });
     const single = (f: string, value: OperationDraft['value'] = null) =>
       fc.record({ f: fc.constant(f), key, node, value: fc.constant(value) });
-    return mixed(knobs.reads, single('read'), single('write', uniqueValue));
+    return mixed(options.reads, single('read'), single('write', uniqueValue));
   },
 };

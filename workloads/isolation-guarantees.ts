@@ -1,8 +1,4 @@
-import {
-  isolationCheckers,
-  perKeyLinearizability,
-  sessionCheckers,
-} from '../src/checkers/isolation/checkers.js';
+import { isolationCheckers, perKeyLinearizability, sessionCheckers } from 'splitbrain/checkers';
 
 /** All levels of isolation that transactions can have. */
 export const isolationGuarantees = [...isolationCheckers, perKeyLinearizability].map(

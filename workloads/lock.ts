@@ -1,10 +1,10 @@
 import fc from 'fast-check';
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
 import { drawKey } from './draw-key.js';
 import { uniqueValue } from './unique-value.js';
-import type { Workload } from './workload.js';
 
-type LockKnobs = {
+type LockOptions = {
   readonly keys: number;
   readonly stalls: number;
   readonly stallMs: number;
@@ -14,11 +14,11 @@ type LockKnobs = {
  * Clients acquire a lock, write to the resource that it protects, and release it. Some are paused in between without
  * noticing it, like a process during a long garbage collection.
  */
-export const lock: Workload<LockKnobs> = {
+export const lock: Workload<LockOptions> = {
   name: 'lock',
   summary:
     'locks taken and released, and writes to what they protect, by clients that may stand still meanwhile',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(100).default(5).describe('number of locks'),
     stalls: z
       .number()
@@ -29,14 +29,14 @@ export const lock: Workload<LockKnobs> = {
     stallMs: z.number().min(1).default(500).describe('maximum length of such a pause, in milliseconds'),
   }),
   operations: ['acquire', 'fenced-write', 'release', 'read', 'inspect'],
-  judges: ['convergence', 'liveness', 'mutual-exclusion', 'fencing'],
-  step: ({ nodeCount, keys, knobs }) =>
+  guarantees: ['convergence', 'liveness', 'mutual-exclusion', 'fencing'],
+  step: ({ nodeCount, keys, options }) =>
     fc
       .record({
         key: drawKey(keys, 0),
         node: fc.nat({ max: nodeCount - 1 }),
-        isStalled: fc.nat({ max: 999 }).map((part) => part < knobs.stalls * 1000),
-        stallMs: fc.integer({ min: 1, max: Math.ceil(knobs.stallMs) }),
+        isStalled: fc.nat({ max: 999 }).map((part) => part < options.stalls * 1000),
+        stallMs: fc.integer({ min: 1, max: Math.ceil(options.stallMs) }),
       })
       .map(({ key, node, isStalled, stallMs }) => {
         const at = { key, node };

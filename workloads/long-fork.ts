@@ -1,10 +1,10 @@
 import fc from 'fast-check';
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
 import { isolationGuarantees, sessionGuarantees } from './isolation-guarantees.js';
 import { mixed } from './mixed.js';
-import type { Workload } from './workload.js';
 
-type LongForkKnobs = {
+type LongForkOptions = {
   readonly keys: number;
   readonly reads: number;
 };
@@ -13,18 +13,18 @@ type LongForkKnobs = {
  * Clients write single registers, and read several together. If two of them see two writes in different orders, the data has
  * forked.
  */
-export const longFork: Workload<LongForkKnobs> = {
+export const longFork: Workload<LongForkOptions> = {
   name: 'long-fork',
   summary: 'transactions that write one register, and others that read several together',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(2).max(100).default(4).describe('number of registers'),
     reads: z.number().min(0).max(1).default(0.5).describe('share of reads among the transactions'),
   }),
   operations: ['txn', 'inspect'],
-  judges: ['convergence', ...isolationGuarantees],
+  guarantees: ['convergence', ...isolationGuarantees],
   onRequest: sessionGuarantees,
   final: [{ f: 'inspect', each: 'node' }],
-  step: ({ nodeCount, keys, knobs }) => {
+  step: ({ nodeCount, keys, options }) => {
     const node = fc.nat({ max: nodeCount - 1 });
     const read = fc
       .shuffledSubarray([...keys], { minLength: 2 })
@@ -32,6 +32,6 @@ export const longFork: Workload<LongForkKnobs> = {
     const write = fc.constantFrom(...keys).map((key) => (unique: number) => [['w', key, unique]]);
     const transaction = <Drawn>(value: fc.Arbitrary<Drawn>) =>
       fc.record({ f: fc.constant('txn'), node, value });
-    return mixed(knobs.reads, transaction(read), transaction(write));
+    return mixed(options.reads, transaction(read), transaction(write));
   },
 };

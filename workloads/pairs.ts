@@ -1,26 +1,26 @@
 import fc from 'fast-check';
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
-import type { Workload } from './workload.js';
 
-type PairKnobs = { readonly keys: number; readonly reads: number };
+type PairOptions = { readonly keys: number; readonly reads: number };
 
 /** Users write two records that belong together, such as both sides of a transfer, and read both. */
-export const pairs: Workload<PairKnobs> = {
+export const pairs: Workload<PairOptions> = {
   name: 'pairs',
   summary: 'pairs of records that are written together and read together',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(1000).default(5).describe('number of pairs'),
     reads: z.number().min(0).max(1).default(0.4).describe('share of reads among the operations'),
   }),
   operations: ['multi-read', 'multi-write', 'inspect'],
-  judges: ['convergence', 'liveness'],
+  guarantees: ['convergence', 'liveness'],
   keyNames: (plain) => plain.flatMap((name) => [`${name}/from`, `${name}/to`]),
   final: [{ f: 'inspect', each: 'node' }],
-  step: ({ client, nodeCount, keys, knobs }) =>
+  step: ({ client, nodeCount, keys, options }) =>
     fc
       .record({
         pair: fc.nat({ max: keys.length / 2 - 1 }),
-        isRead: fc.nat({ max: 999 }).map((part) => part < knobs.reads * 1000),
+        isRead: fc.nat({ max: 999 }).map((part) => part < options.reads * 1000),
         isTurned: fc.boolean(),
       })
       .map(({ pair, isRead, isTurned }) => {

@@ -1,10 +1,9 @@
 import fc from 'fast-check';
+import type { OperationDraft, StepDraft, Workload } from 'splitbrain';
 import { z } from 'zod';
-import type { OperationDraft, StepDraft } from '../src/plan/generate-plan.js';
 import { uniqueValue } from './unique-value.js';
-import type { Workload } from './workload.js';
 
-type QuestionAnswerKnobs = {
+type QuestionAnswerOptions = {
   readonly keys: number;
   readonly asks: number;
   readonly answers: number;
@@ -16,11 +15,11 @@ type QuestionAnswerKnobs = {
  * its question (Terry, "Replicated data consistency explained through baseball", CACM 2013; the example is Kleppmann's).
  * The two keys of a conversation are equal up to the `/`, so that a store can place them together.
  */
-export const questionAnswer: Workload<QuestionAnswerKnobs> = {
+export const questionAnswer: Workload<QuestionAnswerOptions> = {
   name: 'question-answer',
   summary:
     'one asks, who has read the question answers, and others listen: together, or to one after the other',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(100).default(6).describe('number of conversations'),
     asks: z.number().min(0).max(1).default(0.2).describe('share of questions'),
     answers: z.number().min(0).max(1).default(0.3).describe('share of attempts to answer one'),
@@ -34,7 +33,7 @@ export const questionAnswer: Workload<QuestionAnswerKnobs> = {
       ),
   }),
   operations: ['read', 'write', 'multi-read', 'inspect'],
-  judges: [
+  guarantees: [
     'read-your-writes',
     'monotonic-reads',
     'monotonic-writes',
@@ -54,25 +53,25 @@ export const questionAnswer: Workload<QuestionAnswerKnobs> = {
     'linearizability',
   ],
   keyNames: (plain) => plain.flatMap((name) => [`${name}/question`, `${name}/answer`]),
-  step: ({ nodeCount, keys, knobs }) => {
+  step: ({ nodeCount, keys, options }) => {
     const node = fc.nat({ max: nodeCount - 1 });
     const conversation = fc
       .nat({ max: keys.length / 2 - 1 })
       .map((at) => ({ question: keys[2 * at] as string, answer: keys[2 * at + 1] as string }));
     const step = (make: (keys: Conversation, one: number, other: number) => StepDraft) =>
       fc.tuple(conversation, node, node).map(([both, one, other]) => make(both, one, other));
-    const listens = Math.max(0, 1 - knobs.asks - knobs.answers);
+    const listens = Math.max(0, 1 - options.asks - options.answers);
     return fc.oneof(
-      { weight: share(knobs.asks), arbitrary: step(({ question }, at) => write(question, at)) },
+      { weight: share(options.asks), arbitrary: step(({ question }, at) => write(question, at)) },
       {
-        weight: share(knobs.answers),
+        weight: share(options.answers),
         arbitrary: step(({ question, answer }, one, other) => [
           read(question, one),
           { ...write(answer, other), ifFound: true },
         ]),
       },
       {
-        weight: share(listens * knobs.together),
+        weight: share(listens * options.together),
         arbitrary: step(({ question, answer }, at) => ({
           f: 'multi-read',
           node: at,
@@ -80,7 +79,7 @@ export const questionAnswer: Workload<QuestionAnswerKnobs> = {
         })),
       },
       {
-        weight: share(listens * (1 - knobs.together)),
+        weight: share(listens * (1 - options.together)),
         arbitrary: step(({ question, answer }, one, other) => [read(answer, one), read(question, other)]),
       },
     );

@@ -1,17 +1,17 @@
 import fc from 'fast-check';
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
 import { drawKey } from './draw-key.js';
 import { mixed } from './mixed.js';
 import { uniqueValue } from './unique-value.js';
-import type { Workload } from './workload.js';
 
-type QueueKnobs = { readonly keys: number; readonly dequeues: number };
+type QueueOptions = { readonly keys: number; readonly dequeues: number };
 
 /** Clients put messages into queues and take them out. In the end all queues are emptied, so that no message can hide. */
-export const queue: Workload<QueueKnobs> = {
+export const queue: Workload<QueueOptions> = {
   name: 'queue',
   summary: 'messages put into queues and taken out, until in the end all queues are emptied',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(100).default(3).describe('number of queues'),
     dequeues: z
       .number()
@@ -21,12 +21,12 @@ export const queue: Workload<QueueKnobs> = {
       .describe('share of operations that take a message out; with less than half, queues grow'),
   }),
   operations: ['enqueue', 'dequeue', 'drain'],
-  judges: ['total-queue', 'at-least-once', 'at-most-once'],
+  guarantees: ['total-queue', 'at-least-once', 'at-most-once'],
   final: [{ f: 'drain', each: 'key' }],
-  step: ({ nodeCount, keys, knobs }) => {
+  step: ({ nodeCount, keys, options }) => {
     const place = { key: drawKey(keys, 0), node: fc.nat({ max: nodeCount - 1 }) };
     return mixed(
-      knobs.dequeues,
+      options.dequeues,
       fc.record({ f: fc.constant('dequeue'), ...place }),
       fc.record({ f: fc.constant('enqueue'), ...place, value: fc.constant(uniqueValue) }),
     );

@@ -1,26 +1,26 @@
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
 import { chance, keyFrom } from './draw-key.js';
 import { drawnBy } from './drawn-by.js';
 import { uniqueValue } from './unique-value.js';
-import type { Workload } from './workload.js';
 
-type RegisterKnobs = {
+type RegisterOptions = {
   readonly keys: number;
   readonly reads: number;
   readonly hot: number;
 };
 
 /** Clients read and write single registers. Each client always uses the same node. */
-export const register: Workload<RegisterKnobs> = {
+export const register: Workload<RegisterOptions> = {
   name: 'register',
   summary: 'reads and writes of several registers; every client stays with its node',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(1000).default(5).describe('number of registers'),
     reads: z.number().min(0).max(1).default(0.5).describe('share of reads among the operations'),
     hot: z.number().min(0).max(1).default(0).describe('share of operations that go to the first register'),
   }),
   operations: ['read', 'write', 'inspect'],
-  judges: [
+  guarantees: [
     'read-your-writes',
     'monotonic-reads',
     'monotonic-writes',
@@ -45,9 +45,9 @@ export const register: Workload<RegisterKnobs> = {
     'sequential-consistency',
     'linearizability',
   ],
-  step({ client, nodeCount, keys, knobs }) {
-    const isRead = chance(knobs.reads);
-    const drawnKey = keyFrom(keys, knobs.hot);
+  step({ client, nodeCount, keys, options }) {
+    const isRead = chance(options.reads);
+    const drawnKey = keyFrom(keys, options.hot);
     const node = client % nodeCount;
     return drawnBy((random) => {
       const reads = isRead(random);

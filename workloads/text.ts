@@ -1,10 +1,9 @@
+import type { OperationDraft, Workload } from 'splitbrain';
 import { z } from 'zod';
-import type { OperationDraft } from '../src/plan/generate-plan.js';
 import { keyFrom } from './draw-key.js';
 import { drawnBy } from './drawn-by.js';
-import type { Workload } from './workload.js';
 
-type TextKnobs = {
+type TextOptions = {
   readonly keys: number;
   readonly reads: number;
   readonly erasures: number;
@@ -14,19 +13,19 @@ type TextKnobs = {
  * Users edit texts together. A word is typed in one go, at the end or between others: `at` is the share of words before
  * it. Each user always uses the same node.
  */
-export const text: Workload<TextKnobs> = {
+export const text: Workload<TextOptions> = {
   name: 'text',
   summary: 'texts into which several users type words, and from which they erase some',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(100).default(5).describe('number of texts'),
     reads: z.number().min(0).max(1).default(0.3).describe('share of reads among the operations'),
     erasures: z.number().min(0).max(1).default(0.2).describe('share of operations that erase a word'),
   }),
   operations: ['read', 'type', 'erase', 'inspect'],
-  judges: ['convergence', 'liveness', 'intention-preservation'],
-  step({ client, nodeCount, keys, knobs }) {
-    const [reads, erasures] = [Math.round(knobs.reads * 1000), Math.round(knobs.erasures * 1000)];
-    const typing = Math.round(Math.max(0, 1 - knobs.reads - knobs.erasures) * 1000);
+  guarantees: ['convergence', 'liveness', 'intention-preservation'],
+  step({ client, nodeCount, keys, options }) {
+    const [reads, erasures] = [Math.round(options.reads * 1000), Math.round(options.erasures * 1000)];
+    const typing = Math.round(Math.max(0, 1 - options.reads - options.erasures) * 1000);
     const drawnKey = keyFrom(keys, 0);
     const node = client % nodeCount;
     return drawnBy((random): OperationDraft => {

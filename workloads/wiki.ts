@@ -1,10 +1,10 @@
 import fc from 'fast-check';
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
 import { drawKey } from './draw-key.js';
 import { uniqueValue } from './unique-value.js';
-import type { Workload } from './workload.js';
 
-type WikiKnobs = {
+type WikiOptions = {
   readonly keys: number;
   readonly saves: number;
   readonly thinkMs: number;
@@ -14,10 +14,10 @@ type WikiKnobs = {
  * Users open a page, think, and save it with something new. Each user always uses the same node. An `open` answers all
  * versions of the page, and whoever saves next replaces those.
  */
-export const wiki: Workload<WikiKnobs> = {
+export const wiki: Workload<WikiOptions> = {
   name: 'wiki',
   summary: 'pages that users open, edit and save, at the same time as others',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(1000).default(5).describe('number of pages'),
     saves: z.number().min(0).max(1).default(0.6).describe('share of users who save what they have opened'),
     thinkMs: z
@@ -27,17 +27,17 @@ export const wiki: Workload<WikiKnobs> = {
       .describe('maximum time between opening and saving, in milliseconds'),
   }),
   operations: ['open', 'save', 'inspect'],
-  judges: ['convergence', 'liveness', 'informed-overwrites'],
+  guarantees: ['convergence', 'liveness', 'informed-overwrites'],
   final: [
     { f: 'inspect', each: 'node' },
     { f: 'open', each: 'key' },
   ],
-  step: ({ client, nodeCount, keys, knobs }) =>
+  step: ({ client, nodeCount, keys, options }) =>
     fc
       .record({
         key: drawKey(keys, 0),
-        isSaved: fc.nat({ max: 999 }).map((part) => part < knobs.saves * 1000),
-        afterMs: fc.integer({ min: 0, max: Math.ceil(knobs.thinkMs) }),
+        isSaved: fc.nat({ max: 999 }).map((part) => part < options.saves * 1000),
+        afterMs: fc.integer({ min: 0, max: Math.ceil(options.thinkMs) }),
       })
       .map(({ key, isSaved, afterMs }) => {
         const at = { key, node: client % nodeCount };

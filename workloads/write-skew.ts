@@ -1,22 +1,22 @@
 import fc from 'fast-check';
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
 import { isolationGuarantees, sessionGuarantees } from './isolation-guarantees.js';
-import type { Workload } from './workload.js';
 
-type WriteSkewKnobs = { readonly keys: number };
+type WriteSkewOptions = { readonly keys: number };
 
 /**
  * Doctors look who is on call, and leave if somebody else stays, or come back. Two who leave at the same time may each rely on the
  * other one (Cahill, Röhm and Fekete, "Serializable isolation for snapshot databases", SIGMOD 2008).
  */
-export const writeSkew: Workload<WriteSkewKnobs> = {
+export const writeSkew: Workload<WriteSkewOptions> = {
   name: 'write-skew',
   summary: 'doctors who leave only if another one of their shift stays on call',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(100).default(3).describe('number of shifts, each with two doctors'),
   }),
   operations: ['txn', 'inspect'],
-  judges: ['convergence', ...isolationGuarantees],
+  guarantees: ['convergence', ...isolationGuarantees],
   onRequest: sessionGuarantees,
   keyNames: (plain) => plain.flatMap((name) => [`${name}/alice`, `${name}/bob`]),
   final: [{ f: 'inspect', each: 'node' }],

@@ -46,7 +46,7 @@ const SLOW = 30;
  * systems no operation is much faster than the mean, and some take several times as long.
  */
 const LASTS_AT_LEAST = 0.2;
-const MOST_REST = 0.1;
+const MAX_REST = 0.1;
 
 /**
  * Simulates clients in a closed loop on a real object. Each operation takes effect at one point between its call and its
@@ -65,8 +65,8 @@ export function closedLoop<Input, Output>(
   }));
   const history: Draft<Input, Output>[] = [];
   for (let tick = 0; ;) {
-    const at = earliest(loop);
-    const client = loop[at] as Client<Input, Output>;
+    const index = earliest(loop);
+    const client = loop[index] as Client<Input, Output>;
     if (client.next === Infinity) break;
     const { operation } = client;
     if (client.phase === 'call') {
@@ -74,7 +74,7 @@ export function closedLoop<Input, Output>(
         client.next = Infinity;
         continue;
       }
-      const input = call(at);
+      const input = call(index);
       const unknown = isUnknown?.(input, history.length);
       client.operation = {
         input,
@@ -94,14 +94,14 @@ export function closedLoop<Input, Output>(
     } else if (client.phase === 'effect') {
       const draft = operation as Draft<Input, Output>;
       if (draft.happens) {
-        draft.output = apply(draft.input, at);
+        draft.output = apply(draft.input, index);
         if (draft.output === undefined) draft.outcome = 'fail';
       }
       client.next = client.end;
       client.phase = 'return';
     } else {
       (operation as Draft<Input, Output>).return = tick++;
-      client.next += unit() * MOST_REST;
+      client.next += unit() * MAX_REST;
       client.phase = 'call';
     }
   }
@@ -116,8 +116,8 @@ export function closedLoop<Input, Output>(
 
 function earliest(loop: readonly { readonly next: number }[]): number {
   let found = 0;
-  for (let at = 1; at < loop.length; at++) {
-    if ((loop[at] as { next: number }).next < (loop[found] as { next: number }).next) found = at;
+  for (let i = 1; i < loop.length; i++) {
+    if ((loop[i] as { next: number }).next < (loop[found] as { next: number }).next) found = i;
   }
   return found;
 }

@@ -54,9 +54,9 @@ export function withSwap(
 ): ContainerOperation[] {
   const takes = history.filter(({ input, output }) => input.f !== put && typeof output === 'number');
   const putOf = new Map(history.map((operation) => [operation.input.value, operation]));
-  for (let at = takes.length - 1; at > takes.length / 2; at--) {
-    for (let other = at - 1; other >= Math.max(0, at - 200); other--) {
-      const [early, late] = [takes[other], takes[at]] as [ContainerOperation, ContainerOperation];
+  for (let i = takes.length - 1; i > takes.length / 2; i--) {
+    for (let other = i - 1; other >= Math.max(0, i - 200); other--) {
+      const [early, late] = [takes[other], takes[i]] as [ContainerOperation, ContainerOperation];
       if ((early.return as number) >= late.call) continue;
       const [putEarly, putLate] = [putOf.get(early.output as number), putOf.get(late.output as number)];
       if (!putEarly || !putLate) continue;

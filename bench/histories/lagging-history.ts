@@ -22,7 +22,7 @@ export function laggingHistory({ seed, operations: count, keys, sessions, maxLag
   const log: { readonly key: string; readonly value: number }[] = [];
   const copies = Array.from({ length: sessions }, () => ({ applied: 0, content: new Map<string, number>() }));
   const operations: Operation[] = [];
-  for (let at = 0; at < count; at++) {
+  for (let i = 0; i < count; i++) {
     const process = Math.floor(unit() * sessions);
     const copy = copies[process] as (typeof copies)[number];
     const key = `k${Math.floor(unit() * keys)}`;
@@ -33,11 +33,11 @@ export function laggingHistory({ seed, operations: count, keys, sessions, maxLag
       copy.content.set(entry.key, entry.value);
     }
     if (isWrite) {
-      log.push({ key, value: at });
-      copy.content.set(key, at);
+      log.push({ key, value: i });
+      copy.content.set(key, i);
       copy.applied++;
     }
-    operations.push(operationOf(at, process, key, isWrite, isWrite ? at : (copy.content.get(key) ?? null)));
+    operations.push(operationOf(i, process, key, isWrite, isWrite ? i : (copy.content.get(key) ?? null)));
   }
   return { operations, faults: [], endedAt: 2 * count, events: 2 * count };
 }

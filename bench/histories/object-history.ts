@@ -1,5 +1,5 @@
-import type { Guarantee } from '../../src/checkers/checker.js';
-import { isolationCheckers, sessionCheckers } from '../../src/checkers/isolation/checkers.js';
+import type { Guarantee } from '../../src/api/checker.js';
+import { isolationCheckers, sessionCheckers } from '../../src/check/transaction/checkers.js';
 import type { Value } from '../../src/history/event.js';
 import type { History, Operation } from '../../src/history/operation.js';
 
@@ -43,14 +43,14 @@ export function objectHistory(guarantee: Guarantee, operations: number): History
   const step = makers[guarantee]?.(operations);
   if (!step) return undefined;
   return {
-    operations: Array.from({ length: operations }, (_, at): Operation => ({
-      ...step(at),
-      index: 2 * at,
-      completedIndex: 2 * at + 1,
+    operations: Array.from({ length: operations }, (_, index): Operation => ({
+      ...step(index),
+      index: 2 * index,
+      completedIndex: 2 * index + 1,
       type: 'ok',
-      invokedAt: 2000 * at,
-      completedAt: 2000 * at + 1000,
-      endedAt: 2000 * at + 1000,
+      invokedAt: 2000 * index,
+      completedAt: 2000 * index + 1000,
+      endedAt: 2000 * index + 1000,
     })),
     faults: [],
     endedAt: 2000 * operations,

@@ -103,8 +103,8 @@ export function withStaleRead(history: readonly RegisterOperation[]): RegisterOp
     .filter(({ outcome, input }) => outcome === 'ok' && input.input.f !== 'read')
     .sort((a, b) => (b.return as number) - (a.return as number));
   const late = Math.floor(history.length * 0.9);
-  for (let at = late; at < history.length; at++) {
-    const read = history[at] as RegisterOperation;
+  for (let i = late; i < history.length; i++) {
+    const read = history[i] as RegisterOperation;
     if (read.outcome !== 'ok' || read.input.input.f !== 'read') continue;
     const past = byReturn.filter(
       ({ input, return: end }) => input.key === read.input.key && (end as number) < read.call,
@@ -116,7 +116,7 @@ export function withStaleRead(history: readonly RegisterOperation[]): RegisterOp
       });
       if (!stale || stale.input.input.f === 'read') continue;
       return history.map((one, place) =>
-        place === at ? { ...read, output: (stale.input.input as { value: Value }).value } : one,
+        place === i ? { ...read, output: (stale.input.input as { value: Value }).value } : one,
       );
     }
   }

@@ -61,8 +61,8 @@ export function transactionHistory(shape: TransactionShape): History {
       );
       moments.sort((a, b) => a - b);
       const own = new Map<number, number | null>();
-      for (const [at, step] of output.entries()) {
-        const moment = moments[at];
+      for (const [index, step] of output.entries()) {
+        const moment = moments[index];
         if (moment !== undefined) yield (now = moment);
         replica.receive(now);
         const [name, register, value] = step;

@@ -13,7 +13,7 @@ const empty = Automerge.change(Automerge.init<Memo>({ actor: '00' }), { time: 0 
 export default defineTarget({
   name: 'automerge',
   operations: ['read', 'type', 'erase', 'inspect'],
-  promises: ['convergence', 'intention-preservation'],
+  claims: ['convergence', 'intention-preservation'],
   start: (host) =>
     textReplica(host, (author) => {
       let memo = Automerge.clone(empty, { actor: author.toString(16).padStart(8, '0') });

@@ -6,9 +6,9 @@ import { defineTarget, Refused, server } from 'splitbrain';
  */
 export default defineTarget({
   name: 'sharedb',
-  promises: ['intention-preservation'],
+  claims: ['intention-preservation'],
   operations: ['read', 'type', 'erase'],
-  usual: { workload: 'text', faults: ['partition', 'pause', 'slow-link'] },
+  defaults: { workload: 'text', faults: ['partition', 'pause', 'slow-link'] },
   nodes: server({
     ports: ['client', 'documents'],
     command: ({ host, ports, nodes: [first] }) => [

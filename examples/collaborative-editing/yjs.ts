@@ -6,7 +6,7 @@ import { textReplica } from './text-replica.js';
 export default defineTarget({
   name: 'yjs',
   operations: ['read', 'type', 'erase', 'inspect'],
-  promises: ['convergence', 'intention-preservation'],
+  claims: ['convergence', 'intention-preservation'],
   start: (host) =>
     textReplica(host, (author) => {
       const document = new Y.Doc({ guid: 'text' });

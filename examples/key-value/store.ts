@@ -44,7 +44,7 @@ export default defineTarget({
   name: 'key-value',
   summary: 'one primary takes the writes, and the others ask it before they answer a read',
   start,
-  promises: ['linearizability'],
+  claims: ['linearizability'],
   bugs: [{ name: 'stale-read', summary: 'a node answers reads from its own copy', causes: ['stale-read'] }],
   // Writes go to the primary, reads to any node.
   connect: ({ nodes }) => ({

@@ -5,7 +5,7 @@ export default defineWorkload({
   name: 'writers-and-readers',
   summary: 'clients that only write, and clients that only read',
   operations: ['read', 'write'],
-  judges: ['monotonic-reads', 'linearizability'],
+  guarantees: ['monotonic-reads', 'linearizability'],
   step: ({ client, nodeCount, keys }) =>
     fc.record({ key: fc.constantFrom(...keys), node: fc.nat({ max: nodeCount - 1 }) }).map((place) =>
       // A number unlike that of any other write: by it a read is matched with its write.

@@ -1,4 +1,4 @@
-import { multiLeaderWith } from 'splitbrain';
+import { multiLeaderWith } from 'splitbrain/multi-leader';
 
 /** Keeps the longer of two titles. Of two equally long ones it keeps the first: is that the same everywhere? */
 export default multiLeaderWith({

@@ -11,7 +11,7 @@ async function ask(url: string, request: RequestInit): Promise<unknown> {
 
 export default defineTarget({
   name: 'notes',
-  promises: ['linearizability'],
+  claims: ['linearizability'],
   options: z.strictObject({ reads: z.enum(['anywhere', 'primary']).default('anywhere') }),
   nodes: server({
     command: ({ address, dir, nodes, options }) => [

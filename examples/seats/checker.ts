@@ -9,11 +9,11 @@ export default defineChecker({
   find({ operations }) {
     const sales = new Map<string | undefined, Operation>();
     const anomalies: FoundAnomaly[] = [];
-    let chances = 0;
+    let checked = 0;
     for (const booking of operations.filter(({ f, type }) => f === 'book' && type === 'ok')) {
       const { key: seat, input: passenger, output: owner, node } = booking;
       const sale = sales.get(seat);
-      if (sale) chances++;
+      if (sale) checked++;
       if (owner !== passenger) continue;
       if (!sale) sales.set(seat, booking);
       else {
@@ -25,6 +25,6 @@ export default defineChecker({
         });
       }
     }
-    return { chances, anomalies };
+    return { checked, anomalies };
   },
 });

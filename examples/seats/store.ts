@@ -8,7 +8,7 @@ export default defineTarget({
   name: 'box-office',
   summary: 'offices that sell seats, also while they cannot ask the first of them',
   operations: ['book'],
-  promises: ['one-passenger-a-seat'],
+  claims: ['one-passenger-a-seat'],
   options: z.strictObject({
     alone: z.boolean().default(true).describe('whether an office sells while it gets no answer'),
   }),

@@ -5,10 +5,10 @@ export default defineWorkload({
   name: 'booking',
   summary: 'passengers who book seats, each at any office',
   operations: ['book'],
-  judges: ['one-passenger-a-seat'],
-  knobs: z.strictObject({ keys: z.int().min(1).default(300).describe('how many seats there are') }),
+  guarantees: ['one-passenger-a-seat'],
+  options: z.strictObject({ keys: z.int().min(1).default(300).describe('how many seats there are') }),
   // 1A to 1F, 2A to 2F, and so on.
-  keyNames: (plain) => plain.map((_, at) => `${Math.floor(at / 6) + 1}${'ABCDEF'.charAt(at % 6)}`),
+  keyNames: (plain) => plain.map((_, index) => `${Math.floor(index / 6) + 1}${'ABCDEF'.charAt(index % 6)}`),
   step: ({ nodeCount, keys }) =>
     fc
       .record({ key: fc.constantFrom(...keys), node: fc.nat({ max: nodeCount - 1 }) })

@@ -13,7 +13,7 @@ async function ask(url: string, request: RequestInit): Promise<unknown> {
 
 export default defineTarget({
   name: 'staging',
-  promises: ['linearizability'],
+  claims: ['linearizability'],
   nodes: existing({
     addresses: { n1: '10.99.0.11:8080', n2: '10.99.0.12:8080', n3: '10.99.0.13:8080' },
     commands: {
@@ -22,7 +22,7 @@ export default defineTarget({
       pause: ({ host }) => ssh(host, 'pkill -STOP python3'),
       resume: ({ host }) => ssh(host, 'pkill -CONT python3'),
       cut: ({ host, from }) => ssh(host, `iptables -A INPUT -s ${from.host} -j DROP`),
-      mend: ({ host, from }) => ssh(host, `iptables -D INPUT -s ${from.host} -j DROP`),
+      heal: ({ host, from }) => ssh(host, `iptables -D INPUT -s ${from.host} -j DROP`),
     },
   }),
   client: ({ url }) => ({

@@ -1,7 +1,7 @@
-import { ACTIVITY, type Evidence, impliedIn, thinEvidence } from '../../src/campaign/evidence.js';
-import type { Tally } from '../../src/campaign/tally.js';
-import { formatCount } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
+import { formatCount } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import { ACTIVITY, type Evidence, impliedIn, thinEvidence } from '../../src/search/campaign/evidence.js';
+import type { Tally } from '../../src/search/campaign/tally.js';
 
 const UNDER = 'operations under ';
 

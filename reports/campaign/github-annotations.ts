@@ -1,10 +1,10 @@
-import { campaignVerdict } from '../../src/campaign/tally.js';
+import { campaignVerdict } from '../../src/search/campaign/tally.js';
 import { notSeenWords } from './known-failure-words.js';
 import type { CampaignRecord } from './record.js';
 import { campaignAnswer, failuresByFrequency, failureTitle, keptOf, toldFailure } from './words.js';
 
 /** Maximum number of annotations of one level that GitHub shows for a step. */
-const MOST_SHOWN = 10;
+const MAX_SHOWN = 10;
 
 /**
  * Returns a campaign's failures as workflow commands of GitHub Actions, one on each line, which GitHub shows beside the
@@ -12,7 +12,7 @@ const MOST_SHOWN = 10;
  */
 export function githubAnnotations(record: CampaignRecord): string[] {
   const { tally, kept } = record;
-  const failures = failuresByFrequency(tally).slice(0, MOST_SHOWN);
+  const failures = failuresByFrequency(tally).slice(0, MAX_SHOWN);
   const notSeen = notSeenWords(record).map((text) => `::notice title=splitbrain::${message(text)}`);
   if (failures.length > 0) {
     const told = failures.map((failure) => {

@@ -1,5 +1,5 @@
-import { type FailureTally, newFailures } from '../../src/campaign/tally.js';
-import { escapeXml } from '../words/escape-xml.js';
+import { escapeXml } from '../../src/base/escape-xml.js';
+import { type FailureTally, newFailures } from '../../src/search/campaign/tally.js';
 import { gapSentences } from './evidence-rows.js';
 import { knownWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from './record.js';

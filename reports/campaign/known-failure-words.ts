@@ -1,6 +1,6 @@
-import { describes } from '../../src/campaign/known-failures.js';
-import type { FailureTally, Tally } from '../../src/campaign/tally.js';
-import { counted } from '../words/quantity.js';
+import { counted } from '../../src/base/quantity.js';
+import { describes } from '../../src/search/campaign/known-failures.js';
+import type { FailureTally, Tally } from '../../src/search/campaign/tally.js';
 import type { CampaignRecord } from './record.js';
 
 /** Says until when a failure counts as known, or that it no longer does; undefined for a new one. */

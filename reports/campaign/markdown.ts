@@ -1,15 +1,15 @@
-import { campaignVerdict, type Tally } from '../../src/campaign/tally.js';
-import { counted, formatCount, formatDuration } from '../words/quantity.js';
-import { escapeMarkdown, fenced } from '../words/escape-markdown.js';
+import { escapeMarkdown, fenced } from '../../src/base/escape-markdown.js';
+import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
+import { campaignVerdict, type Tally } from '../../src/search/campaign/tally.js';
 import { evidenceRows, faultWords, gapSentences } from './evidence-rows.js';
 import { knownWords, notSeenWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from './record.js';
 import {
   campaignAnswer,
+  failuresByFrequency,
   failureTitle,
   keptOf,
   leftOutWords,
-  failuresByFrequency,
   ruleOfThree,
   runPlace,
   searchWords,
@@ -17,7 +17,7 @@ import {
   sizeWords,
 } from './words.js';
 
-const MOST_SHOWN = 20;
+const MAX_SHOWN = 20;
 
 /** Renders a campaign as Markdown, for the summary of a CI job. */
 export function renderMarkdown(record: CampaignRecord): string {
@@ -40,12 +40,12 @@ export function renderMarkdown(record: CampaignRecord): string {
     ...(leftOut === undefined ? [] : ['', leftOut]),
     ...(valid === true && tally.seeds >= 3 ? ['', `${ruleOfThree(tally.seeds)}.`] : []),
     ...trendLines(record),
-    ...failures.slice(0, MOST_SHOWN).flatMap((failure) => {
+    ...failures.slice(0, MAX_SHOWN).flatMap((failure) => {
       const known = keptOf(failure, kept) ?? { failure, command: '' };
       return ['', `### ${escapeMarkdown(failureTitle(failure))}`, '', ...failureLines(known)];
     }),
-    ...(failures.length > MOST_SHOWN
-      ? ['', `… and ${counted(failures.length - MOST_SHOWN, 'more failure')}`]
+    ...(failures.length > MAX_SHOWN
+      ? ['', `… and ${counted(failures.length - MAX_SHOWN, 'more failure')}`]
       : []),
     ...notSeenWords(record).flatMap((text) => ['', escapeMarkdown(text)]),
     '',
@@ -65,7 +65,7 @@ function trendLines({ trend }: CampaignRecord): string[] {
   const last = trend?.at(-1);
   if (!last?.appeared || !last.vanished) return [];
   const list = (names: readonly string[]): string =>
-    names.length === 0 ? 'nothing' : names.slice(0, MOST_SHOWN).map(escapeMarkdown).join('; ');
+    names.length === 0 ? 'nothing' : names.slice(0, MAX_SHOWN).map(escapeMarkdown).join('; ');
   return ['', `Since the campaign before: new ${list(last.appeared)}; gone ${list(last.vanished)}.`];
 }
 
@@ -102,7 +102,7 @@ function failureLines(kept: KeptFailure): string[] {
     ...(shrunk
       ? [
           '',
-          `Shrunk to ${sizeWords(shrunk.size)}${shrinkingWords(shrunk)}.${shrunk.story ? ` ${escapeMarkdown(shrunk.story)}` : ''}`,
+          `Shrunk to ${sizeWords(shrunk.size)}${shrinkingWords(shrunk)}.${shrunk.explanation ? ` ${escapeMarkdown(shrunk.explanation)}` : ''}`,
         ]
       : []),
     ...(command === ''

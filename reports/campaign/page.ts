@@ -1,10 +1,10 @@
-import { type Tally, campaignVerdict } from '../../src/campaign/tally.js';
-import { icon } from '../html/icon.js';
-import { figuresList } from '../html/figures-list.js';
-import { html, type Markup } from '../html/markup.js';
-import { counted, formatCount, formatDuration } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
+import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import { campaignVerdict, type Tally } from '../../src/search/campaign/tally.js';
 import { aboutManyRuns } from '../html/about-many-runs.js';
+import { figuresList } from '../html/figures-list.js';
+import { icon } from '../html/icon.js';
+import { html, type Markup } from '../html/markup.js';
 import { coverageSection } from './page/coverage-section.js';
 import { evidenceSection } from './page/evidence-section.js';
 import { failuresSection } from './page/failures-section.js';
@@ -84,14 +84,15 @@ function answerSection(record: CampaignRecord, answer: string) {
 /** Lists failures by kind, each with a link to its first one. */
 function kindsList(tally: Tally): Markup | false {
   const kinds = kindsByFrequency(tally);
-  const places = new Map(failuresByFrequency(tally).map((failure, at) => [failure, at]));
+  const regions = new Map(failuresByFrequency(tally).map((failure, index) => [failure, index]));
   return (
     kinds.length > 0 &&
     html`<ul class="breaches">
       ${kinds.map(({ kind, seeds, failures }) => {
         const [first] = failures;
         return html`<li>
-          <a href="#failure-${first && places.get(first)}"><strong>${kind}</strong></a> ${formatCount(seeds)}×
+          <a href="#failure-${first && regions.get(first)}"><strong>${kind}</strong></a>
+          ${formatCount(seeds)}×
           <span>in ${counted(new Set(failures.map(({ cell }) => cell)).size, 'cell')}</span>
         </li>`;
       })}

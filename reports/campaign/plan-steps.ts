@@ -1,10 +1,10 @@
-import type { Plan } from '../../src/plan/plan.js';
+import type { Plan } from '../../src/api/plan.js';
+import { formatDuration } from '../../src/base/quantity.js';
+import { showKey, showName, showValue } from '../../src/history/show-value.js';
 import { describeFault } from '../run/words/describe-fault.js';
-import { formatDuration } from '../words/quantity.js';
-import { showKey, showName, showValue } from '../words/show-value.js';
 
 /** Maximum number of steps of a plan that is shown in full. */
-const MOST_STEPS = 14;
+const MAX_STEPS = 14;
 
 /** Lists the steps of a small plan: `3.1 ms  client 0 at n2: write x=1`. Returns undefined for larger ones. */
 export function planSteps({ clients, faults }: Plan): readonly string[] | undefined {
@@ -21,6 +21,6 @@ export function planSteps({ clients, faults }: Plan): readonly string[] | undefi
       text: `${describeFault(fault.kind, fault)}, for ${formatDuration(fault.durationMs * 1e6)}`,
     })),
   ].sort((a, b) => a.atMs - b.atMs);
-  if (steps.length > MOST_STEPS) return undefined;
+  if (steps.length > MAX_STEPS) return undefined;
   return steps.map(({ atMs, text }) => `${formatDuration(atMs * 1e6)}  ${text.trimEnd()}`);
 }

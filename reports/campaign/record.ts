@@ -1,9 +1,9 @@
-import type { Blob } from '../../src/campaign/campaign-files.js';
-import type { CutOff } from '../../src/campaign/shrink.js';
-import type { FailureTally } from '../../src/campaign/tally.js';
-import type { TrendNight } from '../../src/campaign/trend.js';
-import type { AnomalyPicture } from '../picture/anomaly-picture.js';
 import type { PlanSize } from '../../src/plan/shrinking/plan-size.js';
+import type { Blob } from '../../src/search/campaign/campaign-files.js';
+import type { CutOff } from '../../src/search/campaign/shrink.js';
+import type { FailureTally } from '../../src/search/campaign/tally.js';
+import type { TrendNight } from '../../src/search/campaign/trend.js';
+import type { AnomalyDiagram } from '../picture/anomaly-picture.js';
 
 /** All data for the reports of a campaign: its results, and what was found out about its failures. */
 export interface CampaignRecord extends Omit<Blob, 'version' | 'commit'> {
@@ -41,7 +41,7 @@ export interface ShrunkFailure {
   /** The steps of the plan, where it is short enough to list them. */
   readonly steps?: readonly string[];
   /** Explanation of the failure in a sentence. */
-  readonly story?: string;
+  readonly explanation?: string;
   /** Picture of the failure along time. */
-  readonly picture?: AnomalyPicture;
+  readonly diagram?: AnomalyDiagram;
 }

@@ -1,11 +1,14 @@
-import { campaignVerdict, type FailureTally, type Tally } from '../../src/campaign/tally.js';
+import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import { campaignVerdict, type FailureTally, type Tally } from '../../src/search/campaign/tally.js';
+import { terminalOf, type TerminalOptions } from '../terminal/options.js';
+import { alignColumns, indent, type Palette, wrap } from '../terminal/text.js';
 import { evidenceRows, faultWords, gapSentences } from './evidence-rows.js';
 import { knownWords, notSeenWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from './record.js';
 import {
   besideHint,
   campaignAnswer,
-  shrinkingWords,
   failuresByFrequency,
   failureTitle,
   keptOf,
@@ -13,14 +16,11 @@ import {
   ruleOfThree,
   runPlace,
   searchWords,
+  shrinkingWords,
   sizeWords,
 } from './words.js';
-import { counted, formatCount, formatDuration } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
-import { type TerminalOptions, terminalOf } from '../terminal/options.js';
-import { alignColumns, indent, type Palette, wrap } from '../terminal/text.js';
 
-const MOST_SHOWN = 12;
+const MAX_SHOWN = 12;
 
 /**
  * Renders the results of a campaign for the terminal: the answer, the failures with the commands that reproduce them,
@@ -36,10 +36,10 @@ export function renderCampaign(record: CampaignRecord, folder: string, options: 
     answerLines(record, palette, width),
     leftOut === undefined ? [] : [palette.yellow(`  ${leftOut}`)],
     ...failures
-      .slice(0, MOST_SHOWN)
+      .slice(0, MAX_SHOWN)
       .map((failure) => failureLines(failure, keptOf(failure, kept), folder, palette, width)),
-    failures.length > MOST_SHOWN
-      ? [palette.dim(`… and ${counted(failures.length - MOST_SHOWN, 'more failure')}`)]
+    failures.length > MAX_SHOWN
+      ? [palette.dim(`… and ${counted(failures.length - MAX_SHOWN, 'more failure')}`)]
       : [],
     notSeenWords(record).flatMap((text) => wrap(showText(text, 500), width)),
     cellLines(tally, palette, width),
@@ -79,7 +79,7 @@ function answerLines(record: CampaignRecord, palette: Palette, width: number): s
     .slice(0, 4)
     .map(({ name, least: { met } }) => `${name} ${formatCount(met)}`);
   if (valid === true && seeds >= 3) lines.push(...indent(wrap(`${ruleOfThree(seeds)}.`, width - 4), '  '));
-  for (const sentence of gapSentences(tally.cells).slice(0, MOST_SHOWN))
+  for (const sentence of gapSentences(tally.cells).slice(0, MAX_SHOWN))
     lines.push(...indent(wrap(sentence, width - 4), '  '));
   const faults = faultWords(tally);
   const told = [
@@ -113,10 +113,10 @@ function failureLines(
   const search = kept && searchWords(kept);
   if (search) lines.push(...indent(wrap(search, width - 4), '  '));
   if (kept?.shrunk) {
-    const { size, report, command, story } = kept.shrunk;
+    const { size, report, command, explanation } = kept.shrunk;
     lines.push(
       `  shrunk to ${palette.bold(sizeWords(size))}${palette.dim(shrinkingWords(kept.shrunk))}`,
-      ...(story === undefined ? [] : indent(wrap(showText(story, 1000), width - 6), '    ')),
+      ...(explanation === undefined ? [] : indent(wrap(showText(explanation, 1000), width - 6), '    ')),
       `  ${palette.cyan(command)}`,
       `  report: ${folder}/${report}`,
     );

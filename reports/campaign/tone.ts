@@ -1,4 +1,4 @@
-import { campaignVerdict, type Tally } from '../../src/campaign/tally.js';
+import { campaignVerdict, type Tally } from '../../src/search/campaign/tally.js';
 import { toneOf } from '../run/page/verdict-section.js';
 
 /** Returns the tone in which pages show a campaign: known failures do not fail it, but it did not keep every promise. */

@@ -1,22 +1,27 @@
-import { thinEvidence } from '../../src/campaign/evidence.js';
-import type { CutOff } from '../../src/campaign/shrink.js';
-import { type FailureTally, newFailures, type Outcomes, type Tally } from '../../src/campaign/tally.js';
+import { groupBy } from '../../src/base/group-by.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { guarantees } from '../../src/check/pipeline/registry.js';
+import { showName } from '../../src/history/show-value.js';
 import type { PlanSize } from '../../src/plan/shrinking/plan-size.js';
-import { guarantees } from '../../src/checkers/registry.js';
+import { thinEvidence } from '../../src/search/campaign/evidence.js';
+import type { CutOff } from '../../src/search/campaign/shrink.js';
+import {
+  type FailureTally,
+  newFailures,
+  type Outcomes,
+  type Tally,
+} from '../../src/search/campaign/tally.js';
 import { violatedWords } from '../run/words/answer.js';
 import { inSentence, titleOf } from '../run/words/guarantee-words.js';
-import { groupBy } from '../words/group-by.js';
-import { counted, formatCount } from '../words/quantity.js';
 import { knownWords } from './known-failure-words.js';
 import type { CampaignRecord, KeptFailure, ShrunkFailure } from './record.js';
-import { showName } from '../words/show-value.js';
 
 /** Returns the position of a guarantee in verdicts. */
 const placeOf = (name: string): number => (guarantees as readonly string[]).indexOf(name);
 
 /** Maximum number of violated guarantees named in a campaign's answer, and for each of several targets. */
-const MOST_BESIDE = 4;
-const MOST_BESIDE_EACH = 2;
+const MAX_BESIDE = 4;
+const MAX_BESIDE_EACH = 2;
 
 /** The part of a campaign's results that its answer is about. */
 type Results = Pick<CampaignRecord, 'campaign' | 'tally' | 'complete'>;
@@ -50,11 +55,11 @@ export function campaignAnswer(results: Results): string {
 function besideWords({ campaign, tally }: Results): string {
   const targets = groupBy(campaign.cells, ({ settings }) => settings.target);
   if (targets.size < 2)
-    return violatedWords(violatedIn(Object.values(tally.cells)), 'promised', MOST_BESIDE) ?? '';
+    return violatedWords(violatedIn(Object.values(tally.cells)), 'promised', MAX_BESIDE) ?? '';
   return [...targets]
     .flatMap(([target, cells]) => {
       const violated = violatedIn(cells.map(({ name }) => tally.cells[name]));
-      return violatedWords(violated, `promised by ${target}`, MOST_BESIDE_EACH) ?? [];
+      return violatedWords(violated, `promised by ${target}`, MAX_BESIDE_EACH) ?? [];
     })
     .join(' ');
 }
@@ -71,7 +76,7 @@ export function besideHint({ tally }: Results): string | undefined {
 /** Returns the guarantees that were violated in some cells but not promised, in the order of verdicts. */
 const violatedIn = (cells: readonly (Outcomes | undefined)[]): string[] =>
   [...new Set(cells.flatMap((cell) => Object.keys(cell?.beside ?? {})))].sort(
-    (one, other) => placeOf(one) - placeOf(other),
+    (a, b) => placeOf(a) - placeOf(b),
   );
 
 /** Returns the end of a sentence that says why a campaign without new failures is unknown; empty if it is not. */
@@ -104,7 +109,7 @@ export function leftOutWords({
         'were cut off: only their seeds that had ended count',
       ),
     ];
-    return sentences.filter((one) => one !== false).join(' ');
+    return sentences.filter((sentence) => sentence !== false).join(' ');
   }
   if (!complete) return 'The campaign was cut off: only the seeds that had ended count.';
   if (stoppedAfter === undefined) return undefined;
@@ -205,7 +210,7 @@ export function toldFailure(kept: KeptFailure): string[] {
     `${failureTitle(failure)} in ${cell}: ${counted(seeds, 'seed')}, the smallest ${smallest.seed}.`,
     knownWords(failure),
     searchWords(kept),
-    shrunk?.story,
+    shrunk?.explanation,
     shrunk && `Shrunk to ${sizeWords(shrunk.size)}${shrinkingWords(shrunk)}: ${shrunk.command}`,
     command === '' ? undefined : command,
   ].filter((line) => line !== undefined);

@@ -1,16 +1,16 @@
-import type { Experiment } from '../../src/experiment/experiment.js';
-import type { ExperimentRun } from '../../src/experiment/run-experiment.js';
-import { shellWord } from '../words/shell-word.js';
+import type { Experiment } from '../../src/api/experiment.js';
+import { shellWord } from '../../src/base/shell-word.js';
+import type { ExperimentRun } from '../../src/search/experiment/run-experiment.js';
 import { experimentLines, scriptLines } from './terminal.js';
 
-const plain = { colour: false, width: 100 } as const;
+const plain = { color: false, width: 100 } as const;
 
 /**
  * Returns the text about an experiment in the documentation's chapter on replication: the command, its output, and the
  * picture.
  * @param hasPicture whether there is one in `pictures/`
  */
-export function experimentBlock(experiment: Experiment, run: ExperimentRun, hasPicture: boolean): string {
+export function experimentBlock(experiment: Experiment, run: ExperimentRun, hasDiagram: boolean): string {
   const { id, design, target, workload } = experiment;
   const report = `store/${target}/${workload}/<time>-script_${id}/index.html`;
   return [
@@ -21,12 +21,12 @@ export function experimentBlock(experiment: Experiment, run: ExperimentRun, hasP
     '',
     scriptLines(experiment, run, { cluster: 'simulation', report }, plain),
     '```',
-    ...(hasPicture ? ['', `![${id}: ${design}](pictures/${pictureFile(id)})`] : []),
+    ...(hasDiagram ? ['', `![${id}: ${design}](pictures/${diagramFile(id)})`] : []),
   ].join('\n');
 }
 
 /** Returns the file name of an experiment's picture. */
-export function pictureFile(id: string): string {
+export function diagramFile(id: string): string {
   return `${id.replaceAll("'", '-prime')}.svg`;
 }
 

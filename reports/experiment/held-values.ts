@@ -1,11 +1,11 @@
+import { counted } from '../../src/base/quantity.js';
+import { enumerate, type Part, say, type Sentence, valuePart } from '../../src/base/sentence.js';
+import { inspectionsOf } from '../../src/check/core/inspection.js';
+import { pair } from '../../src/history/describe-operation.js';
 import type { Value } from '../../src/history/event.js';
-import type { History } from '../../src/history/operation.js';
-import { inspectionsOf } from '../../src/checkers/inspection.js';
-import { pair } from '../words/describe-operation.js';
-import { enumerate, type Part, say, type Sentence, valuePart } from '../words/sentence.js';
-import { counted } from '../words/quantity.js';
-import { showName, showValue } from '../words/show-value.js';
 import { compareNames } from '../../src/history/name-order.js';
+import type { History } from '../../src/history/operation.js';
+import { showName, showValue } from '../../src/history/show-value.js';
 
 /** A final value of a key and the replicas that hold it. */
 export interface Holders {
@@ -28,14 +28,14 @@ export interface HeldValues {
 }
 
 /** Maximum number of keys that are shown, and of characters of each value. */
-const MOST_KEYS = 4;
+const MAX_KEYS = 4;
 const VALUE_LENGTH = 40;
 
 /**
  * Returns the values that replicas hold at the end, when all faults have healed and writes have ended. Long values are
  * shortened, and most keys are left out.
  */
-export function heldValues({ operations }: History, mostKeys = MOST_KEYS): HeldValues {
+export function heldValues({ operations }: History, mostKeys = MAX_KEYS): HeldValues {
   const looks = inspectionsOf(operations);
   const names = [...new Set(looks.flatMap(({ values }) => [...values.keys()]))].sort(compareNames);
   const keys = names.map((key) => {
@@ -87,7 +87,7 @@ export function heldSentence({ keys, more }: HeldValues): Sentence | undefined {
 }
 
 function joined(clauses: readonly Sentence[], last: string, separator = ', '): Sentence {
-  return clauses.flatMap((clause, at) =>
-    at === 0 ? clause : say`${at === clauses.length - 1 ? last : separator}${clause}`,
+  return clauses.flatMap((clause, index) =>
+    index === 0 ? clause : say`${index === clauses.length - 1 ? last : separator}${clause}`,
   );
 }

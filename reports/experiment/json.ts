@@ -1,21 +1,29 @@
-import type { Experiment } from '../../src/experiment/experiment.js';
-import type { CampaignOutcome, ExperimentRun } from '../../src/experiment/run-experiment.js';
-import type { ClusterKind } from '../../src/cluster/cluster.js';
-import type { ExperimentOutcome } from '../../src/store/experiment-outcomes.js';
-import { neverWords, showsWords } from './words.js';
-import { experimentStory } from './story.js';
+import type { ClusterKind } from '../../src/api/cluster.js';
+import type { Experiment } from '../../src/api/experiment.js';
+import { plainText } from '../../src/base/sentence.js';
+import type { ExperimentOutcome } from '../../src/run/store/experiment-outcomes.js';
+import type { CampaignOutcome, ExperimentRun } from '../../src/search/experiment/run-experiment.js';
 import { explainAnomaly } from '../run/words/explain-anomaly.js';
-import { plainText } from '../words/sentence.js';
 import { heldValues } from './held-values.js';
 import { mostTellingAnomaly } from './most-telling-anomaly.js';
+import { experimentStory } from './story.js';
+import { neverWords, showsWords } from './words.js';
 
 /** Returns the description of an experiment for programs: a line of `splitbrain experiment --json`. */
-export function listedExperiment({ id, design, story, target, workload, nodes, ...rest }: Experiment) {
+export function listedExperiment({
+  id,
+  design,
+  description: explanation,
+  target,
+  workload,
+  nodes,
+  ...rest
+}: Experiment) {
   const { options, bugs = [], shows, never } = rest;
   return {
     id,
     design,
-    story,
+    explanation,
     ...(shows && { shows: showsWords(shows) }),
     never: never.map(neverWords),
     target,
@@ -56,7 +64,7 @@ export function experimentOutcome(
       unproven: run.unproven.map(neverWords),
       report,
       ...(anomaly && { anomaly: plainText(explainAnomaly(anomaly, run.history).sentence) }),
-      story: experimentStory(experiment, run).map(plainText),
+      explanation: experimentStory(experiment, run).map(plainText),
       held: heldValues(run.history),
       tries,
       slowness,

@@ -1,4 +1,4 @@
-import type { ExperimentTable } from '../../src/store/experiment-outcomes.js';
+import type { ExperimentTable } from '../../src/run/store/experiment-outcomes.js';
 import { aboutManyRuns } from '../html/about-many-runs.js';
 import { html } from '../html/markup.js';
 import { experimentTable, experimentTableAnswer } from './page/table.js';

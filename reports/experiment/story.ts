@@ -1,15 +1,15 @@
-import type { Experiment } from '../../src/experiment/experiment.js';
-import type { ExperimentRun } from '../../src/experiment/run-experiment.js';
+import type { Experiment } from '../../src/api/experiment.js';
+import { counted } from '../../src/base/quantity.js';
+import { say, type Sentence, valuePart } from '../../src/base/sentence.js';
+import { describeOperation } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
-import { describeOperation } from '../words/describe-operation.js';
+import type { ExperimentRun } from '../../src/search/experiment/run-experiment.js';
 import { explainAnomaly } from '../run/words/explain-anomaly.js';
-import { say, type Sentence, valuePart } from '../words/sentence.js';
 import { heldSentence, heldValues } from './held-values.js';
-import { counted } from '../words/quantity.js';
 import { mostTellingAnomaly } from './most-telling-anomaly.js';
 
 /** Maximum number of operations that are described, each in a sentence. */
-const MOST_OPERATIONS = 3;
+const MAX_OPERATIONS = 3;
 
 /**
  * Tells what a run of an experiment showed, with keys and values: the anomaly, or the operations behind another observation, and
@@ -38,7 +38,7 @@ function operationsToTell(experiment: Experiment, run: ExperimentRun): readonly 
 
 /** Describes operations, such as `Client 0 at n1: write x=2 (ok, 1.100–1.104 s).` */
 function named(operations: readonly Operation[]): readonly Sentence[] {
-  const sentences = operations.slice(0, MOST_OPERATIONS).map((operation) => {
+  const sentences = operations.slice(0, MAX_OPERATIONS).map((operation) => {
     const { who, where, what, outcome, when } = describeOperation(operation);
     const opening = who.charAt(0).toUpperCase() + who.slice(1);
     return say`${opening}${where && ` at ${where}`}: ${valuePart(what)} (${outcome}, ${when}).`;

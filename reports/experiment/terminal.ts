@@ -1,13 +1,13 @@
-import type { Experiment, Never, Shows } from '../../src/experiment/experiment.js';
 import type { ExperimentGroup } from '../../experiments/registry.js';
-import type { CampaignOutcome, ExperimentRun } from '../../src/experiment/run-experiment.js';
-import { neverWords, showsWords } from './words.js';
-import type { ClusterKind } from '../../src/cluster/cluster.js';
+import type { ClusterKind } from '../../src/api/cluster.js';
+import type { Experiment, Never, Shows } from '../../src/api/experiment.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { enumerate, plainText } from '../../src/base/sentence.js';
+import type { CampaignOutcome, ExperimentRun } from '../../src/search/experiment/run-experiment.js';
+import { terminalOf, type TerminalOptions } from '../terminal/options.js';
+import { alignColumns, colorSentence, indent, type Palette, wrap } from '../terminal/text.js';
 import { experimentStory } from './story.js';
-import { enumerate, plainText } from '../words/sentence.js';
-import { counted, formatCount } from '../words/quantity.js';
-import { type TerminalOptions, terminalOf } from '../terminal/options.js';
-import { alignColumns, colourSentence, indent, type Palette, wrap } from '../terminal/text.js';
+import { neverWords, showsWords } from './words.js';
 
 /** Lists all experiments by group: the name, the design, and below it what it must show. */
 export function experimentList(groups: readonly ExperimentGroup[], options: TerminalOptions): string {
@@ -34,7 +34,7 @@ function outcomeOf(shows: Shows | undefined, palette: Palette): string {
 
 /** Describes an experiment before it runs. */
 export function experimentLines(
-  { id, design, story, options, bugs = [] }: Experiment,
+  { id, design, description: explanation, options, bugs = [] }: Experiment,
   terminal: TerminalOptions,
 ): string {
   const { palette, width } = terminalOf(terminal);
@@ -44,7 +44,7 @@ export function experimentLines(
   ].join(' ');
   return [
     palette.bold(`${id}  ${design}`),
-    ...indent(wrap(story, width - 4), '  '),
+    ...indent(wrap(explanation, width - 4), '  '),
     ...(given === '' ? [] : [palette.dim(`  ${given}`)]),
   ].join('\n');
 }
@@ -100,7 +100,7 @@ export function scriptLines(
   if (unproven.length > 0)
     lines.push(...bad(`Without evidence, because nothing could break it: ${titles(unproven)}`));
   for (const sentence of experimentStory(experiment, run)) {
-    lines.push(...indent(colourSentence(sentence, width - 6, palette), '    '));
+    lines.push(...indent(colorSentence(sentence, width - 6, palette), '    '));
   }
   lines.push(palette.dim(`    ${report}`));
   return lines.join('\n');
@@ -141,6 +141,6 @@ export function campaignSentence(
 /** Names guarantees, and then rules, which are whole sentences. */
 function titles(nevers: readonly Never[]): string {
   const isName = (one: Never): boolean => typeof one === 'string';
-  const inOrder = [...nevers.filter(isName), ...nevers.filter((one) => !isName(one))];
+  const inOrder = [...nevers.filter(isName), ...nevers.filter((never) => !isName(never))];
   return plainText(enumerate(inOrder.map(neverWords)));
 }

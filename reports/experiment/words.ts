@@ -1,4 +1,4 @@
-import type { Never, Shows } from '../../src/experiment/experiment.js';
+import type { Never, Shows } from '../../src/api/experiment.js';
 import { inSentence, titleOf } from '../run/words/guarantee-words.js';
 
 /** Says in a few words what a design must show. */

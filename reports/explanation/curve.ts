@@ -1,5 +1,5 @@
-import type { Explanation } from '../../src/explain/explanation.js';
-import { shareOf } from '../../src/explain/rise.js';
+import type { Explanation } from '../../src/search/causality/explanation.js';
+import { shareOf } from '../../src/search/causality/rise.js';
 
 /**
  * Returns the share of failing futures at a moment, which is interpolated between the moments that were looked at. Where

@@ -1,9 +1,9 @@
-import type { Explanation } from '../../src/explain/explanation.js';
-import { likelyShare, shareOf } from '../../src/explain/rise.js';
+import { formatCount, timeFormat } from '../../src/base/quantity.js';
 import type { History } from '../../src/history/operation.js';
+import type { Explanation } from '../../src/search/causality/explanation.js';
+import { likelyShare, shareOf } from '../../src/search/causality/rise.js';
 import { html, type Markup } from '../html/markup.js';
 import { sentenceMarkup } from '../run/page/anomalies-section.js';
-import { formatCount, timeFormat } from '../words/quantity.js';
 import { turnsOf } from './turns.js';
 import { explanationWords } from './words.js';
 
@@ -19,15 +19,15 @@ export function explanationSection(explanation: Explanation, history: History): 
     <h2>When was it too late?</h2>
     <p class="answer">${sentenceMarkup(answer)}</p>
     <p>
-      ${details.map((one) => html`${sentenceMarkup(one)} `)}
+      ${details.map((detail) => html`${sentenceMarkup(detail)} `)}
       ${main !== undefined && html`<a href="#timeline" data-time="${main}">Show that moment in the timeline.</a>`}
     </p>
-    ${picture(explanation)}
+    ${diagram(explanation)}
   </section>`;
 }
 
 /** Draws the share of failing futures over the time from which they went on, with the range in which it probably lies. */
-function picture(explanation: Explanation): Markup {
+function diagram(explanation: Explanation): Markup {
   const { curve, futures } = explanation;
   const turns = turnsOf(explanation);
   const end = Math.max(1, curve.at(-1)?.at ?? 1);

@@ -1,15 +1,15 @@
-import type { Explanation } from '../../src/explain/explanation.js';
+import { timeFormat } from '../../src/base/quantity.js';
 import type { History } from '../../src/history/operation.js';
-import { colourSentence, indent, type Palette } from '../terminal/text.js';
-import { type TerminalOptions, terminalOf } from '../terminal/options.js';
-import { timeFormat } from '../words/quantity.js';
+import type { Explanation } from '../../src/search/causality/explanation.js';
+import { terminalOf, type TerminalOptions } from '../terminal/options.js';
+import { colorSentence, indent, type Palette } from '../terminal/text.js';
 import { shareAt } from './curve.js';
 import { turnsOf } from './turns.js';
 import { explanationWords } from './words.js';
 
 /** Number of lines of the curve, and its greatest width in columns. */
 const ROWS = 4;
-const MOST_COLUMNS = 72;
+const MAX_COLUMNS = 72;
 const BLOCKS = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;
 const MARGIN = '        ';
 
@@ -22,10 +22,10 @@ export function renderExplanation(
   const { palette, width } = terminalOf(options);
   const { answer, details } = explanationWords(explanation, history);
   return [
-    ...colourSentence(answer, width, palette),
-    ...details.flatMap((one) => indent(colourSentence(one, width - 4, palette), '  ')),
+    ...colorSentence(answer, width, palette),
+    ...details.flatMap((detail) => indent(colorSentence(detail, width - 4, palette), '  ')),
     '',
-    ...curveLines(explanation, palette, Math.min(MOST_COLUMNS, width - MARGIN.length - 2)),
+    ...curveLines(explanation, palette, Math.min(MAX_COLUMNS, width - MARGIN.length - 2)),
   ].join('\n');
 }
 
@@ -36,7 +36,7 @@ export function curveLines(explanation: Explanation, palette: Palette, columns: 
   const end = Math.max(1, curve.at(-1)?.at ?? 1);
   const columnOf = (at: number): number => Math.min(columns - 1, Math.floor((at / end) * columns));
   // Each column shows the end of its time, so that a step is seen where it happened.
-  const shares = Array.from({ length: columns }, (_, at) => shareAt(curve, ((at + 1) * end) / columns));
+  const shares = Array.from({ length: columns }, (_, index) => shareAt(curve, ((index + 1) * end) / columns));
   const rows = Array.from({ length: ROWS }, (_, row) => {
     const label = row === 0 ? ' 100 %' : row === ROWS - 1 ? '   0 %' : '      ';
     const blocks = shares.map((share) => {

@@ -1,5 +1,5 @@
-import type { Explanation } from '../../src/explain/explanation.js';
-import { shareOf } from '../../src/explain/rise.js';
+import type { Explanation } from '../../src/search/causality/explanation.js';
+import { shareOf } from '../../src/search/causality/rise.js';
 
 type Point = Explanation['curve'][number];
 
@@ -17,7 +17,7 @@ export function climbOf({ curve }: Explanation): readonly [Point, Point] {
   const start = shareOf(curve[0] as Point);
   const quarter = (1 - start) / 4;
   const low = curve.findLastIndex((point) => shareOf(point) <= start + quarter);
-  const high = curve.findIndex((point, at) => at > low && shareOf(point) >= 1 - quarter);
+  const high = curve.findIndex((point, index) => index > low && shareOf(point) >= 1 - quarter);
   // A file from somebody else may have a curve that never rises.
   return [curve[low] ?? (curve[0] as Point), curve[high] ?? (curve.at(-1) as Point)];
 }

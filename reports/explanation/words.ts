@@ -1,13 +1,13 @@
-import type { Decision } from '../../src/explain/decision.js';
-import type { Explanation } from '../../src/explain/explanation.js';
-import { likelyShare } from '../../src/explain/rise.js';
+import { counted, formatCount, formatDuration, timeFormat } from '../../src/base/quantity.js';
+import { type Part, say, type Sentence, strong, valuePart } from '../../src/base/sentence.js';
+import { actorOf, whatOf } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
+import { showName } from '../../src/history/show-value.js';
+import type { Decision } from '../../src/search/causality/decision.js';
+import type { Explanation } from '../../src/search/causality/explanation.js';
+import { likelyShare } from '../../src/search/causality/rise.js';
 import { meanwhile } from '../run/words/faults-during.js';
-import { actorOf, whatOf } from '../words/describe-operation.js';
-import { counted, formatCount, formatDuration, timeFormat } from '../words/quantity.js';
-import { type Part, say, type Sentence, strong, valuePart } from '../words/sentence.js';
 import { climbOf, wasLikelyFromStart } from './turns.js';
-import { showName } from '../words/show-value.js';
 
 type Frequency = Explanation['steps'][number]['before'];
 type Step = Explanation['steps'][number];
@@ -15,7 +15,7 @@ type Step = Explanation['steps'][number];
 /** A climb is short if it took less than this part of the time until then. */
 const SHORT = 20;
 /** Number of further steps that are told. */
-const MOST_OTHERS = 2;
+const MAX_OTHERS = 2;
 
 /** An explanation in words. */
 export interface ExplanationWords {
@@ -34,7 +34,7 @@ export function explanationWords(explanation: Explanation, history: History): Ex
   const tell = ({ at, decision }: Step): Sentence =>
     say`at ${strong(times.moment(at))}, when ${decisionWords(decision, at, history)}`;
   const also = others
-    .slice(0, MOST_OTHERS)
+    .slice(0, MAX_OTHERS)
     .map((step) => say`Another step came ${tell(step)}: from ${outOf(step.before)} to ${outOf(step.after)}.`);
   const why = cutOffBy === 'time' ? 'its time was up' : 'interrupted';
   const cut = say`The search ended early (${why}), after ${counted(futures, 'future')}.`;
@@ -80,7 +80,10 @@ const percent = (share: number): string => `${Math.round(share * 100)}\u00a0%`;
 /** Names the faults during the operation that a step was about, or at that moment. */
 function faultsAround({ at, decision }: Step, history: History): readonly Sentence[] {
   const index = decision.kind === 'message' ? decision.operation : undefined;
-  const operation = history.operations.find((one) => one.index === index) ?? { invokedAt: at, endedAt: at };
+  const operation = history.operations.find((operation) => operation.index === index) ?? {
+    invokedAt: at,
+    endedAt: at,
+  };
   const words = meanwhile([operation], history);
   return words === undefined ? [] : [say`${words}`];
 }
@@ -126,7 +129,7 @@ function sending({ message, from, to, type, operation }: Message, history: Histo
 const endName = (name: string): string => (/^c\d+$/.test(name) ? `client ${name.slice(1)}` : showName(name));
 
 function operationName(index: number, { operations }: History): Sentence {
-  const operation = operations.find((one) => one.index === index);
+  const operation = operations.find((operation) => operation.index === index);
   if (!operation) return say`an operation`;
   const what: Part = { text: whatOf(operation, { length: 24 }), operation: index, tone: 'value' };
   return say`${actorOf(operation)}’s ${what}`;

@@ -19,7 +19,7 @@ export type Content = string | number | Markup | false | null | undefined | read
  */
 export function html(parts: TemplateStringsArray, ...pieces: readonly Content[]): Markup {
   let text = parts[0] ?? '';
-  for (const [at, piece] of pieces.entries()) text += render(piece) + (parts[at + 1] ?? '');
+  for (const [index, piece] of pieces.entries()) text += render(piece) + (parts[index + 1] ?? '');
   return new Markup(text);
 }
 

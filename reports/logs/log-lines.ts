@@ -1,4 +1,4 @@
-import { parseMetrics } from '../../src/replica/metrics.js';
+import { parseMetrics } from '../../src/api/metrics.js';
 import type { NodeLog } from '../run/record.js';
 
 /** A line of a node's log. */

@@ -1,7 +1,7 @@
-import { parseMetrics } from '../../src/replica/metrics.js';
-import { splitMetricName } from './metric-name.js';
-import { logLines } from './log-lines.js';
+import { parseMetrics } from '../../src/api/metrics.js';
 import type { NodeLog } from '../run/record.js';
+import { logLines } from './log-lines.js';
+import { splitMetricName } from './metric-name.js';
 
 /** A metric that a replica reports about itself (`Host.tell`), from some time on. */
 export interface ReplicaMetric {
@@ -19,12 +19,12 @@ export function metricsByPart(
   name: string,
 ): ReadonlyMap<string, readonly ReplicaMetric[]> {
   const parts = new Map<string, ReplicaMetric[]>();
-  for (const one of metrics) {
-    const { part, name: own } = splitMetricName(one.name);
+  for (const metric of metrics) {
+    const { part, name: own } = splitMetricName(metric.name);
     if (own !== name) continue;
     const known = parts.get(part);
-    if (known) known.push(one);
-    else parts.set(part, [one]);
+    if (known) known.push(metric);
+    else parts.set(part, [metric]);
   }
   return parts;
 }

@@ -1,7 +1,7 @@
+import { formatDuration } from '../../src/base/quantity.js';
 import type { FaultWindow, Operation } from '../../src/history/operation.js';
-import { formatDuration } from '../words/quantity.js';
-import { showName } from '../words/show-value.js';
-import { type ReplicaMetric, metricsByPart } from './replica-metrics.js';
+import { showName } from '../../src/history/show-value.js';
+import { metricsByPart, type ReplicaMetric } from './replica-metrics.js';
 
 /**
  * Says that several nodes believed to be leader at the same time during some operations, according to the metrics that

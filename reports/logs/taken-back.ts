@@ -1,12 +1,12 @@
+import { groupBy } from '../../src/base/group-by.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { parseTakenBack, type TakenBackWrite } from '../../src/cluster/replica/taken-back.js';
 import type { Value } from '../../src/history/event.js';
 import { formatJson } from '../../src/history/format-json.js';
 import type { Operation } from '../../src/history/operation.js';
-import { parseTakenBack, type TakenBackWrite } from '../../src/replica/taken-back.js';
-import { groupBy } from '../words/group-by.js';
-import { logLines } from './log-lines.js';
-import { counted, formatCount } from '../words/quantity.js';
+import { showKey, showName, showValue } from '../../src/history/show-value.js';
 import type { NodeLog } from '../run/record.js';
-import { showKey, showName, showValue } from '../words/show-value.js';
+import { logLines } from './log-lines.js';
 
 /** A write that a node took back according to its log. */
 export interface TakenBack extends TakenBackWrite {
@@ -39,7 +39,8 @@ export function takenBackAmong(
 ): string | undefined {
   const found = takenBack.filter(({ key, value }) =>
     operations.some(
-      (one) => one.f === 'write' && one.key === key && formatJson(one.input) === formatJson(value),
+      (operation) =>
+        operation.f === 'write' && operation.key === key && formatJson(operation.input) === formatJson(value),
     ),
   );
   if (found.length === 0) return undefined;
@@ -62,7 +63,7 @@ export function takenBackByNode(takenBack: readonly TakenBack[]): string[] {
   const byNode = new Map<string, TakenBack[]>();
   for (const one of takenBack) byNode.set(one.node, [...(byNode.get(one.node) ?? []), one]);
   return [...byNode].map(([node, writes]) => {
-    const named = writes.slice(0, MAX_NAMED).map((one) => `${pairOf(one)} (${placeOf(one)})`);
+    const named = writes.slice(0, MAX_NAMED).map((write) => `${pairOf(write)} (${placeOf(write)})`);
     const more = writes.length - named.length;
     return `${showName(node)} took back ${counted(writes.length, 'write')}: ${named.join(', ')}${more > 0 ? ` and ${formatCount(more)} more` : ''}.`;
   });

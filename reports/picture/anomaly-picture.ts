@@ -1,24 +1,24 @@
-import type { Anomaly } from '../../src/checkers/checker.js';
+import type { Anomaly } from '../../src/api/checker.js';
+import { Explainer } from '../../src/api/explainer.js';
+import { actorOf, whatOf } from '../../src/history/describe-operation.js';
+import { compareNames } from '../../src/history/name-order.js';
 import type { History, Operation } from '../../src/history/operation.js';
-import { actorOf, whatOf } from '../words/describe-operation.js';
-import { Telling } from '../words/telling.js';
-import { type IntervalLayout, layoutIntervals, placeOf, spreadMoments } from './interval-layout.js';
-import { cutText, showName } from '../words/show-value.js';
+import { cutText, showName } from '../../src/history/show-value.js';
+import { html, type Markup } from '../html/markup.js';
 import type { Box } from './arrows.js';
 import { type BarLook, barMarkup, boxesOf, PAD } from './bars.js';
+import { CHARACTER } from './character-width.js';
 import { faultBands, type FaultRow, faultRows, STRIP } from './faults.js';
 import { columns, type Frame, round } from './frame.js';
-import { pictureLegend, signsOf } from './legend.js';
-import { broughtBy, messageMarkup, nodesOf, type ShownMessage, shownMessages } from './messages.js';
-import { momentOf, replicaRow, stepMarkup, turnMarkup } from './replicas.js';
+import { type IntervalLayout, layoutIntervals, placeOf, spreadMoments } from './interval-layout.js';
 import { type LeaderTurn, leaderTurns } from './leader-turns.js';
-import { html, type Markup } from '../html/markup.js';
-import { narrowPicture } from './narrow-picture.js';
+import { diagramLegend, signsOf } from './legend.js';
+import { broughtBy, messageMarkup, nodesOf, type ShownMessage, shownMessages } from './messages.js';
+import { narrowDiagram } from './narrow-picture.js';
 import { arrowMarkup, badgeMarkup, relationArrows } from './relations.js';
 import { type ReplicaStep, replicaSteps } from './replica-steps.js';
+import { momentOf, replicaRow, stepMarkup, turnMarkup } from './replicas.js';
 import type { Scene } from './scene.js';
-import { compareNames } from '../../src/history/name-order.js';
-import { CHARACTER } from './character-width.js';
 
 const ROW = 58;
 const TOP = 26;
@@ -28,7 +28,7 @@ const MAX_ROWS = 14;
 const SHRINKABLE = 1500;
 
 /** Further details for a picture, beside the operations of its anomaly. */
-export interface PictureScene extends Partial<Pick<Scene, 'truth' | 'metrics' | 'messages'>> {
+export interface DiagramScene extends Partial<Pick<Scene, 'groundTruth' | 'metrics' | 'messages'>> {
   /**
    * Address of the page with the run's timeline; empty for the page that contains the picture, null where there is none.
    */
@@ -36,7 +36,7 @@ export interface PictureScene extends Partial<Pick<Scene, 'truth' | 'metrics' | 
 }
 
 /** A picture with its legend. */
-export interface AnomalyPicture {
+export interface AnomalyDiagram {
   readonly svg: Markup;
   readonly legend: Markup | false;
   /** The operations alone, for screens that the picture does not fit. */
@@ -45,7 +45,7 @@ export interface AnomalyPicture {
 
 /** Everything that a picture shows. */
 interface Shown {
-  readonly telling: Telling;
+  readonly explainer: Explainer;
   readonly operations: readonly Operation[];
   readonly steps: readonly ReplicaStep[];
   readonly turns: readonly LeaderTurn[];
@@ -65,19 +65,19 @@ interface Shown {
 export function drawAnomaly(
   anomaly: Anomaly,
   history: History,
-  { report = '', ...scene }: PictureScene = {},
-): AnomalyPicture | undefined {
+  { report = '', ...scene }: DiagramScene = {},
+): AnomalyDiagram | undefined {
   const shown = shownIn(anomaly, history, scene);
   if (!shown) return undefined;
-  const { telling, operations, steps, turns, sent, unsaid, rows, faults } = shown;
+  const { explainer, operations, steps, turns, sent, unsaid, rows, faults } = shown;
   const { frame, layout } = layOut(shown);
   const boxes = boxesOf(layout, frame);
   const boxOf = (index: number | undefined): Box | undefined => boxes.get(index ?? -1);
-  const wrong = telling.conclusion?.read.index;
+  const wrong = explainer.conclusion?.read.index;
   const looks = operations.map((operation, rank) => ({
-    label: labelOf(operation, telling),
+    label: labelOf(operation, explainer),
     rank,
-    times: telling.times,
+    times: explainer.times,
     isWrong: operation.index === wrong,
     href: report === null ? null : `${report}#timeline${report && `?operation=${operation.index}`}`,
   }));
@@ -85,12 +85,12 @@ export function drawAnomaly(
     barMarkup(operation, boxOf(operation.index) as Box, looks[rank] as BarLook),
   );
   const brought = broughtBy(sent);
-  const markPlace = (at: number): number => frame.gutter + (layout.marks[at] ?? 0);
+  const markPlace = (index: number): number => frame.gutter + (layout.marks[index] ?? 0);
   const marks = [
-    ...steps.map((step, at) =>
-      stepMarkup(step, markPlace(at), brought.has(momentOf(step)) ? undefined : boxOf(step.write), frame),
+    ...steps.map((step, index) =>
+      stepMarkup(step, markPlace(index), brought.has(momentOf(step)) ? undefined : boxOf(step.write), frame),
     ),
-    ...turns.map((turn, at) => turnMarkup(turn, markPlace(steps.length + at), frame)),
+    ...turns.map((turn, index) => turnMarkup(turn, markPlace(steps.length + index), frame)),
   ];
   const arrows = relationArrows(anomaly, operations, boxes);
   const { width, bottom } = frame;
@@ -100,7 +100,7 @@ export function drawAnomaly(
     width="${round(width)}"
     height="${bottom + 30}"
     role="group"
-    aria-label="${`The operations of this anomaly along time: ${operations.map((operation) => `${actorOf(operation)} ${labelOf(operation, telling)}`).join('; ')}`.slice(0, 600)}"
+    aria-label="${`The operations of this anomaly along time: ${operations.map((operation) => `${actorOf(operation)} ${labelOf(operation, explainer)}`).join('; ')}`.slice(0, 600)}"
   >
     ${faultBands(faults, frame)} ${rows.map((who) => rowMarkup(who, frame))} ${axis(layout, frame)}
     ${sent.map((one) => messageMarkup(one, boxOf, frame))} ${marks} ${arrows.map(arrowMarkup)} ${bars}
@@ -108,8 +108,8 @@ export function drawAnomaly(
   </svg>`;
   return {
     svg,
-    legend: pictureLegend(signsOf(sent, steps, turns), unsaid),
-    narrow: narrowPicture(anomaly, operations, looks),
+    legend: diagramLegend(signsOf(sent, steps, turns), unsaid),
+    narrow: narrowDiagram(anomaly, operations, looks),
   };
 }
 
@@ -117,7 +117,7 @@ export function drawAnomaly(
  * Renders a picture with its legend, or the narrow one where the screen is.
  * @param label name of the picture for screen readers
  */
-export function pictureMarkup({ svg, legend, narrow }: AnomalyPicture, label: string): Markup {
+export function diagramMarkup({ svg, legend, narrow }: AnomalyDiagram, label: string): Markup {
   return html`<div class="wide">
       <div class="scroll picture" tabindex="0" role="group" aria-label="${label}">${svg}</div>
       ${legend}
@@ -128,21 +128,21 @@ export function pictureMarkup({ svg, legend, narrow }: AnomalyPicture, label: st
 function shownIn(
   anomaly: Anomaly,
   history: History,
-  { truth = new Map(), metrics = [], messages = [] }: Omit<PictureScene, 'report'>,
+  { groundTruth = new Map(), metrics = [], messages = [] }: Omit<DiagramScene, 'report'>,
 ): Shown | undefined {
-  const telling = new Telling(anomaly, history);
-  const operations = [...telling.operations].sort((a, b) => a.index - b.index);
-  const steps = replicaSteps(operations, truth);
+  const explainer = new Explainer(anomaly, history);
+  const operations = [...explainer.operations].sort((a, b) => a.index - b.index);
+  const steps = replicaSteps(operations, groundTruth);
   const turns = leaderTurns(operations, steps, metrics);
   const actors = operations.map(actorOf);
   const least = new Set([...actors, ...replicaRows([...steps, ...turns].map(({ node }) => node))]);
   if (operations.length === 0 || least.size > MAX_ROWS) return undefined;
-  const { sent, unsaid } = shownMessages(operations, steps, messages, telling.keys);
+  const { sent, unsaid } = shownMessages(operations, steps, messages, explainer.keys);
   const nodes = [...[...steps, ...turns].map(({ node }) => node), ...sent.flatMap(nodesOf)];
   const all = new Set([...actors, ...replicaRows(nodes)]);
   const rows = [...(all.size > MAX_ROWS ? least : all)];
   return {
-    telling,
+    explainer,
     operations,
     steps,
     turns,
@@ -153,12 +153,12 @@ function shownIn(
   };
 }
 
-function layOut({ telling, operations, steps, turns, sent, rows, faults }: Shown): {
+function layOut({ explainer, operations, steps, turns, sent, rows, faults }: Shown): {
   readonly frame: Frame;
   readonly layout: IntervalLayout;
 } {
   const layout = layoutIntervals(operations, {
-    widthOf: (operation) => columns(labelOf(operation, telling)) * CHARACTER + 2 * PAD,
+    widthOf: (operation) => columns(labelOf(operation, explainer)) * CHARACTER + 2 * PAD,
     rowOf: actorOf,
     marks: [...steps, ...turns].map(({ at, node, text }) => ({
       ns: at,
@@ -169,7 +169,7 @@ function layOut({ telling, operations, steps, turns, sent, rows, faults }: Shown
   });
   const gutter = Math.max(...rows.map(columns), ...faults.map(({ kind }) => columns(kind))) * CHARACTER + 22;
   const top = TOP + faults.length * STRIP + (faults.length > 0 ? 8 : 0);
-  const places = new Map(steps.map((step, at) => [momentOf(step), gutter + (layout.marks[at] ?? 0)]));
+  const places = new Map(steps.map((step, index) => [momentOf(step), gutter + (layout.marks[index] ?? 0)]));
   const spread = spreadMoments(
     layout,
     sent.flatMap(({ message: { sentAt, arrivedAt = sentAt } }) => [sentAt, arrivedAt]),
@@ -182,13 +182,13 @@ function layOut({ telling, operations, steps, turns, sent, rows, faults }: Shown
     sent: (ns) => gutter + (spread.get(ns) ?? soonAfter(layout, ns)),
     y: (row) => (rows.includes(row) ? top + (rows.indexOf(row) + 0.5) * ROW : undefined),
     step: (step) => places.get(momentOf(step)),
-    moment: telling.times.moment,
+    moment: explainer.times.moment,
     rank: (ns) => Math.max(0, operations.filter(({ invokedAt }) => invokedAt <= ns).length - 1),
   };
   return { frame, layout };
 }
 
-function labelOf(operation: Operation, { keys }: Telling): string {
+function labelOf(operation: Operation, { keys }: Explainer): string {
   const what = cutText(whatOf(operation, { length: 16, keys }), 60);
   const { node, final } = operation;
   return node === undefined || final ? what : `${what} at ${showName(node, 12)}`;

@@ -1,4 +1,4 @@
-import type { Reason } from '../../src/checkers/checker.js';
+import type { Reason } from '../../src/api/checker.js';
 
 /** Position of an operation's bar. */
 export interface Box {

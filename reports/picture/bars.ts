@@ -1,10 +1,10 @@
+import type { TimeFormat } from '../../src/base/quantity.js';
+import { actorOf, operationLine } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
-import { actorOf, operationLine } from '../words/describe-operation.js';
-import type { IntervalLayout } from './interval-layout.js';
-import type { TimeFormat } from '../words/quantity.js';
+import { html, type Markup } from '../html/markup.js';
 import type { Box } from './arrows.js';
 import { type Frame, round } from './frame.js';
-import { html, type Markup } from '../html/markup.js';
+import type { IntervalLayout } from './interval-layout.js';
 
 /** Space on each side of a label, in pixels. */
 export const PAD = 10;

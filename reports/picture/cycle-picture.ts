@@ -1,11 +1,11 @@
-import type { Anomaly, Relation } from '../../src/checkers/checker.js';
+import type { Anomaly, Relation } from '../../src/api/checker.js';
+import { Explainer } from '../../src/api/explainer.js';
+import { actorOf, whatInLines } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
-import { actorOf, whatInLines } from '../words/describe-operation.js';
-import { Telling } from '../words/telling.js';
-import { cutText } from '../words/show-value.js';
-import { reasonClass } from './relations.js';
+import { cutText } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
 import { CHARACTER } from './character-width.js';
+import { reasonClass } from './relations.js';
 
 const MAX_NODES = 8;
 /** Maximum number of characters of a line in a box. */
@@ -18,11 +18,11 @@ const LINE_HEIGHT = 18;
  * Draws the cycle among an anomaly's relations, with the reason on each edge: every operation would have to come before
  * the next, and the last before the first. Returns false where the relations contain no cycle.
  */
-export function cyclePicture(anomaly: Anomaly, history: History): Markup | false {
+export function cycleDiagram(anomaly: Anomaly, history: History): Markup | false {
   const circle = shortestCircle(anomaly.relations);
   if (!circle || circle.length > MAX_NODES) return false;
-  const telling = new Telling(anomaly, history);
-  const labels = circle.map(({ from }) => labelOf(from, telling));
+  const explainer = new Explainer(anomaly, history);
+  const labels = circle.map(({ from }) => labelOf(from, explainer));
   const box = boxAround(labels);
   const isPair = circle.length === 2;
   const radius = 70 + circle.length * 32;
@@ -31,13 +31,13 @@ export function cyclePicture(anomaly: Anomaly, history: History): Markup | false
     ? [box.width / 2 + 80, 0]
     : [Math.round((radius * box.width) / LEAST_WIDTH), radius + box.height - 2 * LINE_HEIGHT];
   const [width, height] = [2 * across + box.width + 60, Math.max(120, 2 * down + box.height + 40)];
-  const places = circle.map((_, at) => {
-    const angle = (at / circle.length) * 2 * Math.PI - (isPair ? Math.PI : Math.PI / 2);
+  const places = circle.map((_, index) => {
+    const angle = (index / circle.length) * 2 * Math.PI - (isPair ? Math.PI : Math.PI / 2);
     return { ...box, x: width / 2 + across * Math.cos(angle), y: height / 2 + down * Math.sin(angle) };
   });
-  const nodes = circle.map(({ from }, at) => {
-    const { x, y } = places[at] as Place;
-    const [who, ...lines] = labels[at] ?? [];
+  const nodes = circle.map(({ from }, index) => {
+    const { x, y } = places[index] as Place;
+    const [who, ...lines] = labels[index] ?? [];
     const top = Math.round(y - box.height / 2);
     return html`<a href="#timeline" data-operation="${from}"
       ><rect
@@ -50,8 +50,8 @@ export function cyclePicture(anomaly: Anomaly, history: History): Markup | false
       >${lines.map((line, row) => html`<text x="${Math.round(x)}" y="${top + (row + 2) * LINE_HEIGHT}">${line}</text>`)}</a
     >`;
   });
-  const edges = circle.map(({ reason }, at) =>
-    edge(places[at] as Place, places[(at + 1) % circle.length] as Place, reason, isPair),
+  const edges = circle.map(({ reason }, index) =>
+    edge(places[index] as Place, places[(index + 1) % circle.length] as Place, reason, isPair),
   );
   return html`<figure class="cycle">
     <div class="scroll" tabindex="0" role="group" aria-label="The circle that the argument makes">
@@ -64,10 +64,10 @@ export function cyclePicture(anomaly: Anomaly, history: History): Markup | false
 }
 
 /** Returns the lines of an operation's box: who invoked it, then what it did. */
-function labelOf(index: number, telling: Telling): string[] {
-  const operation = telling.operation(index);
+function labelOf(index: number, explainer: Explainer): string[] {
+  const operation = explainer.operation(index);
   if (!operation) return [`operation ${index}`];
-  const lines = [actorOf(operation), ...whatInLines(operation, { length: 16, keys: telling.keys })];
+  const lines = [actorOf(operation), ...whatInLines(operation, { length: 16, keys: explainer.keys })];
   return lines.map((line) => (line.length > MAX_LINE ? `${cutText(line, MAX_LINE - 1)}…` : line));
 }
 

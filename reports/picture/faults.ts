@@ -1,11 +1,11 @@
+import { groupBy } from '../../src/base/group-by.js';
 import type { FaultWindow, History, Operation } from '../../src/history/operation.js';
+import { cutText, showText } from '../../src/history/show-value.js';
+import { html, type Markup } from '../html/markup.js';
 import { describeFault } from '../run/words/describe-fault.js';
 import { faultsDuring } from '../run/words/faults-during.js';
-import { groupBy } from '../words/group-by.js';
-import { cutText, showText } from '../words/show-value.js';
 import { faultClass } from './fault-class.js';
 import { type Frame, round } from './frame.js';
-import { html, type Markup } from '../html/markup.js';
 
 /** Height of a strip of faults, in pixels. */
 export const STRIP = 18;
@@ -29,8 +29,8 @@ export function faultRows(operations: readonly Operation[], history: History): F
 
 /** Draws the strips, and bands from them down across all rows. */
 export function faultBands(rows: readonly FaultRow[], { gutter, width, bottom, x }: Frame): Markup[] {
-  return rows.map(({ kind, windows }, at) => {
-    const y = 10 + at * STRIP;
+  return rows.map(({ kind, windows }, index) => {
+    const y = 10 + index * STRIP;
     const name = faultClass(kind);
     const bands = windows.map((fault) => {
       const left = x(fault.from);

@@ -131,9 +131,9 @@ export function spreadMoments(
       return (least = Math.max(least + gap, from.at + share * (to.at - from.at)));
     });
     let most = to.at;
-    for (let at = between.length - 1; at >= 0; at--) {
-      most = Math.min(most - gap, late[at] as number);
-      places.set(between[at] as number, most);
+    for (let i = between.length - 1; i >= 0; i--) {
+      most = Math.min(most - gap, late[i] as number);
+      places.set(between[i] as number, most);
     }
   }
   return places;

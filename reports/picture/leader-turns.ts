@@ -1,6 +1,6 @@
 import type { Operation } from '../../src/history/operation.js';
+import { showName } from '../../src/history/show-value.js';
 import { splitMetricName } from '../logs/metric-name.js';
-import { showName } from '../words/show-value.js';
 import type { ReplicaMetric } from '../logs/replica-metrics.js';
 
 /** A time at which a node began or ceased to believe that it is leader. */
@@ -38,15 +38,15 @@ export function leaderTurns(
   };
   const turns: LeaderTurn[] = [];
   let before: LeaderTurn[] | undefined;
-  for (const one of metrics) {
-    const { node, at, name, value } = one;
+  for (const metric of metrics) {
+    const { node, at, name, value } = metric;
     if (splitMetricName(name).name !== 'leads' || at > to) continue;
     if (at >= from) before ??= [...leading.values()].map((other) => turn(other, from));
     const replica = JSON.stringify([node, name]);
     const led = leading.has(replica);
     if (value === null) leading.delete(replica);
-    else leading.set(replica, one);
-    if (at >= from && (led || value !== null)) turns.push(turn(one, at));
+    else leading.set(replica, metric);
+    if (at >= from && (led || value !== null)) turns.push(turn(metric, at));
   }
   return turns.length > 0 && turns.length <= MAX_TURNS ? [...(before ?? []), ...turns] : [];
 }

@@ -1,7 +1,7 @@
-import { counted } from '../words/quantity.js';
-import type { ShownMessage } from './messages.js';
-import type { LeaderTurn } from './leader-turns.js';
+import { counted } from '../../src/base/quantity.js';
 import { html, type Markup } from '../html/markup.js';
+import type { LeaderTurn } from './leader-turns.js';
+import type { ShownMessage } from './messages.js';
 import type { ReplicaStep } from './replica-steps.js';
 
 /** Signs that need an explanation. */
@@ -55,7 +55,7 @@ const signs: { readonly [sign in Sign]: readonly [drawing: Markup, words: string
  * Renders the meaning of a picture's signs; false where there are none.
  * @param unsaid number of messages that are left out
  */
-export function pictureLegend(shown: readonly Sign[], unsaid: number): Markup | false {
+export function diagramLegend(shown: readonly Sign[], unsaid: number): Markup | false {
   return (
     shown.length > 0 &&
     html`<ul class="signs">

@@ -1,11 +1,11 @@
+import type { TimeFormat } from '../../src/base/quantity.js';
+import { actorOf, operationLine, whatOf } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
-import { actorOf, operationLine, whatOf } from '../words/describe-operation.js';
+import { cutText } from '../../src/history/show-value.js';
+import { html, type Markup } from '../html/markup.js';
+import { columns, round } from './frame.js';
 import { type IntervalLayout, layoutIntervals } from './interval-layout.js';
 import type { LongestOrder } from './longest-order.js';
-import type { TimeFormat } from '../words/quantity.js';
-import { cutText } from '../words/show-value.js';
-import { columns, round } from './frame.js';
-import { html, type Markup } from '../html/markup.js';
 
 /** Width in pixels of a character of a name, and of a label. */
 const NAME = 7.3;
@@ -21,7 +21,7 @@ const EDGE = RADIUS + 1;
  * Draws the longest possible order as a line through the operations: each takes effect at its number, within its bar. A
  * cross marks where the next one would have to take effect.
  */
-export function linearizationPicture({ order, stuck }: LongestOrder, times: TimeFormat): Markup {
+export function linearizationDiagram({ order, stuck }: LongestOrder, times: TimeFormat): Markup {
   const operations = [...new Set([...order, ...stuck])].sort((a, b) => a.index - b.index);
   const rows = [...new Set(operations.map(actorOf))];
   const labelOf = (operation: Operation): string => cutText(whatOf(operation, { length: 16 }), 40);
@@ -32,13 +32,14 @@ export function linearizationPicture({ order, stuck }: LongestOrder, times: Time
   });
   const gutter = Math.max(...rows.map(columns)) * NAME + 22;
   const middle = (operation: Operation): number => (rows.indexOf(actorOf(operation)) + 0.5) * ROW + 6;
-  const places = pointsOf(order, layout).map((x, at) => ({
+  const places = pointsOf(order, layout).map((x, index) => ({
     x: gutter + x,
-    y: middle(order[at] as Operation),
+    y: middle(order[index] as Operation),
   }));
   const last = places.at(-1);
   const crosses = stuck.map((operation) => {
-    const { start = 0, end = 0 } = layout.intervals.find((one) => one.operation === operation) ?? {};
+    const { start = 0, end = 0 } =
+      layout.intervals.find((interval) => interval.operation === operation) ?? {};
     const x = Math.max((last?.x ?? 0) + GAP, gutter + start + EDGE);
     return { x: Math.min(x, gutter + end - EDGE), y: middle(operation) };
   });
@@ -52,7 +53,7 @@ export function linearizationPicture({ order, stuck }: LongestOrder, times: Time
     role="img"
     aria-label="${`The longest order: ${order.map((one) => `${actorOf(one)} ${labelOf(one)}`).join(', then ')}; then it is stuck.`.slice(0, 600)}"
   >
-    ${rows.map((who, at) => html`<text class="who" x="${round(gutter - 16)}" y="${(at + 0.5) * ROW + 10}" text-anchor="end">${who}</text>`)}
+    ${rows.map((who, index) => html`<text class="who" x="${round(gutter - 16)}" y="${(index + 0.5) * ROW + 10}" text-anchor="end">${who}</text>`)}
     <polyline points="${places.map(({ x, y }) => `${round(x)},${y}`).join(' ')}" />
     ${layout.intervals.map(({ operation, start, end }) => {
       const isStuck = stuck.includes(operation);
@@ -68,14 +69,17 @@ export function linearizationPicture({ order, stuck }: LongestOrder, times: Time
       /></g>`;
     })}
     ${crosses.map(({ x, y }) => html`${last && html`<path class="way" d="M${round(last.x)},${last.y} L${round(x)},${y}" />`}<path class="cross" d="M${round(x - 5)},${y - 5} l10,10 m0,-10 l-10,10" />`)}
-    ${places.map(({ x, y }, at) => html`<circle cx="${round(x)}" cy="${y}" r="${RADIUS}" /><text class="number" x="${round(x)}" y="${y + 3.5}" text-anchor="middle">${at + 1}</text>`)}
+    ${places.map(({ x, y }, index) => html`<circle cx="${round(x)}" cy="${y}" r="${RADIUS}" /><text class="number" x="${round(x)}" y="${y + 3.5}" text-anchor="middle">${index + 1}</text>`)}
   </svg>`;
 }
 
 /** Returns the point at which each operation takes effect: within its bar, and after the one before. */
 function pointsOf(order: readonly Operation[], { intervals }: IntervalLayout): number[] {
   const bars = order.map((operation) => {
-    const { start, end } = intervals.find((one) => one.operation === operation) ?? { start: 0, end: 0 };
+    const { start, end } = intervals.find((interval) => interval.operation === operation) ?? {
+      start: 0,
+      end: 0,
+    };
     return { first: start + EDGE, last: end - EDGE };
   });
   const latest: number[] = [];
@@ -86,6 +90,6 @@ function pointsOf(order: readonly Operation[], { intervals }: IntervalLayout): n
   }
   let before = -Infinity;
   return bars.map(
-    ({ first }, at) => (before = Math.min(Math.max(before + GAP, first), latest[at] as number)),
+    ({ first }, index) => (before = Math.min(Math.max(before + GAP, first), latest[index] as number)),
   );
 }

@@ -39,7 +39,7 @@ export function longestOrder(
       return [operation, formatJson(f === 'write' ? input : output)];
     }),
   );
-  const numbers = new Map([formatJson(initial), ...valueOf.values()].map((name, at) => [name, at]));
+  const numbers = new Map([formatJson(initial), ...valueOf.values()].map((name, index) => [name, index]));
   const numberOf = (operation: Operation): number => numbers.get(valueOf.get(operation) as string) as number;
   const tried = new Set<string>();
   let best: LongestOrder | undefined;

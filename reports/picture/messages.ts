@@ -1,12 +1,12 @@
 import type { Loss, TracedMessage } from '../../src/cluster/simulation/message-trace.js';
+import { actorOf } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
-import { actorOf } from '../words/describe-operation.js';
-import { showName, showText } from '../words/show-value.js';
+import { showName, showText } from '../../src/history/show-value.js';
+import { html, type Markup } from '../html/markup.js';
 import { arrowHead, type Box, pointText } from './arrows.js';
 import { type Frame, round } from './frame.js';
-import { momentOf, replicaRow } from './replicas.js';
-import { html, type Markup } from '../html/markup.js';
 import type { ReplicaStep } from './replica-steps.js';
+import { momentOf, replicaRow } from './replicas.js';
 
 /** Maximum number of messages in a readable picture. */
 const MAX_MESSAGES = 60;

@@ -1,12 +1,12 @@
-import type { Anomaly, Reason } from '../../src/checkers/checker.js';
+import type { Anomaly, Reason } from '../../src/api/checker.js';
+import { actorOf, operationLine } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
+import { cutText } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
-import { actorOf, operationLine } from '../words/describe-operation.js';
-import { cutText } from '../words/show-value.js';
 import { type Arrow, arrowAlong, placeBadges } from './arrows.js';
 import { type BarLook, operationClass } from './bars.js';
-import { arrowMarkup, badgeMarkup } from './relations.js';
 import { CHARACTER } from './character-width.js';
+import { arrowMarkup, badgeMarkup } from './relations.js';
 
 /** Width in pixels, that of an anomaly's text on a phone. */
 const WIDTH = 324;
@@ -33,7 +33,7 @@ interface Stretch {
  * in the lane of its client, with its words beside it, and arrows at the right connect those that contradict each other.
  * @param looks appearance of each operation, in the same order
  */
-export function narrowPicture(
+export function narrowDiagram(
   { relations }: Anomaly,
   operations: readonly Operation[],
   looks: readonly BarLook[],
@@ -45,10 +45,10 @@ export function narrowPicture(
   const longest = Math.floor((WIDTH - ARROWS - left) / CHARACTER);
   const ranks = new Map(operations.map(({ index }, rank) => [index, rank]));
   const arrows = placeBadges(
-    relations.flatMap(({ from, to, reason }, at) => {
+    relations.flatMap(({ from, to, reason }, index) => {
       const [a, b] = [places.get(from), places.get(to)];
       const step = Math.max(ranks.get(from) ?? 0, ranks.get(to) ?? 0);
-      return a && b ? [{ ...arcBetween(at, relations.length, a.from, b.from, reason), step }] : [];
+      return a && b ? [{ ...arcBetween(index, relations.length, a.from, b.from, reason), step }] : [];
     }),
     [],
   );

@@ -1,7 +1,7 @@
-import type { Anomaly } from '../../src/checkers/checker.js';
+import type { Anomaly } from '../../src/api/checker.js';
+import { Explainer } from '../../src/api/explainer.js';
 import type { Operation } from '../../src/history/operation.js';
 import { anomalyGroups } from '../run/anomaly-groups.js';
-import { Telling } from '../words/telling.js';
 import type { RunRecord } from '../run/record.js';
 import { type ReplicaStep, replicaSteps, truthByKey } from './replica-steps.js';
 
@@ -28,10 +28,10 @@ export function picturedMoments(run: RunRecord): PicturedMoments {
 /** Returns the operations and times in the pictures of these anomalies. */
 export function momentsOf(
   anomalies: readonly Anomaly[],
-  { history, truth }: Pick<RunRecord, 'history' | 'truth'>,
+  { history, groundTruth }: Pick<RunRecord, 'history' | 'groundTruth'>,
 ): PicturedMoments {
-  const byKey = truthByKey(truth);
-  const told = anomalies.map((anomaly) => new Telling(anomaly, history).operations);
+  const byKey = truthByKey(groundTruth);
+  const told = anomalies.map((anomaly) => new Explainer(anomaly, history).operations);
   return {
     operations: [...new Map(told.flat().map((one) => [one.index, one])).values()],
     arrivals: told.flatMap((some) => replicaSteps(some, byKey)),

@@ -1,4 +1,4 @@
-import type { Anomaly, Reason } from '../../src/checkers/checker.js';
+import type { Anomaly, Reason } from '../../src/api/checker.js';
 import type { Operation } from '../../src/history/operation.js';
 import { html, type Markup } from '../html/markup.js';
 import { type Arrow, type Box, drawArrow, placeBadges } from './arrows.js';
@@ -15,10 +15,10 @@ export function relationArrows(
 ): SteppedArrow[] {
   const rankOf = new Map(operations.map(({ index }, rank) => [index, rank]));
   return placeBadges(
-    anomaly.relations.flatMap(({ from, to, reason }, at) => {
+    anomaly.relations.flatMap(({ from, to, reason }, index) => {
       const [a, b] = [boxes.get(from), boxes.get(to)];
       const step = Math.max(rankOf.get(from) ?? 0, rankOf.get(to) ?? 0);
-      return a && b ? [{ ...drawArrow(at + 1, a, b, reason), step }] : [];
+      return a && b ? [{ ...drawArrow(index + 1, a, b, reason), step }] : [];
     }),
     [...boxes.values()],
   );

@@ -1,11 +1,11 @@
+import { groupBy } from '../../src/base/group-by.js';
+import { keysOf, pair } from '../../src/history/describe-operation.js';
 import type { Value } from '../../src/history/event.js';
 import { formatJson } from '../../src/history/format-json.js';
-import type { Operation } from '../../src/history/operation.js';
-import type { Revelation } from '../../src/history/revelation.js';
-import { keysOf, pair } from '../words/describe-operation.js';
-import { groupBy } from '../words/group-by.js';
-import { cutText } from '../words/show-value.js';
+import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
 import { compareNames } from '../../src/history/name-order.js';
+import type { Operation } from '../../src/history/operation.js';
+import { cutText } from '../../src/history/show-value.js';
 
 /** A time at which a replica began to show another value of a key. */
 export interface ReplicaStep {
@@ -36,19 +36,19 @@ interface Change {
 export type TruthByKey = ReadonlyMap<string, readonly Change[]>;
 
 /** Results by input: finding the changes of a long run takes seconds, and several parts of a report need them. */
-const known = new WeakMap<readonly Revelation[], TruthByKey>();
+const known = new WeakMap<readonly GroundTruthEvent[], TruthByKey>();
 
 /** Groups the changes that replicas revealed by key. */
-export function truthByKey(truth: readonly Revelation[] = []): TruthByKey {
-  let changes = known.get(truth);
-  if (!changes) known.set(truth, (changes = changesIn(truth)));
+export function truthByKey(groundTruth: readonly GroundTruthEvent[] = []): TruthByKey {
+  let changes = known.get(groundTruth);
+  if (!changes) known.set(groundTruth, (changes = changesIn(groundTruth)));
   return changes;
 }
 
-function changesIn(truth: readonly Revelation[]): TruthByKey {
+function changesIn(groundTruth: readonly GroundTruthEvent[]): TruthByKey {
   const byKey = new Map<string, Change[]>();
   const replicas = new Map<string, { was: string | undefined; readonly seen: Set<string> }>();
-  for (const { key, node, at, holds } of truth) {
+  for (const { key, node, at, holds } of groundTruth) {
     const name = formatJson([key, node]);
     let replica = replicas.get(name);
     if (!replica) replicas.set(name, (replica = { was: undefined, seen: new Set() }));
@@ -72,7 +72,7 @@ const MAX_STEPS = 5;
  * Returns the times at which replicas received or lost what some operations wrote and read, at most a few for each
  * replica.
  */
-export function replicaSteps(operations: readonly Operation[], truth: TruthByKey): ReplicaStep[] {
+export function replicaSteps(operations: readonly Operation[], groundTruth: TruthByKey): ReplicaStep[] {
   const from = Math.min(...operations.map(({ invokedAt }) => invokedAt));
   const to = Math.max(
     ...operations.map(({ invokedAt, endedAt }) => (Number.isFinite(endedAt) ? endedAt : invokedAt)),
@@ -87,7 +87,7 @@ export function replicaSteps(operations: readonly Operation[], truth: TruthByKey
       if (f === 'write') values.set(formatJson(input), index);
       else if (!values.has(formatJson(output))) values.set(formatJson(output), undefined);
     }
-    return between(truth.get(key) ?? [], from, to)
+    return between(groundTruth.get(key) ?? [], from, to)
       .filter(({ shows, was }) => values.has(shows) || (was !== undefined && values.has(was)))
       .map(({ node, at, holds, shows, back }): ReplicaStep => {
         const write = values.get(shows);

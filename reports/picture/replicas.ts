@@ -1,8 +1,8 @@
-import { showName } from '../words/show-value.js';
+import { showName } from '../../src/history/show-value.js';
+import { html, type Markup } from '../html/markup.js';
 import type { Box } from './arrows.js';
 import { type Frame, round } from './frame.js';
 import type { LeaderTurn } from './leader-turns.js';
-import { html, type Markup } from '../html/markup.js';
 import type { ReplicaStep } from './replica-steps.js';
 
 /** Returns the name of a replica's row. */

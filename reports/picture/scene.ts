@@ -8,7 +8,7 @@ import { type TruthByKey, truthByKey } from './replica-steps.js';
 /** Data about a run that all of its anomalies are explained and drawn with. */
 export interface Scene {
   readonly history: History;
-  readonly truth: TruthByKey;
+  readonly groundTruth: TruthByKey;
   readonly logs: readonly NodeLog[];
   readonly metrics: readonly ReplicaMetric[];
   readonly messages: readonly TracedMessage[];
@@ -18,14 +18,14 @@ export interface Scene {
 }
 
 /** Prepares this data once for all anomalies of a run. */
-export function sceneOf({ verdict, history, truth, logs = [], messages = [] }: RunRecord): Scene {
+export function sceneOf({ verdict, history, groundTruth, logs = [], messages = [] }: RunRecord): Scene {
   return {
     history,
     logs,
     messages,
     metrics: metricsIn(logs),
     takenBack: takenBackIn(logs),
-    truth: truthByKey(truth),
+    groundTruth: truthByKey(groundTruth),
     asked: verdict.asked ?? false,
   };
 }

@@ -1,7 +1,7 @@
-import type { QuorumFigures } from '../../src/experiment/measure-quorums.js';
+import { counted } from '../../src/base/quantity.js';
+import type { QuorumFigures } from '../../src/search/experiment/measure-quorums.js';
 import { aboutManyRuns } from '../html/about-many-runs.js';
 import { html, type Markup } from '../html/markup.js';
-import { counted } from '../words/quantity.js';
 import { answeredShare, cellsOf, columns, inPercent, staleShare } from './words.js';
 
 /** The measurements on a page about quorums, and how to repeat them. */
@@ -25,7 +25,7 @@ const bars = [
 ] as const;
 
 /** Draws for each size of quorums how many operations were done, and how many reads were stale. */
-function picture(all: readonly QuorumFigures[]): Markup {
+function diagram(all: readonly QuorumFigures[]): Markup {
   const width = LABEL + bars.length * (BAR + GAP);
   const left = (at: number): number => LABEL + at * (BAR + GAP);
   return html`<svg
@@ -35,14 +35,14 @@ function picture(all: readonly QuorumFigures[]): Markup {
     font-size="12"
     fill="currentColor"
   >
-    ${bars.map(([name], at) => html`<text x="${left(at)}" y="12" font-weight="600">${name}</text>`)}
+    ${bars.map(([name], index) => html`<text x="${left(index)}" y="12" font-weight="600">${name}</text>`)}
     ${all.map((figures, row) => {
       const y = 24 + row * ROW;
       return html`<text x="0" y="${y + 14}">w = ${figures.w}, r = ${figures.r}</text> ${bars.map(
-          ([, colour, shareOf], at) => {
+          ([, color, shareOf], index) => {
             const share = shareOf(figures);
             return html`<rect
-                x="${left(at)}"
+                x="${left(index)}"
                 y="${y + 2}"
                 width="${BAR}"
                 height="16"
@@ -50,14 +50,14 @@ function picture(all: readonly QuorumFigures[]): Markup {
                 fill="var(--hairline)"
               />
               <rect
-                x="${left(at)}"
+                x="${left(index)}"
                 y="${y + 2}"
                 width="${(share * BAR).toFixed(1)}"
                 height="16"
                 rx="3"
-                fill="${colour}"
+                fill="${color}"
               />
-              <text x="${left(at)}" y="${y + 30}" font-size="10">${inPercent(share)}</text>`;
+              <text x="${left(index)}" y="${y + 30}" font-size="10">${inPercent(share)}</text>`;
           },
         )}`;
     })}
@@ -81,7 +81,7 @@ export function renderQuorums({ seeds, command, figures }: QuorumTable): string 
           acknowledged.
         </p>
       </header>
-      <section aria-label="Picture">${picture(figures)}</section>
+      <section aria-label="Picture">${diagram(figures)}</section>
       <section aria-label="Figures">
         <table>
           <thead>

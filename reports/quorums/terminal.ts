@@ -1,9 +1,9 @@
-import type { QuorumFigures } from '../../src/experiment/measure-quorums.js';
-import { type TerminalOptions, terminalOf } from '../terminal/options.js';
+import type { QuorumFigures } from '../../src/search/experiment/measure-quorums.js';
+import { terminalOf, type TerminalOptions } from '../terminal/options.js';
 import { cellsOf, columns } from './words.js';
 
 const padded = (cells: readonly string[]): string =>
-  cells.map((cell, at) => cell.padStart((columns[at] as string).length)).join('   ');
+  cells.map((cell, index) => cell.padStart((columns[index] as string).length)).join('   ');
 
 /** Returns the heading of the table. */
 export const quorumHeading = (options: TerminalOptions): string =>

@@ -1,4 +1,4 @@
-import type { QuorumFigures, Service } from '../../src/experiment/measure-quorums.js';
+import type { QuorumFigures, Service } from '../../src/search/experiment/measure-quorums.js';
 
 /** Names of the columns in which quorums are compared. */
 export const columns = [

@@ -1,7 +1,7 @@
-import type { Anomaly, Guarantee } from '../../src/checkers/checker.js';
-import { withoutVariants } from '../../src/checkers/variants.js';
-import type { GuaranteePromise, Verdict } from '../../src/checkers/verdict.js';
-import { groupBy } from '../words/group-by.js';
+import type { Anomaly, Guarantee } from '../../src/api/checker.js';
+import type { Claim, Verdict } from '../../src/api/verdict.js';
+import { groupBy } from '../../src/base/group-by.js';
+import { withoutVariants } from '../../src/check/pipeline/variants.js';
 
 /** All anomalies of one kind, whichever guarantees they violate. */
 export interface AnomalyGroup {
@@ -12,7 +12,7 @@ export interface AnomalyGroup {
   /** Minimum number of anomalies that were found; the verdict does not list all of them. */
   readonly count: number;
   /** True if one of the guarantees was promised or required. */
-  readonly promised: boolean;
+  readonly claimed: boolean;
   /** True if one was required by the user, and the target promised none of them. */
   readonly isOnlyRequired: boolean;
   readonly guarantees: readonly Guarantee[];
@@ -25,41 +25,40 @@ export function anomalyGroups(verdict: Verdict): AnomalyGroup[] {
     {
       anomalies: Map<string, Anomaly>;
       counts: number[];
-      promises: GuaranteePromise[];
+      claims: Claim[];
       guarantees: Guarantee[];
     }
   >();
-  for (const { anomalies, anomalyCount, promise, guarantee } of verdict.judgements) {
+  for (const { anomalies, anomalyCount, claim, guarantee } of verdict.results) {
     const ofKind = groupBy(anomalies, ({ kind }) => kind);
     for (const [kind, members] of ofKind) {
       let group = kinds.get(kind);
-      if (!group)
-        kinds.set(kind, (group = { anomalies: new Map(), counts: [], promises: [], guarantees: [] }));
+      if (!group) kinds.set(kind, (group = { anomalies: new Map(), counts: [], claims: [], guarantees: [] }));
       for (const member of members) {
         const operations = [...member.operations].sort((a, b) => a - b).join();
         if (!group.anomalies.has(operations)) group.anomalies.set(operations, member);
       }
       // Where a guarantee has anomalies of one kind only, its count is that of the kind.
       group.counts.push(ofKind.size === 1 ? anomalyCount : members.length);
-      if (promise) group.promises.push(promise);
+      if (claim) group.claims.push(claim);
       group.guarantees.push(guarantee);
     }
   }
   return [...kinds.values()]
-    .map(({ anomalies, counts, promises, guarantees }) => {
+    .map(({ anomalies, counts, claims, guarantees }) => {
       const sorted = [...anomalies.values()].sort((a, b) => a.operations.length - b.operations.length);
       return {
         anomaly: sorted[0] as Anomaly,
         anomalies: sorted,
         count: Math.max(sorted.length, ...counts),
-        promised: promises.length > 0,
-        isOnlyRequired: promises.length > 0 && promises.every(({ required }) => required),
+        claimed: claims.length > 0,
+        isOnlyRequired: claims.length > 0 && claims.every(({ required }) => required),
         guarantees: withoutVariants(guarantees),
       };
     })
     .sort(
       (a, b) =>
-        Number(b.promised) - Number(a.promised) ||
+        Number(b.claimed) - Number(a.claimed) ||
         (isCycle(a.anomaly) && isCycle(b.anomaly) ? sizeOf(a) - sizeOf(b) : 0),
     );
 }

@@ -1,22 +1,22 @@
+import { parseMetrics } from '../../src/api/metrics.js';
+import { pair, whatOf } from '../../src/history/describe-operation.js';
 import { formatJson } from '../../src/history/format-json.js';
-import type { Operation } from '../../src/history/operation.js';
-import type { Revelation } from '../../src/history/revelation.js';
-import { describePlace } from '../../src/history/source-place.js';
-import { parseMetrics } from '../../src/replica/metrics.js';
-import { describeFault } from './words/describe-fault.js';
-import { pair, whatOf } from '../words/describe-operation.js';
-import { clockOffset, clocksGoWrong } from './timeline/clock-offset.js';
-import { logLines } from '../logs/log-lines.js';
-import { lanesOf } from './timeline/lanes.js';
-import { pageCluster, pageFaults } from './timeline/cluster.js';
-import { replicationLag } from './timeline/replication-lag.js';
-import type { RunRecord } from './record.js';
-import { showName, showText, showValue } from '../words/show-value.js';
-import { metricsIn } from '../logs/replica-metrics.js';
+import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
 import { compareNames } from '../../src/history/name-order.js';
+import type { Operation } from '../../src/history/operation.js';
+import { showName, showText, showValue } from '../../src/history/show-value.js';
+import { describePosition } from '../../src/history/source-place.js';
+import { logLines } from '../logs/log-lines.js';
+import { metricsIn } from '../logs/replica-metrics.js';
+import type { RunRecord } from './record.js';
+import { clockOffset, clocksGoWrong } from './timeline/clock-offset.js';
+import { pageCluster, pageFaults } from './timeline/cluster.js';
+import { lanesOf } from './timeline/lanes.js';
+import { replicationLag } from './timeline/replication-lag.js';
+import { describeFault } from './words/describe-fault.js';
 
 /** The data of a trace. Where truth or logs are absent, their tracks are missing. */
-export type TraceRecord = Pick<RunRecord, 'history' | 'plan' | 'truth' | 'logs'>;
+export type TraceRecord = Pick<RunRecord, 'history' | 'plan' | 'groundTruth' | 'logs'>;
 
 /**
  * An event in Chrome's trace event format ("Trace Event Format", Duca and Sinclair, 2016), which Perfetto and
@@ -63,7 +63,7 @@ const SKEW_SAMPLES = 400;
  */
 export function* chromeTrace(run: TraceRecord): Generator<TraceEvent> {
   const nodes = nodeNames(run);
-  const pidOf = new Map(nodes.map((node, at) => [node, NODES + at]));
+  const pidOf = new Map(nodes.map((node, index) => [node, NODES + index]));
   yield* named(CLIENTS, 'clients');
   yield* named(FAULTS, 'faults');
   for (const [node, pid] of pidOf) yield* named(pid, `node ${showName(node)}`);
@@ -77,9 +77,9 @@ export function* chromeTrace(run: TraceRecord): Generator<TraceEvent> {
 }
 
 /** Lists the nodes, those of the plan first, because the counters of clocks use their positions. */
-function nodeNames({ plan, history, truth = [], logs = [] }: TraceRecord): string[] {
+function nodeNames({ plan, history, groundTruth = [], logs = [] }: TraceRecord): string[] {
   const asked = history.operations.flatMap(({ node }) => node ?? []);
-  const told = [...logs, ...truth].map(({ node }) => node);
+  const told = [...logs, ...groundTruth].map(({ node }) => node);
   const others = [...new Set([...asked, ...told])].sort(compareNames);
   return [...new Set([...(plan?.nodes ?? []), ...others])];
 }
@@ -100,12 +100,12 @@ function* operationEvents(
 ): Generator<TraceEvent> {
   const { lanes, laneOf } = lanesOf(history, plan);
   for (const [lane, { label }] of lanes.entries()) yield* threadNamed(CLIENTS, lane + 1, label);
-  for (const [at, operation] of history.operations.entries()) {
+  for (const [position, operation] of history.operations.entries()) {
     const { index, invokedAt, type, node, f } = operation;
     const name = showText(whatOf(operation, { length: 32 }), TEXT);
     const end = Math.min(operation.endedAt, history.endedAt);
     const ts = micros(invokedAt);
-    const tid = (laneOf[at] ?? 0) + 1;
+    const tid = (laneOf[position] ?? 0) + 1;
     const args = operationArgs(operation);
     yield {
       ph: 'X',
@@ -128,7 +128,7 @@ function* operationEvents(
 function operationArgs({ index, process, key, input, output, type, node, error, source }: Operation) {
   return {
     index,
-    ...(source && { source: describePlace(source) }),
+    ...(source && { source: describePosition(source) }),
     process,
     ...(key !== undefined && { key: showText(key, TEXT) }),
     ...(input !== null && { input: showValue(input, TEXT) }),
@@ -140,8 +140,8 @@ function operationArgs({ index, process, key, input, output, type, node, error, 
 }
 
 function* faultEvents({ history: { faults, endedAt } }: TraceRecord): Generator<TraceEvent> {
-  for (const [at, { kind, value, from, to }] of faults.entries()) {
-    const fault = { cat: 'fault', id: hex(at), name: showText(kind, 30), pid: FAULTS, tid: 0 } as const;
+  for (const [index, { kind, value, from, to }] of faults.entries()) {
+    const fault = { cat: 'fault', id: hex(index), name: showText(kind, 30), pid: FAULTS, tid: 0 } as const;
     yield { ph: 'b', ...fault, ts: micros(from), args: { what: describeFault(kind, value) } };
     yield { ph: 'e', ...fault, ts: micros(Math.max(from, Math.min(to, endedAt))) };
   }
@@ -152,20 +152,20 @@ function* faultEvents({ history: { faults, endedAt } }: TraceRecord): Generator<
  * are.
  */
 function* arrivalEvents(
-  { history, plan, truth = [] }: TraceRecord,
+  { history, plan, groundTruth = [] }: TraceRecord,
   pidOf: ReadonlyMap<string, number>,
 ): Generator<TraceEvent> {
   const { laneOf } = lanesOf(history, plan);
   const writes = new Map<string, { at: number; operation: Operation }>();
-  for (const [at, operation] of history.operations.entries()) {
+  for (const [index, operation] of history.operations.entries()) {
     const { f, key, input } = operation;
-    if (f === 'write' && key !== undefined) writes.set(formatJson([key, input]), { at, operation });
+    if (f === 'write' && key !== undefined) writes.set(formatJson([key, input]), { at: index, operation });
   }
-  for (const node of new Set(truth.map(({ node }) => node))) {
+  for (const node of new Set(groundTruth.map(({ node }) => node))) {
     yield* threadNamed(pidOf.get(node) ?? NODES, TOOK_IN, 'took in');
   }
   let arrow = 0;
-  for (const { node, at, key, value } of firstArrivals(truth)) {
+  for (const { node, at, key, value } of firstArrivals(groundTruth)) {
     const pid = pidOf.get(node) ?? NODES;
     const ts = micros(at);
     yield {
@@ -189,9 +189,9 @@ function* arrivalEvents(
 /**
  * Returns the first time that each replica had a write. A replica that restarts reveals the content of its disk again.
  */
-function firstArrivals(truth: readonly Revelation[]): Revelation[] {
+function firstArrivals(groundTruth: readonly GroundTruthEvent[]): GroundTruthEvent[] {
   const known = new Set<string>();
-  return truth.filter(({ node, key, version }) => {
+  return groundTruth.filter(({ node, key, version }) => {
     const arrival = formatJson([node, key, version]);
     return !known.has(arrival) && known.add(arrival);
   });
@@ -223,8 +223,8 @@ function* toldEvents({ logs = [] }: TraceRecord, pidOf: ReadonlyMap<string, numb
   }
 }
 
-function* lagEvents({ truth = [] }: TraceRecord, nodes: readonly string[]): Generator<TraceEvent> {
-  const { at, ns, of } = replicationLag(truth, (name) => nodes.indexOf(name));
+function* lagEvents({ groundTruth = [] }: TraceRecord, nodes: readonly string[]): Generator<TraceEvent> {
+  const { at, ns, of } = replicationLag(groundTruth, (name) => nodes.indexOf(name));
   for (const [point, moment] of at.entries()) {
     const ms = (ns[point] as number) / 1e6;
     yield {
@@ -242,7 +242,10 @@ function* skewEvents({ plan, history }: TraceRecord): Generator<TraceEvent> {
   const cluster = plan && pageCluster(plan);
   const faults = pageFaults(history.faults, plan);
   if (!cluster || !clocksGoWrong(cluster, faults)) return;
-  const samples = Array.from({ length: SKEW_SAMPLES }, (_, at) => (history.endedAt * at) / SKEW_SAMPLES);
+  const samples = Array.from(
+    { length: SKEW_SAMPLES },
+    (_, index) => (history.endedAt * index) / SKEW_SAMPLES,
+  );
   const edges = history.faults.flatMap(({ from, to }) => (Number.isFinite(to) ? [from, to] : [from]));
   const moments = [...new Set([...samples, ...edges].map(Math.round))].sort((a, b) => a - b);
   for (const node of cluster.clocks.keys()) {

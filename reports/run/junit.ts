@@ -1,19 +1,19 @@
-import type { Judgement } from '../../src/checkers/verdict.js';
+import type { GuaranteeResult } from '../../src/api/verdict.js';
+import { escapeXml } from '../../src/base/escape-xml.js';
+import { counted } from '../../src/base/quantity.js';
+import type { RunRecord } from './record.js';
 import { activityWords } from './words/activity.js';
 import { answer } from './words/answer.js';
-import { escapeXml } from '../words/escape-xml.js';
 import { titleOf } from './words/guarantee-words.js';
 import { headline } from './words/headline.js';
-import { counted } from '../words/quantity.js';
-import type { RunRecord } from './record.js';
 import { proofWords } from './words/proof.js';
 
 /** Renders a run as JUnit XML, which every CI system reads, with a test case for each promise. */
 export function renderRunJunit(run: RunRecord): string {
-  const promised = run.verdict.judgements.filter(({ promise }) => promise);
+  const claimed = run.verdict.results.filter(({ claim }) => claim);
   const cases =
-    promised.length > 0
-      ? promised.map((judgement) => testCase(judgement, run))
+    claimed.length > 0
+      ? claimed.map((result) => testCase(result, run))
       : [
           `  <testcase classname="${escapeXml(run.title)}" name="promises">\n    <skipped message="${escapeXml(answer(run.verdict))}"/>\n  </testcase>`,
         ];
@@ -28,7 +28,7 @@ export function renderRunJunit(run: RunRecord): string {
   }
   const activity = activityWords(run.verdict.evidence).join('; ');
   const count = (holds: boolean | 'unknown'): number =>
-    promised.filter((judgement) => judgement.holds === holds).length;
+    claimed.filter((result) => result.holds === holds).length;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuite name="${escapeXml(nameOf(run))}" tests="${cases.length}" failures="${count(false)}" skipped="${cases.filter((text) => text.includes('<skipped ')).length}">`,
@@ -39,14 +39,14 @@ export function renderRunJunit(run: RunRecord): string {
   ].join('\n');
 }
 
-function testCase(judgement: Judgement, run: RunRecord): string {
-  const { guarantee, holds, why, anomalyCount, evidence } = judgement;
+function testCase(result: GuaranteeResult, run: RunRecord): string {
+  const { guarantee, holds, why, anomalyCount, evidence } = result;
   const open = `  <testcase classname="${escapeXml(run.title)}" name="${guarantee}"`;
   if (holds === true) return `${open}/>`;
   const inside =
     holds === 'unknown'
-      ? `<skipped message="${escapeXml(why ?? `Only ${counted(evidence.chances, 'time')} could it have been seen to fail.`)}"/>`
-      : `<failure type="${escapeXml(judgement.anomalies[0]?.kind ?? guarantee)}" message="${escapeXml(`${titleOf(guarantee)} is broken ${counted(anomalyCount, 'time')}`)}">${escapeXml([proofWords(judgement, run), run.replay ?? ''].join('\n'))}</failure>`;
+      ? `<skipped message="${escapeXml(why ?? `Only ${counted(evidence.checked, 'time')} could it have been seen to fail.`)}"/>`
+      : `<failure type="${escapeXml(result.anomalies[0]?.kind ?? guarantee)}" message="${escapeXml(`${titleOf(guarantee)} is broken ${counted(anomalyCount, 'time')}`)}">${escapeXml([proofWords(result, run), run.replay ?? ''].join('\n'))}</failure>`;
   return `${open}>\n    ${inside}\n  </testcase>`;
 }
 

@@ -1,20 +1,20 @@
-import type { Judgement } from '../../src/checkers/verdict.js';
-import { escapeMarkdown, fenced } from '../words/escape-markdown.js';
-import { titleOf } from './words/guarantee-words.js';
-import { counted, formatCount, lengthOf } from '../words/quantity.js';
-import { violatedBeside } from '../../src/checkers/violated-beside.js';
+import type { GuaranteeResult } from '../../src/api/verdict.js';
+import { escapeMarkdown, fenced } from '../../src/base/escape-markdown.js';
+import { counted, formatCount, lengthOf } from '../../src/base/quantity.js';
+import { violatedBeside } from '../../src/check/pipeline/violated-beside.js';
+import type { RunRecord } from './record.js';
 import { behindPlanWords } from './words/activity.js';
 import { besideWords } from './words/answer.js';
 import { coverageWords } from './words/coverage.js';
-import { mostlyUnserved } from './words/mostly-unserved.js';
+import { titleOf } from './words/guarantee-words.js';
 import { headline } from './words/headline.js';
-import type { RunRecord } from './record.js';
+import { mostlyUnserved } from './words/mostly-unserved.js';
 import { proofWords } from './words/proof.js';
 
 /** Renders a run as Markdown, for the summary of a CI job. */
 export function renderRunMarkdown(run: RunRecord): string {
   const { title, verdict, history, plan, replay } = run;
-  const { valid, judgements, faults, operations, reasons } = verdict;
+  const { valid, results, faults, operations, reasons } = verdict;
   const isSpotless = valid === true && violatedBeside(verdict).length === 0;
   const sign = isSpotless ? '✅' : valid === true ? '⚠️' : valid === false ? '❌' : '❔';
   const told = [
@@ -31,28 +31,28 @@ export function renderRunMarkdown(run: RunRecord): string {
     struck === '' ? 'no faults' : struck,
     ...(plan ? [`seed ${plan.seed}`] : []),
   ];
-  const broken = judgements.filter(({ promise, holds }) => promise && holds === false);
+  const broken = results.filter(({ claim, holds }) => claim && holds === false);
   return [
     `## ${sign} ${escapeMarkdown(`${title}: ${headline(run)}`)}`,
     '',
     escapeMarkdown(figures.join(' · ')),
     ...(told.length > 0 ? ['', ...told.map((sentence) => `- ${escapeMarkdown(sentence)}`)] : []),
-    ...broken.flatMap((judgement) => [
+    ...broken.flatMap((result) => [
       '',
-      `### ${titleOf(judgement.guarantee)}`,
+      `### ${titleOf(result.guarantee)}`,
       '',
-      escapeMarkdown(proofWords(judgement, run)),
+      escapeMarkdown(proofWords(result, run)),
     ]),
     ...(replay === undefined ? [] : ['', fenced(replay)]),
     '',
     '| promise | | chances to fail |',
     '| --- | --- | ---: |',
-    ...judgements.filter(({ promise }) => promise).map(row),
+    ...results.filter(({ claim }) => claim).map(row),
     '',
   ].join('\n');
 }
 
-function row({ guarantee, holds, evidence }: Judgement): string {
+function row({ guarantee, holds, evidence }: GuaranteeResult): string {
   const word = holds === 'unknown' ? 'unknown' : holds ? 'kept' : 'broken';
-  return `| ${titleOf(guarantee)} | ${word} | ${formatCount(evidence.chances)} |`;
+  return `| ${titleOf(guarantee)} | ${word} | ${formatCount(evidence.checked)} |`;
 }

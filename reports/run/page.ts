@@ -1,22 +1,22 @@
-import { answer } from './words/answer.js';
-import { brokenSection, observedSection } from './page/anomalies-section.js';
-import { pageAssets } from '../html/assets.js';
-import { evidenceSection } from './page/evidence-section.js';
-import { html, type Markup } from '../html/markup.js';
+import { showText } from '../../src/history/show-value.js';
 import { explanationSection } from '../explanation/section.js';
-import { encodePageData } from './timeline/encode.js';
-import { picturedMoments } from '../picture/pictured-moments.js';
-import { logsSection } from './page/logs-section.js';
-import { runSection } from './page/run-section.js';
+import { pageAssets } from '../html/assets.js';
+import { icon } from '../html/icon.js';
+import { html, type Markup } from '../html/markup.js';
 import { standalonePage } from '../html/standalone.js';
+import { picturedMoments } from '../picture/pictured-moments.js';
+import { anomalyGroups } from './anomaly-groups.js';
+import { brokenSection, observedSection } from './page/anomalies-section.js';
+import { evidenceSection } from './page/evidence-section.js';
+import { logsSection } from './page/logs-section.js';
+import { claimsSection } from './page/promises-section.js';
+import { runSection } from './page/run-section.js';
 import { scheduleSection } from './page/schedule-section.js';
 import { stalenessSection } from './page/staleness-section.js';
-import { promisesSection } from './page/promises-section.js';
 import { toneOfVerdict, verdictSection } from './page/verdict-section.js';
-import { icon } from '../html/icon.js';
-import { anomalyGroups } from './anomaly-groups.js';
 import type { RunRecord } from './record.js';
-import { showText } from '../words/show-value.js';
+import { encodePageData } from './timeline/encode.js';
+import { answer } from './words/answer.js';
 
 /**
  * Renders a run as one HTML file that loads nothing else. Everything from the system under test is escaped text.
@@ -29,7 +29,7 @@ export function renderReport(run: RunRecord): string {
       <main>
         ${verdictSection(run)} ${brokenSection(run)} ${run.schedule && scheduleSection(run.schedule)}
         ${run.explanation && explanationSection(run.explanation, run.history)} ${evidenceSection(run)}
-        ${isJudged(run) && html`${promisesSection(run)} ${observedSection(run)}`}
+        ${isChecked(run) && html`${claimsSection(run)} ${observedSection(run)}`}
         ${stalenessSection(run.verdict.staleness)} ${hasTimeline(run) && timelineSection()}
         ${logsSection(run.logs, picturedMoments(run).operations)} ${runSection(run)}
       </main>`,
@@ -39,7 +39,7 @@ export function renderReport(run: RunRecord): string {
 }
 
 /** Returns whether there was anything to judge, which an empty file does not have. */
-const isJudged = ({ verdict }: RunRecord): boolean => !verdict.asked || verdict.judgements.length > 0;
+const isChecked = ({ verdict }: RunRecord): boolean => !verdict.asked || verdict.results.length > 0;
 
 /** Returns whether anything happened that can be shown along time. */
 const hasTimeline = ({ plan, history }: RunRecord): boolean => plan !== undefined || history.events > 0;
@@ -47,7 +47,7 @@ const hasTimeline = ({ plan, history }: RunRecord): boolean => plan !== undefine
 function navigation(run: RunRecord): Markup {
   const { verdict, plan, logs = [] } = run;
   const groups = anomalyGroups(verdict);
-  const broken = groups.filter(({ promised }) => promised).length;
+  const broken = groups.filter(({ claimed }) => claimed).length;
   const observed = groups.length - broken;
   const tone = toneOfVerdict(verdict);
   return html`<nav aria-label="Sections">
@@ -55,7 +55,7 @@ function navigation(run: RunRecord): Markup {
       <a class="brand" href="#top"><b>split</b>brain</a
       ><a class="pill ${tone}" href="#evidence">${icon(tone)}${String(verdict.valid)}</a
       ><span class="links"
-        >${broken > 0 && html`<a href="#anomalies">What happened <small>${broken}</small></a>`}${run.explanation && html`<a href="#explanation">Too late</a>`}${isJudged(run) && html`<a href="#promises">${verdict.asked ? 'Guarantees' : 'Promises'}</a>`}${observed > 0 && html`<a href="#observed">Other anomalies <small>${observed}</small></a>`}${verdict.staleness && html`<a href="#staleness">Staleness</a>`}${hasTimeline(run) && html`<a href="#timeline">Timeline</a>`}${logs.length > 0 && html`<a href="#logs">Logs</a>`}<a
+        >${broken > 0 && html`<a href="#anomalies">What happened <small>${broken}</small></a>`}${run.explanation && html`<a href="#explanation">Too late</a>`}${isChecked(run) && html`<a href="#promises">${verdict.asked ? 'Guarantees' : 'Promises'}</a>`}${observed > 0 && html`<a href="#observed">Other anomalies <small>${observed}</small></a>`}${verdict.staleness && html`<a href="#staleness">Staleness</a>`}${hasTimeline(run) && html`<a href="#timeline">Timeline</a>`}${logs.length > 0 && html`<a href="#logs">Logs</a>`}<a
           href="#run"
           >${plan ? 'Run' : 'History'}</a
         ></span

@@ -1,12 +1,12 @@
-import type { Verdict } from '../../src/checkers/verdict.js';
-import type { ClusterKind } from '../../src/cluster/cluster.js';
+import type { ClusterKind } from '../../src/api/cluster.js';
+import type { Plan } from '../../src/api/plan.js';
+import type { Verdict } from '../../src/api/verdict.js';
 import type { TracedMessage } from '../../src/cluster/simulation/message-trace.js';
-import type { Explanation } from '../../src/explain/explanation.js';
-import type { ScheduledStep } from '../../src/exhaust/kept-schedule.js';
 import type { Value } from '../../src/history/event.js';
+import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
 import type { History } from '../../src/history/operation.js';
-import type { Revelation } from '../../src/history/revelation.js';
-import type { Plan } from '../../src/plan/plan.js';
+import type { Explanation } from '../../src/search/causality/explanation.js';
+import type { ScheduledStep } from '../../src/search/model-check/kept-schedule.js';
 
 /** The log of a node. */
 export interface NodeLog {
@@ -36,7 +36,7 @@ export interface RunRecord {
   /** SHA-256 hash of `history.jsonl`. */
   readonly historyHash?: string;
   /** Writes that the replicas received, in order; only for simulations. */
-  readonly truth?: readonly Revelation[];
+  readonly groundTruth?: readonly GroundTruthEvent[];
   /** Messages around the anomalies; only for simulations. */
   readonly messages?: readonly TracedMessage[];
   /** Names of the rare states that the target can mark (`Host.probe`). The logs say which ones it reached. */

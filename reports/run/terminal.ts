@@ -1,31 +1,31 @@
-import { activityWords } from './words/activity.js';
-import { chancesWords } from './words/chances.js';
-import type { Anomaly, Guarantee } from '../../src/checkers/checker.js';
-import type { Judgement } from '../../src/checkers/verdict.js';
-import { type AnomalyGroup, anomalyGroups } from './anomaly-groups.js';
-import { describeFault } from './words/describe-fault.js';
-import { explainAnomaly } from './words/explain-anomaly.js';
-import { Telling } from '../words/telling.js';
+import type { Anomaly, Guarantee } from '../../src/api/checker.js';
+import { Explainer } from '../../src/api/explainer.js';
+import type { GuaranteeResult } from '../../src/api/verdict.js';
+import { groupBy } from '../../src/base/group-by.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { worthTelling } from '../../src/check/pipeline/variants.js';
+import { showText } from '../../src/history/show-value.js';
 import { takenBackAmong, takenBackIn } from '../logs/taken-back.js';
-import { factsWords } from './words/facts.js';
-import { figureWords } from './words/figures.js';
-import { meanwhile } from './words/faults-during.js';
-import { groupBy } from '../words/group-by.js';
-import { inSentence, titleOf } from './words/guarantee-words.js';
-import { counted, formatCount } from '../words/quantity.js';
-import type { RunRecord } from './record.js';
-import { showText } from '../words/show-value.js';
+import { operationsTable } from '../terminal/operations-table.js';
 import type { TerminalOptions } from '../terminal/options.js';
-import { type Page, pageOf } from './terminal/page.js';
+import { diagramOf } from '../terminal/picture.js';
+import { alignColumns, colorSentence, indent, type Palette, widthOf, wrap } from '../terminal/text.js';
+import { type AnomalyGroup, anomalyGroups } from './anomaly-groups.js';
+import type { RunRecord } from './record.js';
 import { answerLines } from './terminal/answer-lines.js';
 import { nextSteps } from './terminal/next-steps.js';
-import { pictureOf } from '../terminal/picture.js';
-import { operationsTable } from '../terminal/operations-table.js';
+import { type Page, pageOf } from './terminal/page.js';
 import { stalenessLines } from './terminal/staleness.js';
+import { activityWords } from './words/activity.js';
+import { chancesWords } from './words/chances.js';
+import { describeFault } from './words/describe-fault.js';
+import { explainAnomaly } from './words/explain-anomaly.js';
+import { factsWords } from './words/facts.js';
+import { meanwhile } from './words/faults-during.js';
+import { figureWords } from './words/figures.js';
+import { inSentence, titleOf } from './words/guarantee-words.js';
 import { isolationSentence } from './words/isolation.js';
-import { worthTelling } from '../../src/checkers/variants.js';
 import { suspendedSentence } from './words/suspended.js';
-import { alignColumns, colourSentence, indent, type Palette, widthOf, wrap } from '../terminal/text.js';
 
 const SHOWN_REASONS = 8;
 /** Maximum number of other nemesis actions that are listed. */
@@ -36,7 +36,7 @@ export function renderVerdict(run: RunRecord, options: TerminalOptions): string 
   const page = pageOf(run, options);
   return [
     answerLines(page, { names: Infinity, reasons: SHOWN_REASONS }),
-    promiseLines(page),
+    claimLines(page),
     suspendedLines(page),
     observedLines(page),
     figureLines(page),
@@ -53,9 +53,9 @@ export function renderVerdict(run: RunRecord, options: TerminalOptions): string 
 
 /** Lists the numbers that checkers recorded about the whole history. */
 function figureLines(page: Page): string[] {
-  const rows = page.run.verdict.judgements.flatMap((judgement) => {
-    const words = factsWords(judgement).map(({ name, value }) => `${name} ${value}`);
-    return words.length > 0 ? [[titleOf(judgement.guarantee), words.join(' · ')]] : [];
+  const rows = page.run.verdict.results.flatMap((result) => {
+    const words = factsWords(result).map(({ name, value }) => `${name} ${value}`);
+    return words.length > 0 ? [[titleOf(result.guarantee), words.join(' · ')]] : [];
   });
   rows.push(...figureWords(page.run).map(({ name, value }) => [capital(name), value]));
   if (rows.length === 0) return [];
@@ -79,20 +79,20 @@ function latticeLines({ run: { verdict }, palette, width }: Page): string[] {
   ];
 }
 
-function promiseLines(page: Page): string[] {
+function claimLines(page: Page): string[] {
   const { verdict } = page.run;
   const { asked } = verdict;
-  const judged = worthTelling(verdict).filter(({ promise }) => promise);
-  const table = (title: string, rows: readonly Judgement[], kept: string, broken: string): string[] =>
-    rows.length === 0 ? [] : [heading(title, page), ...judgementTable(rows, page, statusIn(kept, broken))];
-  if (asked) return table('Guarantees', judged, 'holds', 'violated');
-  const [required, promised] = [true, false].map((is) =>
-    judged.filter(({ promise }) => (promise?.required ?? false) === is),
-  ) as [Judgement[], Judgement[]];
+  const checked = worthTelling(verdict).filter(({ claim }) => claim);
+  const table = (title: string, rows: readonly GuaranteeResult[], kept: string, broken: string): string[] =>
+    rows.length === 0 ? [] : [heading(title, page), ...resultTable(rows, page, statusIn(kept, broken))];
+  if (asked) return table('Guarantees', checked, 'holds', 'violated');
+  const [required, claimed] = [true, false].map((is) =>
+    checked.filter(({ claim }) => (claim?.required ?? false) === is),
+  ) as [GuaranteeResult[], GuaranteeResult[]];
   return [
     ...table('Required, though not promised', required, 'holds', 'violated'),
-    ...(required.length > 0 && promised.length > 0 ? [''] : []),
-    ...table('Promised', promised, 'kept', 'broken'),
+    ...(required.length > 0 && claimed.length > 0 ? [''] : []),
+    ...table('Promised', claimed, 'kept', 'broken'),
   ];
 }
 
@@ -103,54 +103,54 @@ function suspendedLines({ run: { verdict }, palette, width }: Page): string[] {
 }
 
 function observedLines(page: Page): string[] {
-  const others = worthTelling(page.run.verdict).filter(({ promise }) => !promise);
+  const others = worthTelling(page.run.verdict).filter(({ claim }) => !claim);
   if (others.length === 0) return [];
-  return [heading('Not promised, but looked for', page), ...judgementTable(others, page, observedStatus)];
+  return [heading('Not promised, but looked for', page), ...resultTable(others, page, observedStatus)];
 }
 
-function judgementTable(
-  judgements: readonly Judgement[],
+function resultTable(
+  results: readonly GuaranteeResult[],
   { palette, width }: Page,
-  status: (judgement: Judgement, palette: Palette) => readonly [mark: string, text: string],
+  status: (result: GuaranteeResult, palette: Palette) => readonly [mark: string, text: string],
 ): string[] {
-  const rows = judgements.map((judgement) => {
-    const [mark, text] = status(judgement, palette);
-    return [mark, titleOf(judgement.guarantee), text, evidenceOf(judgement, palette)];
+  const rows = results.map((result) => {
+    const [mark, text] = status(result, palette);
+    return [mark, titleOf(result.guarantee), text, evidenceOf(result, palette)];
   });
   return alignColumns(rows, { indent: '  ', width });
 }
 
 /** Returns the result of a guarantee in the given words. */
 function statusIn(kept: string, broken: string) {
-  return ({ holds, anomalyCount }: Judgement, { green, red, yellow }: Palette) => {
+  return ({ holds, anomalyCount }: GuaranteeResult, { green, red, yellow }: Palette) => {
     if (holds === true) return [green('✓'), green(kept)] as const;
     if (holds === 'unknown') return [yellow('?'), yellow('unknown')] as const;
     return [red('✗'), red(`${broken} ×${formatCount(anomalyCount)}`)] as const;
   };
 }
 
-function observedStatus({ holds, anomalyCount }: Judgement, { dim, yellow }: Palette) {
+function observedStatus({ holds, anomalyCount }: GuaranteeResult, { dim, yellow }: Palette) {
   if (holds === true) return [dim('✓'), dim('held')] as const;
   if (holds === 'unknown') return [dim('?'), dim('unknown')] as const;
   return [yellow('•'), yellow(`violated ×${formatCount(anomalyCount)}`)] as const;
 }
 
-function evidenceOf({ holds, why, impliedBy, evidence }: Judgement, { dim }: Palette): string {
+function evidenceOf({ holds, why, impliedBy, evidence }: GuaranteeResult, { dim }: Palette): string {
   if (impliedBy) return dim(`as ${titleOf(impliedBy)} ${holds === true ? 'holds' : 'is violated'}`);
   if (holds === 'unknown' && why !== undefined) return dim(showText(why, 200));
   return dim(chancesWords(evidence));
 }
 
-function anomalyLines(page: Page, { anomaly, count, promised, guarantees }: AnomalyGroup): string[] {
+function anomalyLines(page: Page, { anomaly, count, claimed, guarantees }: AnomalyGroup): string[] {
   const { palette, run, width } = page;
   const { headline, sentence, order } = explainAnomaly(anomaly, run.history);
-  const paint = promised ? palette.red : palette.yellow;
+  const paint = claimed ? palette.red : palette.yellow;
   const tally = [
-    run.verdict.asked ? 'violated' : promised ? brokenAs(guarantees, run) : 'observed, allowed',
+    run.verdict.asked ? 'violated' : claimed ? brokenAs(guarantees, run) : 'observed, allowed',
     count > 1 && `the smallest of ${formatCount(count)}`,
     guarantees.length > 1 && `against ${guarantees.map((name) => inSentence(titleOf(name))).join(', ')}`,
   ].filter((part) => part !== false);
-  const title = `${promised ? '✗' : '•'} ${headline}`;
+  const title = `${claimed ? '✗' : '•'} ${headline}`;
   const paintedTitle = `${paint(title.charAt(0))} ${palette.bold(headline)}`;
   const words = tally.join('; ');
   const fits = widthOf(title) + 3 + widthOf(words) <= width;
@@ -158,25 +158,25 @@ function anomalyLines(page: Page, { anomaly, count, promised, guarantees }: Anom
     ...(fits
       ? [`${paintedTitle}${palette.dim(` — ${words}`)}`]
       : [paintedTitle, ...indent(wrap(words, width - 2).map(palette.dim), '  ')]),
-    ...indent(colourSentence(sentence, width - 4, palette), '  '),
+    ...indent(colorSentence(sentence, width - 4, palette), '  '),
     ...(order ? indent(wrap(order.map(({ text }) => text).join(''), width - 4).map(palette.dim), '  ') : []),
     '',
     ...indent(tableOf(anomaly, page), '    '),
-    ...pictureLines(anomaly, page),
+    ...diagramLines(anomaly, page),
     ...meanwhileLines(anomaly, page),
   ];
 }
 
 /** Says whether anomalies break a promise, or only a guarantee that the run requires. */
 function brokenAs(guarantees: readonly Guarantee[], { verdict }: RunRecord): string {
-  const isPromise = verdict.judgements.some(
-    ({ guarantee, promise }) => promise && !promise.required && guarantees.includes(guarantee),
+  const isPromise = verdict.results.some(
+    ({ guarantee, claim }) => claim && !claim.required && guarantees.includes(guarantee),
   );
   return isPromise ? 'promise broken' : 'required, and violated';
 }
 
 function meanwhileLines(anomaly: Anomaly, { run, palette, width }: Page): string[] {
-  const { operations, times } = new Telling(anomaly, run.history);
+  const { operations, times } = new Explainer(anomaly, run.history);
   const takenBack = takenBackAmong(operations, takenBackIn(run.logs ?? []), times.moment);
   return [meanwhile(operations, run.history), takenBack].flatMap((words) =>
     words === undefined ? [] : ['', ...indent(wrap(words, width - 4).map(palette.dim), '  ')],
@@ -187,9 +187,9 @@ function tableOf(anomaly: Anomaly, { run, palette, width }: Page): string[] {
   return operationsTable(anomaly, run.history, palette, width - 4);
 }
 
-function pictureLines(anomaly: Anomaly, { run, palette, width }: Page): string[] {
-  const picture = pictureOf(anomaly, run.history, palette, width - 4);
-  return picture.length > 0 ? ['', ...indent(picture, '    ')] : [];
+function diagramLines(anomaly: Anomaly, { run, palette, width }: Page): string[] {
+  const diagram = diagramOf(anomaly, run.history, palette, width - 4);
+  return diagram.length > 0 ? ['', ...indent(diagram, '    ')] : [];
 }
 
 function faultLines(page: Page): string[] {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parameters, type ParameterValues } from '../../src/checkers/registry.js';
+import { parameters, type ParameterValues } from '../../src/check/pipeline/registry.js';
 
 /**
  * Version of `verdict.json` that the schema describes. Within a version fields are added, but never removed or changed.
@@ -51,7 +51,7 @@ const anomaly = z.object({
     .describe("What happened, in words; present where a project's own checker found it."),
 });
 
-const promise = z.object({
+const claim = z.object({
   guarantee,
   because: z.string().describe('The argument, in a sentence: which options make it so.'),
   required: z
@@ -67,7 +67,7 @@ const promise = z.object({
   }),
 });
 
-const judgement = z.object({
+const result = z.object({
   guarantee,
   meaning: z.string().optional().describe("Meaning of a project's own guarantee, in a sentence."),
   holds,
@@ -75,13 +75,13 @@ const judgement = z.object({
   anomalies: z.array(anomaly).describe('The smallest and earliest first; not all, if there are many.'),
   anomalyCount: count.describe('How many there are in all.'),
   evidence: z.object({
-    chances: count.describe('How often the guarantee could have been seen to fail.'),
+    checked: count.describe('How often the guarantee could have been seen to fail.'),
     what: z.string().describe('What such a chance is.'),
   }),
   facts: facts.optional(),
   why: z.string().optional().describe('Why the answer is unknown.'),
   impliedBy: guarantee.optional().describe('From whose answer this one follows.'),
-  promise: promise.optional().describe('Present when the target promised it, or when it was asked for.'),
+  claim: claim.optional().describe('Present when the target promised it, or when it was asked for.'),
 });
 
 const bounds = z.object({ atLeast: count, atMost: count });
@@ -145,12 +145,12 @@ export const verdictSchema = z
       )
       .optional()
       .describe('The reasons as tagged data, in the same order. Further fields depend on the kind.'),
-    judgements: z.array(judgement),
-    subject: z
+    results: z.array(result),
+    dataType: z
       .object({ name, title: z.string() })
       .optional()
       .describe('What a history from elsewhere was taken to be about.'),
-    places: z
+    regions: z
       .record(z.string(), z.object({ line: count, index: z.number().optional() }))
       .optional()
       .describe('Line and own index, in the file, of the operations that anomalies name, by their index.'),

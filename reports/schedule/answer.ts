@@ -1,8 +1,8 @@
-import type { Exhausted } from '../../src/exhaust/exhaust.js';
-import type { Stopped } from '../../src/exhaust/search.js';
-import { latticeOf } from '../../src/checkers/lattice.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { latticeOf } from '../../src/check/pipeline/lattice.js';
+import type { Exhausted } from '../../src/search/model-check/exhaust.js';
+import type { Stopped } from '../../src/search/model-check/search.js';
 import { titleOf } from '../run/words/guarantee-words.js';
-import { counted, formatCount } from '../words/quantity.js';
 
 /** Numbers from here on are not exact. */
 const EXACT = 2 ** 53;
@@ -25,21 +25,21 @@ const reasons: Readonly<Record<Stopped, string>> = {
 };
 
 /** Says what a search without a violation has shown, in a sentence. */
-export function answerOf({ stopped, schedules, steps, valid, promises }: Exhausted): string {
+export function answerOf({ stopped, schedules, steps, valid, claims }: Exhausted): string {
   if (stopped) {
     return `No violation in the first ${counted(steps, 'step')} of any schedule. Then ${reasons[stopped]}.`;
   }
   const all = `all ${scheduleCount(schedules)} schedules`;
-  if (valid === 'unknown' && promises.some(({ histories }) => histories > 0))
+  if (valid === 'unknown' && claims.some(({ histories }) => histories > 0))
     return `No violation in ${all}, but not every claim could be checked.`;
   return valid === 'unknown' ? `No promise could have been broken in ${all}.` : `No violation in ${all}.`;
 }
 
 /** Says more about a search without a violation: what was looked at, and which promises were put to the test. */
-export function detailsOf({ states, histories, promises, stopped, system }: Exhausted): readonly string[] {
-  const tested = promises.filter(({ histories: all }) => all > 0);
+export function detailsOf({ states, histories, claims, stopped, system }: Exhausted): readonly string[] {
+  const tested = claims.filter(({ histories: all }) => all > 0);
   const strongest = latticeOf(tested.map(({ guarantee }) => ({ guarantee, holds: true }))).strongestHeld;
-  const untested = promises.filter((one) => one.histories === 0).map(({ guarantee }) => titleOf(guarantee));
+  const untested = claims.filter((claim) => claim.histories === 0).map(({ guarantee }) => titleOf(guarantee));
   const seen = `They lead through ${counted(states, 'state')} to ${counted(histories.size, 'history', 'histories')}.`;
   const hidden = system.nodes.find((node) => node.hidden !== undefined)?.hidden;
   const slow =

@@ -1,8 +1,8 @@
-import type { ScheduledStep } from '../../src/exhaust/kept-schedule.js';
+import { formatDuration } from '../../src/base/quantity.js';
+import { pair } from '../../src/history/describe-operation.js';
 import { type HistoryEvent, NEMESIS } from '../../src/history/event.js';
-import { pair } from '../words/describe-operation.js';
-import { formatDuration } from '../words/quantity.js';
-import { showName, showText } from '../words/show-value.js';
+import { showName, showText } from '../../src/history/show-value.js';
+import type { ScheduledStep } from '../../src/search/model-check/kept-schedule.js';
 
 /** Fields of messages that only match answers to requests. */
 const ids: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);

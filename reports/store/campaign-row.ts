@@ -1,17 +1,17 @@
 import { basename } from 'node:path';
-import { campaignVerdict, newFailures } from '../../src/campaign/tally.js';
-import type { CampaignSummary } from '../../src/store/campaign-summary.js';
+import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
+import { campaignVerdict, newFailures } from '../../src/search/campaign/tally.js';
 import { campaignTone } from '../campaign/tone.js';
 import { campaignAnswer, kindsByFrequency } from '../campaign/words.js';
 import { icon } from '../html/icon.js';
 import { html, type Markup } from '../html/markup.js';
-import { counted, formatCount, formatDuration } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
-import { fileAddress, liveAddress } from './address.js';
 import { momentMarkup } from '../html/moment.js';
+import { fileAddress, liveAddress } from './address.js';
 
-const MOST_CELLS = 4;
-const MOST_KINDS = 6;
+const MAX_CELLS = 4;
+const MAX_KINDS = 6;
 
 /** Renders a campaign as a row of a list. */
 export function campaignRow(campaign: CampaignSummary): Markup {
@@ -38,7 +38,7 @@ export function campaignRow(campaign: CampaignSummary): Markup {
     </div>
     <div class="status"><span class="chip">${running ? 'running' : String(campaignVerdict(blob))}</span></div>
     <div class="evidence">
-      ${kinds.length > 0 && html`<span class="kinds">${kinds.slice(0, MOST_KINDS).map(({ kind, seeds }) => html`<b>${showText(kind, 40)} ${formatCount(seeds)}×</b> `)}</span>`}
+      ${kinds.length > 0 && html`<span class="kinds">${kinds.slice(0, MAX_KINDS).map(({ kind, seeds }) => html`<b>${showText(kind, 40)} ${formatCount(seeds)}×</b> `)}</span>`}
       <span
         >${counted(tally.seeds, 'seed')}${wallMs > 0 && tally.seeds > 0 && `, ${(tally.seeds / (wallMs / 1000)).toFixed(1)} per second`}</span
       >
@@ -52,8 +52,8 @@ export function campaignRow(campaign: CampaignSummary): Markup {
 
 /** Lists the names of a campaign's cells; of many only the first few. */
 export function cellWords(names: readonly string[]): string {
-  const shown = names.slice(0, MOST_CELLS).map((name) => showText(name, 60));
-  return [...shown, ...(names.length > MOST_CELLS ? [`${names.length - MOST_CELLS} more cells`] : [])].join(
+  const shown = names.slice(0, MAX_CELLS).map((name) => showText(name, 60));
+  return [...shown, ...(names.length > MAX_CELLS ? [`${names.length - MAX_CELLS} more cells`] : [])].join(
     '; ',
   );
 }

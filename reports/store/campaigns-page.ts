@@ -1,15 +1,15 @@
-import { nightOf, trendOf } from '../../src/campaign/trend.js';
-import type { CampaignSummary } from '../../src/store/campaign-summary.js';
-import type { StoreListing } from '../../src/store/store-index.js';
+import { groupBy } from '../../src/base/group-by.js';
+import { counted } from '../../src/base/quantity.js';
+import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
+import type { StoreListing } from '../../src/run/store/store-index.js';
+import { nightOf, trendOf } from '../../src/search/campaign/trend.js';
 import { trendPanels } from '../campaign/page/trend-section.js';
-import { groupBy } from '../words/group-by.js';
 import { html, type Markup } from '../html/markup.js';
-import { counted } from '../words/quantity.js';
 import { campaignRow, cellWords } from './campaign-row.js';
 import { storeDocument } from './document.js';
 
 /** Maximum number of campaigns listed for each matrix. */
-const MOST_LISTED = 60;
+const MAX_LISTED = 60;
 
 /** Renders all campaigns of a store. Those with the same matrix are grouped, with their trend. */
 export function campaignsPage({ campaigns }: StoreListing, store: string): string {
@@ -37,8 +37,8 @@ function matrixSection(campaigns: readonly CampaignSummary[], at: number): Marku
     <h2 id="matrix-${at}">${title}</h2>
     ${trendPanels(nights)}
     <ul class="judgements campaigns">
-      ${campaigns.slice(0, MOST_LISTED).map(campaignRow)}
+      ${campaigns.slice(0, MAX_LISTED).map(campaignRow)}
     </ul>
-    ${campaigns.length > MOST_LISTED && html`<p class="empty">and ${counted(campaigns.length - MOST_LISTED, 'older campaign')}</p>`}
+    ${campaigns.length > MAX_LISTED && html`<p class="empty">and ${counted(campaigns.length - MAX_LISTED, 'older campaign')}</p>`}
   </section>`;
 }

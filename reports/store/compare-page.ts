@@ -1,18 +1,18 @@
-import { NOT_LOOKED_FOR } from '../../src/checkers/checker.js';
-import type { Judgement } from '../../src/checkers/verdict.js';
-import type { LoadedRun } from '../../src/store/load-run.js';
-import { answer, besideWords } from '../run/words/answer.js';
-import { titleOf } from '../run/words/guarantee-words.js';
+import { NOT_LOOKED_FOR } from '../../src/api/checker.js';
+import type { GuaranteeResult } from '../../src/api/verdict.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import type { LoadedRun } from '../../src/run/store/load-run.js';
 import { icon } from '../html/icon.js';
 import { html, type Markup } from '../html/markup.js';
+import { momentMarkup } from '../html/moment.js';
 import { toneOf, toneOfVerdict } from '../run/page/verdict-section.js';
-import { counted, formatCount } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
+import { answer, besideWords } from '../run/words/answer.js';
+import { titleOf } from '../run/words/guarantee-words.js';
 import { fileAddress } from './address.js';
 import { comparedSettings } from './compared-settings.js';
 import { type ComparedRow, compareTable, isDiffering, letters } from './compared-table.js';
 import { storeDocument } from './document.js';
-import { momentMarkup } from '../html/moment.js';
 import { measuresSection } from './measures-section.js';
 
 /** Two runs to compare. */
@@ -33,11 +33,11 @@ export function comparePage(pair: Pair, store: string): string {
   });
 }
 
-function runCard({ summary, verdict }: LoadedRun, at: number): Markup {
+function runCard({ summary, verdict }: LoadedRun, index: number): Markup {
   const { path, target, workload, seed, hasReport, startedAt } = summary;
   const tone = toneOfVerdict(verdict);
   return html`<article class="card ${tone}">
-    <h2><span class="letter">${letters[at]}</span> ${showText(target, 40)} · ${showText(workload, 40)}</h2>
+    <h2><span class="letter">${letters[index]}</span> ${showText(target, 40)} · ${showText(workload, 40)}</h2>
     <p class="answer">${icon(tone)} ${answer(verdict)}. ${besideWords(verdict, 3)}</p>
     <p class="lead">seed <code>${showText(seed, 60)}</code> · ${momentMarkup(startedAt)}</p>
     <p class="onward">
@@ -68,19 +68,15 @@ function settingsSection(pair: Pair): Markup {
 }
 
 function guaranteesSection([a, b]: Pair): Markup {
-  const names = [
-    ...new Set([...a.verdict.judgements, ...b.verdict.judgements].map(({ guarantee }) => guarantee)),
-  ];
+  const names = [...new Set([...a.verdict.results, ...b.verdict.results].map(({ guarantee }) => guarantee))];
   const rows = names.map((name): ComparedRow => {
-    const judged = [a, b].map(({ verdict }) =>
-      verdict.judgements.find(({ guarantee }) => guarantee === name),
-    );
+    const checked = [a, b].map(({ verdict }) => verdict.results.find(({ guarantee }) => guarantee === name));
     return {
       name: titleOf(name),
-      values: [judgedWords(judged[0]), judgedWords(judged[1])],
-      tones: [toneOfJudgement(judged[0]), toneOfJudgement(judged[1])],
+      values: [checkedWords(checked[0]), checkedWords(checked[1])],
+      tones: [toneOfResult(checked[0]), toneOfResult(checked[1])],
       // The number of chances is never the same, so it is not compared.
-      differs: outcomeOf(judged[0]) !== outcomeOf(judged[1]),
+      differs: outcomeOf(checked[0]) !== outcomeOf(checked[1]),
     };
   });
   return html`<section id="guarantees">
@@ -89,31 +85,32 @@ function guaranteesSection([a, b]: Pair): Markup {
   </section>`;
 }
 
-function toneOfJudgement(judgement: Judgement | undefined) {
-  if (!judgement) return undefined;
-  return judgement.holds === false && !judgement.promise ? 'observed' : toneOf(judgement.holds);
+function toneOfResult(result: GuaranteeResult | undefined) {
+  if (!result) return undefined;
+  return result.holds === false && !result.claim ? 'observed' : toneOf(result.holds);
 }
 
-const outcomeOf = (judgement: Judgement | undefined): string =>
-  judgement ? `${judgement.holds} ${judgement.promise !== undefined}` : '';
+const outcomeOf = (result: GuaranteeResult | undefined): string =>
+  result ? `${result.holds} ${result.claim !== undefined}` : '';
 
-function judgedWords(judgement: Judgement | undefined): string {
-  if (!judgement || judgement.evidence.what === NOT_LOOKED_FOR) return NOT_LOOKED_FOR;
-  const { holds, promise, anomalyCount, evidence } = judgement;
-  const chances = counted(evidence.chances, 'chance');
-  if (holds === 'unknown') return `unknown, ${chances}`;
-  if (holds) return `${promise ? 'kept' : 'held, not promised'}, ${chances}`;
-  return `${promise ? 'broken' : 'violated, not promised'}: ${formatCount(anomalyCount)} of ${chances}`;
+function checkedWords(result: GuaranteeResult | undefined): string {
+  if (!result || result.evidence.what === NOT_LOOKED_FOR) return NOT_LOOKED_FOR;
+  const { holds, claim, anomalyCount, evidence } = result;
+  const checked = counted(evidence.checked, 'chance');
+  if (holds === 'unknown') return `unknown, ${checked}`;
+  if (holds) return `${claim ? 'kept' : 'held, not promised'}, ${checked}`;
+  return `${claim ? 'broken' : 'violated, not promised'}: ${formatCount(anomalyCount)} of ${checked}`;
 }
 
 function anomaliesSection([a, b]: Pair): Markup {
   const count = ({ verdict }: LoadedRun): Map<string, number> => {
     const kinds = new Map<string, number>();
-    for (const { anomalies, anomalyCount } of verdict.judgements) {
+    for (const { anomalies, anomalyCount } of verdict.results) {
       const own = new Set(anomalies.map(({ kind }) => kind));
       // Where a guarantee has anomalies of one kind only, its count is that of the kind.
       for (const kind of own) {
-        const found = own.size === 1 ? anomalyCount : anomalies.filter((one) => one.kind === kind).length;
+        const found =
+          own.size === 1 ? anomalyCount : anomalies.filter((anomaly) => anomaly.kind === kind).length;
         kinds.set(kind, Math.max(kinds.get(kind) ?? 0, found));
       }
     }
@@ -136,7 +133,7 @@ const NONE = 'none';
 function faultsSection([a, b]: Pair): Markup {
   const kinds = [...new Set([...a.verdict.faults, ...b.verdict.faults].map(({ kind }) => kind))].sort();
   const words = ({ verdict }: LoadedRun, kind: string): string => {
-    const fault = verdict.faults.find((one) => one.kind === kind);
+    const fault = verdict.faults.find((fault) => fault.kind === kind);
     if (!fault || fault.injected === 0) return NONE;
     return `${formatCount(fault.injected)}×, during ${counted(fault.operations, 'operation')}`;
   };
@@ -153,7 +150,7 @@ function faultsSection([a, b]: Pair): Markup {
               return {
                 name: showText(kind, 40),
                 values,
-                differs: values.filter((one) => one === NONE).length === 1,
+                differs: values.filter((value) => value === NONE).length === 1,
               };
             }),
           )

@@ -1,7 +1,7 @@
+import { formatCount, formatDuration } from '../../src/base/quantity.js';
 import type { Value } from '../../src/history/event.js';
-import type { LoadedRun } from '../../src/store/load-run.js';
-import { formatCount, formatDuration } from '../words/quantity.js';
-import { showName, showText, showValue } from '../words/show-value.js';
+import { showName, showText, showValue } from '../../src/history/show-value.js';
+import type { LoadedRun } from '../../src/run/store/load-run.js';
 import type { ComparedRow } from './compared-table.js';
 
 const ABSENT = '–';
@@ -27,12 +27,12 @@ function settingsOf({ summary, plan }: LoadedRun): Map<string, string> {
     ['nodes', String(nodes.length)],
     ['planted bugs', bugs.map((bug) => showName(bug)).join(', ') || 'none'],
     ...valueRows('option ', plan.options),
-    ...valueRows('knob ', settings.knobs),
+    ...valueRows('knob ', settings.workloadOptions),
     ['clients', String(clients.length)],
     ['operations per second', formatCount(settings.rate)],
     ['time limit', ms(plan.timeLimitMs)],
     ['operation timeout', ms(plan.operationTimeoutMs)],
-    ['pause before final reads', ms(plan.quietMs)],
+    ['pause before final reads', ms(plan.quiescenceMs)],
     ['chances needed as evidence', String(plan.minEvidence)],
     [
       'memory of a container',

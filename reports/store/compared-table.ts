@@ -37,7 +37,7 @@ export function compareTable(label: string, what: string, rows: readonly Compare
               <th scope="row">
                 ${row.name}${isDiffering(row) && html` <span class="mark" title="differs">≠</span>`}
               </th>
-              ${row.values.map((value, at) => html`<td class="${row.tones?.[at] ?? ''}">${row.tones?.[at] && icon(row.tones[at])}<bdi>${value}</bdi></td>`)}
+              ${row.values.map((value, index) => html`<td class="${row.tones?.[index] ?? ''}">${row.tones?.[index] && icon(row.tones[index])}<bdi>${value}</bdi></td>`)}
             </tr>`,
         )}
       </tbody>

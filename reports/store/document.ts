@@ -1,7 +1,7 @@
 import { html, type Markup } from '../html/markup.js';
 
 /** Pages to which every page of a store links. */
-const places = [
+const regions = [
   { name: 'Runs', address: '/' },
   { name: 'Campaigns', address: '/campaigns' },
   { name: 'Experiments', address: '/experiments' },
@@ -10,7 +10,7 @@ const places = [
 export interface StorePage {
   readonly title: string;
   /** The page in the navigation to which this one belongs. */
-  readonly place: (typeof places)[number]['name'];
+  readonly place: (typeof regions)[number]['name'];
   readonly content: Markup;
   /** Path of the store's folder, shortened for people. */
   readonly store: string;
@@ -34,7 +34,7 @@ export function storeDocument({ title, place, content, store }: StorePage): stri
           <div>
             <a class="brand" href="/"><b>split</b>brain</a
             ><span class="links"
-              >${places.map(({ name, address }) => html`<a href="${address}" ${name === place && html`aria-current="page"`}>${name}</a>`)}</span
+              >${regions.map(({ name, address }) => html`<a href="${address}" ${name === place && html`aria-current="page"`}>${name}</a>`)}</span
             >
           </div>
         </nav>

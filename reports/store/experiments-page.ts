@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
-import type { StoreListing } from '../../src/store/store-index.js';
+import { showText } from '../../src/history/show-value.js';
+import type { StoreListing } from '../../src/run/store/store-index.js';
 import { experimentTable, experimentTableAnswer } from '../experiment/page/table.js';
 import { icon } from '../html/icon.js';
 import { html } from '../html/markup.js';
-import { showText } from '../words/show-value.js';
+import { momentMarkup } from '../html/moment.js';
 import { fileAddress } from './address.js';
 import { storeDocument } from './document.js';
-import { momentMarkup } from '../html/moment.js';
 
 /** Renders the page with the newest outcomes of experiments, and links to earlier ones. */
 export function experimentsPage({ experiments }: StoreListing, store: string): string {

@@ -1,5 +1,5 @@
+import { showText } from '../../src/history/show-value.js';
 import { html } from '../html/markup.js';
-import { showText } from '../words/show-value.js';
 import { encodePath, fileAddress } from './address.js';
 import { storeDocument } from './document.js';
 
@@ -14,7 +14,7 @@ export function filesPage(path: string, names: readonly string[], store: string)
     content: html`<header class="verdict">
         <p class="subject" role="navigation" aria-label="Folders">
           <a href="/files/">store</a
-          >${parts.map((part, at) => html` / <a href="${fileAddress(parts.slice(0, at + 1).join('/'))}/">${showText(part, 80)}</a>`)}
+          >${parts.map((part, index) => html` / <a href="${fileAddress(parts.slice(0, index + 1).join('/'))}/">${showText(part, 80)}</a>`)}
         </p>
         <h1>${showText(title, 80)}</h1>
       </header>

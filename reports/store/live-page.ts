@@ -1,17 +1,17 @@
-import type { Blob } from '../../src/campaign/campaign-files.js';
-import type { Running } from '../../src/campaign/running.js';
-import { newFailures } from '../../src/campaign/tally.js';
+import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import type { Blob } from '../../src/search/campaign/campaign-files.js';
+import type { Running } from '../../src/search/campaign/running.js';
+import { newFailures } from '../../src/search/campaign/tally.js';
 import { cellsTable } from '../campaign/page/cells-table.js';
 import { campaignTone } from '../campaign/tone.js';
 import { campaignAnswer, failuresByFrequency, failureTitle, kindsByFrequency } from '../campaign/words.js';
-import { icon } from '../html/icon.js';
 import { figuresList } from '../html/figures-list.js';
+import { icon } from '../html/icon.js';
 import { html, type Markup } from '../html/markup.js';
-import { counted, formatCount, formatDuration } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
+import { momentMarkup } from '../html/moment.js';
 import { encodePath, fileAddress } from './address.js';
 import { storeDocument } from './document.js';
-import { momentMarkup } from '../html/moment.js';
 import { sparkline } from './sparkline.js';
 
 /** The current state of a campaign, for the page that follows it. */
@@ -30,8 +30,8 @@ export interface LiveView {
   readonly hasReport: boolean;
 }
 
-const MOST_FAILURES = 30;
-const MOST_PROBES = 60;
+const MAX_FAILURES = 30;
+const MAX_PROBES = 60;
 
 /** Renders the page of a campaign that is running or was interrupted. Its content is updated while it is open. */
 export function livePage(view: LiveView, store: string): string {
@@ -128,7 +128,7 @@ function failuresSection({ path, blob: { tally } }: LiveView): Markup {
       failures.length === 0
         ? html`<p class="empty">None yet.</p>`
         : html`<ul class="judgements">
-            ${failures.slice(0, MOST_FAILURES).map(
+            ${failures.slice(0, MAX_FAILURES).map(
               (failure) =>
                 html`<li class="broken">
                   ${icon('broken')}
@@ -148,7 +148,7 @@ function failuresSection({ path, blob: { tally } }: LiveView): Markup {
             )}
           </ul>`
     }
-    ${failures.length > MOST_FAILURES && html`<p class="empty">and ${formatCount(failures.length - MOST_FAILURES)} more</p>`}
+    ${failures.length > MAX_FAILURES && html`<p class="empty">and ${formatCount(failures.length - MAX_FAILURES)} more</p>`}
     <p class="onward"><a class="button" href="${fileAddress(path)}/">Files of the campaign</a></p>
   </section>`;
 }
@@ -173,7 +173,7 @@ function probesSection({ blob: { tally } }: LiveView): Markup | false {
       ${
         unseen.length > 0 &&
         html`<ul class="judgements quiet">
-          ${unseen.slice(0, MOST_PROBES).map(
+          ${unseen.slice(0, MAX_PROBES).map(
             ([name]) =>
               html`<li class="unknown">
                 ${icon('unknown')}

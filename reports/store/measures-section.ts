@@ -1,7 +1,7 @@
-import type { LoadedRun } from '../../src/store/load-run.js';
-import { quantilesOver } from '../run/app/quantiles.js';
+import { formatCount, formatDuration } from '../../src/base/quantity.js';
+import type { LoadedRun } from '../../src/run/store/load-run.js';
 import { html, type Markup } from '../html/markup.js';
-import { formatCount, formatDuration } from '../words/quantity.js';
+import { quantilesOver } from '../run/app/quantiles.js';
 import { type ComparedRow, compareTable, letters } from './compared-table.js';
 
 const WINDOWS = 60;
@@ -31,9 +31,9 @@ export function measuresSection(pair: readonly [LoadedRun, LoadedRun]): Markup {
     <h2>Latency and rate</h2>
     ${compareTable('Latency and rate', 'Of the clients’ operations', rowsOf(measures))}
     <div class="pair">
-      ${pictures(measures, 'Latency', latencyPicture, Math.max(...measures.map(longest)))}
+      ${diagrams(measures, 'Latency', latencyDiagram, Math.max(...measures.map(longest)))}
     </div>
-    <div class="pair">${pictures(measures, 'Rate', ratePicture, Math.max(...measures.map(busiest)))}</div>
+    <div class="pair">${diagrams(measures, 'Rate', rateDiagram, Math.max(...measures.map(busiest)))}</div>
   </section>`;
 }
 
@@ -99,7 +99,7 @@ const longest = ({ quantiles }: Measures): number =>
 const busiest = ({ rates }: Measures): number =>
   Math.max(1, ...rates.map(({ ok, fail, info }) => ok + fail + info));
 
-function pictures(
+function diagrams(
   measures: readonly Measures[],
   title: string,
   draw: (measures: Measures, most: number) => Markup,
@@ -111,26 +111,26 @@ function pictures(
       ? 'below the lines 50, 95 and 99 % of those that were ok'
       : 'operations begun, by how they ended';
   return measures.map(
-    (one, at) =>
+    (measure, index) =>
       html`<figure class="plot">
         <figcaption>
-          <span class="letter">${letters[at]}</span> <strong>${title}</strong> ${what}; up to ${unit}
+          <span class="letter">${letters[index]}</span> <strong>${title}</strong> ${what}; up to ${unit}
         </figcaption>
         <svg
           viewBox="0 0 ${WIDTH} ${HEIGHT + 16}"
           role="img"
-          aria-label="${title} over time of ${letters[at]}"
+          aria-label="${title} over time of ${letters[index]}"
         >
           <line class="axis" x1="0" x2="${WIDTH}" y1="${HEIGHT + 0.5}" y2="${HEIGHT + 0.5}" />
-          ${draw(one, most)}
+          ${draw(measure, most)}
           <text x="0" y="${HEIGHT + 13}">0 s</text>
-          <text class="last" x="${WIDTH}" y="${HEIGHT + 13}">${formatDuration(one.endedAt)}</text>
+          <text class="last" x="${WIDTH}" y="${HEIGHT + 13}">${formatDuration(measure.endedAt)}</text>
         </svg>
       </figure>`,
   );
 }
 
-function latencyPicture({ quantiles, endedAt }: Measures, most: number): Markup {
+function latencyDiagram({ quantiles, endedAt }: Measures, most: number): Markup {
   const least = 1e5;
   const y = (ns: number): string => {
     const part = Math.log(Math.max(ns, least) / least) / Math.log(Math.max(most / least, 10));
@@ -149,9 +149,9 @@ function latencyPicture({ quantiles, endedAt }: Measures, most: number): Markup 
   })}`;
 }
 
-function ratePicture({ rates }: Measures, most: number): Markup {
+function rateDiagram({ rates }: Measures, most: number): Markup {
   const width = WIDTH / WINDOWS;
-  return html`${rates.map((rate, at) => {
+  return html`${rates.map((rate, index) => {
     let base = 0;
     return (['fail', 'info', 'ok'] as const).map((type) => {
       const height = (rate[type] / most) * (HEIGHT - 4);
@@ -159,7 +159,7 @@ function ratePicture({ rates }: Measures, most: number): Markup {
       base += height;
       return html`<rect
         class="${type}"
-        x="${(at * width).toFixed(2)}"
+        x="${(index * width).toFixed(2)}"
         y="${(HEIGHT - base).toFixed(1)}"
         width="${(width - 1).toFixed(2)}"
         height="${height.toFixed(1)}"

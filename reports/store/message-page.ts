@@ -1,5 +1,5 @@
+import { showText } from '../../src/history/show-value.js';
 import { html } from '../html/markup.js';
-import { showText } from '../words/show-value.js';
 import { storeDocument } from './document.js';
 
 /** Renders a page with nothing but a message, such as that a page does not exist. */

@@ -1,14 +1,14 @@
-import type { RunSummary } from '../../src/store/run-summary.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import type { RunSummary } from '../../src/run/store/run-summary.js';
 import { icon } from '../html/icon.js';
 import { html, type Markup } from '../html/markup.js';
-import { toneOf } from '../run/page/verdict-section.js';
-import { counted, formatCount } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
-import { encodePath, fileAddress } from './address.js';
 import { momentMarkup } from '../html/moment.js';
+import { toneOf } from '../run/page/verdict-section.js';
+import { encodePath, fileAddress } from './address.js';
 
-const MOST_OPTIONS = 8;
-const MOST_KINDS = 6;
+const MAX_OPTIONS = 8;
+const MAX_KINDS = 6;
 
 /** Renders a run as a row of a list, with a checkbox to choose it for a comparison. */
 export function runRow(run: RunSummary): Markup {
@@ -44,10 +44,10 @@ export function runRow(run: RunSummary): Markup {
 /** Describes the cluster and all settings that differ from the defaults: `5 nodes, simulation · w=1 · r=1`. */
 export function optionWords({ nodes, cluster, chosen, bugs }: RunSummary): string {
   const place = `${counted(nodes, 'node')}${cluster === 'unknown' ? '' : `, ${showText(cluster, 20)}`}`;
-  const more = chosen.length - MOST_OPTIONS;
+  const more = chosen.length - MAX_OPTIONS;
   return [
     place,
-    ...chosen.slice(0, MOST_OPTIONS).map((option) => showText(option, 40)),
+    ...chosen.slice(0, MAX_OPTIONS).map((option) => showText(option, 40)),
     ...(more > 0 ? [`and ${counted(more, 'option')} more`] : []),
     ...bugs.map((bug) => `bug ${showText(bug, 40)}`),
   ].join(' · ');
@@ -57,8 +57,8 @@ function outcome({ verdict }: RunSummary): Markup {
   if (!verdict) return html`<span>Nobody has judged it.</span>`;
   const { operations, broken, allowed, faults } = verdict;
   const all = operations.ok + operations.fail + operations.info;
-  const kinds = broken.slice(0, MOST_KINDS).map((kind) => html`<b>${showText(kind, 40)}</b> `);
-  return html`${broken.length > 0 && html`<span class="kinds">${kinds}${andMore(broken.length - MOST_KINDS)}</span>`}
+  const kinds = broken.slice(0, MAX_KINDS).map((kind) => html`<b>${showText(kind, 40)}</b> `);
+  return html`${broken.length > 0 && html`<span class="kinds">${kinds}${andMore(broken.length - MAX_KINDS)}</span>`}
     ${allowed.length > 0 && html`<span>not promised, and seen: ${listed(allowed)}</span>`}
     <span
       >${counted(all, 'operation')}${operations.fail > 0 && `, ${formatCount(operations.fail)} failed`}${operations.info > 0 && `, ${formatCount(operations.info)} unknown`}</span
@@ -68,8 +68,8 @@ function outcome({ verdict }: RunSummary): Markup {
 
 /** Lists the first few names, and the number of the others. */
 function listed(names: readonly string[]): string {
-  const shown = names.slice(0, MOST_KINDS).map((name) => showText(name, 40));
-  return `${shown.join(', ')}${andMore(names.length - MOST_KINDS)}`;
+  const shown = names.slice(0, MAX_KINDS).map((name) => showText(name, 40));
+  return `${shown.join(', ')}${andMore(names.length - MAX_KINDS)}`;
 }
 
 const andMore = (count: number): string => (count > 0 ? ` and ${formatCount(count)} more` : '');

@@ -1,11 +1,11 @@
-import type { CampaignSummary } from '../../src/store/campaign-summary.js';
-import { anomaliesOf, filterRuns, type RunFilter, verdictName } from '../../src/store/filter-runs.js';
-import type { RunSummary } from '../../src/store/run-summary.js';
-import type { StoreListing } from '../../src/store/store-index.js';
+import { counted, formatCount } from '../../src/base/quantity.js';
+import { showText } from '../../src/history/show-value.js';
+import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
+import { anomaliesOf, filterRuns, type RunFilter, verdictName } from '../../src/run/store/filter-runs.js';
+import type { RunSummary } from '../../src/run/store/run-summary.js';
+import type { StoreListing } from '../../src/run/store/store-index.js';
 import { figuresList } from '../html/figures-list.js';
 import { html, type Markup } from '../html/markup.js';
-import { counted, formatCount } from '../words/quantity.js';
-import { showText } from '../words/show-value.js';
 import { campaignRow } from './campaign-row.js';
 import { storeDocument } from './document.js';
 import { runRow } from './run-row.js';
@@ -13,7 +13,7 @@ import { runRow } from './run-row.js';
 /** Maximum number of runs on a page. */
 const PER_PAGE = 100;
 /** Maximum number of entries in a drop-down list, for seeds or kinds of anomalies. */
-const MOST_CHOICES = 200;
+const MAX_CHOICES = 200;
 
 /** A request for the list of runs. */
 export interface RunsQuery {
@@ -75,7 +75,7 @@ function heading(runs: readonly RunSummary[], campaigns: readonly CampaignSummar
 
 function filterForm(runs: readonly RunSummary[], filter: RunFilter): Markup {
   const values = (of: (run: RunSummary) => readonly string[]): string[] =>
-    [...new Set(runs.flatMap(of))].sort().slice(0, MOST_CHOICES);
+    [...new Set(runs.flatMap(of))].sort().slice(0, MAX_CHOICES);
   return html`<form id="filter" class="filter" role="search" method="get" action="/">
     <label class="words"
       >Search

@@ -7,8 +7,8 @@ const HEIGHT = 18;
 export function sparkline(figures: readonly number[]): Markup {
   if (figures.length < 3) return html``;
   const most = Math.max(...figures, 1e-9);
-  const points = figures.map((figure, at) => {
-    const x = (at / (figures.length - 1)) * WIDTH;
+  const points = figures.map((figure, index) => {
+    const x = (index / (figures.length - 1)) * WIDTH;
     return `${x.toFixed(1)},${(HEIGHT - 1 - (figure / most) * (HEIGHT - 2)).toFixed(1)}`;
   });
   return html`<svg

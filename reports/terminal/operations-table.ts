@@ -1,7 +1,7 @@
-import type { Anomaly } from '../../src/checkers/checker.js';
+import type { Anomaly } from '../../src/api/checker.js';
+import { Explainer } from '../../src/api/explainer.js';
+import { describeOperation } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
-import { describeOperation } from '../words/describe-operation.js';
-import { Telling } from '../words/telling.js';
 import { alignColumns, type Palette } from './text.js';
 
 const SHOWN = 12;
@@ -13,7 +13,7 @@ export function operationsTable(
   palette: Palette,
   width: number,
 ): string[] {
-  const { operations, times } = new Telling(anomaly, history);
+  const { operations, times } = new Explainer(anomaly, history);
   const sorted = [...operations].sort((a, b) => a.index - b.index);
   const rows = sorted.slice(0, SHOWN).map((operation) => {
     const { who, what, outcome, when, where, place } = describeOperation(operation, times);

@@ -3,7 +3,7 @@ import type { Palette } from './text.js';
 
 /** Options for output on a terminal. */
 export interface TerminalOptions {
-  readonly colour: boolean;
+  readonly color: boolean;
   /** Maximum number of columns for text and pictures; default: 100. */
   readonly width?: number;
 }
@@ -19,6 +19,6 @@ const DEFAULT_WIDTH = 100;
 const MIN_WIDTH = 60;
 
 /** Returns the terminal that the options describe. */
-export function terminalOf({ colour, width = DEFAULT_WIDTH }: TerminalOptions): Terminal {
-  return { palette: pc.createColors(colour), width: Math.max(MIN_WIDTH, width) };
+export function terminalOf({ color, width = DEFAULT_WIDTH }: TerminalOptions): Terminal {
+  return { palette: pc.createColors(color), width: Math.max(MIN_WIDTH, width) };
 }

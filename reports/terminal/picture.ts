@@ -1,8 +1,8 @@
-import type { Anomaly } from '../../src/checkers/checker.js';
+import type { Anomaly } from '../../src/api/checker.js';
+import { Explainer } from '../../src/api/explainer.js';
+import { groupBy } from '../../src/base/group-by.js';
+import { actorOf, whatOf } from '../../src/history/describe-operation.js';
 import type { History, Operation } from '../../src/history/operation.js';
-import { actorOf, whatOf } from '../words/describe-operation.js';
-import { Telling } from '../words/telling.js';
-import { groupBy } from '../words/group-by.js';
 import { type IntervalLayout, layoutIntervals } from '../picture/interval-layout.js';
 import { type Palette, widthOf } from './text.js';
 
@@ -16,8 +16,8 @@ const MAX_ROWS = 8;
  *
  * Empty when it does not fit.
  */
-export function pictureOf(anomaly: Anomaly, history: History, palette: Palette, width: number): string[] {
-  const { operations, keys } = new Telling(anomaly, history);
+export function diagramOf(anomaly: Anomaly, history: History, palette: Palette, width: number): string[] {
+  const { operations, keys } = new Explainer(anomaly, history);
   const rows = groupBy(
     [...operations].sort((a, b) => a.index - b.index),
     (operation) => actorOf(operation),

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import type pc from 'picocolors';
-import type { Part, Sentence } from '../words/sentence.js';
+import type { Part, Sentence } from '../../src/base/sentence.js';
 
 /** Functions that add colours to text, or none. */
 export type Palette = ReturnType<typeof pc.createColors>;
@@ -19,15 +19,15 @@ export function wrap(text: string, width: number): string[] {
 }
 
 /** Breaks a sentence into lines, and colours data and important words. */
-export function colourSentence(sentence: Sentence, width: number, palette: Palette): string[] {
+export function colorSentence(sentence: Sentence, width: number, palette: Palette): string[] {
   const words: Word[] = [];
   let glued = false;
   for (const part of sentence) {
     const paint = paintOf(part, palette);
-    for (const [at, word] of part.text.split(' ').entries()) {
+    for (const [index, word] of part.text.split(' ').entries()) {
       const last = words.at(-1);
-      if (at === 0 && glued && last && word !== '') last.tail = (last.tail ?? '') + paint(word);
-      else if (at > 0 || word !== '' || words.length === 0) words.push({ word, paint });
+      if (index === 0 && glued && last && word !== '') last.tail = (last.tail ?? '') + paint(word);
+      else if (index > 0 || word !== '' || words.length === 0) words.push({ word, paint });
     }
     glued = !part.text.endsWith(' ');
   }
@@ -78,28 +78,28 @@ export function alignColumns(
   { indent: by, width }: { readonly indent: string; readonly width: number },
 ): string[] {
   const columns = Math.max(0, ...rows.map((row) => row.length));
-  const widths = Array.from({ length: columns }, (_, at) =>
-    Math.max(0, ...rows.map((row) => widthOf(row[at] ?? ''))),
+  const widths = Array.from({ length: columns }, (_, index) =>
+    Math.max(0, ...rows.map((row) => widthOf(row[index] ?? ''))),
   );
   return rows.flatMap((row) => {
     const cells = row
       .slice(0, -1)
-      .map((cell, at) => cell + ' '.repeat((widths[at] as number) - widthOf(cell)));
+      .map((cell, index) => cell + ' '.repeat((widths[index] as number) - widthOf(cell)));
     const start = by + cells.map((cell) => `${cell}  `).join('');
     const left = widthOf(start);
     const last = row.at(-1) ?? '';
     if (left + widthOf(last) <= width) return [(start + last).trimEnd()];
-    return wrapPainted(last, Math.max(24, width - left)).map((line, at) =>
-      at === 0 ? (start + line).trimEnd() : ' '.repeat(left) + line,
+    return wrapPainted(last, Math.max(24, width - left)).map((line, index) =>
+      index === 0 ? (start + line).trimEnd() : ' '.repeat(left) + line,
     );
   });
 }
 
 /** Wraps a text that has one colour throughout, or none. */
 function wrapPainted(text: string, width: number): string[] {
-  const [, open = '', plain = text, close = ''] = coloured.exec(text) ?? [];
+  const [, open = '', plain = text, close = ''] = colored.exec(text) ?? [];
   return wrap(plain, width).map((line) => open + line + close);
 }
 
 /** A text between two colour codes, which begin with a control character. */
-const coloured = /^(\p{Cc}\[[0-9;]*m)(\P{Cc}*)(\p{Cc}\[[0-9;]*m)$/u;
+const colored = /^(\p{Cc}\[[0-9;]*m)(\P{Cc}*)(\p{Cc}\[[0-9;]*m)$/u;

@@ -1,11 +1,11 @@
-import type { Confirmation } from '../campaign/confirm-regression.js';
-import type { Origin } from '../campaign/origin.js';
-import { isRegressionFile, readRegression } from '../campaign/regression.js';
-import type { FailureKind } from '../campaign/reproduce.js';
-import { visibleText } from '../../reports/words/visible-text.js';
-import type { Catalogue } from '../run/catalogue.js';
+import { visibleText } from '../base/visible-text.js';
+import type { Catalog } from '../run/catalog.js';
 import { planAt } from '../run/plan-at.js';
-import { catalogueOfFile, type GivenTrust } from './catalogue-of-file.js';
+import type { Confirmation } from '../search/campaign/confirm-regression.js';
+import type { Origin } from '../search/campaign/origin.js';
+import { isRegressionFile, readRegression } from '../search/campaign/regression.js';
+import type { FailureKind } from '../search/campaign/reproduce.js';
+import { catalogOfFile, type GivenTrust } from './catalog-of-file.js';
 import { loadConfigFile } from './config-file.js';
 import { rerunRegression } from './rerun-regression.js';
 import { sayLeftOut } from './say-left-out.js';
@@ -22,10 +22,10 @@ const SKIP = 125;
  */
 export async function bisectExitCode(path: string, given: GivenTrust): Promise<number> {
   try {
-    const catalogue = await catalogueOfFile(path, given);
-    const stored = storedAt(path, catalogue);
+    const catalog = await catalogOfFile(path, given);
+    const stored = storedAt(path, catalog);
     const { knownFailures } = await loadConfigFile(given.config);
-    const { outcome, text } = await rerunRegression({ regression: stored, catalogue, knownFailures });
+    const { outcome, text } = await rerunRegression({ regression: stored, catalog, knownFailures });
     return say({ back: BAD, gone: GOOD, other: SKIP, unknown: SKIP }[outcome], text);
   } catch (error) {
     return say(SKIP, (error as Error).message);
@@ -33,9 +33,9 @@ export async function bisectExitCode(path: string, given: GivenTrust): Promise<n
 }
 
 /** Reads a regression, or treats a run as one whose failure rates were not measured. */
-function storedAt(path: string, catalogue: Catalogue): Confirmation['regression'] {
-  if (isRegressionFile(path)) return readRegression(path, catalogue);
-  const { plan, run } = planAt(path, sayLeftOut, catalogue);
+function storedAt(path: string, catalog: Catalog): Confirmation['regression'] {
+  if (isRegressionFile(path)) return readRegression(path, catalog);
+  const { plan, run } = planAt(path, sayLeftOut, catalog);
   const failure = run?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
   return {
     name: plan.seed,

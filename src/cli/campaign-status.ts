@@ -1,5 +1,5 @@
-import type { Tally } from '../campaign/tally.js';
-import { formatCount, formatDuration } from '../../reports/words/quantity.js';
+import { formatCount, formatDuration } from '../base/quantity.js';
+import type { Tally } from '../search/campaign/tally.js';
 import { StatusLine } from './status-line.js';
 
 /** Limits of a campaign, from which the remaining time is estimated. */

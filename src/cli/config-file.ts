@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import type { Target } from '../../targets/target.js';
-import type { Workload } from '../../workloads/workload.js';
-import type { Checker } from '../checkers/checker.js';
-import { knownFailureSchema } from '../campaign/known-failures.js';
-import type { Fault } from '../nemesis/fault.js';
-import { settingsSchema } from '../run/settings.js';
+import type { Checker } from '../api/checker.js';
+import type { Fault } from '../api/fault.js';
+import type { Target } from '../api/target.js';
+import type { Workload } from '../api/workload.js';
 import { SettingsError } from '../run/settings-error.js';
+import { settingsSchema } from '../run/settings.js';
+import { knownFailureSchema } from '../search/campaign/known-failures.js';
 import { configFileAt, NO_CONFIG } from './config-place.js';
 
 /** Values that the `define…` functions made, or names of modules that export such. */

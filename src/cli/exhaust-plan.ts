@@ -1,21 +1,21 @@
 import pc from 'picocolors';
 import { answerOf, detailsOf, roughCount } from '../../reports/schedule/answer.js';
+import { operationsInWords } from '../../reports/schedule/operations.js';
 import { scheduleLines } from '../../reports/schedule/words.js';
 import { wrap } from '../../reports/terminal/text.js';
-import { operationsInWords } from '../../reports/schedule/operations.js';
-import { counted, formatDuration } from '../../reports/words/quantity.js';
-import { commandOn } from '../run/trust.js';
-import { shortPath } from '../../reports/words/short-path.js';
-import { exhaust, type Exhausted } from '../exhaust/exhaust.js';
-import { keepSchedule } from '../exhaust/keep-schedule.js';
+import type { Plan } from '../api/plan.js';
+import { counted, formatDuration } from '../base/quantity.js';
+import { shortPath } from '../base/short-path.js';
 import { formatJson } from '../history/format-json.js';
-import type { Plan } from '../plan/plan.js';
-import type { Catalogue } from '../run/catalogue.js';
+import type { Catalog } from '../run/catalog.js';
 import { RunFolder } from '../run/run-folder.js';
 import { checkStage, recordOf, reportStage } from '../run/stages.js';
+import { commandOn } from '../run/trust.js';
+import { exhaust, type Exhausted } from '../search/model-check/exhaust.js';
+import { keepSchedule } from '../search/model-check/keep-schedule.js';
 import { cutShort } from './interrupt.js';
-import { printing } from './printing.js';
 import { printClaimNotices } from './print-claim-notices.js';
+import { printing } from './printing.js';
 import { StatusLine } from './status-line.js';
 import { type Detail, printVerdict } from './verdict-output.js';
 
@@ -39,11 +39,11 @@ export interface ExhaustSettings extends Detail {
 export async function exhaustPlan(
   plan: Plan,
   settings: ExhaustSettings,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): Promise<Exhausted['valid']> {
-  printClaimNotices([{ plan, cluster: 'simulation' }], catalogue);
-  const found = await searched(plan, settings, catalogue);
-  if (found.violation) await showViolation(found, plan, settings, catalogue);
+  printClaimNotices([{ plan, cluster: 'simulation' }], catalog);
+  const found = await searched(plan, settings, catalog);
+  if (found.violation) await showViolation(found, plan, settings, catalog);
   else showAnswer(found, settings);
   return found.valid;
 }
@@ -52,7 +52,7 @@ export async function exhaustPlan(
 async function searched(
   plan: Plan,
   { crashes, budgetMs }: ExhaustSettings,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): Promise<Exhausted> {
   const say = (text: string): void => void process.stderr.write(pc.dim(`${text}\n`));
   const most = crashes > 0 ? `, at most ${counted(crashes, 'crash', 'crashes')}` : '';
@@ -61,7 +61,7 @@ async function searched(
   try {
     return await cutShort((signal) =>
       exhaust(plan, {
-        ...{ crashes, catalogue, signal, timeLimitMs: budgetMs },
+        ...{ crashes, catalog, signal, timeLimitMs: budgetMs },
         onEstimate: ({ schedules, steps, drawn }) =>
           say(
             `There are ${roughCount(schedules)} schedules of ${Math.round(steps)} steps or so, estimated from ${counted(drawn, 'random one')}. The search ends after ${formatDuration(budgetMs * 1e6)} at the latest.`,
@@ -78,9 +78,9 @@ async function searched(
 }
 
 function showAnswer(found: Exhausted, { quiet, json }: Detail): void {
-  const { valid, schedules, states, steps, stopped, promises } = found;
+  const { valid, schedules, states, steps, stopped, claims } = found;
   if (json) {
-    const data = { valid, schedules, states, steps, ...(stopped && { stopped }), promises };
+    const data = { valid, schedules, states, steps, ...(stopped && { stopped }), claims };
     process.stdout.write(`${formatJson(data, 2)}\n`);
     return;
   }
@@ -95,22 +95,22 @@ async function showViolation(
   { system, violation = [], states }: Exhausted,
   plan: Plan,
   { store, crashes, ...detail }: ExhaustSettings,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): Promise<void> {
   const folder = RunFolder.create(store, plan, new Date());
   const environment = keepSchedule(folder, plan, system, violation, crashes);
-  const { history, verdict } = await checkStage(folder, plan, catalogue);
-  const run = recordOf(folder, plan, history, verdict, environment, catalogue);
-  await reportStage(folder, run, undefined, catalogue);
+  const { history, verdict } = await checkStage(folder, plan, catalog);
+  const run = recordOf(folder, plan, history, verdict, environment, catalog);
+  await reportStage(folder, run, undefined, catalog);
   const { schedule = [] } = run;
-  const steps = scheduleLines(schedule).map((text, at) => `${String(at + 1).padStart(3)}. ${text}`);
+  const steps = scheduleLines(schedule).map((text, index) => `${String(index + 1).padStart(3)}. ${text}`);
   const title = `The shortest schedule that breaks a promise has ${counted(steps.length, 'step')}:`;
   printVerdict(
     {
       run,
       data: { ...verdict, states, schedule, run: shortPath(folder.path) },
       more: detail.quiet ? '' : `\n\n${[title, ...steps].join('\n')}`,
-      details: `${commandOn('check', folder.path, plan, catalogue)} --verbose`,
+      details: `${commandOn('check', folder.path, plan, catalog)} --verbose`,
     },
     detail,
   );

@@ -1,9 +1,9 @@
 import pc from 'picocolors';
-import { escapedCharacter, unseenCharacter, visibleText } from '../../reports/words/visible-text.js';
+import { escapedCharacter, unseenCharacter, visibleText } from '../base/visible-text.js';
 
 /** Escape sequences of the colours that this command prints. Black is included only on a coloured background, because it could hide text elsewhere. */
-const ownColour = String.raw`\x1b\[(?:1|2|4|22|24|31|32|33|36|39|4[123](?:m\x1b\[30)?|49)m`;
-const controls = new RegExp(`${ownColour}|${unseenCharacter.source}`, 'gu');
+const ownColor = String.raw`\x1b\[(?:1|2|4|22|24|31|32|33|36|39|4[123](?:m\x1b\[30)?|49)m`;
+const controls = new RegExp(`${ownColor}|${unseenCharacter.source}`, 'gu');
 
 /** The beginning of a line that rewrites itself. */
 const REWRITE = '\r\x1b[2K';
@@ -14,7 +14,7 @@ const REWRITE = '\r\x1b[2K';
  */
 const commands = new RegExp(
   [
-    String.raw`:(?=:)(?<=^(?:\s|${ownColour})*:)`,
+    String.raw`:(?=:)(?<=^(?:\s|${ownColor})*:)`,
     String.raw`#(?=#\w*\[)`,
     String.raw`_(?=(?:start|end):)(?<=section_)`,
     String.raw`^(?:-(?=-- )|\+(?=\+\+ )|~(?=~~ )|\^(?=\^\^ ))`,
@@ -25,7 +25,7 @@ const commands = new RegExp(
 /** Options of `harmlessText`. */
 export interface Harmless {
   /** True if colours of this command may stay. */
-  readonly colour: boolean;
+  readonly color: boolean;
   /** True if the text begins a line; false if it continues one. */
   readonly atLineStart: boolean;
 }
@@ -34,10 +34,10 @@ export interface Harmless {
  * Returns a text that is safe to print, even if parts of it come from files or systems under test: it cannot move the
  * cursor, hide anything, or be a command of a CI system. Characters are escaped as in JSON, so JSON keeps its meaning.
  */
-export function harmlessText(text: string, { colour, atLineStart }: Harmless): string {
+export function harmlessText(text: string, { color, atLineStart }: Harmless): string {
   const seen = text.replace(controls, (found) => {
     if (found.length < 3) return escapedCharacter(found);
-    return colour ? found : visibleText(found);
+    return color ? found : visibleText(found);
   });
   // A text in the middle of a line must not match as the beginning of one.
   const before = atLineStart ? '' : 'x';
@@ -58,7 +58,7 @@ export function guardOutput(stream: NodeJS.WriteStream): void {
     if (text === '') return write(text, ...rest);
     const rewrites = stream.isTTY && text.startsWith(REWRITE) ? REWRITE : '';
     const shown = harmlessText(text.slice(rewrites.length), {
-      colour: pc.isColorSupported,
+      color: pc.isColorSupported,
       atLineStart: atLineStart || rewrites !== '',
     });
     atLineStart = text.endsWith('\n');

@@ -1,8 +1,8 @@
 import { Command, Option } from '@commander-js/extra-typings';
-import { eventOrders } from '../history/import/event-order.js';
-import { formats } from '../history/import/format.js';
-import type { ImportOptions } from '../history/import/import-history.js';
-import { type TimeUnit, timeUnits } from '../history/import/mapping.js';
+import { eventOrders } from '../history/formats/event-order.js';
+import { formats } from '../history/formats/format.js';
+import type { ImportOptions } from '../history/formats/import-history.js';
+import { type TimeUnit, timeUnits } from '../history/formats/mapping.js';
 import { parseColumns, parseWords } from './parse-mapping.js';
 
 /** Returns a command with options for reading a history. */

@@ -1,8 +1,11 @@
 import { Option } from '@commander-js/extra-typings';
-import { AmbiguousHistoryError } from '../checkers/ambiguous-history.js';
-import type { Checker } from '../checkers/checker.js';
-import type { JudgedHistory } from '../checkers/judge-history.js';
-import { judgeWithOwn, type OwnHistoryOptions } from '../checkers/judge-with-own.js';
+import type { Checker } from '../api/checker.js';
+import type { Requirements } from '../api/requirements.js';
+import { shellWord } from '../base/shell-word.js';
+import { dataTypes } from '../check/data-types/subjects.js';
+import { AmbiguousHistoryError } from '../check/pipeline/ambiguous-history.js';
+import type { CheckedHistory } from '../check/pipeline/judge-history.js';
+import { checkWithOwn, type OwnHistoryOptions } from '../check/pipeline/judge-with-own.js';
 import {
   guaranteeGroups,
   guaranteesNamed,
@@ -10,12 +13,9 @@ import {
   parameters,
   parametersIn,
   type ParameterValues,
-} from '../checkers/registry.js';
-import type { Requirements } from '../checkers/requirements.js';
-import { thresholdOptions } from '../checkers/run-evidence.js';
-import { subjects } from '../checkers/subjects/subjects.js';
+} from '../check/pipeline/registry.js';
+import { thresholdOptions } from '../check/pipeline/run-evidence.js';
 import type { History } from '../history/operation.js';
-import { shellWord } from '../../reports/words/shell-word.js';
 import { configFileAt } from './config-place.js';
 import { DefinedOption } from './defined-option.js';
 import { withImport } from './import-options.js';
@@ -24,7 +24,7 @@ import { parseCount, parseList, parseValue } from './parse-values.js';
 import { typedValue } from './read-as-written.js';
 
 /** Returns a command with options for reading and judging a history. */
-export function withJudging(name: string) {
+export function withChecking(name: string) {
   const command = withImport(name)
     .option(
       '-g, --guarantee <names>',
@@ -51,7 +51,7 @@ export function withJudging(name: string) {
     )
     .addOption(
       new Option('--as <subject>', 'subject of the history (default: recognised by its operations)').choices(
-        subjects.map((subject) => subject.name),
+        dataTypes.map((dataType) => dataType.name),
       ),
     )
     .option('--initial <value>', 'initial value of registers or of the object (default: null)', parseValue)
@@ -65,7 +65,7 @@ export function withJudging(name: string) {
 }
 
 /** Values of the options for judging a history. */
-export type GivenJudging = ReturnType<ReturnType<typeof withJudging>['opts']> &
+export type GivenChecking = ReturnType<ReturnType<typeof withChecking>['opts']> &
   ParameterValues &
   Requirements;
 
@@ -73,7 +73,7 @@ export type GivenJudging = ReturnType<ReturnType<typeof withJudging>['opts']> &
  * Returns the options for judging a history, from the command line and the project's config file.
  * @throws UnknownNameError, SettingsError or ModuleError that says what is missing
  */
-export async function judgingOptions({
+export async function checkOptions({
   guarantee: asked,
   load,
   config,
@@ -88,7 +88,7 @@ export async function judgingOptions({
   minDuringFaults,
   maxOutageMs,
   ...given
-}: GivenJudging): Promise<OwnHistoryOptions> {
+}: GivenChecking): Promise<OwnHistoryOptions> {
   const { require: names, checkers } = await checkersFor({ require: asked, load, config });
   return {
     guarantees: names && guaranteesNamed(names, checkers),
@@ -116,17 +116,17 @@ async function checkersFor(
   const isAlone = names ? names.every(isOurs) : configFileAt(config) === undefined;
   if (isAlone && load === undefined) return given;
   const { loadProject } = await import('./load-project.js');
-  const { given: named, catalogue } = await loadProject(given);
-  return { ...named, checkers: catalogue.checkers };
+  const { given: named, catalog } = await loadProject(given);
+  return { ...named, checkers: catalog.checkers };
 }
 
 /**
  * Judges a history from a file.
  * @throws AmbiguousHistoryError with the commands to type, if the verdict depends on something that the file does not say
  */
-export function judgeOrAsk(history: History, options: OwnHistoryOptions): JudgedHistory {
+export function checkOrAsk(history: History, options: OwnHistoryOptions): CheckedHistory {
   try {
-    return judgeWithOwn(history, { ...options, initial: typedValue(options.initial, history.notations) });
+    return checkWithOwn(history, { ...options, initial: typedValue(options.initial, history.notations) });
   } catch (error) {
     if (!(error instanceof AmbiguousHistoryError)) throw error;
     const typed = ['npx', 'splitbrain', ...process.argv.slice(2).map(shellWord)];

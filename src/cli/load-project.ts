@@ -1,6 +1,6 @@
-import type { Catalogue } from '../run/catalogue.js';
-import { findModule, isFile, isInstalled, loadCatalogue, ModuleError } from '../run/load-catalogue.js';
-import { guaranteeGroups } from '../checkers/registry.js';
+import { guaranteeGroups } from '../check/pipeline/registry.js';
+import type { Catalog } from '../run/catalog.js';
+import { findModule, isFile, isInstalled, loadCatalog, ModuleError } from '../run/load-catalog.js';
 import { type ConfigFile, loadConfigFile } from './config-file.js';
 import { configFileAt } from './config-place.js';
 
@@ -26,16 +26,16 @@ export interface Project<Given> {
   /** Options of the command, with names in place of modules. */
   readonly given: Given;
   readonly config: ConfigOptions;
-  readonly catalogue: Catalogue;
+  readonly catalog: Catalog;
 }
 
 type Kind = 'target' | 'workload' | 'fault' | 'checker';
 
 /** Returns everything of a kind in the catalogue, with the names that select it. */
-function thingsOf(kind: Kind, catalogue: Catalogue): readonly (readonly [name: string, thing: object])[] {
-  if (kind === 'fault') return catalogue.faults.map((one) => [one.kind, one]);
-  if (kind === 'checker') return catalogue.checkers.map((one) => [one.guarantee, one]);
-  return catalogue[`${kind}s`].map((one) => [one.name, one]);
+function thingsOf(kind: Kind, catalog: Catalog): readonly (readonly [name: string, thing: object])[] {
+  if (kind === 'fault') return catalog.faults.map((fault) => [fault.kind, fault]);
+  if (kind === 'checker') return catalog.checkers.map((checker) => [checker.guarantee, checker]);
+  return catalog[`${kind}s`].map((one) => [one.name, one]);
 }
 
 /**
@@ -55,17 +55,17 @@ export async function loadProject<Given extends GivenNames>(given: Given): Promi
   // Targets that are defined in the config file itself have that file as their module.
   const holdsSome = [...listed, ...(faults ?? [])].some((one) => !isModule(one));
   const own = holdsSome ? [configFileAt(given.config) as string] : [];
-  let catalogue = await loadCatalogue([...own, ...listed.filter(isModule), ...(given.load ?? [])]);
+  let catalog = await loadCatalog([...own, ...listed.filter(isModule), ...(given.load ?? [])]);
 
   /** Returns the name for which a word stands. If the word is a module, the module is loaded. */
   const nameOf = async (kind: Kind, word: string): Promise<string> => {
-    const things = (): ReturnType<typeof thingsOf> => thingsOf(kind, catalogue);
+    const things = (): ReturnType<typeof thingsOf> => thingsOf(kind, catalog);
     const isName = kind === 'checker' && Object.hasOwn(guaranteeGroups, word);
     if (isName || things().some(([name]) => name === word) || (!isFile(word) && !isInstalled(word)))
       return word;
-    catalogue = await loadCatalogue([word], catalogue);
+    catalog = await loadCatalog([word], catalog);
     const { file } = findModule(word);
-    const names = things().flatMap(([name, one]) => (catalogue.sources.get(one)?.file === file ? name : []));
+    const names = things().flatMap(([name, one]) => (catalog.sources.get(one)?.file === file ? name : []));
     const [only, ...more] = names;
     if (only === undefined) throw new ModuleError(`${word} exports no ${kind}.`);
     if (more.length > 0) {
@@ -93,7 +93,7 @@ export async function loadProject<Given extends GivenNames>(given: Given): Promi
     ...(faults && {
       faults: await namesOf(
         'fault',
-        faults.map((one) => (isModule(one) ? one : one.kind)),
+        faults.map((fault) => (isModule(fault) ? fault : fault.kind)),
       ),
     }),
     ...(matrix && {
@@ -104,14 +104,11 @@ export async function loadProject<Given extends GivenNames>(given: Given): Promi
       },
     }),
   };
-  return { given: await named(given), config, catalogue };
+  return { given: await named(given), config, catalog };
 }
 
 /** Returns the word that selects a target or workload on the command line: its module if it is the only one there, otherwise its name. */
-export function wordFor(
-  { sources, targets, workloads }: Catalogue,
-  thing: { readonly name: string },
-): string {
+export function wordFor({ sources, targets, workloads }: Catalog, thing: { readonly name: string }): string {
   const source = sources.get(thing);
   if (!source || /(^|\/)splitbrain\.config\.\w+$/.test(source.module)) return thing.name;
   const list: readonly object[] = targets.some((target) => target === thing) ? targets : workloads;

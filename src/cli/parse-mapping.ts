@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { EventType } from '../history/event.js';
-import { type Field, fields } from '../history/import/mapping.js';
+import { type Field, fields } from '../history/formats/mapping.js';
 
 const types: readonly EventType[] = ['invoke', 'ok', 'fail', 'info'];
 
@@ -28,14 +28,14 @@ function assignments<Name extends string>(
 ): Partial<Record<Name, string>> {
   const given: Partial<Record<Name, string>> = {};
   for (const assignment of text.split(',')) {
-    const at = assignment.indexOf('=');
-    const name = names.find((known) => known === assignment.slice(0, at).trim());
-    if (at < 1 || name === undefined) {
+    const index = assignment.indexOf('=');
+    const name = names.find((known) => known === assignment.slice(0, index).trim());
+    if (index < 1 || name === undefined) {
       throw new InvalidArgumentError(
         `Expected something like ${example}, with names among ${names.join(', ')}; got "${assignment}".`,
       );
     }
-    given[name] = assignment.slice(at + 1).trim();
+    given[name] = assignment.slice(index + 1).trim();
   }
   return given;
 }

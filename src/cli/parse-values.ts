@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import type { Frequency } from '../campaign/regression.js';
-import { patternProblem } from '../checkers/requirements.js';
+import { patternProblem } from '../api/requirements.js';
 import type { Value } from '../history/event.js';
 import { parseJson } from '../history/parse-json.js';
+import type { Frequency } from '../search/campaign/regression.js';
 
 const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
@@ -87,9 +87,9 @@ export function parseList(text: string): string[] {
 
 /** Reads `name=value`, adding to the ones before; numbers, `true`, `false` and other JSON stand for themselves. */
 export function parseAssignment(text: string, before: Record<string, Value> = {}): Record<string, Value> {
-  const at = text.indexOf('=');
-  if (at < 1) throw new InvalidArgumentError('Expected name=value, such as w=3.');
-  return { ...before, [text.slice(0, at).trim()]: wordOrJson(text.slice(at + 1).trim(), JSON.parse) };
+  const index = text.indexOf('=');
+  if (index < 1) throw new InvalidArgumentError('Expected name=value, such as w=3.');
+  return { ...before, [text.slice(0, index).trim()]: wordOrJson(text.slice(index + 1).trim(), JSON.parse) };
 }
 
 /** Reads JSON: numbers, `true`, `null`, `"3"`; any other word stands for itself. */

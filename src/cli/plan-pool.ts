@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import type { Piscina } from 'piscina';
-import { startThreads } from '../threads/thread-pool.js';
+import { startThreads } from '../base/thread-pool.js';
+import type { PlanLook, PlanRunner } from '../search/experiment/run-experiment.js';
 import type { PlanTask } from './plan-worker.js';
-import type { PlanLook, PlanRunner } from '../experiment/run-experiment.js';
 
 /** Threads that run random plans of experiments, one for each processor. They start with the first plan. */
 export class PlanPool implements PlanRunner {

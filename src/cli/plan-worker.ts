@@ -1,6 +1,6 @@
 // A thread that runs random plans of experiments.
 import { experimentNamed } from '../../experiments/registry.js';
-import { lookAtPlan, type PlanLook } from '../experiment/run-experiment.js';
+import { lookAtPlan, type PlanLook } from '../search/experiment/run-experiment.js';
 
 /** A random plan of an experiment. */
 export interface PlanTask {

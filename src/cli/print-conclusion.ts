@@ -3,10 +3,10 @@ import pc from 'picocolors';
 import { githubAnnotations } from '../../reports/campaign/github-annotations.js';
 import { renderMarkdown } from '../../reports/campaign/markdown.js';
 import { renderCampaign } from '../../reports/campaign/terminal.js';
-import { shortPath } from '../../reports/words/short-path.js';
-import { concludeCampaign } from '../campaign/conclude-campaign.js';
-import type { Conclusion } from '../campaign/conclusion.js';
-import { campaignVerdict } from '../campaign/tally.js';
+import { shortPath } from '../base/short-path.js';
+import { concludeCampaign } from '../search/campaign/conclude-campaign.js';
+import type { Conclusion } from '../search/campaign/conclusion.js';
+import { campaignVerdict } from '../search/campaign/tally.js';
 import { writeCommand } from './guard-output.js';
 import { cutShort } from './interrupt.js';
 import { printing } from './printing.js';
@@ -20,12 +20,12 @@ import { StatusLine } from './status-line.js';
 export async function printConclusion(
   about: Omit<Conclusion, 'commandFor' | 'signal' | 'onStep'>,
 ): Promise<boolean | 'unknown'> {
-  const { folder, blob, catalogue } = about;
+  const { folder, blob, catalog } = about;
   const line = new StatusLine();
   const record = await cutShort((signal) =>
     concludeCampaign({
       ...about,
-      commandFor: (settings) => commandLine('test', settings, catalogue),
+      commandFor: (settings) => commandLine('test', settings, catalog),
       signal,
       onStep: (words) => (words === '' ? line.clear() : line.show(() => words)),
     }),

@@ -3,6 +3,6 @@ import type { TerminalOptions } from '../../reports/terminal/options.js';
 
 /** Returns the format for verdicts: the width of the terminal, and colours if it supports them. */
 export const printing: TerminalOptions = {
-  colour: pc.isColorSupported,
+  color: pc.isColorSupported,
   ...(process.stdout.columns && { width: Math.min(process.stdout.columns, 120) }),
 };

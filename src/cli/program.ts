@@ -1,5 +1,5 @@
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
-import { visibleText } from '../../reports/words/visible-text.js';
+import { visibleText } from '../base/visible-text.js';
 import { version } from '../run/version.js';
 import { namesWorkingDirectory, NO_CONFIG } from './config-place.js';
 

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import type { Progress } from '../controller/run-plan.js';
+import type { Progress } from '../run/controller/run-plan.js';
 
 /** Minimum time between two updates, so that a terminal over a slow connection keeps up. */
 const REFRESH_MS = 100;

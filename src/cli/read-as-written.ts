@@ -1,7 +1,7 @@
 import type { Value } from '../history/event.js';
-import { importHistory, type ImportOptions } from '../history/import/import-history.js';
+import { importHistory, type ImportOptions } from '../history/formats/import-history.js';
 import type { Notations } from '../history/operation.js';
-import { showAsWritten } from '../../reports/words/show-value.js';
+import { showAsWritten } from '../history/show-value.js';
 
 /** Reads a history from anywhere. All that is shown from then on has keys and values as the file writes them. */
 export async function readAsWritten(path: string, options: ImportOptions): ReturnType<typeof importHistory> {

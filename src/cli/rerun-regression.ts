@@ -2,16 +2,20 @@ import { mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import pc from 'picocolors';
-import { visibleText } from '../../reports/words/visible-text.js';
-import { type Confirmation, type Confirmed, confirmRegression } from '../campaign/confirm-regression.js';
-import type { Regression } from '../campaign/regression.js';
-import { SeedPool, type SeedPoolOptions } from '../campaign/seed-pool.js';
-import type { SeedTask } from '../campaign/seed-task.js';
-import { fileNameFor } from '../file-name.js';
-import { type Catalogue, modulesOf } from '../run/catalogue.js';
+import { fileNameFor } from '../base/file-name.js';
+import { replaceFile } from '../base/replace-file.js';
+import { visibleText } from '../base/visible-text.js';
+import { type Catalog, modulesOf } from '../run/catalog.js';
 import { requiring } from '../run/required-guarantees.js';
 import { commandOn } from '../run/trust.js';
-import { replaceFile } from '../store/replace-file.js';
+import {
+  type Confirmation,
+  type Confirmed,
+  confirmRegression,
+} from '../search/campaign/confirm-regression.js';
+import type { Regression } from '../search/campaign/regression.js';
+import { SeedPool, type SeedPoolOptions } from '../search/campaign/seed-pool.js';
+import type { SeedTask } from '../search/campaign/seed-task.js';
 import { StatusLine } from './status-line.js';
 
 /** A regression to run again from the command line. */
@@ -30,12 +34,12 @@ export async function rerunRegression({
   store,
   ...confirmation
 }: RerunOptions): Promise<Confirmed> {
-  const { regression, catalogue } = confirmation;
+  const { regression, catalog } = confirmation;
   const status = new StatusLine();
   // Threads take longer to start than a small plan takes to fail.
   let pool: SeedPool | undefined;
   const run = (task: SeedTask) =>
-    (pool ??= new SeedPool({ workers, ...limits, modules: modulesOf(catalogue) })).run(task);
+    (pool ??= new SeedPool({ workers, ...limits, modules: modulesOf(catalog) })).run(task);
   try {
     const confirmed = await confirmRegression({
       ...confirmation,
@@ -48,7 +52,7 @@ export async function rerunRegression({
       mkdirSync(join(store, 'regressions'), { recursive: true });
       const file = join(store, 'regressions', `${fileNameFor(regression.name)}.json`);
       replaceFile(file, `${JSON.stringify(plan)}\n`);
-      lines.push(commandOn('replay', file, plan, catalogue));
+      lines.push(commandOn('replay', file, plan, catalog));
     }
     return { ...confirmed, text: visibleText(lines.join('\n  ')) };
   } finally {
@@ -68,12 +72,12 @@ export const validOf = ({ outcome }: Pick<Confirmed, 'outcome'>): boolean | 'unk
 export function regressionRequiring(
   regression: Regression,
   names: readonly string[] | undefined,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): Regression {
   const { plan, origin } = regression;
   return {
     ...regression,
-    plan: requiring(plan, names, catalogue),
+    plan: requiring(plan, names, catalog),
     ...(origin && names && { origin: { ...origin, settings: { ...origin.settings, require: names } } }),
   };
 }

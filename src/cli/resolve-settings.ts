@@ -1,19 +1,19 @@
 import { randomInt } from 'node:crypto';
-import { isBuiltIn } from '../checkers/registry.js';
+import type { Preset } from '../api/target.js';
+import { findNamed } from '../base/named.js';
+import { shellWord } from '../base/shell-word.js';
+import { isBuiltIn } from '../check/pipeline/registry.js';
 import { formatJson } from '../history/format-json.js';
-import { type Catalogue, modulesOf } from '../run/catalogue.js';
+import { type Catalog, modulesOf } from '../run/catalog.js';
 import { clustersFor } from '../run/clusters-for.js';
 import { defaultFaultsWith } from '../run/possible-faults.js';
 import { SettingsError } from '../run/settings-error.js';
 import {
   defaultSettings,
   type RunSettings,
-  settings as definitions,
   type SettingName,
+  settings as definitions,
 } from '../run/settings.js';
-import type { Preset } from '../../targets/target.js';
-import { findNamed } from '../named.js';
-import { shellWord } from '../../reports/words/shell-word.js';
 import { configFileAt, NO_CONFIG } from './config-place.js';
 import { type ConfigOptions, wordFor } from './load-project.js';
 import { parseValue } from './parse-values.js';
@@ -24,31 +24,31 @@ import type { GivenSettings } from './settings-options.js';
  * before the final reads also on the given cluster, planted bugs and workload.
  */
 function usualSettings(
-  { target = defaultSettings.target, cluster, workload, bugs = [], places }: Partial<RunSettings>,
-  catalogue: Catalogue,
+  { target = defaultSettings.target, cluster, workload, bugs = [], regions }: Partial<RunSettings>,
+  catalog: Catalog,
 ): Omit<RunSettings, 'seed'> {
-  const known = catalogue.targets.find(({ name }) => name === target);
+  const known = catalog.targets.find(({ name }) => name === target);
   const planted = known?.bugs.find(
     ({ name, workload: needed }) => needed !== undefined && bugs.includes(name),
   );
   const usual = {
     cluster: known ? clustersFor(known)[0] : defaultSettings.cluster,
-    workload: planted?.workload ?? known?.usual?.workload ?? defaultSettings.workload,
+    workload: planted?.workload ?? known?.defaults?.workload ?? defaultSettings.workload,
   };
-  const { quietMs = defaultSettings.quietMs } =
-    catalogue.workloads.find(({ name }) => name === (workload ?? usual.workload)) ?? {};
+  const { quiescenceMs = defaultSettings.quiescenceMs } =
+    catalog.workloads.find(({ name }) => name === (workload ?? usual.workload)) ?? {};
   return {
     ...defaultSettings,
-    ...known?.usual,
+    ...known?.defaults,
     ...usual,
     target,
     nodes:
       known?.nodes?.names?.length ??
-      (places
-        ? Object.values(places).reduce((sum, count) => sum + count, 0)
-        : (known?.usual?.nodes ?? defaultSettings.nodes)),
-    faults: defaultFaultsWith({ target, cluster: cluster ?? usual.cluster, bugs, places }, catalogue),
-    quietMs,
+      (regions
+        ? Object.values(regions).reduce((sum, count) => sum + count, 0)
+        : (known?.defaults?.nodes ?? defaultSettings.nodes)),
+    faults: defaultFaultsWith({ target, cluster: cluster ?? usual.cluster, bugs, regions }, catalog),
+    quiescenceMs,
   };
 }
 
@@ -63,9 +63,9 @@ export const randomSeed = (): string => String(randomInt(1_000_000_000));
 export function resolveSettings(
   { load: _load, config: _config, preset: presetName, ...typed }: GivenSettings,
   { matrix: _matrix, knownFailures: _known, ...inFile }: ConfigOptions,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): RunSettings {
-  const preset = presetName === undefined ? undefined : presetNamed(presetName, typed.target, catalogue);
+  const preset = presetName === undefined ? undefined : presetNamed(presetName, typed.target, catalog);
   const given = over(withPreset(preset), typed);
   // A target on the command line replaces the one of the config file, whichever way each is named.
   const replaced = given.target ?? given.bin;
@@ -84,17 +84,17 @@ export function resolveSettings(
   const named: Partial<RunSettings> = withoutUndefined({ ...chosen, ...(programs && { target: PROGRAMS }) });
   return {
     seed: randomSeed(),
-    ...usualSettings(named, catalogue),
+    ...usualSettings(named, catalog),
     ...named,
     options: { ...config.options, ...programs, ...preset?.options, ...given.options },
-    knobs: { ...config.knobs, ...given.knobs },
+    workloadOptions: { ...config.workloadOptions, ...given.workloadOptions },
   };
 }
 
 /** Returns settings with others on top. The number of nodes and their places say the same, so one replaces the other. */
 function over<T extends object>(usual: T, given: GivenSettings): T & GivenSettings {
-  const isSized = (given.nodes ?? given.places) !== undefined;
-  return { ...usual, ...(isSized && { nodes: undefined, places: undefined }), ...given };
+  const isSized = (given.nodes ?? given.regions) !== undefined;
+  return { ...usual, ...(isSized && { nodes: undefined, regions: undefined }), ...given };
 }
 
 /** A preset with the name of its target. */
@@ -106,7 +106,7 @@ type TargetPreset = Preset & { readonly target: string };
  * @throws SettingsError if that target has none
  * @throws UnknownNameError that lists the presets there are
  */
-function presetNamed(name: string, target: string | undefined, { targets }: Catalogue): TargetPreset {
+function presetNamed(name: string, target: string | undefined, { targets }: Catalog): TargetPreset {
   const all = targets.flatMap(({ name: owner, presets = [] }) =>
     presets.map((preset) => ({ ...preset, target: owner })),
   );
@@ -129,7 +129,7 @@ function withPreset(preset: TargetPreset | undefined): GivenSettings {
 function withoutTarget({
   workload: _workload,
   options: _options,
-  knobs: _knobs,
+  workloadOptions: _knobs,
   bugs: _bugs,
   ...config
 }: ConfigOptions): ConfigOptions {
@@ -165,18 +165,18 @@ function withoutUndefined<T extends object>(given: T): { [K in keyof T]?: Exclud
  * Returns the command that starts a run with exactly these settings, whatever config file is in the working directory.
  * Settings that equal their default are left out.
  */
-export function commandLine(command: string, settings: RunSettings, catalogue: Catalogue): string {
-  const target = catalogue.target(settings.target);
-  const workload = catalogue.workload(settings.workload);
+export function commandLine(command: string, settings: RunSettings, catalog: Catalog): string {
+  const target = catalog.target(settings.target);
+  const workload = catalog.workload(settings.workload);
   const { bin, ...options } = settings.options;
   const isProgram = target.name === PROGRAMS && typeof bin === 'string';
-  const usual = usualSettings(settings, catalogue);
+  const usual = usualSettings(settings, catalog);
   // The default faults depend on the modules that are loaded.
-  const hasOwnFaults = catalogue.faults.some((fault) => catalogue.sources.has(fault));
+  const hasOwnFaults = catalog.faults.some((fault) => catalog.sources.has(fault));
   const named: Partial<RunSettings> = {
     ...settings,
-    target: wordFor(catalogue, target),
-    workload: settings.workload === usual.workload ? usual.workload : wordFor(catalogue, workload),
+    target: wordFor(catalog, target),
+    workload: settings.workload === usual.workload ? usual.workload : wordFor(catalog, workload),
     ...(isProgram && { options }),
   };
   const words = ['npx', 'splitbrain', command, ...(isProgram ? ['--bin', bin] : [])];
@@ -185,9 +185,9 @@ export function commandLine(command: string, settings: RunSettings, catalogue: C
     if (name === 'target' ? isProgram : isUsual && !(name === 'faults' && hasOwnFaults)) continue;
     words.push(...wordsFor(name, named[name]));
   }
-  const faults = settings.faults.map((kind) => catalogue.fault(kind));
-  const checkers = catalogue.checkers.filter(({ guarantee }) => !isBuiltIn(guarantee));
-  const modules = modulesOf(catalogue, [target, workload, ...faults, ...checkers]);
+  const faults = settings.faults.map((kind) => catalog.fault(kind));
+  const checkers = catalog.checkers.filter(({ guarantee }) => !isBuiltIn(guarantee));
+  const modules = modulesOf(catalog, [target, workload, ...faults, ...checkers]);
   const unnamed = modules.filter((module) => !words.includes(module));
   if (unnamed.length > 0) words.push('--load', unnamed.join(','));
   if (configFileAt() !== undefined) words.push('--config', NO_CONFIG);

@@ -1,9 +1,9 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import pc from 'picocolors';
+import { visibleText } from '../base/visible-text.js';
 import { interruption } from './interrupt.js';
-import { splitbrainProgram } from './program.js';
-import { visibleText } from '../../reports/words/visible-text.js';
 import { optimizeLater } from './optimize-later.js';
+import { splitbrainProgram } from './program.js';
 
 /** Prints the error that ended a command, and returns the exit code. The list of known errors is loaded only then. */
 export async function sayError(error: unknown): Promise<number> {

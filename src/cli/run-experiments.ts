@@ -1,14 +1,5 @@
 import pc from 'picocolors';
 import { experiments } from '../../experiments/registry.js';
-import type { Experiment } from '../experiment/experiment.js';
-import { PlanPool } from './plan-pool.js';
-import { ExperimentTableKeeper } from '../experiment/keep-table.js';
-import {
-  experimentOn,
-  type ExperimentSettings,
-  performExperiment,
-  possibleExperiments,
-} from '../experiment/perform-experiment.js';
 import {
   campaignSentence,
   experimentLines,
@@ -16,10 +7,19 @@ import {
   scriptLines,
   stageLine,
 } from '../../reports/experiment/terminal.js';
-import { shortPath } from '../../reports/words/short-path.js';
-import type { ExperimentOutcome } from '../store/experiment-outcomes.js';
+import type { Experiment } from '../api/experiment.js';
+import { shortPath } from '../base/short-path.js';
+import type { ExperimentOutcome } from '../run/store/experiment-outcomes.js';
+import { ExperimentTableKeeper } from '../search/experiment/keep-table.js';
+import {
+  experimentOn,
+  type ExperimentSettings,
+  performExperiment,
+  possibleExperiments,
+} from '../search/experiment/perform-experiment.js';
 import { exitCodeOf } from './exit-code.js';
 import { interruptible } from './interrupt.js';
+import { PlanPool } from './plan-pool.js';
 import { printing } from './printing.js';
 import { runStage } from './run-stage.js';
 import { StatusLine } from './status-line.js';

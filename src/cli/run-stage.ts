@@ -1,13 +1,13 @@
 import { statSync } from 'node:fs';
 import pc from 'picocolors';
-import { counted } from '../../reports/words/quantity.js';
-import { commandOn } from '../run/trust.js';
-import type { ClusterKind } from '../cluster/cluster.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue } from '../run/catalogue.js';
+import type { ClusterKind } from '../api/cluster.js';
+import type { Plan } from '../api/plan.js';
+import { counted } from '../base/quantity.js';
+import { builtIn, type Catalog } from '../run/catalog.js';
 import { runnablePlan } from '../run/draw-plan.js';
 import { executeRun } from '../run/execute-run.js';
 import { type RunEnvironment, RunFolder } from '../run/run-folder.js';
+import { commandOn } from '../run/trust.js';
 import { ProgressLine } from './progress-line.js';
 
 /** Runs a plan on a cluster, with progress on stderr, and records its history. */
@@ -16,16 +16,16 @@ export async function runStage(
   cluster: ClusterKind,
   store: string,
   signal: AbortSignal,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
 ): Promise<{ folder: RunFolder; environment: RunEnvironment }> {
   // A plan that cannot run leaves no folder.
-  runnablePlan(plan, cluster, catalogue);
+  runnablePlan(plan, cluster, catalog);
   const folder = RunFolder.create(store, plan, new Date());
-  const line = new ProgressLine(plan.timeLimitMs + plan.quietMs);
+  const line = new ProgressLine(plan.timeLimitMs + plan.quiescenceMs);
   try {
     const environment = await executeRun({
       plan,
-      catalogue,
+      catalog,
       cluster,
       folder,
       signal,
@@ -44,7 +44,7 @@ export async function runStage(
     line.clear();
     if (statSync(folder.historyFile, { throwIfNoEntry: false })?.size) {
       process.stderr.write(
-        `The run ended early; what was recorded is kept. Judge it with: ${commandOn('check', folder.path, plan, catalogue)}\n`,
+        `The run ended early; what was recorded is kept. Judge it with: ${commandOn('check', folder.path, plan, catalog)}\n`,
       );
     }
     throw error;

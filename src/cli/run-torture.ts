@@ -1,16 +1,16 @@
 import pc from 'picocolors';
-import { counted } from '../../reports/words/quantity.js';
-import { shortPath } from '../../reports/words/short-path.js';
-import { showName, showText } from '../../reports/words/show-value.js';
-import { visibleText } from '../../reports/words/visible-text.js';
-import type { Campaign, Shard } from '../campaign/campaign.js';
-import { CampaignSession, type SessionOptions } from '../campaign/campaign-session.js';
-import type { FailureTally } from '../campaign/tally.js';
+import { counted } from '../base/quantity.js';
+import { shortPath } from '../base/short-path.js';
+import { visibleText } from '../base/visible-text.js';
+import { showName, showText } from '../history/show-value.js';
+import { CampaignSession, type SessionOptions } from '../search/campaign/campaign-session.js';
+import type { Campaign, Shard } from '../search/campaign/campaign.js';
+import { isThreadEnd } from '../search/campaign/seed-pool.js';
+import type { FailureTally } from '../search/campaign/tally.js';
 import { CampaignStatus } from './campaign-status.js';
 import { ExitCode, exitCodeOf } from './exit-code.js';
 import { cutShort } from './interrupt.js';
 import { printConclusion } from './print-conclusion.js';
-import { isThreadEnd } from '../campaign/seed-pool.js';
 
 /** Runs a campaign, or continues one that was interrupted. Prints failures as they occur, and a summary at the end. */
 export async function runTorture(asked: Campaign, shard: Shard, options: SessionOptions): Promise<void> {

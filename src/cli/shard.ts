@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import type { Shard } from '../campaign/campaign.js';
 import { SettingsError } from '../run/settings-error.js';
+import type { Shard } from '../search/campaign/campaign.js';
 
 /** Parses `3/16`, the third of sixteen shards. */
 export function parseShard(text: string): Shard {

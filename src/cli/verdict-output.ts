@@ -1,9 +1,9 @@
 import { Option } from '@commander-js/extra-typings';
-import { formatJson } from '../history/format-json.js';
 import type { RunRecord } from '../../reports/run/record.js';
-import { shellWord } from '../../reports/words/shell-word.js';
 import { renderVerdict } from '../../reports/run/terminal.js';
 import { summarizeVerdict } from '../../reports/run/terminal/summary.js';
+import { shellWord } from '../base/shell-word.js';
+import { formatJson } from '../history/format-json.js';
 import { printing } from './printing.js';
 
 /** Amount of what a command prints of a verdict; by default a summary of about ten lines. */

@@ -1,11 +1,11 @@
-import { distanceBetween, type Places } from '../plan/places.js';
-import type { Cluster } from './cluster.js';
+import type { Cluster } from '../api/cluster.js';
+import { distanceBetween, type Regions } from '../api/regions.js';
 
 /**
  * Puts the nodes and clients of a cluster on this machine as far apart as their places are: all messages between them take
  * longer. Between nodes that needs a cluster that can delay messages (`FaultPort.stretch`).
  */
-export function atDistance(cluster: Cluster, places: Places): Cluster {
+export function atDistance(cluster: Cluster, regions: Regions): Cluster {
   const { nodes, faults } = cluster;
   return {
     ...cluster,
@@ -13,13 +13,13 @@ export function atDistance(cluster: Cluster, places: Places): Cluster {
       await cluster.start(signal);
       for (const from of nodes) {
         for (const to of nodes) {
-          const distanceMs = distanceBetween(places, from, to);
-          if (distanceMs > 0) await faults.stretch?.([from, to], distanceMs);
+          const distanceMs = distanceBetween(regions, from, to);
+          if (distanceMs > 0) await faults.addLatency?.([from, to], distanceMs);
         }
       }
     },
     request(client, node, body, timeoutMs, done) {
-      const distanceMs = distanceBetween(places, client, node);
+      const distanceMs = distanceBetween(regions, client, node);
       if (distanceMs === 0) {
         cluster.request(client, node, body, timeoutMs, done);
         return;

@@ -1,5 +1,5 @@
-import { TimerQueue } from '../replica/timer-queue.js';
-import type { RunOptions } from './cluster.js';
+import type { RunOptions } from '../api/cluster.js';
+import { TimerQueue } from './replica/timer-queue.js';
 
 /** Milliseconds between two calls of `onSlice`. */
 const SLICE_MS = 100;

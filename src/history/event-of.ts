@@ -2,7 +2,7 @@ import { readConsumerEvents } from './consumer-events.js';
 import { type EventType, type HistoryEvent, NEMESIS, type OperationError, type Value } from './event.js';
 import { formatJson } from './format-json.js';
 import { HistoryError } from './history-error.js';
-import { isTooDeep, MOST_LEVELS, TOO_DEEP } from './nesting.js';
+import { isTooDeep, MAX_LEVELS, TOO_DEEP } from './nesting.js';
 
 const types: ReadonlySet<string> = new Set<EventType>(['invoke', 'ok', 'fail', 'info']);
 
@@ -17,7 +17,7 @@ function errorOf(line: number, error: unknown): OperationError {
 /** Returns a shortened value for an error message. */
 export function show(value: unknown): string {
   if (isTooDeep(value)) {
-    return `${Array.isArray(value) ? 'a list' : 'an object'} of more than ${MOST_LEVELS} levels`;
+    return `${Array.isArray(value) ? 'a list' : 'an object'} of more than ${MAX_LEVELS} levels`;
   }
   const text =
     value === undefined ? 'missing' : formatJson(typeof value === 'string' ? value.slice(0, 60) : value);

@@ -61,7 +61,7 @@ export interface ConsumerEvents {
 }
 
 /** Place of an event in the file that it was read from. */
-export interface SourcePlace {
+export interface SourcePosition {
   /** Number of the event's first line, from 1. */
   readonly line: number;
   /** The event's own `index` in the file, if it has one. */
@@ -110,5 +110,5 @@ export interface HistoryEvent {
    * Place in the file that the event was read from. Absent if the event of index 0 is on line 1 and so on, as in
    * splitbrain's own histories: see `placeOf`.
    */
-  readonly source?: SourcePlace;
+  readonly source?: SourcePosition;
 }

@@ -1,5 +1,5 @@
-import type { SourcePlace } from './event.js';
-import { describePlace } from './source-place.js';
+import type { SourcePosition } from './event.js';
+import { describePosition } from './source-place.js';
 
 /** Thrown when events do not form a history; the message says where and why. */
 export class HistoryError extends Error {
@@ -8,9 +8,9 @@ export class HistoryError extends Error {
   readonly line: number;
 
   /** @param place place of the offending event, or the number of its line */
-  constructor(place: SourcePlace | number, text: string) {
+  constructor(place: SourcePosition | number, text: string) {
     const where = typeof place === 'number' ? { line: place } : place;
-    super(`${describePlace(where).replace(/^l/, 'L')}: ${text}`);
+    super(`${describePosition(where).replace(/^l/, 'L')}: ${text}`);
     this.line = where.line;
   }
 }

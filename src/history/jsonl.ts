@@ -140,7 +140,7 @@ async function* linesOf(path: string): AsyncGenerator<Lines> {
 }
 
 /** Number of lines in another form than ours after which the rest of a batch is taken for such lines, too. */
-const MOST_OTHERS = 100;
+const MAX_OTHERS = 100;
 
 /**
  * Reads the events of the scanner's lines, and returns the number of lines in the file so far. Empty lines are skipped.
@@ -154,7 +154,7 @@ function readLines(scanner: LineScanner, before: number, found: (event: HistoryE
       found(event);
       continue;
     }
-    const text = ++others > MOST_OTHERS ? scanner.rest() : scanner.line();
+    const text = ++others > MAX_OTHERS ? scanner.rest() : scanner.line();
     for (const one of parseLines(text, line)) found(one);
     line += countLines(text) - 1;
   }
@@ -192,7 +192,7 @@ function asArray(lines: string): readonly unknown[] | undefined {
 
 function countLines(text: string): number {
   let count = 1;
-  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
+  for (let index = text.indexOf('\n'); index >= 0; index = text.indexOf('\n', index + 1)) count++;
   return count;
 }
 

@@ -1,6 +1,6 @@
 import type { EventType, HistoryEvent, Value } from './event.js';
 import { interned } from './interned.js';
-import { MOST_LEVELS } from './nesting.js';
+import { MAX_LEVELS } from './nesting.js';
 
 const LINE_BREAK = 10;
 const QUOTE = 34;
@@ -48,7 +48,7 @@ const types = (['invoke', 'ok', 'fail', 'info'] as const).map((type) => ({
 }));
 
 /** Maximum number of digits that a double holds exactly, whatever they are. */
-const MOST_DIGITS = 15;
+const MAX_DIGITS = 15;
 
 /** Number of names that are kept, a power of two. */
 const KEPT_NAMES = 2 ** 14;
@@ -146,28 +146,28 @@ export class LineScanner {
     const bytes = this.#bytes;
     const isNegative = bytes[this.#at] === MINUS;
     const start = isNegative ? this.#at + 1 : this.#at;
-    let at = start;
+    let index = start;
     let number = 0;
-    for (let code = bytes[at] as number; code >= ZERO && code <= NINE; code = bytes[++at] as number)
+    for (let code = bytes[index] as number; code >= ZERO && code <= NINE; code = bytes[++index] as number)
       number = number * 10 + (code - ZERO);
-    const digits = at - start;
-    const isUsual = digits > 0 && digits <= MOST_DIGITS && (digits === 1 || bytes[start] !== ZERO);
+    const digits = index - start;
+    const isUsual = digits > 0 && digits <= MAX_DIGITS && (digits === 1 || bytes[start] !== ZERO);
     // JSON writes no -0.
     if (!isUsual || (isNegative && number === 0)) return undefined;
-    this.#at = at;
+    this.#at = index;
     return isNegative ? -number : number;
   }
 
   /** Reads a text up to its closing quotation mark, and returns its hash; undefined if it has other characters than plain ones. */
   #skipText(): number | undefined {
     const bytes = this.#bytes;
-    let at = this.#at;
+    let index = this.#at;
     let hash = 0;
-    for (let code = bytes[at] as number; code !== QUOTE; code = bytes[++at] as number) {
+    for (let code = bytes[index] as number; code !== QUOTE; code = bytes[++index] as number) {
       if (code < 32 || code > 126 || code === BACKSLASH) return undefined;
       hash = (hash * 31 + code) & (KEPT_NAMES - 1);
     }
-    this.#at = at + 1;
+    this.#at = index + 1;
     return hash;
   }
 
@@ -184,8 +184,7 @@ export class LineScanner {
   }
 
   #is(text: string, start: number): boolean {
-    for (let at = 0; at < text.length; at++)
-      if (text.charCodeAt(at) !== this.#bytes[start + at]) return false;
+    for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) !== this.#bytes[start + i]) return false;
     return true;
   }
 
@@ -226,7 +225,7 @@ export class LineScanner {
       if (code === OPEN_LIST || code === OPEN_MAP) levels++;
       else if (code === CLOSE_LIST || code === CLOSE_MAP) levels--;
       digits = code >= ZERO && code <= NINE ? digits + 1 : 0;
-      if (levels > MOST_LEVELS || digits > MOST_DIGITS || inFractions.has(code)) return undefined;
+      if (levels > MAX_LEVELS || digits > MAX_DIGITS || inFractions.has(code)) return undefined;
     } while (levels > 0);
     try {
       const value = JSON.parse(bytes.toString('latin1', this.#at, at)) as Value;

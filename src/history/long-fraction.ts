@@ -1,4 +1,4 @@
-import { numberOf } from './import/number-of.js';
+import { numberOf } from './formats/number-of.js';
 
 const LOOKS_LIKE_DIGITS = /^-?\d[\d.e-]{4,}$/;
 

@@ -1,4 +1,4 @@
-import type { ConsumerEvents, OperationError, SourcePlace, Value } from './event.js';
+import type { ConsumerEvents, OperationError, SourcePosition, Value } from './event.js';
 
 /** An operation: its invocation and its completion, joined. */
 export interface Operation {
@@ -37,9 +37,9 @@ export interface Operation {
   readonly final?: true;
   readonly consumer?: ConsumerEvents;
   /** Place of the invocation in a file of another tool; `placeOf` returns it for every operation. */
-  readonly source?: SourcePlace;
+  readonly source?: SourcePosition;
   /** Place of the completion in a file of another tool. */
-  readonly completedSource?: SourcePlace;
+  readonly completedSource?: SourcePosition;
 }
 
 /** A fault that the nemesis injected, and later healed. */

@@ -1,3 +1,4 @@
+import { eventOf } from './event-of.js';
 import {
   type HistoryEvent,
   LOG_SCAN,
@@ -6,11 +7,10 @@ import {
   RECOVERY_PROBE,
   type Value,
 } from './event.js';
-import { eventOf } from './event-of.js';
+import { faultsOfNemesis } from './formats/nemesis/faults.js';
 import { HistoryError, TimeOrderError } from './history-error.js';
-import { faultsOfNemesis } from './import/nemesis/faults.js';
 import type { FailedFault, History, LogMatch, LogScan, Operation, RecoveryProbe } from './operation.js';
-import { describePlace, placeOf } from './source-place.js';
+import { describePosition, placeOf } from './source-place.js';
 import { isLogTransaction } from './steps.js';
 
 interface OpenWindow {
@@ -114,7 +114,7 @@ export class HistoryBuilder {
     if (busy && busy !== RETIRED) {
       throw new HistoryError(
         placeOf(event),
-        `process ${process} invokes ${event.f} while its ${busy.f} of ${describePlace(placeOf(busy))} is still under way; a process does one thing at a time.`,
+        `process ${process} invokes ${event.f} while its ${busy.f} of ${describePosition(placeOf(busy))} is still under way; a process does one thing at a time.`,
       );
     }
     if (busy === RETIRED) {
@@ -159,7 +159,7 @@ export class HistoryBuilder {
       const name = (f: string, key: string | undefined): string => (key === undefined ? f : `${f} of ${key}`);
       throw new HistoryError(
         placeOf(event),
-        `process ${process} ends a ${name(event.f, event.key)}, but what it had invoked is a ${name(operation.f, operation.key)} (${describePlace(placeOf(operation))}).`,
+        `process ${process} ends a ${name(event.f, event.key)}, but what it had invoked is a ${name(operation.f, operation.key)} (${describePosition(placeOf(operation))}).`,
       );
     }
     this.#open.set(process, undefined);

@@ -1,5 +1,5 @@
-import { NotationReader } from './import/notation.js';
-import { isTooDeep, MOST_LEVELS, TOO_DEEP } from './nesting.js';
+import { NotationReader } from './formats/notation.js';
+import { isTooDeep, MAX_LEVELS, TOO_DEEP } from './nesting.js';
 
 /** Minimum number of digits that a double may round. */
 const LONG = 16;
@@ -14,7 +14,7 @@ const NINE = 57;
 export function parseJson(text: string): unknown {
   const value: unknown = JSON.parse(text);
   // The value of an event is one level down.
-  if (isTooDeep(value, MOST_LEVELS + 1)) throw new RangeError(TOO_DEEP);
+  if (isTooDeep(value, MAX_LEVELS + 1)) throw new RangeError(TOO_DEEP);
   return hasLongFraction(text) || hasLargeNumber(value) ? new NotationReader(text, 'json').read() : value;
 }
 
@@ -39,7 +39,7 @@ const isOfNumber = (code: number): boolean => (code >= ZERO && code <= NINE) || 
 /** Returns whether digits contain a point or are followed by an exponent. */
 function isFraction(text: string, from: number, end: number): boolean {
   if (/[eE]/.test(text.charAt(end))) return true;
-  for (let at = from; at < end; at++) if (text.charCodeAt(at) === POINT) return true;
+  for (let i = from; i < end; i++) if (text.charCodeAt(i) === POINT) return true;
   return false;
 }
 
@@ -47,7 +47,7 @@ function isFraction(text: string, from: number, end: number): boolean {
  * Returns whether parsed JSON holds a number that a double may not count exactly (a few digits can write one, as in
  * 1e18), or is nested too deep to tell.
  */
-export function hasLargeNumber(value: unknown, levels = MOST_LEVELS): boolean {
+export function hasLargeNumber(value: unknown, levels = MAX_LEVELS): boolean {
   if (typeof value === 'number') return value > Number.MAX_SAFE_INTEGER || value < Number.MIN_SAFE_INTEGER;
   if (typeof value !== 'object' || value === null) return false;
   if (levels < 0) return true;

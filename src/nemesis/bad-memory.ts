@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Fault } from './fault.js';
-import { showName } from '../../reports/words/show-value.js';
+import type { Fault } from '../api/fault.js';
+import { showName } from '../history/show-value.js';
 
 type BadMemoryFields = { readonly node: string };
 
@@ -14,14 +14,14 @@ export const badMemory: Fault<BadMemoryFields> = {
     guarantees: 'all',
     because: 'a replica may show and pass on what it never wrote',
   },
-  order: 'damage',
+  adminCommand: 'damage',
   fields: z.object({ node: z.string() }),
   draw: (nodes) => fc.record({ node: fc.constantFrom(...nodes) }),
   describe({ node }) {
     return typeof node === 'string' ? `bit flipped in the memory of ${showName(node)}` : undefined;
   },
   inject(port, { node }) {
-    port.order(node, { type: 'damage' });
+    port.adminCommand(node, { type: 'damage' });
     return () => {};
   },
 };

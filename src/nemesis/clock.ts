@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { ClockSetting, FaultPort } from '../cluster/cluster.js';
+import type { ClockSetting, FaultPort } from '../api/cluster.js';
+import { nodesOf } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
+import { formatDuration } from '../base/quantity.js';
+import { showName } from '../history/show-value.js';
 import { someNodes } from './some-nodes.js';
-import type { Fault } from './fault.js';
-import { nodesOf } from '../../reports/words/fault-fields.js';
-import { formatDuration } from '../../reports/words/quantity.js';
-import { showName } from '../../reports/words/show-value.js';
 
 /** Maximum number of clocks that are listed. */
 const SHOWN_CLOCKS = 8;

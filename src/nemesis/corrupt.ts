@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Link } from '../cluster/cluster.js';
-import type { Fault } from './fault.js';
+import type { Link } from '../api/cluster.js';
+import { linksOf, listLinks, percentOf } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
 import { impair } from './impair.js';
 import { linkList, someLinks } from './some-links.js';
-import { linksOf, listLinks, percentOf } from '../../reports/words/fault-fields.js';
 
 type CorruptFields = {
   readonly links: readonly Link[];

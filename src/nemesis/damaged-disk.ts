@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Ability } from '../cluster/abilities.js';
-import type { FaultPort } from '../cluster/cluster.js';
-import type { Fault, MayBreak } from './fault.js';
+import type { Capability } from '../api/capabilities.js';
+import type { FaultPort } from '../api/cluster.js';
+import { describeNodes } from '../api/fault-fields.js';
+import type { Fault, MayBreak } from '../api/fault.js';
 import { afterwards, disksOf, machinesOf, nodeList } from './machines.js';
 import { someNodes } from './some-nodes.js';
-import { describeNodes } from '../../reports/words/fault-fields.js';
 
 type DiskFields = { readonly nodes: readonly string[] };
 
@@ -15,7 +15,7 @@ function damagedDisk(
   summary: string,
   mayBreak: MayBreak,
   words: string,
-  needs: Ability,
+  needs: Capability,
   damage: (port: FaultPort, nodes: readonly string[]) => void | Promise<void>,
 ): Fault<DiskFields> {
   return {

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { DiskFailure } from '../cluster/cluster.js';
-import type { Fault } from './fault.js';
-import type { Ability } from '../cluster/abilities.js';
+import type { Capability } from '../api/capabilities.js';
+import type { DiskFailure } from '../api/cluster.js';
+import { describeNodes } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
 import { afterwards, nodeList } from './machines.js';
 import { someNodes } from './some-nodes.js';
-import { describeNodes } from '../../reports/words/fault-fields.js';
 
 type DiskFields = { readonly nodes: readonly string[] };
 
@@ -17,7 +17,7 @@ function failingDisk(
   kind: string,
   how: DiskFailure,
   summary: string,
-  needs: Ability,
+  needs: Capability,
   words: string,
 ): Fault<DiskFields> {
   return {
@@ -29,7 +29,7 @@ function failingDisk(
     describe: describeNodes(words),
     inject(port, { nodes }) {
       const failing = port.failDisk(nodes, how);
-      const heal = () => port.mendDisk(nodes);
+      const heal = () => port.healDisk(nodes);
       return failing ? failing.then(() => heal) : heal;
     },
   };
@@ -51,7 +51,7 @@ export const lyingDisk: Fault<DiskFields> = {
   inject(port, { nodes }) {
     const failing = port.failDisk(nodes, 'lying');
     const heal = () =>
-      afterwards(port.losePower?.(nodes), () => afterwards(port.mendDisk(nodes), () => port.restart(nodes)));
+      afterwards(port.losePower?.(nodes), () => afterwards(port.healDisk(nodes), () => port.restart(nodes)));
     return failing ? failing.then(() => heal) : heal;
   },
 };

@@ -1,5 +1,5 @@
-import type { FaultPort, Link, LinkImpairment } from '../cluster/cluster.js';
-import type { Heal } from './fault.js';
+import type { FaultPort, Link, LinkImpairment } from '../api/cluster.js';
+import type { Heal } from '../api/fault.js';
 
 /** Changes links with `impairment`, and returns a function that resets them to `sound`. */
 export function impair(

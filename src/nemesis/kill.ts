@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { UnsyncedFate } from '../cluster/cluster.js';
+import type { UnsyncedFate } from '../api/cluster.js';
+import { nodesOf } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
+import { showText } from '../history/show-value.js';
 import { someNodes } from './some-nodes.js';
-import type { Fault } from './fault.js';
-import { nodesOf } from '../../reports/words/fault-fields.js';
-import { showText } from '../../reports/words/show-value.js';
 
 const fates = ['kept', 'lost', 'torn'] as const satisfies readonly UnsyncedFate[];
 

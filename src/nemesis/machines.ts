@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { DiskPort, FaultPort, MachinePort } from '../cluster/cluster.js';
+import type { DiskPort, FaultPort, MachinePort } from '../api/cluster.js';
 
 /**
  * Returns the port to simulated machines.

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { OperatorPort } from '../cluster/cluster.js';
-import { ErrorCode, isError } from '../replica/message.js';
-import type { Fault } from './fault.js';
+import type { AdminPort } from '../api/cluster.js';
+import { describeNodes } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
+import { ErrorCode, isError } from '../api/message.js';
 import { nodeList } from './machines.js';
-import { describeNodes } from '../../reports/words/fault-fields.js';
 
 type MembersFields = {
   /** All nodes that are to be members from now on. */
@@ -30,7 +30,7 @@ export const members: Fault<MembersFields> = {
   kind: 'members',
   summary: 'an operator adds and removes nodes while they run; in the end all are members',
   needs: [],
-  order: 'members',
+  adminCommand: 'members',
   mayBreak: {
     guarantees: ['liveness'],
     because: 'a quorum of all nodes need not be one of those that are members',
@@ -66,7 +66,7 @@ export const members: Fault<MembersFields> = {
  * Sends the new list of members to every node until one answers that it is done, or that it never will be. Returns a
  * function that stops this.
  */
-function demand(port: OperatorPort, nodes: readonly string[], done: () => void): () => void {
+function demand(port: AdminPort, nodes: readonly string[], done: () => void): () => void {
   const order = { type: 'members', nodes, number: port.number() };
   let hasEnded = false;
   let callOff = (): void => {};
@@ -77,7 +77,7 @@ function demand(port: OperatorPort, nodes: readonly string[], done: () => void):
   const attempt = (): void => {
     callOff = port.after(AGAIN_MS, attempt);
     for (const node of port.nodes) {
-      port.order(node, order, (result) => {
+      port.adminCommand(node, order, (result) => {
         if (hasEnded || result.kind !== 'reply') return;
         const { body } = result;
         if (isError(body) && !final.has(body.code)) return;

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import { CLIENTS, type Link } from '../cluster/cluster.js';
-import type { Fault } from './fault.js';
+import { CLIENTS, type Link } from '../api/cluster.js';
+import { nodesOf } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
+import { showText } from '../history/show-value.js';
 import { nodeList } from './machines.js';
-import { nodesOf } from '../../reports/words/fault-fields.js';
-import { showText } from '../../reports/words/show-value.js';
 
 const ways = ['isolated', 'down', 'paused'] as const;
 
@@ -15,7 +15,7 @@ type MinorityFields = {
 };
 
 /** Time that a quorum may need to recover after all other nodes were broken. */
-export { RECOVERY_MS } from '../checkers/liveness.js';
+export { RECOVERY_MS } from '../check/system/liveness.js';
 
 /** Maximum time for which the other nodes stay broken: enough for the quorum to recover, and then to answer. */
 const MINORITY_MS = 4_500;
@@ -47,14 +47,14 @@ export const minority: Fault<MinorityFields> = {
   inject(port, { nodes, how }) {
     const heal = (): void | Promise<void> => {
       if (how === 'down') return port.restart(nodes);
-      return how === 'paused' ? port.resume(nodes) : port.mend(linksOf(nodes, port.nodes));
+      return how === 'paused' ? port.resume(nodes) : port.heal(linksOf(nodes, port.nodes));
     };
     const broken =
       how === 'down'
         ? port.kill(nodes, 'kept')
         : how === 'paused'
           ? port.pause(nodes)
-          : port.cut(linksOf(nodes, port.nodes));
+          : port.partition(linksOf(nodes, port.nodes));
     return broken ? broken.then(() => heal) : heal;
   },
 };

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Link } from '../cluster/cluster.js';
-import type { Fault } from './fault.js';
+import type { Link } from '../api/cluster.js';
+import { nodesOf } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
 import { nodeList } from './machines.js';
-import { nodesOf } from '../../reports/words/fault-fields.js';
 
 const ways = ['cut-off', 'down'] as const;
 
@@ -21,11 +21,11 @@ export const outage: Fault<OutageFields> = {
   kind: 'outage',
   summary: 'all nodes of a place are down, or cut off from other places (needs --places)',
   needs: ['cut', 'kill'],
-  needsPlaces: true,
+  needsRegions: true,
   fields: z.object({ nodes: nodeList.min(1), how: z.enum(ways) }),
-  draw: (nodes, _quorum, places = []) =>
+  draw: (nodes, _quorum, regions = []) =>
     fc.record({
-      nodes: fc.constantFrom(...(places.length > 0 ? places : [nodes])),
+      nodes: fc.constantFrom(...(regions.length > 0 ? regions : [nodes])),
       how: fc.constantFrom(...ways),
     }),
   describe({ nodes, how }) {
@@ -45,8 +45,8 @@ export const outage: Fault<OutageFields> = {
         [other, node],
       ]),
     );
-    const cut = port.cut(links);
-    const heal = () => port.mend(links);
+    const cut = port.partition(links);
+    const heal = () => port.heal(links);
     return cut ? cut.then(() => heal) : heal;
   },
 };

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import { CLIENTS, type Link } from '../cluster/cluster.js';
-import type { Fault } from './fault.js';
+import { CLIENTS, type Link } from '../api/cluster.js';
+import { describeLinks, linksOf } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
+import { showText } from '../history/show-value.js';
 import { linkList, pairsOf, someOf } from './some-links.js';
 import { someNodes } from './some-nodes.js';
-import { describeLinks, linksOf } from '../../reports/words/fault-fields.js';
-import { showText } from '../../reports/words/show-value.js';
 
 const shapes = [
   'halves',
@@ -40,8 +40,10 @@ function majoritiesRing(ring: readonly string[]): Link[] {
   const n = ring.length;
   const majority = Math.floor(n / 2) + 1;
   const behind = Math.floor((majority - 1) / 2);
-  return ring.flatMap((listener, at) => {
-    const heard = new Set(Array.from({ length: majority }, (_, step) => ring[(at - behind + step + n) % n]));
+  return ring.flatMap((listener, index) => {
+    const heard = new Set(
+      Array.from({ length: majority }, (_, step) => ring[(index - behind + step + n) % n]),
+    );
     return one(
       ring.filter((node) => !heard.has(node)),
       [listener],
@@ -126,8 +128,8 @@ export const partition: Fault<PartitionFields> = {
     return cut.length === 0 ? `${name}: no link cut` : `${name}: ${describeLinks(cut)}`;
   },
   inject(port, { links }) {
-    const cut = port.cut(links);
-    const heal = () => port.mend(links);
+    const cut = port.partition(links);
+    const heal = () => port.heal(links);
     return cut ? cut.then(() => heal) : heal;
   },
 };

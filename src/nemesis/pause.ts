@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { z } from 'zod';
+import { describeNodes } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
 import { someNodes } from './some-nodes.js';
-import type { Fault } from './fault.js';
-import { describeNodes } from '../../reports/words/fault-fields.js';
 
 type PauseFields = { readonly nodes: readonly string[] };
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import { describeNodes } from '../../reports/words/fault-fields.js';
-import type { Fault } from './fault.js';
+import { describeNodes } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
 import { someNodes } from './some-nodes.js';
 
 type PowerLossFields = { readonly nodes: readonly string[] };

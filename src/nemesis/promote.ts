@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Fault } from './fault.js';
-import { showName } from '../../reports/words/show-value.js';
+import type { Fault } from '../api/fault.js';
+import { showName } from '../history/show-value.js';
 
 type PromoteFields = { readonly node: string };
 
@@ -13,7 +13,7 @@ export const promote: Fault<PromoteFields> = {
   kind: 'promote',
   summary: 'an operator makes a node the leader, whether there is one or not',
   needs: [],
-  order: 'promote',
+  adminCommand: 'promote',
   fields: z.object({ node: z.string() }),
   draw: (nodes) => fc.record({ node: fc.constantFrom(...nodes) }),
   describe({ node }) {
@@ -25,7 +25,7 @@ export const promote: Fault<PromoteFields> = {
         whenEnded: (done, failed) => void follow().then(done, failed),
       }));
     }
-    port.order(node, { type: 'promote' });
+    port.adminCommand(node, { type: 'promote' });
     return () => {};
   },
 };

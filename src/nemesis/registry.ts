@@ -1,11 +1,11 @@
-import { findNamed } from '../named.js';
+import type { Fault, KnownFaults } from '../api/fault.js';
+import { findNamed } from '../base/named.js';
 import { badMemory } from './bad-memory.js';
-import { clog } from './clog.js';
 import { clock } from './clock.js';
+import { clog } from './clog.js';
 import { corrupt } from './corrupt.js';
 import { bitFlip, wipe } from './damaged-disk.js';
 import { diskError, diskFull, lyingDisk } from './failing-disk.js';
-import type { Fault, KnownFaults } from './fault.js';
 import { kill } from './kill.js';
 import { loss } from './loss.js';
 import { members } from './members.js';

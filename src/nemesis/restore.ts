@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Fault } from './fault.js';
+import { describeNodes } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
 import { afterwards, disksOf, nodeList } from './machines.js';
 import { someNodes } from './some-nodes.js';
-import { describeNodes } from '../../reports/words/fault-fields.js';
 
 type RestoreFields = { readonly nodes: readonly string[] };
 
@@ -26,7 +26,7 @@ export const restore: Fault<RestoreFields> = {
       disksOf(port).copy(nodes),
       () => () =>
         afterwards(port.kill(nodes, 'kept'), () =>
-          afterwards(disksOf(port).putBack(nodes), () => port.restart(nodes)),
+          afterwards(disksOf(port).restore(nodes), () => port.restart(nodes)),
         ),
     ),
 };

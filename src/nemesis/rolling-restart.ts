@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { OperatorPort } from '../cluster/cluster.js';
-import type { Fault, Heal } from './fault.js';
+import type { AdminPort } from '../api/cluster.js';
+import { nodesOf } from '../api/fault-fields.js';
+import type { Fault, Heal } from '../api/fault.js';
 import { afterwards, nodeList } from './machines.js';
-import { nodesOf } from '../../reports/words/fault-fields.js';
 
 const LEAST_PAUSE_MS = 10;
 
@@ -45,10 +45,10 @@ export const rollingRestart: Fault<RollingRestartFields> = {
 };
 
 /** End of the last rolling restart of each cluster. The next one must not take a second node away meanwhile. */
-const ends = new WeakMap<OperatorPort, Promise<void>>();
+const ends = new WeakMap<AdminPort, Promise<void>>();
 
 /** Restarts nodes one after the other until the returned function is called. */
-function restartInTurn(port: OperatorPort, { nodes, downMs, pauseMs }: RollingRestartFields): Heal {
+function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingRestartFields): Heal {
   let isOver = false;
   /** Node that is down, and the step that is under way with it. */
   let down: string | undefined;

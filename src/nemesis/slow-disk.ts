@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Fault } from './fault.js';
+import { nodesOf } from '../api/fault-fields.js';
+import type { Fault } from '../api/fault.js';
+import { formatDuration } from '../base/quantity.js';
 import { nodeList } from './machines.js';
 import { someNodes } from './some-nodes.js';
-import { nodesOf } from '../../reports/words/fault-fields.js';
-import { formatDuration } from '../../reports/words/quantity.js';
 
 type SlowDiskFields = {
   readonly nodes: readonly string[];

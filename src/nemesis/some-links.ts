@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Link } from '../cluster/cluster.js';
+import type { Link } from '../api/cluster.js';
 import { someNodes } from './some-nodes.js';
 
 /** Returns all directed links between different nodes. */
@@ -10,8 +10,8 @@ function allLinks(nodes: readonly string[]): Link[] {
 
 /** Returns both directions of the link between each pair of nodes. */
 export function pairsOf(nodes: readonly string[]): (readonly [Link, Link])[] {
-  return nodes.flatMap((a, at) =>
-    nodes.slice(at + 1).map((b): readonly [Link, Link] => [
+  return nodes.flatMap((a, index) =>
+    nodes.slice(index + 1).map((b): readonly [Link, Link] => [
       [a, b],
       [b, a],
     ]),

@@ -1,20 +1,20 @@
 import fc, { type Arbitrary } from 'fast-check';
-import { requirementsIn } from '../checkers/requirements.js';
-import type { Value } from '../history/event.js';
-import type { Fault, KnownFaults } from '../nemesis/fault.js';
-import { builtInFaults } from '../nemesis/registry.js';
+import type { Fault, KnownFaults } from '../api/fault.js';
 import {
   type ClockPlan,
   type DiskPlan,
   latencyPolicies,
   type NetworkPlan,
   type Plan,
-  type PlanSettings,
   type PlannedClient,
   type PlannedFault,
   type PlannedOperation,
-} from './plan.js';
-import { nodesByPlace } from './places.js';
+  type PlanSettings,
+} from '../api/plan.js';
+import { nodesByPlace } from '../api/regions.js';
+import { requirementsIn } from '../api/requirements.js';
+import type { Value } from '../history/event.js';
+import { builtInFaults } from '../nemesis/registry.js';
 import { stream } from './stream.js';
 
 /** An operation as a workload draws it; the plan adds its time. */
@@ -106,8 +106,8 @@ function drawClient(request: PlanRequest, client: number): PlannedClient {
 }
 
 /** Returns the nodes of each place; undefined if they have none. */
-const placed = ({ places }: PlanRequest): readonly (readonly string[])[] | undefined =>
-  places && nodesByPlace(places);
+const placed = ({ regions }: PlanRequest): readonly (readonly string[])[] | undefined =>
+  regions && nodesByPlace(regions);
 
 /** Draws a fault that strikes once, when the clients have finished; none where the target needs all of its nodes. */
 function drawLastFault(request: PlanRequest, kind: string, durationMs: number): PlannedFault[] {
@@ -129,12 +129,12 @@ const lastMade = new WeakMap<
 function fieldsOf(
   fault: Fault,
   nodes: readonly string[],
-  places: ReturnType<typeof placed>,
+  regions: ReturnType<typeof placed>,
 ): ReturnType<Fault['draw']> {
-  const where = JSON.stringify([nodes, places]);
+  const where = JSON.stringify([nodes, regions]);
   let made = lastMade.get(fault);
   if (made?.where !== where)
-    lastMade.set(fault, (made = { where, fields: fault.draw(nodes, undefined, places) }));
+    lastMade.set(fault, (made = { where, fields: fault.draw(nodes, undefined, regions) }));
   return made.fields;
 }
 
@@ -195,7 +195,7 @@ function clockPlan(underTest: boolean): Arbitrary<ClockPlan> {
 
 /** Decides everything random about a run. The same request always gives the same plan. */
 export function generatePlan(request: PlanRequest): Plan {
-  const { seed, nodes, rate, concurrency, faultIntervalMs, faultDurationMs, knobs } = request;
+  const { seed, nodes, rate, concurrency, faultIntervalMs, faultDurationMs, workloadOptions } = request;
   const clocks = clockPlan(request.faults.includes('clock'));
   return {
     version: 1,
@@ -204,13 +204,13 @@ export function generatePlan(request: PlanRequest): Plan {
     workload: request.workload,
     ...(request.modules && { modules: request.modules }),
     nodes,
-    ...(request.places && { places: request.places }),
+    ...(request.regions && { regions: request.regions }),
     ...(request.capacity !== undefined && { capacity: request.capacity }),
     options: request.options,
     bugs: request.bugs,
     timeLimitMs: request.timeLimitMs,
     operationTimeoutMs: request.operationTimeoutMs,
-    quietMs: request.quietMs,
+    quiescenceMs: request.quiescenceMs,
     ...(request.containerMemoryMb !== undefined && { containerMemoryMb: request.containerMemoryMb }),
     ...(request.image !== undefined && { image: request.image }),
     ...(request.targetVersion !== undefined && { targetVersion: request.targetVersion }),
@@ -220,7 +220,14 @@ export function generatePlan(request: PlanRequest): Plan {
     ...(request.allowUnchecked && { allowUnchecked: request.allowUnchecked }),
     keys: request.keys,
     ...(request.final && { final: request.final }),
-    settings: { rate, concurrency, faults: request.faults, faultIntervalMs, faultDurationMs, knobs },
+    settings: {
+      rate,
+      concurrency,
+      faults: request.faults,
+      faultIntervalMs,
+      faultDurationMs,
+      workloadOptions,
+    },
     network: plain(draw(network, randomFor(seed, 'network'))),
     clocks: Object.fromEntries(
       nodes.map((node) => [node, plain(draw(clocks, randomFor(seed, `clock/${node}`)))]),

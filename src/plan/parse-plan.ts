@@ -1,12 +1,12 @@
 import { z } from 'zod';
+import type { Checker } from '../api/checker.js';
+import type { KnownFaults } from '../api/fault.js';
+import { latencyPolicies, type Plan } from '../api/plan.js';
+import { requirementSchemas } from '../api/requirements.js';
+import { differentFileNamesSchema, fileNameSchema } from '../base/file-name.js';
+import { guarantees } from '../check/pipeline/registry.js';
 import { parseJson } from '../history/parse-json.js';
-import type { Checker } from '../checkers/checker.js';
-import { guarantees } from '../checkers/registry.js';
-import { requirementSchemas } from '../checkers/requirements.js';
-import { differentFileNamesSchema, fileNameSchema } from '../file-name.js';
-import type { KnownFaults } from '../nemesis/fault.js';
 import { builtInFaults } from '../nemesis/registry.js';
-import { latencyPolicies, type Plan } from './plan.js';
 
 /** Thrown when a file is not a plan; the message names the fields that are wrong. */
 export class PlanError extends Error {
@@ -49,7 +49,7 @@ const schema = z
     workload: fileNameSchema,
     modules: z.array(z.string()).optional(),
     nodes: differentFileNamesSchema.min(1),
-    places: z
+    regions: z
       .strictObject({
         nodes: z.record(z.string(), z.string()),
         clients: z.array(z.string()),
@@ -61,7 +61,7 @@ const schema = z
     bugs: z.array(z.string()),
     timeLimitMs: ms,
     operationTimeoutMs: z.number().positive(),
-    quietMs: ms,
+    quiescenceMs: ms,
     inStep: z.boolean().optional(),
     containerMemoryMb: z.int().positive().optional(),
     image: z.string().optional(),
@@ -89,7 +89,7 @@ const schema = z
       faults: z.array(z.string()),
       faultIntervalMs: ms,
       faultDurationMs: ms,
-      knobs: z.record(z.string(), anyJson),
+      workloadOptions: z.record(z.string(), anyJson),
     }),
     network: z.strictObject({
       minLatencyMs: ms,

@@ -1,5 +1,5 @@
+import type { Plan, PlannedFault } from '../api/plan.js';
 import { mapOperations } from './shrinking/map-operations.js';
-import type { Plan, PlannedFault } from './plan.js';
 import { stream } from './stream.js';
 
 /**

@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
+import type { Plan } from '../api/plan.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
-import { clientOf } from '../controller/client-name.js';
 import type { Operation } from '../history/operation.js';
-import type { Plan } from '../plan/plan.js';
+import { clientOf } from './controller/client-name.js';
 import type { TracedMoments } from './trace-messages.js';
 
 /** The needed fields of a line in `messages.jsonl`. */
@@ -21,7 +21,7 @@ interface Line {
 const CLOCKS_APART_NS = 5e6;
 
 /** Maximum number of messages about one value that are shown for each link. Repetitions say nothing new. */
-const MOST_ON_LINK = 3;
+const MAX_ON_LINK = 3;
 
 /**
  * Returns the messages that belong to some operations: requests, answers, and, for changes, messages between nodes that
@@ -40,10 +40,10 @@ export function carriedMessages(
 }
 
 /** Maximum size of a file in which messages are looked for. A larger one takes too long. */
-const MOST_BYTES = 200e6;
+const MAX_BYTES = 200e6;
 
 function readLines(file: string): readonly (readonly [line: Line, text: string])[] {
-  if (statSync(file).size > MOST_BYTES) return [];
+  if (statSync(file).size > MAX_BYTES) return [];
   return readFileSync(file, 'utf8')
     .split('\n')
     .flatMap((text) => {
@@ -101,8 +101,8 @@ function spreadOf(operation: Operation, lines: Lines, { nodes }: Plan): readonly
     if (sentNs < invokedAt || !nodes.includes(from) || !nodes.includes(to) || from === to) return [];
     const link = `${from} ${to}`;
     const shown = onLink.get(link) ?? 0;
-    if (shown >= MOST_ON_LINK || !mentions.test(text.slice(text.indexOf('"message":')))) return [];
-    onLink.set(link, lost === undefined ? MOST_ON_LINK : shown + 1);
+    if (shown >= MAX_ON_LINK || !mentions.test(text.slice(text.indexOf('"message":')))) return [];
+    onLink.set(link, lost === undefined ? MAX_ON_LINK : shown + 1);
     return [traced(line, 'message', operation)];
   });
 }

@@ -1,15 +1,15 @@
-import { AmbiguousHistoryError } from '../checkers/ambiguous-history.js';
-import { type Cause, outcomeOf } from '../checkers/cause.js';
-import type { Deadline } from '../checkers/checker.js';
-import type { DefinedChecker } from '../checkers/define-checker.js';
-import { judgePromises } from '../checkers/judge.js';
-import { judgeHistory } from '../checkers/judge-history.js';
-import { checkers, isBuiltIn, parametersIn, type ParameterValues } from '../checkers/registry.js';
-import type { Verdict } from '../checkers/verdict.js';
+import { type Cause, outcomeOf } from '../api/cause.js';
+import type { Deadline } from '../api/checker.js';
+import type { DefinedChecker } from '../api/define-checker.js';
+import type { Plan } from '../api/plan.js';
+import type { Verdict } from '../api/verdict.js';
+import { AmbiguousHistoryError } from '../check/pipeline/ambiguous-history.js';
+import { checkHistory } from '../check/pipeline/judge-history.js';
+import { checkClaims } from '../check/pipeline/judge.js';
+import { checkers, isBuiltIn, parametersIn, type ParameterValues } from '../check/pipeline/registry.js';
 import type { History } from '../history/operation.js';
 import { HistoryError } from '../history/pair.js';
-import type { Plan } from '../plan/plan.js';
-import type { Catalogue } from './catalogue.js';
+import type { Catalog } from './catalog.js';
 import { withRequired } from './required-guarantees.js';
 import { missingDefinitions, unloadedNotice } from './trust.js';
 
@@ -21,23 +21,25 @@ export function checkWithoutModules(
   history: History,
   plan: Plan,
   stored: Verdict | undefined,
-  catalogue: Catalogue,
+  catalog: Catalog,
   deadline?: Deadline,
 ): Verdict {
   const { minEvidence } = plan;
   // Only the target knows how long replicas may lag, so a claim that was left undecided for such a reason stays so.
   const isTimeless = (name: string): boolean =>
-    checkers.some(({ guarantee, isAboutEnd }: DefinedChecker) => guarantee === name && !isAboutEnd);
+    checkers.some(({ guarantee, needsQuiescence }: DefinedChecker) => guarantee === name && !needsQuiescence);
   const claims = stored
-    ? stored.judgements.flatMap(({ guarantee, promise, holds }) =>
-        promise && holds !== 'unknown' && isBuiltIn(guarantee) ? [{ ...promise, guarantee }] : [],
+    ? stored.results.flatMap(({ guarantee, claim, holds }) =>
+        claim && holds !== 'unknown' && isBuiltIn(guarantee) ? [{ ...claim, guarantee }] : [],
       )
     : withRequired([], plan.required?.filter(isTimeless) ?? []);
-  const workload = catalogue.workloads.find(({ name }) => name === plan.workload);
+  const workload = catalog.workloads.find(({ name }) => name === plan.workload);
   const checkByWorkload = (): Verdict =>
-    judgePromises(history, {
-      promises: workload ? claims : [],
-      guarantees: claims.map(({ guarantee }) => guarantee).filter((name) => workload?.judges.includes(name)),
+    checkClaims(history, {
+      claims: workload ? claims : [],
+      guarantees: claims
+        .map(({ guarantee }) => guarantee)
+        .filter((name) => workload?.guarantees.includes(name)),
       model: workload?.model,
       minEvidence,
       maxAnomalies: 20,
@@ -49,7 +51,7 @@ export function checkWithoutModules(
     verdict =
       workload || claims.length === 0
         ? checkByWorkload()
-        : judgeHistory(history, {
+        : checkHistory(history, {
             guarantees: claims.map(({ guarantee }) => guarantee),
             minEvidence,
             deadline,
@@ -59,11 +61,11 @@ export function checkWithoutModules(
     if (workload || !(error instanceof AmbiguousHistoryError || error instanceof HistoryError)) throw error;
     verdict = checkByWorkload();
   }
-  const missing = missingDefinitions(plan, catalogue);
+  const missing = missingDefinitions(plan, catalog);
   const notLoaded: Cause = {
     valid: 'unknown',
     kind: 'not-loaded',
-    text: `Only built-in checkers ran, without the ${missing.join(', ')}. ${unloadedNotice(catalogue) ?? ''}`,
+    text: `Only built-in checkers ran, without the ${missing.join(', ')}. ${unloadedNotice(catalog) ?? ''}`,
   };
   const causes = verdict.causes.filter(({ kind }) => kind !== 'nothing-checked');
   return { ...verdict, ...outcomeOf([notLoaded, ...causes]) };

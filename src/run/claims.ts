@@ -2,15 +2,15 @@
  * Decides which of a target's claims and of the required guarantees a run checks. The same answer is printed before
  * the run and recorded in its verdict.
  */
-import type { Guarantee } from '../checkers/checker.js';
-import { withCounterparts } from '../checkers/counterparts.js';
-import { knows } from '../checkers/define-checker.js';
-import { checkerFor } from '../checkers/judge.js';
-import { weakerThan } from '../checkers/lattice.js';
-import type { GuaranteePromise } from '../checkers/verdict.js';
-import { longestRoundTripMs } from '../plan/places.js';
-import type { Plan } from '../plan/plan.js';
-import type { Catalogue } from './catalogue.js';
+import type { Guarantee } from '../api/checker.js';
+import { knows } from '../api/define-checker.js';
+import type { Plan } from '../api/plan.js';
+import { longestRoundTripMs } from '../api/regions.js';
+import type { Claim } from '../api/verdict.js';
+import { withCounterparts } from '../check/pipeline/counterparts.js';
+import { checkerFor } from '../check/pipeline/judge.js';
+import { weakerThan } from '../check/pipeline/lattice.js';
+import type { Catalog } from './catalog.js';
 import { needsTruth, withRequired } from './required-guarantees.js';
 import { guaranteesShownBy } from './shown-guarantees.js';
 
@@ -28,7 +28,7 @@ export interface Claims {
   /** Guarantees that the run can check. */
   readonly checkable: readonly Guarantee[];
   /** Claims that count. One that is not checkable and has no counterpart makes the run unknown. */
-  readonly claims: readonly GuaranteePromise[];
+  readonly claims: readonly Claim[];
   /** Claims that the run cannot check and does not have to, without those that follow from others among them. */
   readonly unchecked: readonly Guarantee[];
 }
@@ -38,25 +38,25 @@ export interface Claims {
  * @param plan a plan with all options of its target
  * @param hasGroundTruth true if replicas record the versions that they hold, which they do only in simulation
  */
-export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalogue: Catalogue): Claims {
-  const workload = catalogue.workload(plan.workload);
+export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalog: Catalog): Claims {
+  const workload = catalog.workload(plan.workload);
   const suitsOperations = (guarantee: Guarantee): boolean => {
     // If no user has several devices, it means the same as read your writes.
     if (guarantee === 'user-read-your-writes' && workload.devices === undefined) return false;
-    const checker = checkerFor(guarantee, workload.model, undefined, catalogue.checkers);
+    const checker = checkerFor(guarantee, workload.model, undefined, catalog.checkers);
     return workload.operations.every((f) => knows(checker, f));
   };
-  const checkable = guaranteesShownBy(workload, catalogue).filter(
+  const checkable = guaranteesShownBy(workload, catalog).filter(
     (guarantee) =>
       (hasGroundTruth || !needsTruth.has(guarantee)) &&
       (guarantee !== 'liveness' || plan.operationTimeoutMs >= MIN_LIVENESS_TIMEOUT_MS),
   );
-  const claims: GuaranteePromise[] = [];
+  const claims: Claim[] = [];
   const unchecked: Guarantee[] = [];
-  const roundTripMs = plan.places && longestRoundTripMs(plan.places);
-  const stated = catalogue
+  const roundTripMs = plan.regions && longestRoundTripMs(plan.regions);
+  const stated = catalog
     .target(plan.target)
-    .promises(plan.options, plan.nodes.length, plan.workload, roundTripMs);
+    .claims(plan.options, plan.nodes.length, plan.workload, roundTripMs);
   for (const { ifCheckable, ...claim } of stated) {
     const { guarantee } = claim;
     if (!ifCheckable) {
@@ -83,25 +83,21 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalogue: Catalog
 }
 
 /** Explains why a run cannot check a claim or a required guarantee, and what to do about it. */
-export function whyUnsupported(
-  { guarantee, required }: GuaranteePromise,
-  plan: Plan,
-  catalogue: Catalogue,
-): string {
+export function whyUnsupported({ guarantee, required }: Claim, plan: Plan, catalog: Catalog): string {
   const waiver = required ? 'remove it from --require' : `pass --allow-unchecked ${guarantee}`;
   const definition = DEFINED_BY[guarantee];
   if (definition) return `It needs ${definition.option}. Set that, or ${waiver}.`;
-  if (catalogue.workload(plan.workload).judges.includes(guarantee)) {
+  if (catalog.workload(plan.workload).guarantees.includes(guarantee)) {
     return needsTruth.has(guarantee)
       ? `It needs replicas that record ground truth. Use --cluster simulation, or ${waiver}.`
       : `Operations time out too soon. Use --operation-timeout ${MIN_LIVENESS_TIMEOUT_MS}ms or more, or ${waiver}.`;
   }
-  const { operations, name: target } = catalogue.target(plan.target);
-  const others = catalogue.workloads.filter(
+  const { operations, name: target } = catalog.target(plan.target);
+  const others = catalog.workloads.filter(
     (workload) =>
       (workload.servedBy ?? target) === target &&
       workload.operations.every((f) => knows({ operations }, f)) &&
-      guaranteesShownBy(workload, catalogue).includes(guarantee),
+      guaranteesShownBy(workload, catalog).includes(guarantee),
   );
   const advice =
     others.length > 0
@@ -115,14 +111,14 @@ export function whyUnsupported(
  * cannot check.
  * @param plan a plan with all options of its target
  */
-export function claimNotices(plan: Plan, isSimulated: boolean, catalogue: Catalogue): string[] {
-  const { checkable, claims, unchecked } = claimsOf(plan, isSimulated, catalogue);
+export function claimNotices(plan: Plan, isSimulated: boolean, catalog: Catalog): string[] {
+  const { checkable, claims, unchecked } = claimsOf(plan, isSimulated, catalog);
   const notices = withCounterparts(withRequired(claims, plan.required ?? []), checkable).flatMap((claim) => {
     const { guarantee, mappedFrom } = claim;
     if (mappedFrom) return `Workload ${plan.workload} checks ${mappedFrom.join(', ')} as ${guarantee}.`;
     const setting = DEFINED_BY[guarantee]?.setting;
     if (checkable.includes(guarantee) || (setting && plan[setting] !== undefined)) return [];
-    return `${guarantee} will not be checked, so the result cannot be a pass. ${whyUnsupported(claim, plan, catalogue)}`;
+    return `${guarantee} will not be checked, so the result cannot be a pass. ${whyUnsupported(claim, plan, catalog)}`;
   });
   if (unchecked.length > 0)
     notices.push(

@@ -1,6 +1,6 @@
-import type { Cluster } from '../cluster/cluster.js';
-import type { Target } from '../../targets/target.js';
-import type { Plan } from '../plan/plan.js';
+import type { Cluster } from '../api/cluster.js';
+import type { Plan } from '../api/plan.js';
+import type { Target } from '../api/target.js';
 
 /**
  * Minimum number of round trips that a client waits for an answer. The plan's timeout of a second is meant for nodes that
@@ -9,7 +9,7 @@ import type { Plan } from '../plan/plan.js';
 const ROUND_TRIPS = 100;
 
 /** Maximum factor by which the plan's timeout is extended, however slow the nodes are. */
-const MOST_TIMES = 10;
+const MAX_TIMES = 10;
 
 /** The speed of a cluster, and the timeout of its clients. */
 export interface ClientPatience {
@@ -26,7 +26,7 @@ export async function clientPatience(
 ): Promise<ClientPatience> {
   if (!cluster.roundTripMs) return { operationTimeoutMs };
   const roundTripMs = Number((await cluster.roundTripMs()).toFixed(3));
-  const needed = Math.min(Math.ceil(roundTripMs * ROUND_TRIPS), operationTimeoutMs * MOST_TIMES);
+  const needed = Math.min(Math.ceil(roundTripMs * ROUND_TRIPS), operationTimeoutMs * MAX_TIMES);
   return { roundTripMs, operationTimeoutMs: Math.max(operationTimeoutMs, needed) };
 }
 
@@ -40,7 +40,7 @@ const LONGEST_ROUND_TRIP_MS = 30;
 export interface ReplicaPatience {
   /** Values for the target's `timeouts`. */
   readonly timeouts: Readonly<Record<string, number>>;
-  readonly quietMs: number;
+  readonly quiescenceMs: number;
 }
 
 /**
@@ -49,15 +49,15 @@ export interface ReplicaPatience {
  */
 export function replicaPatience(
   { timeouts = [], options }: Pick<Target, 'timeouts' | 'options'>,
-  plan: Pick<Plan, 'nodes' | 'options' | 'quietMs'>,
+  plan: Pick<Plan, 'nodes' | 'options' | 'quiescenceMs'>,
   roundTripMs = 0,
 ): ReplicaPatience | undefined {
-  const times = Math.min(roundTripMs / LONGEST_ROUND_TRIP_MS, MOST_TIMES);
+  const times = Math.min(roundTripMs / LONGEST_ROUND_TRIP_MS, MAX_TIMES);
   if (times <= 1 || timeouts.length === 0) return undefined;
   const usual = options(plan.nodes.length).parse({});
   if (timeouts.some((name) => plan.options[name] !== usual[name])) return undefined;
   return {
     timeouts: Object.fromEntries(timeouts.map((name) => [name, Math.ceil(Number(usual[name]) * times)])),
-    quietMs: Math.ceil(plan.quietMs * times),
+    quiescenceMs: Math.ceil(plan.quiescenceMs * times),
   };
 }

@@ -1,7 +1,7 @@
-import type { Target } from '../../targets/target.js';
-import { type Ability, type Inabilities, inabilities } from '../cluster/abilities.js';
-import type { ClusterKind } from '../cluster/cluster.js';
-import type { Fault } from '../nemesis/fault.js';
+import { type Capability, type Inabilities, inabilities } from '../api/capabilities.js';
+import type { ClusterKind } from '../api/cluster.js';
+import type { Fault } from '../api/fault.js';
+import type { Target } from '../api/target.js';
 
 /** Returns the clusters that can run a target. The first is the default. */
 export function clustersFor({
@@ -20,8 +20,8 @@ export function needsFaultyDisks(
   { nodes }: Pick<Target, 'nodes'>,
 ): boolean {
   // Containers of replicas have disks of their own, which can be filled.
-  const ofDisks: readonly Ability[] = nodes ? ['power', 'syncs', 'fill'] : ['power', 'syncs'];
-  return cluster === 'docker' && needs.some((ability) => ofDisks.includes(ability));
+  const ofDisks: readonly Capability[] = nodes ? ['power', 'syncs', 'fill'] : ['power', 'syncs'];
+  return cluster === 'docker' && needs.some((capability) => ofDisks.includes(capability));
 }
 
 /** Returns the abilities that a cluster lacks with a target's nodes, and the reasons. */

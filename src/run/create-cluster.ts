@@ -1,14 +1,14 @@
 import { dirname, resolve } from 'node:path';
-import type { Target } from '../../targets/target.js';
+import type { Cluster, ClusterKind } from '../api/cluster.js';
+import { isExisting } from '../api/existing.js';
+import type { Plan } from '../api/plan.js';
+import { isServer } from '../api/server.js';
+import type { Target } from '../api/target.js';
 import { atDistance } from '../cluster/at-distance.js';
-import type { Cluster, ClusterKind } from '../cluster/cluster.js';
 import type { Carried } from '../cluster/maelstrom/message-network.js';
 import { type Revealed, Simulation } from '../cluster/simulation/simulation.js';
-import { isExisting } from '../cluster/existing/existing.js';
-import { isServer } from '../cluster/servers/server.js';
-import type { Plan } from '../plan/plan.js';
-import type { Source } from './catalogue.js';
-import { ModuleError } from './load-catalogue.js';
+import type { Source } from './catalog.js';
+import { ModuleError } from './load-catalog.js';
 
 /** The run for which a cluster is made. */
 export interface ClusterRequest {
@@ -24,7 +24,7 @@ export interface ClusterRequest {
   /** Called for each line that a node logs, unless the cluster writes the logs itself. */
   readonly onLog: (node: string, atMs: number, text: string) => void;
   /** Called for each revelation of a simulated replica. */
-  readonly onReveal: (revealed: Revealed) => void;
+  readonly onGroundTruth: (revealed: Revealed) => void;
   /** Called for each message and its fate, if the cluster carries messages in real time. */
   readonly onMessage: (carried: Carried) => void;
   /** Called with notes about long steps before the nodes are ready, such as building an image for the first time. */
@@ -34,8 +34,8 @@ export interface ClusterRequest {
 /** Creates a cluster without starting it. Modules that only one kind needs are loaded only for that kind. */
 export async function createCluster(request: ClusterRequest): Promise<Cluster> {
   const cluster = await clusterOf(request);
-  const { places } = request.plan;
-  return places && request.kind !== 'simulation' ? atDistance(cluster, places) : cluster;
+  const { regions } = request.plan;
+  return regions && request.kind !== 'simulation' ? atDistance(cluster, regions) : cluster;
 }
 
 async function clusterOf({
@@ -46,11 +46,11 @@ async function clusterOf({
   dir,
   hasFaultyDisks,
   onLog,
-  onReveal,
+  onGroundTruth,
   onMessage,
   onNote,
 }: ClusterRequest): Promise<Cluster> {
-  if (kind === 'simulation') return new Simulation(plan, target.start, { onLog, onReveal });
+  if (kind === 'simulation') return new Simulation(plan, target.start, { onLog, onGroundTruth });
   if (target.nodes?.form === 'maelstrom') {
     const { maelstromCluster } = await import('./maelstrom-nodes.js');
     return maelstromCluster(plan, dir, onMessage);

@@ -1,5 +1,5 @@
 import { createContext, Script } from 'node:vm';
-import type { Deadline } from '../checkers/checker.js';
+import type { Deadline } from '../api/checker.js';
 
 /** The largest timeout that `node:vm` accepts, in milliseconds. */
 const MAX_TIMEOUT_MS = 2 ** 32 - 1;

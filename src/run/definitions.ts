@@ -1,7 +1,7 @@
-import type { Target } from '../../targets/target.js';
-import type { Workload } from '../../workloads/workload.js';
-import type { Checker } from '../checkers/checker.js';
-import type { Fault } from '../nemesis/fault.js';
+import type { Checker } from '../api/checker.js';
+import type { Fault } from '../api/fault.js';
+import type { Target } from '../api/target.js';
+import type { Workload } from '../api/workload.js';
 
 /** Targets, workloads, faults and checkers of a module. */
 export interface Definitions {

@@ -1,15 +1,16 @@
 import type { z } from 'zod';
-import type { Settling, Target } from '../../targets/target.js';
 import { userName } from '../../workloads/users.js';
-import type { Workload } from '../../workloads/workload.js';
-import { guaranteesNamed } from '../checkers/registry.js';
-import { requirementsIn } from '../checkers/requirements.js';
-import type { ClusterKind } from '../cluster/cluster.js';
-import { findNamed } from '../named.js';
+import type { ClusterKind } from '../api/cluster.js';
+import { defaultFinalRounds, type Plan } from '../api/plan.js';
+import { longestRoundTripMs } from '../api/regions.js';
+import { requirementsIn } from '../api/requirements.js';
+import type { Settling, Target } from '../api/target.js';
+import type { Workload } from '../api/workload.js';
+import { findNamed } from '../base/named.js';
+import { guaranteesNamed } from '../check/pipeline/registry.js';
+import { interned } from '../history/interned.js';
 import { generatePlan } from '../plan/generate-plan.js';
-import { longestRoundTripMs } from '../plan/places.js';
-import { askedInTheEnd, type Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue, modulesOf } from './catalogue.js';
+import { builtIn, type Catalog, modulesOf } from './catalog.js';
 import { replicaPatience } from './client-patience.js';
 import { optionProblems } from './option-problems.js';
 import { requireContainers } from './possible-containers.js';
@@ -26,22 +27,21 @@ import {
 import { SettingsError } from './settings-error.js';
 import type { RunSettings } from './settings.js';
 import { ownCheckersOf } from './shown-guarantees.js';
-import { interned } from '../history/interned.js';
 import { stepOf } from './step-of.js';
 import { requireTrusted } from './trust.js';
 
 /** Returns names of keys: `x`, `y`, `z`, then `k4`, `k5`, … A few keys then read well. */
 function keyNames(count: number): string[] {
-  return Array.from({ length: count }, (_, at) => ['x', 'y', 'z'][at] ?? interned(`k${at + 1}`));
+  return Array.from({ length: count }, (_, index) => ['x', 'y', 'z'][index] ?? interned(`k${index + 1}`));
 }
 
 /** Returns the rounds of a workload's final phase that the clients of a target support. */
 function askedOf(
   { operations }: Target,
-  { final: wanted = askedInTheEnd }: Workload,
+  { final: wanted = defaultFinalRounds }: Workload,
 ): { final?: Plan['final'] & {} } {
   const final = wanted.filter(({ f }) => operations.includes(f));
-  return wanted === askedInTheEnd && final.length === wanted.length ? {} : { final };
+  return wanted === defaultFinalRounds && final.length === wanted.length ? {} : { final };
 }
 
 function parsed<T>(schema: z.ZodType<T>, given: unknown, whose: string): T {
@@ -55,8 +55,8 @@ function parsed<T>(schema: z.ZodType<T>, given: unknown, whose: string): T {
  * is the behaviour from before the option.
  * @throws SettingsError if the target no longer has an option of the plan, or no longer takes its value
  */
-export function withAllOptions(plan: Plan, catalogue: Catalogue = builtIn): Plan {
-  const target = catalogue.target(plan.target);
+export function withAllOptions(plan: Plan, catalog: Catalog = builtIn): Plan {
+  const target = catalog.target(plan.target);
   const nodeCount = plan.nodes.length;
   let known = completed.get(plan.options);
   if (known?.target !== target || known.nodeCount !== nodeCount) {
@@ -72,16 +72,16 @@ export function withAllOptions(plan: Plan, catalogue: Catalogue = builtIn): Plan
  * @throws SettingsError or UnknownNameError if it names something unknown, or something that the cluster cannot do
  * @throws UntrustedError if it comes from a file, and needs code that the user has not named
  */
-export function runnablePlan(plan: Plan, cluster: ClusterKind, catalogue: Catalogue = builtIn): Plan {
-  requireTrusted(plan, catalogue);
-  const complete = withAllOptions(plan, catalogue);
-  const target = catalogue.target(plan.target);
-  catalogue.workload(plan.workload);
+export function runnablePlan(plan: Plan, cluster: ClusterKind, catalog: Catalog = builtIn): Plan {
+  requireTrusted(plan, catalog);
+  const complete = withAllOptions(plan, catalog);
+  const target = catalog.target(plan.target);
+  catalog.workload(plan.workload);
   requireCluster(target, cluster);
   requireContainers({ cluster, targetVersion: plan.targetVersion }, target);
   requireStartable(target, complete.options);
   const kinds = [...new Set(plan.faults.map(({ kind }) => kind))];
-  requireFaults(kinds, cluster, target, catalogue);
+  requireFaults(kinds, cluster, target, catalog);
   return complete;
 }
 
@@ -95,27 +95,27 @@ const completed = new WeakMap<
 const LONGEST_QUIET_MS = 60_000;
 
 /** Returns the pause before the final reads: that of the settings, or a longer one if the target's options need it. */
-function quietFor({ quietMs }: RunSettings, settling: Settling | undefined): number {
+function quietFor({ quiescenceMs }: RunSettings, settling: Settling | undefined): number {
   const needed = settling?.withinMs ?? 0;
-  return needed <= LONGEST_QUIET_MS ? Math.max(quietMs, needed) : quietMs;
+  return needed <= LONGEST_QUIET_MS ? Math.max(quiescenceMs, needed) : quiescenceMs;
 }
 
 /**
  * Draws a plan from settings and their seed.
  * @throws SettingsError if something in them does not exist or does not fit
  */
-export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn): Plan {
-  const target = catalogue.target(settings.target);
-  const workload = catalogue.workload(settings.workload);
+export function drawPlan(settings: RunSettings, catalog: Catalog = builtIn): Plan {
+  const target = catalog.target(settings.target);
+  const workload = catalog.workload(settings.workload);
   requireCluster(target, settings.cluster);
   requireNodes(target, settings.nodes);
   requireMeasure(settings);
   requireCapacity(settings);
   requireContainers(settings, target);
-  requireService(target, workload, catalogue);
-  requireFaults(settings.faults, settings.cluster, target, catalogue);
-  const places = placesOf(settings, target);
-  requirePlaces(settings.faults, places, catalogue);
+  requireService(target, workload, catalog);
+  requireFaults(settings.faults, settings.cluster, target, catalog);
+  const regions = placesOf(settings, target);
+  requirePlaces(settings.faults, regions, catalog);
   const planted = settings.bugs.map((bug) =>
     findNamed(`planted bug of ${target.name}`, target.bugs, bug, ({ name }) => name),
   );
@@ -124,45 +124,45 @@ export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn):
     Object.assign({}, ...planted.map((bug) => bug.options), settings.options),
     `Options of ${target.name} on ${settings.nodes} ${settings.nodes === 1 ? 'node' : 'nodes'}`,
   );
-  const knobs = parsed(
-    workload.knobs,
+  const workloadOptions = parsed(
+    workload.options,
     Object.assign(
       {},
-      ...planted.map((bug) => (bug.workload === workload.name ? bug.knobs : {})),
-      settings.knobs,
+      ...planted.map((bug) => (bug.workload === workload.name ? bug.workloadOptions : {})),
+      settings.workloadOptions,
     ),
     `Knobs of the workload ${workload.name}`,
   );
   const { names, nameOf = (at: number) => names?.[at] ?? `n${at + 1}` } = target.nodes ?? {};
-  const nodes = places
-    ? Object.keys(places.nodes)
-    : Array.from({ length: settings.nodes }, (_, at) => interned(nameOf(at)));
-  const orders = settings.faults.flatMap((kind) => catalogue.fault(kind).order ?? []);
+  const nodes = regions
+    ? Object.keys(regions.nodes)
+    : Array.from({ length: settings.nodes }, (_, index) => interned(nameOf(index)));
+  const orders = settings.faults.flatMap((kind) => catalog.fault(kind).adminCommand ?? []);
   const refused = target.refusal?.(given, nodes, orders, workload.operations);
   if (refused !== undefined) throw new SettingsError(refused);
   // The only object of some workloads has no name.
-  const plain = keyNames((knobs as { readonly keys?: number }).keys ?? 0);
+  const plain = keyNames((workloadOptions as { readonly keys?: number }).keys ?? 0);
   const keys = workload.keyNames?.(plain) ?? plain;
   // Replicas that are far apart need longer timeouts.
   const hasFinalReads = workload.final?.length !== 0;
   const usualMs = quietFor(settings, hasFinalReads ? target.settling?.(given, settings.faults) : undefined);
   const patience = replicaPatience(
     target,
-    { nodes, options: given, quietMs: usualMs },
-    places && longestRoundTripMs(places),
+    { nodes, options: given, quiescenceMs: usualMs },
+    regions && longestRoundTripMs(regions),
   );
   const options = { ...given, ...patience?.timeouts };
   if (!patience) completed.set(options, { target, nodeCount: nodes.length, options });
   const quorum = target.quorumSize?.(options, nodes.length);
   const { devices } = workload;
-  const required = guaranteesNamed(settings.require ?? [], catalogue.checkers);
-  const allowUnchecked = guaranteesNamed(settings.allowUnchecked ?? [], catalogue.checkers);
-  const faults = settings.faults.map((kind) => catalogue.fault(kind));
-  const modules = modulesOf(catalogue, [
+  const required = guaranteesNamed(settings.require ?? [], catalog.checkers);
+  const allowUnchecked = guaranteesNamed(settings.allowUnchecked ?? [], catalog.checkers);
+  const faults = settings.faults.map((kind) => catalog.fault(kind));
+  const modules = modulesOf(catalog, [
     target,
     workload,
     ...faults,
-    ...ownCheckersOf({ options, nodes }, target, workload, catalogue),
+    ...ownCheckersOf({ options, nodes }, target, workload, catalog),
   ]);
   return generatePlan({
     seed: settings.seed,
@@ -170,13 +170,13 @@ export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn):
     workload: workload.name,
     ...(modules.length > 0 && { modules }),
     nodes,
-    ...(places && { places }),
+    ...(regions && { regions }),
     ...(settings.capacity !== undefined && { capacity: settings.capacity }),
     options,
     bugs: settings.bugs,
     timeLimitMs: settings.timeLimitMs,
     operationTimeoutMs: settings.operationTimeoutMs,
-    quietMs: patience?.quietMs ?? usualMs,
+    quiescenceMs: patience?.quiescenceMs ?? usualMs,
     ...(settings.containerMemoryMb !== undefined && { containerMemoryMb: settings.containerMemoryMb }),
     ...(settings.image !== undefined && { image: settings.image }),
     ...(settings.targetVersion !== undefined && { targetVersion: settings.targetVersion }),
@@ -192,9 +192,9 @@ export function drawPlan(settings: RunSettings, catalogue: Catalogue = builtIn):
     faults: settings.faults,
     faultIntervalMs: settings.faultIntervalMs,
     faultDurationMs: settings.faultDurationMs,
-    knobs,
-    known: catalogue,
+    workloadOptions,
+    known: catalog,
     ...(devices !== undefined && { userOf: (client) => userName(client, devices) }),
-    step: (client) => stepOf(workload, { client, nodeCount: nodes.length, keys, knobs }),
+    step: (client) => stepOf(workload, { client, nodeCount: nodes.length, keys, options: workloadOptions }),
   });
 }

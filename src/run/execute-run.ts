@@ -1,40 +1,40 @@
-import type { ClusterKind } from '../cluster/cluster.js';
+import type { ClusterKind } from '../api/cluster.js';
+import type { Plan } from '../api/plan.js';
 import { discardNodeFiles } from '../cluster/log-file.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
-import { scannerFor } from '../controller/log-scanner.js';
-import { runPlan, type Progress } from '../controller/run-plan.js';
 import type { HistoryEvent } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
+import { formatGroundTruthEvent, type GroundTruthEvent } from '../history/ground-truth.js';
 import { hashFile } from '../history/hash.js';
 import { HistoryWriter } from '../history/jsonl.js';
 import { LineWriter } from '../history/line-writer.js';
-import { formatRevelation, type Revelation } from '../history/revelation.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue } from './catalogue.js';
-import { runnablePlan } from './draw-plan.js';
+import { builtIn, type Catalog } from './catalog.js';
 import {
   type ClientPatience,
   clientPatience,
   type ReplicaPatience,
   replicaPatience,
 } from './client-patience.js';
+import { needsFaultyDisks } from './clusters-for.js';
+import { scannerFor } from './controller/log-scanner.js';
+import { type Progress, runPlan } from './controller/run-plan.js';
+import { createCluster } from './create-cluster.js';
+import { runnablePlan } from './draw-plan.js';
 import { MessageFile } from './message-file.js';
 import { NodeLogs } from './node-logs.js';
 import { readNodeLogs } from './read-node-logs.js';
-import { type Standstill, type Standstills, standstillsOf, watchController } from './standstills.js';
-import { needsFaultyDisks } from './clusters-for.js';
-import { createCluster } from './create-cluster.js';
 import { Recording } from './recording.js';
 import { FigureCount } from './run-figures.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
 import { scanLogFiles } from './scan-log-files.js';
+import { type Stall, type Stalls, stallsOf, watchController } from './stalls.js';
 import { version } from './version.js';
 
 export interface ExecuteOptions {
   readonly plan: Plan;
   /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
-  readonly catalogue?: Catalogue;
+  readonly catalog?: Catalog;
   readonly cluster: ClusterKind;
   readonly folder: RunFolder;
   readonly signal?: AbortSignal;
@@ -51,15 +51,15 @@ export interface ExecuteOptions {
  * written.
  */
 export async function executeRun(options: ExecuteOptions): Promise<RunEnvironment> {
-  const { folder, catalogue = builtIn, onProgress, onReady } = options;
-  const plan = runnablePlan(options.plan, options.cluster, catalogue);
-  const target = catalogue.target(plan.target);
+  const { folder, catalog = builtIn, onProgress, onReady } = options;
+  const plan = runnablePlan(options.plan, options.cluster, catalog);
+  const target = catalog.target(plan.target);
   const startedAt = new Date();
   const began = performance.now();
   folder.writePlan(plan);
   const logs = new NodeLogs(folder.logs);
   const writer = new HistoryWriter(folder.historyFile, { batch: options.cluster === 'simulation' });
-  const truth =
+  const groundTruth =
     options.cluster === 'simulation' ? new LineWriter(folder.truthFile, { batch: true }) : undefined;
   const messages = new MessageFile(folder.messagesFile);
   const count = new FigureCount();
@@ -73,24 +73,25 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
   let checkpoints: readonly Checkpoint[] | undefined;
   let patience: ClientPatience | undefined;
   let slower: ReplicaPatience | undefined;
-  let controllerStood: (() => Standstill | undefined) | undefined;
-  let standstills: Standstills | undefined;
+  let controllerStood: (() => Stall | undefined) | undefined;
+  let stalls: Stalls | undefined;
   try {
     const create = (own: Plan) =>
       createCluster({
         kind: options.cluster,
         plan: own,
         target,
-        source: catalogue.sources.get(target),
+        source: catalog.sources.get(target),
         dir: folder.path,
         hasFaultyDisks: own.faults.some(({ kind }) =>
-          needsFaultyDisks(catalogue.fault(kind), options.cluster, target),
+          needsFaultyDisks(catalog.fault(kind), options.cluster, target),
         ),
         onLog(node, atMs, text) {
           scanner?.add(node, text);
           recording.write(() => logs.add(node, atMs, text));
         },
-        onReveal: (one) => recording.write(() => truth?.appendLine(formatRevelation(one as Revelation))),
+        onGroundTruth: (one) =>
+          recording.write(() => groundTruth?.appendLine(formatGroundTruthEvent(one as GroundTruthEvent))),
         onMessage(carried) {
           count.carried(carried);
           recording.write(() => messages.add(carried));
@@ -105,11 +106,11 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
       slower = replicaPatience(target, plan, roundTripMs);
       let paced = plan;
       if (slower) {
-        const { timeouts, quietMs } = slower;
+        const { timeouts, quiescenceMs } = slower;
         options.onNote?.(
           `Nodes answer only within ${roundTripMs} ms, so they start again with longer timeouts: ${formatJson(timeouts)}`,
         );
-        paced = { ...plan, quietMs, options: { ...plan.options, ...timeouts } };
+        paced = { ...plan, quiescenceMs, options: { ...plan.options, ...timeouts } };
         await cluster.stop();
         // Nothing that the discarded cluster logged or stored is evidence about this run.
         discardNodeFiles(folder.path);
@@ -122,7 +123,7 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
         plan: { ...paced, operationTimeoutMs },
         cluster,
         target,
-        faults: catalogue,
+        faults: catalog,
         onEvent(event) {
           lastEvent = event;
           count.happened(event);
@@ -131,7 +132,7 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
         onProgress: (progress) => {
           recording.write(() => {
             writer.flush();
-            truth?.flush();
+            groundTruth?.flush();
           });
           onProgress?.(progress);
         },
@@ -141,7 +142,7 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
     } finally {
       const controller = controllerStood?.();
       await cluster.stop();
-      if (controllerStood) standstills = standstillsOf(controller, readNodeLogs(folder.logs));
+      if (controllerStood) stalls = stallsOf(controller, readNodeLogs(folder.logs));
     }
     if (
       scanner &&
@@ -153,7 +154,7 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
     interrupted = (error as Error).message;
     throw error;
   } finally {
-    for (const file of [writer, truth, logs, messages]) recording.write(() => file?.close());
+    for (const file of [writer, groundTruth, logs, messages]) recording.write(() => file?.close());
     recording.write(() => folder.write(folder.environmentFile, environment()));
   }
   recording.signal.throwIfAborted();
@@ -171,9 +172,9 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
       historyHash: hashFile(folder.historyFile),
       ...(patience?.roundTripMs !== undefined && patience),
       ...(slower && { timeouts: slower.timeouts }),
-      ...(standstills && { standstills }),
+      ...(stalls && { stalls }),
       ...(figures && { figures }),
-      ...(truth && { truthHash: hashFile(folder.truthFile) }),
+      ...(groundTruth && { truthHash: hashFile(folder.truthFile) }),
       ...(eventHash !== undefined && { eventHash }),
       ...(checkpoints && { checkpoints }),
       ...(interrupted !== undefined && { interrupted }),

@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileNameFor } from '../file-name.js';
-import { makeFolders } from './make-folders.js';
-import { pathInside } from '../store/path-inside.js';
+import { fileNameFor } from '../base/file-name.js';
+import { makeFolders } from '../base/make-folders.js';
+import { pathInside } from '../base/path-inside.js';
 
 /** Thrown if a link would cause files to be written outside of their folder. */
 export class OutsideError extends Error {

@@ -1,33 +1,33 @@
-import type { Guarantee } from '../checkers/checker.js';
-import { ContradictionError } from '../checkers/contradiction.js';
-import { withCounterparts } from '../checkers/counterparts.js';
-import { judgePromises, type JudgeOptions } from '../checkers/judge.js';
-import { withEvidence } from '../checkers/run-evidence.js';
-import { knownTruth } from '../checkers/truth/known-truth.js';
-import type { Verdict } from '../checkers/verdict.js';
+import type { Guarantee } from '../api/checker.js';
+import type { Plan } from '../api/plan.js';
+import type { Verdict } from '../api/verdict.js';
+import { ContradictionError } from '../check/core/contradiction.js';
+import { knownTruth } from '../check/ground-truth/known-truth.js';
+import { withCounterparts } from '../check/pipeline/counterparts.js';
+import { checkClaims, type PipelineOptions } from '../check/pipeline/judge.js';
+import { withEvidence } from '../check/pipeline/run-evidence.js';
+import type { GroundTruthEvent } from '../history/ground-truth.js';
 import type { History } from '../history/operation.js';
-import type { Revelation } from '../history/revelation.js';
-import type { Plan } from '../plan/plan.js';
 import { stream } from '../plan/stream.js';
-import { builtIn, type Catalogue } from './catalogue.js';
+import { builtIn, type Catalog } from './catalog.js';
 import { claimsOf, whyUnsupported } from './claims.js';
 import { withAllOptions } from './draw-plan.js';
 import { expectedOf, withOperationalClaims } from './plan-requirements.js';
 import { checkersAllowingForLag } from './quiescence.js';
 import { withRequired } from './required-guarantees.js';
-import type { Standstills } from './standstills.js';
-import { suspendPromises } from './suspend-promises.js';
+import type { Stalls } from './stalls.js';
+import { suspendClaims } from './suspend-promises.js';
 
 /** Maximum number of anomalies that a verdict contains for each guarantee: enough to see the pattern. */
 const MAX_ANOMALIES = 20;
 
-export interface JudgeRunOptions extends Pick<JudgeOptions, 'promisedOnly' | 'deadline'> {
+export interface CheckRunOptions extends Pick<PipelineOptions, 'claimedOnly' | 'deadline'> {
   /** The only promise to judge, when a known failure is looked for. */
   readonly only?: Guarantee;
   /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
-  readonly catalogue?: Catalogue;
+  readonly catalog?: Catalog;
   /** Standstills of processes, because the machine of a real cluster was too busy. */
-  readonly standstills?: Standstills | undefined;
+  readonly stalls?: Stalls | undefined;
 }
 
 /**
@@ -35,53 +35,53 @@ export interface JudgeRunOptions extends Pick<JudgeOptions, 'promisedOnly' | 'de
  * @param revealed revelations of simulated replicas
  * @throws ContradictionError, with the seed, if the checkers contradict each other or the truth
  */
-export function judgeRun(
+export function checkRun(
   history: History,
   given: Plan,
-  revealed?: readonly Revelation[],
-  { promisedOnly = false, only, catalogue = builtIn, standstills = {}, deadline }: JudgeRunOptions = {},
+  revealed?: readonly GroundTruthEvent[],
+  { claimedOnly = false, only, catalog = builtIn, stalls = {}, deadline }: CheckRunOptions = {},
 ): Verdict {
-  const truth = knownTruth(history, revealed);
-  const plan = withAllOptions(given, catalogue);
-  const target = catalogue.target(plan.target);
-  const workload = catalogue.workload(plan.workload);
-  const { checkable, claims, unchecked } = claimsOf(plan, truth !== undefined, catalogue);
+  const groundTruth = knownTruth(history, revealed);
+  const plan = withAllOptions(given, catalog);
+  const target = catalog.target(plan.target);
+  const workload = catalog.workload(plan.workload);
+  const { checkable, claims, unchecked } = claimsOf(plan, groundTruth !== undefined, catalog);
   // Without a promised bound, none can be broken.
   const isLookedFor = (guarantee: Guarantee): boolean =>
-    guarantee !== 'bounded-staleness' && workload.judges.includes(guarantee);
+    guarantee !== 'bounded-staleness' && workload.guarantees.includes(guarantee);
   const quorum = target.quorum?.(plan.options, plan.nodes.length);
   const faultKinds = [...new Set(plan.faults.map(({ kind }) => kind))];
-  const counting = suspendPromises(
+  const counting = suspendClaims(
     claims,
-    faultKinds.map((kind) => catalogue.fault(kind)),
+    faultKinds.map((kind) => catalog.fault(kind)),
   );
-  const promises = withCounterparts(withRequired(counting.promises, plan.required ?? []), checkable).filter(
+  const promises = withCounterparts(withRequired(counting.claims, plan.required ?? []), checkable).filter(
     ({ guarantee }) => only === undefined || guarantee === only,
   );
-  const options: JudgeOptions = {
+  const options: PipelineOptions = {
     suspended: counting.suspended,
-    promises,
+    claims: promises,
     guarantees: checkable.filter(
       (name) => isLookedFor(name) || [...claims, ...promises].some(({ guarantee }) => guarantee === name),
     ),
-    whyUnsupported: (claim) => whyUnsupported(claim, plan, catalogue),
-    checkers: checkersAllowingForLag(history, plan, catalogue, standstills),
+    whyUnsupported: (claim) => whyUnsupported(claim, plan, catalog),
+    checkers: checkersAllowingForLag(history, plan, catalog, stalls),
     model: workload.model,
-    ...(workload.notJudged !== undefined && { notJudged: workload.notJudged }),
-    promisedOnly,
+    ...(workload.notCheckable !== undefined && { notCheckable: workload.notCheckable }),
+    claimedOnly,
     deadline,
-    sparing: promisedOnly && only === undefined,
+    sparing: claimedOnly && only === undefined,
     // The search for one failure does not need guarantees that hold.
     ownEvidence: only !== undefined,
     minEvidence: plan.minEvidence,
     maxAnomalies: MAX_ANOMALIES,
     faultKinds,
-    ...(truth && { truth }),
+    ...(groundTruth && { groundTruth }),
     ...(quorum && { quorum: { ...quorum, random: stream(plan.seed, 'predicted staleness').unit } }),
   };
   try {
     const verdict = {
-      ...judgePromises(history, withOperationalClaims(options, plan, only)),
+      ...checkClaims(history, withOperationalClaims(options, plan, only)),
       ...(unchecked.length > 0 && { unchecked }),
     };
     return only === undefined ? withEvidence(verdict, history, plan, expectedOf(plan)) : verdict;

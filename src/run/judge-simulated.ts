@@ -1,23 +1,23 @@
-import { ContradictionError } from '../checkers/contradiction.js';
-import type { Verdict } from '../checkers/verdict.js';
-import { simulate, type SimulatedRun } from '../controller/simulate.js';
+import type { Plan } from '../api/plan.js';
+import type { Verdict } from '../api/verdict.js';
+import { ContradictionError } from '../check/core/contradiction.js';
 import type { History } from '../history/operation.js';
 import { pair } from '../history/pair.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn } from './catalogue.js';
+import { builtIn } from './catalog.js';
+import { simulate, type SimulatedRun } from './controller/simulate.js';
 import { startTimeout } from './deadline-in.js';
 import { withAllOptions } from './draw-plan.js';
-import { judgeRun, type JudgeRunOptions } from './judge-run.js';
+import { checkRun, type CheckRunOptions } from './judge-run.js';
 
 /** Result of a plan that was simulated and judged in memory. */
-export interface JudgedSimulation {
+export interface CheckedSimulation {
   readonly run: SimulatedRun;
   readonly history: History;
   readonly verdict: Verdict;
 }
 
 /** Options for checking a simulated run. */
-export interface SimulatedCheckOptions extends Pick<JudgeRunOptions, 'promisedOnly' | 'catalogue'> {
+export interface SimulatedCheckOptions extends Pick<CheckRunOptions, 'claimedOnly' | 'catalog'> {
   /** Time limit for the checkers, in milliseconds from the end of the simulation; absent for no limit. */
   readonly checkTimeoutMs?: number | undefined;
 }
@@ -27,17 +27,17 @@ export interface SimulatedCheckOptions extends Pick<JudgeRunOptions, 'promisedOn
  * @throws ContradictionError, with the seed, if a checker contradicts another or the truth
  * @throws Error, with the seed, if the target or the harness itself fails; the reason is its cause
  */
-export async function judgeSimulated(
+export async function checkSimulated(
   plan: Plan,
   { checkTimeoutMs, ...options }: SimulatedCheckOptions = {},
-): Promise<JudgedSimulation> {
-  const { catalogue = builtIn } = options;
+): Promise<CheckedSimulation> {
+  const { catalog = builtIn } = options;
   try {
-    const target = catalogue.target(plan.target);
-    const run = await simulate(withAllOptions(plan, catalogue), target, { faults: catalogue });
+    const target = catalog.target(plan.target);
+    const run = await simulate(withAllOptions(plan, catalog), target, { faults: catalog });
     const history = pair(run.events);
     const deadline = startTimeout(checkTimeoutMs);
-    return { run, history, verdict: judgeRun(history, plan, run.revealed, { ...options, deadline }) };
+    return { run, history, verdict: checkRun(history, plan, run.revealed, { ...options, deadline }) };
   } catch (cause) {
     if (cause instanceof ContradictionError) throw cause;
     throw new Error(`The run of seed ${plan.seed} failed: ${(cause as Error).message}`, { cause });

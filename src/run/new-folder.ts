@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { makeFolders } from './make-folders.js';
-import { fileNameFor } from '../file-name.js';
+import { fileNameFor } from '../base/file-name.js';
+import { makeFolders } from '../base/make-folders.js';
 
 /**
  * Creates a folder with this name or, if that exists, `<base>-2` and so on. Runs that begin in the same second then have

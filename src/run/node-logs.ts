@@ -1,6 +1,6 @@
 import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileNameFor } from '../file-name.js';
+import { fileNameFor } from '../base/file-name.js';
 
 /** Formats a line of a log: milliseconds, then the text of the node. */
 export function logLine(atMs: number, text: string): string {

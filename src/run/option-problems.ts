@@ -31,8 +31,8 @@ export function optionProblems(schema: z.ZodType, given: unknown): string[] {
   });
   // Further issues of an option mostly follow from its first.
   const first = error?.issues.filter(
-    ({ path }, at, all) =>
-      path.length === 0 || all.findIndex((one) => one.path.join() === path.join()) === at,
+    ({ path }, index, all) =>
+      path.length === 0 || all.findIndex((one) => one.path.join() === path.join()) === index,
   );
   return [
     ...new Set(

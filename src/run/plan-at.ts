@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
-import type { KnownFaults } from '../nemesis/fault.js';
+import type { KnownFaults } from '../api/fault.js';
+import type { Plan } from '../api/plan.js';
 import { parsePlan } from '../plan/parse-plan.js';
-import type { Plan } from '../plan/plan.js';
 import { isRunFile, RunFolder } from './run-folder.js';
 
 /**

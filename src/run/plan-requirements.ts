@@ -1,13 +1,13 @@
-import type { Guarantee } from '../checkers/checker.js';
-import type { JudgeOptions } from '../checkers/judge.js';
-import type { Expected } from '../checkers/run-evidence.js';
-import type { GuaranteePromise } from '../checkers/verdict.js';
-import { firstFinalProcess } from '../controller/client-name.js';
-import { askedInTheEnd, type Plan } from '../plan/plan.js';
+import type { Guarantee } from '../api/checker.js';
+import { defaultFinalRounds, type Plan } from '../api/plan.js';
+import type { Claim } from '../api/verdict.js';
+import type { PipelineOptions } from '../check/pipeline/judge.js';
+import type { Expected } from '../check/pipeline/run-evidence.js';
+import { firstFinalProcess } from './controller/client-name.js';
 
 /** Returns what a complete run of a plan does. Conditional operations do not count, because they may rightly be skipped. */
 export function expectedOf(plan: Plan): Expected {
-  const { clients, keys, final = askedInTheEnd } = plan;
+  const { clients, keys, final = defaultFinalRounds } = plan;
   let operations = 0;
   for (const client of clients) for (const { ifFound } of client.operations) if (!ifFound) operations++;
   return {
@@ -23,19 +23,19 @@ export function expectedOf(plan: Plan): Expected {
  * @param only the only guarantee to check; undefined for all
  */
 export function withOperationalClaims(
-  options: JudgeOptions,
+  options: PipelineOptions,
   { minAvailability, failOnLog = [] }: Plan,
   only: Guarantee | undefined,
-): JudgeOptions {
+): PipelineOptions {
   const required = { because: 'this run requires it', required: true } as const;
-  const claims: GuaranteePromise[] = [
+  const claims: Claim[] = [
     ...(minAvailability === undefined ? [] : [{ guarantee: 'availability', minAvailability, ...required }]),
     ...(failOnLog.length === 0 ? [] : [{ guarantee: 'clean-logs', ...required }]),
   ].filter(({ guarantee }) => only === undefined || guarantee === only);
   if (claims.length === 0) return options;
   return {
     ...options,
-    promises: [...claims, ...options.promises],
+    claims: [...claims, ...options.claims],
     guarantees: [...options.guarantees, ...claims.map(({ guarantee }) => guarantee)],
   };
 }

@@ -1,6 +1,6 @@
-import type { Target } from '../../targets/target.js';
+import { isServer } from '../api/server.js';
+import type { Target } from '../api/target.js';
 import { LEAST_MEMORY_MB } from '../cluster/docker/memory-limit.js';
-import { isServer } from '../cluster/servers/server.js';
 import { SettingsError } from './settings-error.js';
 import type { RunSettings } from './settings.js';
 

@@ -1,28 +1,28 @@
-import type { Target } from '../../targets/target.js';
-import type { Inabilities } from '../cluster/abilities.js';
-import type { ClusterKind } from '../cluster/cluster.js';
-import { isServer } from '../cluster/servers/server.js';
-import type { Fault } from '../nemesis/fault.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue } from './catalogue.js';
+import type { Inabilities } from '../api/capabilities.js';
+import type { ClusterKind } from '../api/cluster.js';
+import type { Fault } from '../api/fault.js';
+import type { Plan } from '../api/plan.js';
+import { isServer } from '../api/server.js';
+import type { Target } from '../api/target.js';
+import { builtIn, type Catalog } from './catalog.js';
 import { clustersFor, inabilitiesOf, needsFaultyDisks } from './clusters-for.js';
-import type { RunSettings } from './settings.js';
 import { SettingsError } from './settings-error.js';
+import type { RunSettings } from './settings.js';
 
 /** Returns the reason why a cluster cannot inject a fault; undefined if it can. */
 function whyNot({ needs }: Pick<Fault, 'needs'>, unable: Inabilities): string | undefined {
-  return needs.map((ability) => unable[ability]).find((why) => why !== undefined);
+  return needs.map((capability) => unable[capability]).find((why) => why !== undefined);
 }
 
 /** Returns the kinds of faults that a cluster can inject, without those that the target itself performs on order. */
 export function faultsOn(
   cluster: ClusterKind,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
   target: Pick<Target, 'nodes'> = {},
 ): string[] {
   const unable = inabilitiesOf(target, cluster);
-  return catalogue.faults
-    .filter((fault) => whyNot(fault, unable) === undefined && fault.order === undefined)
+  return catalog.faults
+    .filter((fault) => whyNot(fault, unable) === undefined && fault.adminCommand === undefined)
     .map(({ kind }) => kind);
 }
 
@@ -32,26 +32,26 @@ export function faultsOn(
  */
 export function defaultFaults(
   cluster: ClusterKind,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
   target: Pick<Target, 'nodes'> = {},
 ): string[] {
-  return faultsOn(cluster, catalogue, target).filter((kind) => {
-    const fault = catalogue.fault(kind);
+  return faultsOn(cluster, catalog, target).filter((kind) => {
+    const fault = catalog.fault(kind);
     const mustBeNamed = fault.mayBreak || fault.mustBeNamed || needsFaultyDisks(fault, cluster, target);
-    return !mustBeNamed && !fault.needsPlaces;
+    return !mustBeNamed && !fault.needsRegions;
   });
 }
 
 /** Returns the default faults of a run with planted bugs, including those without which these bugs do not show. */
 export function defaultFaultsWith(
-  { cluster, target, bugs, places }: Pick<RunSettings, 'cluster' | 'target' | 'bugs' | 'places'>,
-  catalogue: Catalogue = builtIn,
+  { cluster, target, bugs, regions }: Pick<RunSettings, 'cluster' | 'target' | 'bugs' | 'regions'>,
+  catalog: Catalog = builtIn,
 ): string[] {
-  const known = catalogue.targets.find(({ name }) => name === target);
-  const usual = known?.usual?.faults ?? defaultFaults(cluster, catalogue, known);
+  const known = catalog.targets.find(({ name }) => name === target);
+  const usual = known?.defaults?.faults ?? defaultFaults(cluster, catalog, known);
   const needed = known?.bugs.flatMap(({ name, faults: kinds = [] }) => (bugs.includes(name) ? kinds : []));
-  const ofPlaces = places
-    ? faultsOn(cluster, catalogue, known).filter((kind) => catalogue.fault(kind).needsPlaces)
+  const ofPlaces = regions
+    ? faultsOn(cluster, catalog, known).filter((kind) => catalog.fault(kind).needsRegions)
     : [];
   return [...new Set([...usual, ...ofPlaces, ...(needed ?? [])])];
 }
@@ -59,11 +59,11 @@ export function defaultFaultsWith(
 /** @throws SettingsError if some of these faults need places and there are none */
 export function requirePlaces(
   kinds: readonly string[],
-  places: Plan['places'],
-  catalogue: Catalogue = builtIn,
+  regions: Plan['regions'],
+  catalog: Catalog = builtIn,
 ): void {
-  const needy = kinds.find((kind) => catalogue.fault(kind).needsPlaces);
-  if (needy === undefined || places) return;
+  const needy = kinds.find((kind) => catalog.fault(kind).needsRegions);
+  if (needy === undefined || regions) return;
   throw new SettingsError(
     `The fault "${needy}" strikes whole places, and the nodes have none. Add --places eu=3,us=2, for example.`,
   );
@@ -76,16 +76,16 @@ export function requirePlaces(
 export function requireFaults(
   kinds: readonly string[],
   cluster: ClusterKind,
-  target: Pick<Target, 'name' | 'orders' | 'nodes'>,
-  catalogue: Catalogue = builtIn,
+  target: Pick<Target, 'name' | 'adminCommands' | 'nodes'>,
+  catalog: Catalog = builtIn,
 ): void {
-  const { name, orders = [] } = target;
+  const { name, adminCommands: orders = [] } = target;
   for (const kind of kinds) {
-    const fault = catalogue.fault(kind);
-    const { order } = fault;
+    const fault = catalog.fault(kind);
+    const { adminCommand: order } = fault;
     if (order !== undefined && !orders.includes(order)) {
-      const able = catalogue.targets
-        .filter((other) => other.orders?.includes(order))
+      const able = catalog.targets
+        .filter((other) => other.adminCommands?.includes(order))
         .map((other) => other.name);
       // Nobody can add to the servers that come with splitbrain.
       const isOwn = isServer(target.nodes) && !builtIn.targets.some((other) => other.name === name);
@@ -101,7 +101,7 @@ export function requireFaults(
       const others = clustersFor(target).filter((other) => !whyNot(fault, inabilitiesOf(target, other)));
       const instead = others.length === 0 ? '' : ` Use --cluster ${others.join(' or ')} for it.`;
       throw new SettingsError(
-        `The ${cluster} cluster cannot do the fault "${kind}": ${why}.${instead} It can do: ${faultsOn(cluster, catalogue, target).join(', ') || 'none'}.`,
+        `The ${cluster} cluster cannot do the fault "${kind}": ${why}.${instead} It can do: ${faultsOn(cluster, catalog, target).join(', ') || 'none'}.`,
       );
     }
   }

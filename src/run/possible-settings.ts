@@ -1,10 +1,10 @@
-import type { Target } from '../../targets/target.js';
-import type { Workload } from '../../workloads/workload.js';
-import { INSPECT } from '../checkers/inspection.js';
-import type { ClusterKind } from '../cluster/cluster.js';
-import { placeNames, type Places, placesWith } from '../plan/places.js';
-import type { Plan } from '../plan/plan.js';
-import type { Catalogue } from './catalogue.js';
+import type { ClusterKind } from '../api/cluster.js';
+import type { Plan } from '../api/plan.js';
+import { placeNames, placesWith, type Regions } from '../api/regions.js';
+import type { Target } from '../api/target.js';
+import type { Workload } from '../api/workload.js';
+import { INSPECT } from '../check/core/inspection.js';
+import type { Catalog } from './catalog.js';
 import { clustersFor } from './clusters-for.js';
 import { SettingsError } from './settings-error.js';
 import type { RunSettings } from './settings.js';
@@ -33,11 +33,11 @@ export function requireNodes({ name, nodes }: Target, count: number): void {
  * @throws SettingsError if there are no such places, or not as many nodes as requested
  */
 export function placesOf(
-  { places, nodes: count, concurrency }: RunSettings,
+  { regions, nodes: count, concurrency }: RunSettings,
   { name, nodes }: Target,
-): Places | undefined {
-  if (!places) return undefined;
-  const strange = Object.keys(places).find((place) => !(placeNames as readonly string[]).includes(place));
+): Regions | undefined {
+  if (!regions) return undefined;
+  const strange = Object.keys(regions).find((place) => !(placeNames as readonly string[]).includes(place));
   if (strange !== undefined) {
     throw new SettingsError(`There is no place ${strange}. There are: ${placeNames.join(', ')}.`);
   }
@@ -46,22 +46,22 @@ export function placesOf(
       `The nodes of the target ${name} have names of their own, so leave out --places.`,
     );
   }
-  const placed = placesWith(places, concurrency);
+  const placed = placesWith(regions, concurrency);
   const sum = Object.keys(placed.nodes).length;
   if (sum === count) return placed;
   throw new SettingsError(`--places has ${sum} nodes, but --nodes ${count}. Leave out one of them.`);
 }
 
 /** Maximum number of operations in a plan, which is held in memory. */
-const MOST_OPERATIONS = 5_000_000;
+const MAX_OPERATIONS = 5_000_000;
 
 /** @throws SettingsError if there would be too many operations */
 export function requireMeasure({ rate, timeLimitMs }: RunSettings): void {
   const count = (rate * timeLimitMs) / 1000;
-  if (count <= MOST_OPERATIONS) return;
-  const fits = (MOST_OPERATIONS * 1000) / timeLimitMs;
+  if (count <= MAX_OPERATIONS) return;
+  const fits = (MAX_OPERATIONS * 1000) / timeLimitMs;
   throw new SettingsError(
-    `${rate} operations per second for ${timeLimitMs / 1000} s are ${Math.round(count).toLocaleString('en')}, and a run can have ${MOST_OPERATIONS.toLocaleString('en')}. Use --rate ${Number(fits.toPrecision(2))} or less, or a shorter --time-limit.`,
+    `${rate} operations per second for ${timeLimitMs / 1000} s are ${Math.round(count).toLocaleString('en')}, and a run can have ${MAX_OPERATIONS.toLocaleString('en')}. Use --rate ${Number(fits.toPrecision(2))} or less, or a shorter --time-limit.`,
   );
 }
 
@@ -92,11 +92,11 @@ export function serves(
 }
 
 /** @throws SettingsError if the target's clients lack operations of the workload, with those that fit */
-export function requireService(target: Target, workload: Workload, { targets, workloads }: Catalogue): void {
+export function requireService(target: Target, workload: Workload, { targets, workloads }: Catalog): void {
   if (serves(target, workload)) return;
   const strange = workload.operations.filter((f) => f !== INSPECT && !target.operations.includes(f));
-  const served = workloads.filter((one) => serves(target, one)).map(({ name }) => name);
-  const able = targets.filter((one) => serves(one, workload)).map(({ name }) => name);
+  const served = workloads.filter((workload) => serves(target, workload)).map(({ name }) => name);
+  const able = targets.filter((target) => serves(target, workload)).map(({ name }) => name);
   const why =
     strange.length > 0
       ? `its clients do not know ${strange.join(', ')}`

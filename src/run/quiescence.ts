@@ -1,16 +1,16 @@
 // Final reads prove that something is lost or has diverged only if the replicas had time to catch up before them.
-import type { Settling } from '../../targets/target.js';
-import type { AnomalyKind, Checker } from '../checkers/checker.js';
-import type { DefinedChecker } from '../checkers/define-checker.js';
-import { logAnomalyWords } from '../checkers/log/anomaly-words.js';
-import { firstFinalProcess } from '../controller/client-name.js';
+import type { AnomalyKind, Checker } from '../api/checker.js';
+import type { DefinedChecker } from '../api/define-checker.js';
+import type { Plan } from '../api/plan.js';
+import { longestRoundTripMs } from '../api/regions.js';
+import type { Settling } from '../api/target.js';
+import { logAnomalyWords } from '../check/log/anomaly-words.js';
 import { QUORUM_READERS } from '../history/event.js';
 import type { History } from '../history/operation.js';
-import { longestRoundTripMs } from '../plan/places.js';
-import type { Plan } from '../plan/plan.js';
-import type { Catalogue } from './catalogue.js';
+import type { Catalog } from './catalog.js';
+import { firstFinalProcess } from './controller/client-name.js';
 import { defaultSettings } from './settings.js';
-import type { Standstills } from './standstills.js';
+import type { Stalls } from './stalls.js';
 
 /** Anomalies that replication lag cannot explain, so that waiting longer would not have removed them. */
 const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
@@ -27,24 +27,24 @@ const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
 ]);
 
 /** Returns how long after healing the replicas of a plan may need to catch up. */
-export function convergenceBound(plan: Plan, catalogue: Catalogue): Settling {
+export function convergenceBound(plan: Plan, catalog: Catalog): Settling {
   if (plan.capacity !== undefined) {
     const because = `nodes process only ${plan.capacity} messages per second, and more may still be queued`;
     return { withinMs: Infinity, because };
   }
   const kinds = [...new Set(plan.faults.map(({ kind }) => kind))];
   return (
-    catalogue
+    catalog
       .target(plan.target)
-      .settling?.(plan.options, kinds, plan.places && longestRoundTripMs(plan.places)) ??
-    defaultBound(plan, catalogue)
+      .settling?.(plan.options, kinds, plan.regions && longestRoundTripMs(plan.regions)) ??
+    defaultBound(plan, catalog)
   );
 }
 
 /** Returns the convergence bound for a target that declares none. */
-function defaultBound({ workload }: Plan, catalogue: Catalogue): Settling {
+function defaultBound({ workload }: Plan, catalog: Catalog): Settling {
   return {
-    withinMs: catalogue.workload(workload).quietMs || defaultSettings.quietMs,
+    withinMs: catalog.workload(workload).quiescenceMs || defaultSettings.quiescenceMs,
     because: 'the target declares no bound of its own (settling)',
   };
 }
@@ -55,12 +55,12 @@ function waitedMs({ operations }: History, plan: Plan): number | undefined {
   if (!firstFinal) return undefined;
   const firstProcess = firstFinalProcess(plan);
   const firstPoll = operations.find(({ process }) => process >= firstProcess && process < QUORUM_READERS);
-  return plan.quietMs + Math.max(0, firstFinal.invokedAt - (firstPoll ?? firstFinal).invokedAt) / 1e6;
+  return plan.quiescenceMs + Math.max(0, firstFinal.invokedAt - (firstPoll ?? firstFinal).invokedAt) / 1e6;
 }
 
 /** Returns why lag may explain what the final reads saw, if they came before the convergence bound. */
 function whyTooEarly(history: History, plan: Plan, { withinMs, because }: Settling): string | undefined {
-  const waited = plan.quietMs >= withinMs ? undefined : waitedMs(history, plan);
+  const waited = plan.quiescenceMs >= withinMs ? undefined : waitedMs(history, plan);
   if (waited === undefined || waited >= withinMs) return undefined;
   const need = Number.isFinite(withinMs)
     ? `may need ${withinMs} ms, because ${because}. Use --settle ${withinMs}ms to decide`
@@ -72,7 +72,7 @@ function whyTooEarly(history: History, plan: Plan, { withinMs, because }: Settli
 const LONG_STALL_MS = 1_000;
 
 /** Returns why a busy machine may explain that a system was late, if processes stalled for long. */
-function whyStalled({ controller, nodes = {} }: Standstills): string | undefined {
+function whyStalled({ controller, nodes = {} }: Stalls): string | undefined {
   const stalls = [controller, ...Object.values(nodes)];
   const longestMs = Math.max(0, ...stalls.map((stall) => stall?.longestMs ?? 0));
   if (longestMs < LONG_STALL_MS) return undefined;
@@ -87,16 +87,16 @@ function whyStalled({ controller, nodes = {} }: Standstills): string | undefined
 export function checkersAllowingForLag(
   history: History,
   plan: Plan,
-  catalogue: Catalogue,
-  stalls: Standstills = {},
+  catalog: Catalog,
+  stalls: Stalls = {},
 ): readonly Checker[] {
   const stalled = whyStalled(stalls);
-  const bound = convergenceBound(plan, catalogue);
+  const bound = convergenceBound(plan, catalog);
   const behind = whyTooEarly(history, plan, bound) ?? stalled;
   // That a design may never converge is no excuse when the user requires that it does: the default bound applies.
   const mayNeverConverge = bound.withinMs === Infinity && plan.capacity === undefined;
   const behindRequirement = mayNeverConverge
-    ? (whyTooEarly(history, plan, defaultBound(plan, catalogue)) ?? stalled)
+    ? (whyTooEarly(history, plan, defaultBound(plan, catalog)) ?? stalled)
     : behind;
   const overloaded =
     plan.capacity === undefined
@@ -104,14 +104,14 @@ export function checkersAllowingForLag(
       : `It appears violated, but nodes process only ${plan.capacity} messages per second, and requests may have been queued.`;
   const excuseFor = ({
     guarantee,
-    isAboutEnd,
-  }: Checker & Pick<DefinedChecker, 'isAboutEnd'>): string | undefined => {
+    needsQuiescence,
+  }: Checker & Pick<DefinedChecker, 'needsQuiescence'>): string | undefined => {
     if (guarantee === 'liveness') return stalled ?? overloaded;
     if (guarantee === 'availability') return stalled;
-    return isAboutEnd && (plan.required?.includes(guarantee) ? behindRequirement : behind);
+    return needsQuiescence && (plan.required?.includes(guarantee) ? behindRequirement : behind);
   };
-  if (behind === undefined && overloaded === undefined) return catalogue.checkers;
-  return catalogue.checkers.map((checker): Checker => {
+  if (behind === undefined && overloaded === undefined) return catalog.checkers;
+  return catalog.checkers.map((checker): Checker => {
     const why = excuseFor(checker);
     if (why === undefined) return checker;
     return {

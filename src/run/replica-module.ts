@@ -2,10 +2,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Target } from '../../targets/target.js';
-import { compiledFile } from '../cluster/compiled-file.js';
-import type { Source } from './catalogue.js';
-import { ModuleError } from './load-catalogue.js';
+import type { Target } from '../api/target.js';
+import { createRequire } from 'node:module';
+import { compiledFile, dist } from '../base/compiled-file.js';
+import type { Source } from './catalog.js';
+import { ModuleError } from './load-catalog.js';
 
 /** The module that runs on real clusters. It exports `start`. */
 export interface ReplicaModule {
@@ -53,9 +54,11 @@ export const { start } = definitionsIn(exported).targets.find(({ name }) => name
       plugins: [
         {
           name: 'splitbrain',
-          // A replica needs only the functions of this package that define things.
+          // The unbundled modules of this installation, which the user's project need not have installed.
           setup: (building) =>
-            building.onResolve({ filter: /^splitbrain$/ }, () => ({ path: own('../define.js') })),
+            building.onResolve({ filter: /^splitbrain(\/|$)/ }, ({ path }) => ({
+              path: createRequire(join(dist, 'package.json')).resolve(path),
+            })),
         },
       ],
     });

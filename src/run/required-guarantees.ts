@@ -1,8 +1,8 @@
-import type { Guarantee } from '../checkers/checker.js';
-import { guaranteesNamed } from '../checkers/registry.js';
-import type { GuaranteePromise } from '../checkers/verdict.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue } from './catalogue.js';
+import type { Guarantee } from '../api/checker.js';
+import type { Plan } from '../api/plan.js';
+import type { Claim } from '../api/verdict.js';
+import { guaranteesNamed } from '../check/pipeline/registry.js';
+import { builtIn, type Catalog } from './catalog.js';
 
 /** Guarantees that only a simulation can test, because only there the messages that replicas receive are known. */
 export const needsTruth: ReadonlySet<Guarantee> = new Set<Guarantee>([
@@ -18,22 +18,19 @@ export const needsTruth: ReadonlySet<Guarantee> = new Set<Guarantee>([
 export function requiring(
   plan: Plan,
   names: readonly string[] | undefined,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
 ): Plan {
   if (names === undefined) return plan;
   const { required: _, ...rest } = plan;
-  const required = guaranteesNamed(names, catalogue.checkers);
+  const required = guaranteesNamed(names, catalog.checkers);
   return required.length > 0 ? { ...rest, required } : rest;
 }
 
 /** Returns the promises that count in a run, together with required guarantees that the target does not promise. */
-export function withRequired(
-  promises: readonly GuaranteePromise[],
-  required: readonly Guarantee[],
-): readonly GuaranteePromise[] {
-  const beside = required.filter((name) => !promises.some(({ guarantee }) => guarantee === name));
+export function withRequired(claims: readonly Claim[], required: readonly Guarantee[]): readonly Claim[] {
+  const beside = required.filter((name) => !claims.some(({ guarantee }) => guarantee === name));
   return [
-    ...promises,
+    ...claims,
     ...beside.map((guarantee) => ({ guarantee, because: 'this run requires it', required: true as const })),
   ];
 }

@@ -1,6 +1,6 @@
-import { latenciesOf } from '../checkers/collections/latencies.js';
-import { isClient } from '../cluster/maelstrom/node-message.js';
+import { latenciesOf } from '../check/collection/latencies.js';
 import type { Carried } from '../cluster/maelstrom/message-network.js';
+import { isClient } from '../cluster/maelstrom/node-message.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../history/event.js';
 
 /** Numbers of messages: all, those between nodes or nodes and services, and those between clients and nodes. */

@@ -1,27 +1,27 @@
 import { existsSync, lstatSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
-import type { AnomalyKind, Guarantee } from '../checkers/checker.js';
-import { guaranteeSchema } from '../checkers/guarantee-schema.js';
-import { formatJson } from '../history/format-json.js';
-import type { Verdict } from '../checkers/verdict.js';
-import { type ClusterKind, clusterKinds } from '../cluster/cluster.js';
+import type { AnomalyKind, Guarantee } from '../api/checker.js';
+import { type ClusterKind, clusterKinds } from '../api/cluster.js';
+import type { KnownFaults } from '../api/fault.js';
+import { guaranteeSchema } from '../api/guarantee-schema.js';
+import type { Plan } from '../api/plan.js';
+import type { Target } from '../api/target.js';
+import type { Verdict } from '../api/verdict.js';
+import { makeFolders } from '../base/make-folders.js';
+import { replaceFile } from '../base/replace-file.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
-import { type Explanation, explanationSchema } from '../explain/explanation.js';
-import type { KeptSchedule } from '../exhaust/kept-schedule.js';
+import { formatJson } from '../history/format-json.js';
+import { type GroundTruthEvent, readTruth } from '../history/ground-truth.js';
 import { hashFile } from '../history/hash.js';
 import { parseJson } from '../history/parse-json.js';
-import { readTruth, type Revelation } from '../history/revelation.js';
-import type { KnownFaults } from '../nemesis/fault.js';
 import { parsePlan } from '../plan/parse-plan.js';
-import type { Figures } from './run-figures.js';
-import type { Standstills } from './standstills.js';
-import type { Target } from '../../targets/target.js';
-import type { Plan } from '../plan/plan.js';
-import { replaceFile } from '../store/replace-file.js';
+import { type Explanation, explanationSchema } from '../search/causality/explanation.js';
+import type { KeptSchedule } from '../search/model-check/kept-schedule.js';
 import { folderInside } from './folder-inside.js';
 import { datedName, newFolder } from './new-folder.js';
-import { makeFolders } from './make-folders.js';
+import type { Figures } from './run-figures.js';
+import type { Stalls } from './stalls.js';
 import { summarizeRun } from './summarize-run.js';
 
 /** The circumstances of a run that are not part of its plan. Some are needed to repeat it. */
@@ -48,7 +48,7 @@ export interface RunEnvironment {
   /** Options of the target that were made longer because the nodes answered slowly. */
   readonly timeouts?: Readonly<Record<string, number>>;
   /** Standstills of processes because the machine was too busy; only for real clusters. */
-  readonly standstills?: Standstills;
+  readonly stalls?: Stalls;
   /** Messages, latencies and availability, if the harness carried the messages. */
   readonly figures?: Figures;
   /** Reason why the run ended early. */
@@ -113,7 +113,9 @@ export class RunFolder {
   readonly path: string;
   readonly #onLeftOut: (text: string) => void;
   /** The revelations that were read last, because several stages need them, and the hash of their file. */
-  #truth: { readonly hash: string; readonly revelations: readonly Revelation[] | undefined } | undefined;
+  #groundTruth:
+    | { readonly hash: string; readonly truthEvents: readonly GroundTruthEvent[] | undefined }
+    | undefined;
 
   /** @param onLeftOut called for each file that is ignored because it is damaged, with the reason */
   constructor(path: string, onLeftOut: (text: string) => void = () => {}) {
@@ -255,7 +257,7 @@ export class RunFolder {
    * Returns the revelations of replicas, if a simulation recorded them completely. Those of an interrupted run, or of changed
    * files, would not match the history.
    */
-  readTruth(): readonly Revelation[] | undefined {
+  readTruth(): readonly GroundTruthEvent[] | undefined {
     if (!existsSync(this.truthFile)) return undefined;
     const { historyHash, truthHash, interrupted } = this.readEnvironment() ?? {};
     const hash = hashFile(this.truthFile);
@@ -265,8 +267,9 @@ export class RunFolder {
       (truthHash === undefined || truthHash === hash);
     try {
       if (isWhole) {
-        if (this.#truth?.hash !== hash) this.#truth = { hash, revelations: readTruth(this.truthFile) };
-        return this.#truth.revelations;
+        if (this.#groundTruth?.hash !== hash)
+          this.#groundTruth = { hash, truthEvents: readTruth(this.truthFile) };
+        return this.#groundTruth.truthEvents;
       }
       this.#onLeftOut(
         `${this.truthFile} is left out: the run was interrupted, or its files have changed since, so it may not match the history.`,

@@ -1,8 +1,8 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { logFileOf } from '../cluster/log-file.js';
-import type { LogScanner } from '../controller/log-scanner.js';
 import { isControllerNote } from './align-log.js';
+import type { LogScanner } from './controller/log-scanner.js';
 
 /** The time that splitbrain puts before a line of a replica or server. */
 const TIMESTAMP = /^\d+\.\d{3} /;

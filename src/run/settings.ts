@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { requirementSchemas } from '../checkers/requirements.js';
-import { thresholdOptions } from '../checkers/run-evidence.js';
-import { clusterKinds } from '../cluster/cluster.js';
+import { clusterKinds } from '../api/cluster.js';
+import { placeNames } from '../api/regions.js';
+import { requirementSchemas } from '../api/requirements.js';
+import { fileNameSchema } from '../base/file-name.js';
+import { thresholdOptions } from '../check/pipeline/run-evidence.js';
 import { DEFAULT_MEMORY_MB, LEAST_MEMORY_MB } from '../cluster/docker/memory-limit.js';
-import { fileNameSchema } from '../file-name.js';
 import type { Value } from '../history/event.js';
-import { placeNames } from '../plan/places.js';
 
 /**
  * Notation of a value on the command line: `250ms` for a duration, `a,b` for a list, `w=2` for an assignment. A count
@@ -65,7 +65,7 @@ export const settings = {
     notation: 'count',
     help: 'number of nodes',
   },
-  places: {
+  regions: {
     schema: z.partialRecord(z.enum(placeNames), z.int().positive()).readonly().optional(),
     option: '--places <counts>',
     notation: 'counts',
@@ -127,7 +127,7 @@ export const settings = {
     notation: 'duration',
     help: 'time that a client waits for an answer',
   },
-  quietMs: {
+  quiescenceMs: {
     schema: ms,
     option: '--settle <duration>',
     notation: 'duration',
@@ -186,7 +186,7 @@ export const settings = {
     notation: 'assignment',
     help: 'options of the target; may be repeated',
   },
-  knobs: {
+  workloadOptions: {
     schema: values,
     option: '-k, --knob <name=value...>',
     notation: 'assignment',
@@ -235,11 +235,11 @@ export const defaultSettings = {
   rate: 200,
   concurrency: 10,
   options: {},
-  knobs: {},
+  workloadOptions: {},
   bugs: [],
   faultIntervalMs: 1_500,
   faultDurationMs: 1_000,
   operationTimeoutMs: 1_000,
-  quietMs: 2_000,
+  quiescenceMs: 2_000,
   minEvidence: 10,
 } as const satisfies Omit<RunSettings, 'seed' | 'faults'>;

@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
+import { parseMetrics } from '../api/metrics.js';
 import { formatLeftOut } from '../cluster/left-out-lines.js';
-import { parseMetrics } from '../replica/metrics.js';
-import { parseTakenBack } from '../replica/taken-back.js';
+import { parseTakenBack } from '../cluster/replica/taken-back.js';
 import { beginningIn, lineAligner } from './align-log.js';
 
 /** Maximum numbers of characters that are kept of a log: at its beginning, at its end, around moments, and of lines for programs. */

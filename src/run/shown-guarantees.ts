@@ -1,19 +1,23 @@
-import type { Target } from '../../targets/target.js';
-import type { Workload } from '../../workloads/workload.js';
-import type { Checker, Guarantee } from '../checkers/checker.js';
-import { knows } from '../checkers/define-checker.js';
-import { isBuiltIn } from '../checkers/registry.js';
-import type { Plan } from '../plan/plan.js';
-import type { Catalogue } from './catalogue.js';
+import type { Checker, Guarantee } from '../api/checker.js';
+import { knows } from '../api/define-checker.js';
+import type { Plan } from '../api/plan.js';
+import type { Target } from '../api/target.js';
+import type { Workload } from '../api/workload.js';
+import { isBuiltIn } from '../check/pipeline/registry.js';
+import type { Catalog } from './catalog.js';
 
 /** Returns the guarantees that a workload can test: those that it names, and a project's own that suit all of its operations. */
 export function guaranteesShownBy(
-  { judges, onRequest = [], operations }: Pick<Workload, 'judges' | 'onRequest' | 'operations'>,
-  { checkers }: Pick<Catalogue, 'checkers'>,
+  {
+    guarantees: checks,
+    onRequest = [],
+    operations,
+  }: Pick<Workload, 'guarantees' | 'onRequest' | 'operations'>,
+  { checkers }: Pick<Catalog, 'checkers'>,
 ): readonly Guarantee[] {
-  const others = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee) && !judges.includes(guarantee));
+  const others = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee) && !checks.includes(guarantee));
   const able = others.filter((checker) => operations.every((f) => knows(checker, f)));
-  return [...judges, ...onRequest, ...able.map(({ guarantee }) => guarantee)];
+  return [...checks, ...onRequest, ...able.map(({ guarantee }) => guarantee)];
 }
 
 /**
@@ -24,9 +28,9 @@ export function ownCheckersOf(
   { options, nodes }: Pick<Plan, 'options' | 'nodes'>,
   target: Target,
   workload: Workload,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): readonly Checker[] {
-  const promised = target.promises(options, nodes.length, workload.name).map(({ guarantee }) => guarantee);
-  const names = new Set([...guaranteesShownBy(workload, catalogue), ...promised]);
-  return [...names].filter((name) => !isBuiltIn(name)).map((name) => catalogue.checker(name));
+  const claimed = target.claims(options, nodes.length, workload.name).map(({ guarantee }) => guarantee);
+  const names = new Set([...guaranteesShownBy(workload, catalog), ...claimed]);
+  return [...names].filter((name) => !isBuiltIn(name)).map((name) => catalog.checker(name));
 }

@@ -1,31 +1,31 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { picturedMoments } from '../../reports/picture/pictured-moments.js';
+import { renderRunJunit } from '../../reports/run/junit.js';
+import { renderRunMarkdown } from '../../reports/run/markdown.js';
+import { renderReport } from '../../reports/run/page.js';
+import type { RunRecord } from '../../reports/run/record.js';
+import { verdictSchema } from '../../reports/run/verdict-schema.js';
+import type { Deadline } from '../api/checker.js';
+import type { Plan } from '../api/plan.js';
+import type { Verdict } from '../api/verdict.js';
+import { replaceFile } from '../base/replace-file.js';
+import { shortPath } from '../base/short-path.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
-import type { Deadline } from '../checkers/checker.js';
-import type { Verdict } from '../checkers/verdict.js';
 import { readHistory } from '../history/jsonl.js';
-import { parseJson } from '../history/parse-json.js';
 import type { History } from '../history/operation.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue } from './catalogue.js';
+import { parseJson } from '../history/parse-json.js';
 import { carriedMessages } from './carried-messages.js';
+import { builtIn, type Catalog } from './catalog.js';
 import { checkWithoutModules } from './check-without-modules.js';
 import { executeRun } from './execute-run.js';
-import { judgeRun } from './judge-run.js';
+import { checkRun } from './judge-run.js';
 import { readNodeLogs } from './read-node-logs.js';
+import type { RunEnvironment, RunFolder } from './run-folder.js';
 import type { Span } from './shorten-log.js';
 import { chosenOptions } from './summarize-run.js';
 import { type TracedMoments, traceMessages } from './trace-messages.js';
 import { commandOn, missingDefinitions } from './trust.js';
-import type { RunEnvironment, RunFolder } from './run-folder.js';
-import { replaceFile } from '../store/replace-file.js';
-import { picturedMoments } from '../../reports/picture/pictured-moments.js';
-import { renderReport } from '../../reports/run/page.js';
-import { renderRunJunit } from '../../reports/run/junit.js';
-import { renderRunMarkdown } from '../../reports/run/markdown.js';
-import type { RunRecord } from '../../reports/run/record.js';
-import { verdictSchema } from '../../reports/run/verdict-schema.js';
-import { shortPath } from '../../reports/words/short-path.js';
 
 /**
  * Judges the history of a run, and stores the verdict beside it. A partial verdict, made without the run's modules, is not stored;
@@ -34,23 +34,23 @@ import { shortPath } from '../../reports/words/short-path.js';
 export async function checkStage(
   folder: RunFolder,
   plan: Plan,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
   deadline?: Deadline,
 ): Promise<{ history: History; verdict: Verdict }> {
   const history = await readHistory(folder.historyFile);
-  if (missingDefinitions(plan, catalogue).length > 0) {
+  if (missingDefinitions(plan, catalog).length > 0) {
     return {
       history,
-      verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalogue, deadline),
+      verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalog, deadline),
     };
   }
-  const verdict = judgeRun(history, plan, folder.readTruth(), {
-    catalogue,
-    standstills: folder.readEnvironment()?.standstills,
+  const verdict = checkRun(history, plan, folder.readTruth(), {
+    catalog,
+    stalls: folder.readEnvironment()?.stalls,
     deadline,
   });
-  const isPartial = verdict.judgements.some(({ timedOut }) => timedOut);
-  if (!isPartial || !existsSync(folder.verdictFile)) folder.writeVerdict(plan, verdict, catalogue.targets);
+  const isPartial = verdict.results.some(({ timedOut }) => timedOut);
+  if (!isPartial || !existsSync(folder.verdictFile)) folder.writeVerdict(plan, verdict, catalog.targets);
   return { history, verdict };
 }
 
@@ -61,11 +61,11 @@ export function recordOf(
   history: History,
   verdict: Verdict,
   environment: RunEnvironment | undefined,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
 ): RunRecord {
   // Checkpoints are for programs. People need only the hash.
   const { checkpoints: _checkpoints, ...shown } = environment ?? {};
-  const target = catalogue.targets.find(({ name }) => name === plan.target);
+  const target = catalog.targets.find(({ name }) => name === plan.target);
   const probes = target?.probes;
   const schedule = folder.readSchedule();
   return {
@@ -76,7 +76,7 @@ export function recordOf(
     chosen: chosenOptions(target, plan.nodes.length, plan.options),
     history,
     verdict,
-    replay: commandOn('replay', folder.path, plan, catalogue),
+    replay: commandOn('replay', folder.path, plan, catalog),
     runPath: shortPath(folder.path),
     ...(environment && {
       clusterKind: environment.cluster,
@@ -94,10 +94,10 @@ export async function reportStage(
   folder: RunFolder,
   record: RunRecord,
   signal?: AbortSignal,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
 ): Promise<string> {
   const known = withFindings(folder, record);
-  const messages = await messagesAround(folder, known, picturedMoments(known), signal, catalogue);
+  const messages = await messagesAround(folder, known, picturedMoments(known), signal, catalog);
   replaceFile(folder.reportFile, renderReport({ ...known, messages }));
   replaceFile(join(folder.path, 'junit.xml'), renderRunJunit(record));
   replaceFile(join(folder.path, 'summary.md'), renderRunMarkdown(record));
@@ -117,10 +117,10 @@ function momentsToTell(record: RunRecord): Span[] {
 
 /** Adds the other files of the run's folder to a record. */
 export function withFindings(folder: RunFolder, record: RunRecord): RunRecord {
-  const truth = folder.readTruth();
+  const groundTruth = folder.readTruth();
   const logs = readNodeLogs(folder.logs, momentsToTell(record));
   const explanation = folder.readExplanation();
-  return { ...record, ...(truth && { truth }), ...(explanation && { explanation }), logs };
+  return { ...record, ...(groundTruth && { groundTruth }), ...(explanation && { explanation }), logs };
 }
 
 /** Returns the messages around some moments of a run, if it was a simulation or the harness carried them. */
@@ -129,13 +129,13 @@ export async function messagesAround(
   { plan }: RunRecord,
   moments: TracedMoments,
   signal?: AbortSignal,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
 ): Promise<readonly TracedMessage[]> {
   const environment = folder.readEnvironment();
   if (plan && existsSync(folder.messagesFile)) return carriedMessages(folder.messagesFile, moments, plan);
   if (!plan || !Array.isArray(environment?.checkpoints)) return [];
   try {
-    return await traceMessages(plan, moments, environment, signal, catalogue);
+    return await traceMessages(plan, moments, environment, signal, catalog);
   } catch {
     // The report does not need the messages, so it is written even if this version cannot repeat the run.
     return [];
@@ -148,13 +148,13 @@ export async function keepRun(
   plan: Plan,
   replay: string,
   signal?: AbortSignal,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
 ): Promise<void> {
   folder.empty();
-  const environment = await executeRun({ plan, catalogue, cluster: 'simulation', folder });
-  const { history, verdict } = await checkStage(folder, plan, catalogue);
-  const record = recordOf(folder, plan, history, verdict, environment, catalogue);
-  await reportStage(folder, { ...record, replay }, signal, catalogue);
+  const environment = await executeRun({ plan, catalog, cluster: 'simulation', folder });
+  const { history, verdict } = await checkStage(folder, plan, catalog);
+  const record = recordOf(folder, plan, history, verdict, environment, catalog);
+  await reportStage(folder, { ...record, replay }, signal, catalog);
 }
 
 /**
@@ -165,15 +165,15 @@ export async function reportKeptRun(
   folder: RunFolder,
   replay: string | undefined,
   signal: AbortSignal,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): Promise<void> {
-  const plan = folder.readPlan(catalogue);
-  const stored = missingDefinitions(plan, catalogue).length > 0 ? storedVerdict(folder) : undefined;
+  const plan = folder.readPlan(catalog);
+  const stored = missingDefinitions(plan, catalog).length > 0 ? storedVerdict(folder) : undefined;
   const { history, verdict } = stored
     ? { history: await readHistory(folder.historyFile), verdict: stored }
-    : await checkStage(folder, plan, catalogue);
-  const record = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalogue);
-  await reportStage(folder, { ...record, ...(replay !== undefined && { replay }) }, signal, catalogue);
+    : await checkStage(folder, plan, catalog);
+  const record = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
+  await reportStage(folder, { ...record, ...(replay !== undefined && { replay }) }, signal, catalog);
 }
 
 /** Reads the stored verdict; returns undefined if there is none, or it is damaged. */

@@ -1,5 +1,5 @@
 import type { Arbitrary } from 'fast-check';
-import type { Workload, WorkloadContext } from '../../workloads/workload.js';
+import type { Workload, WorkloadContext } from '../api/workload.js';
 import type { StepDraft } from '../plan/generate-plan.js';
 
 /** Thrown if a workload draws an impossible operation. The message shows a possible one. */
@@ -11,9 +11,9 @@ export class WorkloadError extends Error {
  * Returns the arbitrary from which a client's steps are drawn. Each step is checked.
  * @throws WorkloadError at once if the workload returns no arbitrary, and while drawing if an operation is impossible
  */
-export function stepOf<Knobs extends object>(
-  workload: Workload<Knobs>,
-  context: WorkloadContext<Knobs>,
+export function stepOf<Options extends object>(
+  workload: Workload<Options>,
+  context: WorkloadContext<Options>,
 ): Arbitrary<StepDraft> {
   const { name, operations } = workload;
   const { nodeCount } = context;

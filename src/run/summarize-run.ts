@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import type { Target } from '../../targets/target.js';
+import type { Target } from '../api/target.js';
 
 const nameSchema = z.union([z.string(), z.number().transform(String)]);
 const countSchema = z.number().catch(0);
@@ -70,8 +70,8 @@ const kindSchema = z.object({ kind: nameSchema.catch('?') });
 
 const verdictSchema = z.object({
   valid: outcomeSchema.shape.valid,
-  judgements: z
-    .array(z.object({ promise: z.unknown().optional(), anomalies: z.array(kindSchema).catch([]) }))
+  results: z
+    .array(z.object({ claim: z.unknown().optional(), anomalies: z.array(kindSchema).catch([]) }))
     .catch([]),
   operations: z
     .object({ ok: countSchema, fail: countSchema, info: countSchema })
@@ -90,14 +90,14 @@ export function summarizeRun(
 ): Summary {
   const { nodes, ...planned } = planSchema.parse(plan);
   const target = targets.find(({ name }) => name === planned.target);
-  const judged = verdictSchema.safeParse(verdict).data;
+  const checked = verdictSchema.safeParse(verdict).data;
   return {
     version: 1,
     ...planned,
     nodes: nodes.length,
     chosen: chosenOptions(target, nodes.length, planned.options),
     ...environmentSchema.catch({ cluster: 'unknown' }).parse(environment),
-    ...(judged && { verdict: outcomeOf(judged) }),
+    ...(checked && { verdict: outcomeOf(checked) }),
   };
 }
 
@@ -112,11 +112,11 @@ export function chosenOptions(
   return Object.keys(options).filter((name) => !isDeepStrictEqual(defaults[name], options[name]));
 }
 
-function outcomeOf({ valid, judgements, operations, faults }: z.infer<typeof verdictSchema>) {
-  const kinds = (promised: boolean): string[] => [
+function outcomeOf({ valid, results, operations, faults }: z.infer<typeof verdictSchema>) {
+  const kinds = (claimed: boolean): string[] => [
     ...new Set(
-      judgements
-        .filter(({ promise }) => (promise !== undefined) === promised)
+      results
+        .filter(({ claim }) => (claim !== undefined) === claimed)
         .flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)),
     ),
   ];

@@ -1,31 +1,27 @@
-import type { Guarantee } from '../checkers/checker.js';
-import { weakerThan } from '../checkers/lattice.js';
-import type { GuaranteePromise, SuspendedPromises } from '../checkers/verdict.js';
-import type { Fault, MayBreak } from '../nemesis/fault.js';
+import type { Guarantee } from '../api/checker.js';
+import type { Fault, MayBreak } from '../api/fault.js';
+import type { Claim, SuspendedClaims } from '../api/verdict.js';
+import { weakerThan } from '../check/pipeline/lattice.js';
 
 /**
  * Divides a target's promises, including implied ones, into those that count in a run with these faults, and those that one
  * of the faults may break.
  */
-export function suspendPromises(
-  promises: readonly GuaranteePromise[],
+export function suspendClaims(
+  claims: readonly Claim[],
   faults: readonly Pick<Fault, 'kind' | 'mayBreak'>[],
-): { promises: readonly GuaranteePromise[]; suspended: readonly SuspendedPromises[] } {
+): { claims: readonly Claim[]; suspended: readonly SuspendedClaims[] } {
   const breaking = faults.flatMap(({ kind, mayBreak }) => (mayBreak ? [{ kind, mayBreak }] : []));
-  if (breaking.length === 0) return { promises, suspended: [] };
+  if (breaking.length === 0) return { claims, suspended: [] };
   const suspended = breaking
     .map(({ kind, mayBreak }) => ({
       fault: kind,
-      guarantees: promises
-        .map(({ guarantee }) => guarantee)
-        .filter((guarantee) => breaks(mayBreak, guarantee)),
+      guarantees: claims.map(({ guarantee }) => guarantee).filter((guarantee) => breaks(mayBreak, guarantee)),
       because: mayBreak.because,
     }))
     .filter(({ guarantees }) => guarantees.length > 0);
   return {
-    promises: promises.filter(
-      ({ guarantee }) => !breaking.some(({ mayBreak }) => breaks(mayBreak, guarantee)),
-    ),
+    claims: claims.filter(({ guarantee }) => !breaking.some(({ mayBreak }) => breaks(mayBreak, guarantee))),
     suspended,
   };
 }

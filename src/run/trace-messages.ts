@@ -1,3 +1,4 @@
+import type { Plan } from '../api/plan.js';
 import {
   MessageTrace,
   type TracedMessage,
@@ -5,11 +6,10 @@ import {
 } from '../cluster/simulation/message-trace.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
 import { EVENTS_PER_CHECKPOINT } from '../cluster/simulation/timeline.js';
-import { clientOf } from '../controller/client-name.js';
-import { runPlan } from '../controller/run-plan.js';
 import type { Operation } from '../history/operation.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue } from './catalogue.js';
+import { builtIn, type Catalog } from './catalog.js';
+import { clientOf } from './controller/client-name.js';
+import { runPlan } from './controller/run-plan.js';
 import { withAllOptions } from './draw-plan.js';
 import type { RunEnvironment } from './run-folder.js';
 import { describeParting } from './verify-determinism.js';
@@ -22,7 +22,7 @@ export interface TracedMoments {
 }
 
 /** Maximum number of events of a run that is repeated. It takes about ten seconds. */
-const MOST_EVENTS = 5_000_000;
+const MAX_EVENTS = 5_000_000;
 
 /** Time after the last moment in which a message may still arrive, in nanoseconds. */
 const AFTERMATH_NS = 50e6;
@@ -37,17 +37,17 @@ export async function traceMessages(
   moments: TracedMoments,
   { checkpoints = [], eventHash }: Pick<RunEnvironment, 'checkpoints' | 'eventHash'>,
   signal?: AbortSignal,
-  catalogue: Catalogue = builtIn,
+  catalog: Catalog = builtIn,
 ): Promise<readonly TracedMessage[]> {
   const until = lastOf(moments) + AFTERMATH_NS;
   // The first hash after the last moment, or that of the whole run, proves that all events before it are the same.
   const later = checkpoints.findIndex(({ at }) => at > until);
   const proof = later === -1 ? checkpoints : checkpoints.slice(0, later + 1);
   const most = proof.length * EVENTS_PER_CHECKPOINT;
-  if (moments.operations.length === 0 || proof.length === 0 || most > MOST_EVENTS) return [];
-  const plan = withAllOptions(given, catalogue);
+  if (moments.operations.length === 0 || proof.length === 0 || most > MAX_EVENTS) return [];
+  const plan = withAllOptions(given, catalog);
   const messages = new MessageTrace(wantedOf(moments, plan, until));
-  const target = catalogue.target(plan.target);
+  const target = catalog.target(plan.target);
   const cluster = new Simulation(plan, target.start, { messages });
   const enough = new AbortController();
   await cluster.start();
@@ -55,7 +55,7 @@ export async function traceMessages(
     plan,
     cluster,
     target,
-    faults: catalogue,
+    faults: catalog,
     onEvent: () => {},
     onProgress: () => {
       if (cluster.events > most || signal?.aborted) enough.abort();

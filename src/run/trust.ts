@@ -8,14 +8,14 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { shellWord } from '../../reports/words/shell-word.js';
-import { shortPath } from '../../reports/words/short-path.js';
-import { guaranteeGroups } from '../checkers/registry.js';
+import type { Plan } from '../api/plan.js';
+import { shellWord } from '../base/shell-word.js';
+import { shortPath } from '../base/short-path.js';
+import { guaranteeGroups } from '../check/pipeline/registry.js';
 import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
 import { parseJson } from '../history/parse-json.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue, modulesOf, type Trust } from './catalogue.js';
+import { builtIn, type Catalog, modulesOf, type Trust } from './catalog.js';
 import { isRunFile } from './run-folder.js';
 
 /** Thrown if a file needs a module or command that neither the command line nor the config file names. */
@@ -54,11 +54,11 @@ export function namedIn(path: string): { readonly modules: readonly string[]; re
  * @param loaded everything that the command line and the config file have loaded
  * @param named the option values and images that they name
  */
-export function catalogueForFile(
+export function catalogForFile(
   modules: readonly string[],
-  loaded: Catalogue = builtIn,
+  loaded: Catalog = builtIn,
   named: Omit<Trust, 'unloaded'> = { options: [], images: [] },
-): Catalogue {
+): Catalog {
   const known = new Set([...loaded.sources.values()].flatMap(({ module, file }) => [module, realPath(file)]));
   const unloaded = modules.filter((module) => !known.has(module) && !known.has(realPath(module)));
   return { ...loaded, trust: { ...named, unloaded } };
@@ -73,15 +73,15 @@ function realPath(path: string): string {
 }
 
 /** Lists what a plan needs from modules that were not loaded, such as `target kv`. */
-export function missingDefinitions(plan: CodeReferences, catalogue: Catalogue): string[] {
-  if (!catalogue.trust?.unloaded.length) return [];
-  const target = catalogue.targets.find(({ name }) => name === plan.target);
-  const workload = catalogue.workloads.find(({ name }) => name === plan.workload);
+export function missingDefinitions(plan: CodeReferences, catalog: Catalog): string[] {
+  if (!catalog.trust?.unloaded.length) return [];
+  const target = catalog.targets.find(({ name }) => name === plan.target);
+  const workload = catalog.workloads.find(({ name }) => name === plan.workload);
   const options = target?.options(nodeCountOf(plan)).safeParse(plan.options).data;
-  const claims = (options && target?.promises(options, nodeCountOf(plan), plan.workload)) ?? [];
+  const claims = (options && target?.claims(options, nodeCountOf(plan), plan.workload)) ?? [];
   const guarantees = [
     ...(plan.required ?? plan.require ?? []),
-    ...(workload?.judges ?? []),
+    ...(workload?.guarantees ?? []),
     ...claims.map(({ guarantee }) => guarantee),
   ].filter((name) => !Object.hasOwn(guaranteeGroups, name));
   const faults = plan.faults.map((fault) => (typeof fault === 'string' ? fault : fault.kind));
@@ -89,10 +89,10 @@ export function missingDefinitions(plan: CodeReferences, catalogue: Catalogue): 
     ...(target ? [] : [`target ${plan.target}`]),
     ...(workload ? [] : [`workload ${plan.workload}`]),
     ...faults
-      .filter((name) => !catalogue.faults.some(({ kind }) => kind === name))
+      .filter((name) => !catalog.faults.some(({ kind }) => kind === name))
       .map((name) => `fault ${name}`),
     ...guarantees
-      .filter((name) => !catalogue.checkers.some(({ guarantee }) => guarantee === name))
+      .filter((name) => !catalog.checkers.some(({ guarantee }) => guarantee === name))
       .map((name) => `guarantee ${name}`),
   ];
   return [...new Set(missing)];
@@ -113,8 +113,8 @@ function isPlain(value: Value): boolean {
  * Returns the command-line options that name the programs of a plan, without those that `named` has. If a target's nodes are
  * programs, any text among its options may end up in a command, so only defaults and plain words count as data.
  */
-function commandOptions(plan: CodeReferences, catalogue: Catalogue, named?: Trust): string[] {
-  const target = catalogue.targets.find(({ name }) => name === plan.target);
+function commandOptions(plan: CodeReferences, catalog: Catalog, named?: Trust): string[] {
+  const target = catalog.targets.find(({ name }) => name === plan.target);
   const { image } = plan;
   const words = image === undefined || named?.images.includes(image) ? [] : ['--image', image];
   if (!target?.nodes) return words;
@@ -139,19 +139,19 @@ const loadOption = (modules: readonly string[] = []): string[] =>
 const typed = (words: readonly string[]): string => words.map(shellWord).join(' ');
 
 /** Returns the sentence that says which modules of a file were not loaded, and how to load them; undefined if all were. */
-export function unloadedNotice({ trust }: Catalogue): string | undefined {
+export function unloadedNotice({ trust }: Catalog): string | undefined {
   if (!trust?.unloaded.length) return undefined;
   return `This file uses modules that were not loaded, because neither the command line nor the config file names them. If you trust this code, add: ${typed(loadOption(trust.unloaded))}`;
 }
 
 /** Returns why a plan from a file may not run, with the options that would allow it; undefined if it may. */
-export function whyUntrusted(plan: CodeReferences, catalogue: Catalogue): string | undefined {
-  const { trust } = catalogue;
+export function whyUntrusted(plan: CodeReferences, catalog: Catalog): string | undefined {
+  const { trust } = catalog;
   if (!trust) return undefined;
-  const missing = missingDefinitions(plan, catalogue);
+  const missing = missingDefinitions(plan, catalog);
   const words = [
     ...(missing.length > 0 ? loadOption(trust.unloaded) : []),
-    ...commandOptions(plan, catalogue, trust),
+    ...commandOptions(plan, catalog, trust),
   ];
   if (words.length === 0) return undefined;
   const what = missing.length > 0 ? ` (${missing.join(', ')})` : '';
@@ -162,11 +162,11 @@ export function whyUntrusted(plan: CodeReferences, catalogue: Catalogue): string
  * Checks that a plan from a file may run. Plans that were drawn from the user's own settings always may.
  * @throws UntrustedError with the options that would allow it, or with the name that no target could have produced
  */
-export function requireTrusted(plan: Plan, catalogue: Catalogue): void {
-  const why = whyUntrusted(plan, catalogue);
+export function requireTrusted(plan: Plan, catalog: Catalog): void {
+  const why = whyUntrusted(plan, catalog);
   if (why !== undefined) throw new UntrustedError(why);
-  const { nodes, bugs } = catalogue.target(plan.target);
-  if (!catalogue.trust || !nodes) return;
+  const { nodes, bugs } = catalog.target(plan.target);
+  if (!catalog.trust || !nodes) return;
   // Servers get these names in their commands, config files and SQL.
   const own = [...(nodes.names ?? []), ...bugs.map(({ name }) => name)];
   const odd = [...plan.nodes, ...plan.bugs].find((name) => !isPlain(name) && !own.includes(name));
@@ -178,21 +178,16 @@ export function requireTrusted(plan: Plan, catalogue: Catalogue): void {
 }
 
 /** Returns whether the user has loaded everything that a plan needs, but from other paths than the plan names. */
-export function hasMovedModules(plan: CodeReferences, catalogue: Catalogue): boolean {
-  const { trust, sources } = catalogue;
+export function hasMovedModules(plan: CodeReferences, catalog: Catalog): boolean {
+  const { trust, sources } = catalog;
   return (
-    Boolean(trust?.unloaded.length) && sources.size > 0 && missingDefinitions(plan, catalogue).length === 0
+    Boolean(trust?.unloaded.length) && sources.size > 0 && missingDefinitions(plan, catalog).length === 0
   );
 }
 
 /** Returns the command that replays or checks a stored run, with the options that allow the code it needs. */
-export function commandOn(
-  command: 'replay' | 'check',
-  path: string,
-  plan: Plan,
-  catalogue: Catalogue,
-): string {
-  const programs = command === 'replay' ? commandOptions(plan, catalogue) : [];
-  const modules = hasMovedModules(plan, catalogue) ? modulesOf(catalogue) : plan.modules;
+export function commandOn(command: 'replay' | 'check', path: string, plan: Plan, catalog: Catalog): string {
+  const programs = command === 'replay' ? commandOptions(plan, catalog) : [];
+  const modules = hasMovedModules(plan, catalog) ? modulesOf(catalog) : plan.modules;
   return typed(['npx', 'splitbrain', command, shortPath(path), ...loadOption(modules), ...programs]);
 }

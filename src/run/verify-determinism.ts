@@ -1,9 +1,9 @@
-import type { Target } from '../../targets/target.js';
+import type { Plan } from '../api/plan.js';
+import type { Target } from '../api/target.js';
 import { type Checkpoint, EVENTS_PER_CHECKPOINT } from '../cluster/simulation/timeline.js';
 import { Trace, type TracedEvent } from '../cluster/simulation/trace.js';
-import { simulate } from '../controller/simulate.js';
-import type { Plan } from '../plan/plan.js';
-import { builtIn, type Catalogue } from './catalogue.js';
+import { builtIn, type Catalog } from './catalog.js';
+import { simulate } from './controller/simulate.js';
 import { withAllOptions } from './draw-plan.js';
 
 /** The first difference between two runs of one plan. */
@@ -18,13 +18,13 @@ export interface Divergence {
 export async function verifyDeterminism(
   plan: Plan,
   {
-    catalogue = builtIn,
-    target = catalogue.target(plan.target),
-  }: { readonly catalogue?: Catalogue; readonly target?: Pick<Target, 'start' | 'connect'> } = {},
+    catalog = builtIn,
+    target = catalog.target(plan.target),
+  }: { readonly catalog?: Catalog; readonly target?: Pick<Target, 'start' | 'connect'> } = {},
 ): Promise<Divergence | undefined> {
-  const complete = withAllOptions(plan, catalogue);
+  const complete = withAllOptions(plan, catalog);
   const traces = [new Trace(), new Trace()] as const;
-  for (const trace of traces) await simulate(complete, target, { trace, faults: catalogue });
+  for (const trace of traces) await simulate(complete, target, { trace, faults: catalog });
   return Trace.firstDifference(...traces);
 }
 
@@ -42,10 +42,10 @@ export function describeParting(
   one: readonly Checkpoint[],
   other: readonly Checkpoint[],
 ): string | undefined {
-  const at = one.findIndex(({ hash }, place) => hash !== other[place]?.hash);
-  if (at < 0) return undefined;
+  const index = one.findIndex(({ hash }, place) => hash !== other[place]?.hash);
+  if (index < 0) return undefined;
   const ms = (place: number): string => `${((one[place]?.at ?? 0) / 1e6).toFixed(3)} ms`;
-  if (at === 0) return 'They differ from the first event on.';
-  const first = (at - 1) * EVENTS_PER_CHECKPOINT;
-  return `They begin to differ between events ${first} and ${first + EVENTS_PER_CHECKPOINT}, from ${ms(at - 1)} to ${ms(at)}.`;
+  if (index === 0) return 'They differ from the first event on.';
+  const first = (index - 1) * EVENTS_PER_CHECKPOINT;
+  return `They begin to differ between events ${first} and ${first + EVENTS_PER_CHECKPOINT}, from ${ms(index - 1)} to ${ms(index)}.`;
 }

@@ -1,4 +1,4 @@
-import { Refused } from '../../src/cluster/servers/client-functions.js';
+import { Refused } from 'splitbrain';
 
 /**
  * Maximum milliseconds until a connection is open. It is less than clients wait for an answer, so that they hear that

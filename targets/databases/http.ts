@@ -2,8 +2,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { Refused } from '../../src/cluster/servers/client-functions.js';
-import type { NodeAddress } from '../../src/cluster/servers/server.js';
+import { type NodeAddress, Refused } from 'splitbrain';
 import { OPEN_WITHIN_MS } from './connection.js';
 
 /** Address at which a node serves clients. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Refused } from '../../src/cluster/servers/client-functions.js';
+import { Refused } from 'splitbrain';
 
 /** Milliseconds between two attempts. */
 const PAUSE_MS = 100;

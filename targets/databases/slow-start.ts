@@ -1,4 +1,4 @@
-import type { UsualSettings } from '../target.js';
+import type { TargetDefaults } from 'splitbrain';
 
 /** Defaults for databases whose nodes need ten seconds to start again. With the usual pauses between faults they would never serve. */
 export const slowStart = {
@@ -6,4 +6,4 @@ export const slowStart = {
   faults: ['partition', 'kill', 'pause'],
   timeLimitMs: 30_000,
   faultIntervalMs: 12_000,
-} as const satisfies UsualSettings;
+} as const satisfies TargetDefaults;

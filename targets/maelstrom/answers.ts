@@ -1,9 +1,13 @@
-import type { Value } from '../../src/history/event.js';
-import { MALFORMED_ANSWER } from '../../src/history/event.js';
-import { formatJson } from '../../src/history/format-json.js';
-import type { RequestResult } from '../../src/cluster/cluster.js';
-import { type Body, ErrorCode, isError } from '../../src/replica/message.js';
-import type { Completion } from '../target.js';
+import {
+  type Body,
+  type Completion,
+  ErrorCode,
+  formatJson,
+  isError,
+  MALFORMED_ANSWER,
+  type RequestResult,
+  type Value,
+} from 'splitbrain';
 
 /** The type that a field of an answer must have. */
 export type Shape = 'anything' | 'whole number' | 'list' | 'object' | 'messages by key';
@@ -41,7 +45,9 @@ const isA: Readonly<Record<Shape, (value: unknown) => boolean>> = {
     Object.values(value as object).every(
       (messages) =>
         Array.isArray(messages) &&
-        messages.every((one) => Array.isArray(one) && one.length === 2 && Number.isInteger(one[0])),
+        messages.every(
+          (message) => Array.isArray(message) && message.length === 2 && Number.isInteger(message[0]),
+        ),
     ),
 };
 
@@ -77,9 +83,9 @@ export function failureOf(
   return { type: 'info', value, error: { kind: MALFORMED_ANSWER, text } };
 }
 
-const MOST_SHOWN = 120;
+const MAX_SHOWN = 120;
 
 function shown({ in_reply_to: _, ...body }: Body): string {
   const text = formatJson(body);
-  return text.length > MOST_SHOWN ? `${text.slice(0, MOST_SHOWN)}…` : text;
+  return text.length > MAX_SHOWN ? `${text.slice(0, MAX_SHOWN)}…` : text;
 }

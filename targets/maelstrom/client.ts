@@ -1,4 +1,4 @@
-import type { Client, Session } from '../target.js';
+import type { Client, Session } from 'splitbrain';
 import { failureOf } from './answers.js';
 import { kafkaClient } from './kafka-client.js';
 import { requestsOf } from './requests.js';

@@ -1,8 +1,12 @@
-import type { RequestResult } from '../../src/cluster/cluster.js';
-import type { Value } from '../../src/history/event.js';
-import type { PlannedOperation } from '../../src/plan/plan.js';
-import type { Body } from '../../src/replica/message.js';
-import type { Ask, Client, Completion } from '../target.js';
+import type {
+  Body,
+  Client,
+  Completion,
+  PlannedOperation,
+  RequestResult,
+  SendRequest,
+  Value,
+} from 'splitbrain';
 import { failureOf, type Fields } from './answers.js';
 import { numberOfKey } from './requests.js';
 
@@ -38,7 +42,7 @@ export function kafkaClient(): Client {
   };
 }
 
-function exchangeWith({ node, value }: PlannedOperation, ask: Ask, done: Done): Exchange {
+function exchangeWith({ node, value }: PlannedOperation, ask: SendRequest, done: Done): Exchange {
   return (request, fields, then) =>
     ask(node, request, (answer: RequestResult) => {
       const failure = failureOf(request, fields, answer, value);

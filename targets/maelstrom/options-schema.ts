@@ -1,5 +1,5 @@
+import { topologyNames } from 'splitbrain';
 import { z } from 'zod';
-import { topologyNames } from '../../src/cluster/maelstrom/topologies.js';
 
 const chance = z.number().min(0).max(1);
 

@@ -1,6 +1,4 @@
-import type { Value } from '../../src/history/event.js';
-import type { PlannedOperation } from '../../src/plan/plan.js';
-import { type Body, ErrorCode } from '../../src/replica/message.js';
+import { type Body, ErrorCode, type PlannedOperation, type Value } from 'splitbrain';
 import type { Fields } from './answers.js';
 
 /** The request for one operation of a workload, as defined in Maelstrom's `doc/workloads.md`. */

@@ -1,10 +1,7 @@
-import type { ClusterKind } from '../../src/cluster/cluster.js';
-import type { Inabilities } from '../../src/cluster/abilities.js';
-import { findProgram } from '../../src/cluster/maelstrom/find-program.js';
-import type { Target } from '../target.js';
+import { type ClusterKind, findProgram, type Inabilities, type Target } from 'splitbrain';
+import { claimsOf } from './claims.js';
 import { connect } from './client.js';
 import { type MaelstromOptions, optionsSchema } from './options-schema.js';
-import { promisesOf } from './promises.js';
 import { operationNames } from './requests.js';
 
 const unable: Inabilities = {
@@ -28,8 +25,8 @@ export const maelstrom: Target<MaelstromOptions> = {
   bugs: [],
   // The fault of Maelstrom's own nemesis. A node that keeps all data in memory may lose them when it is killed.
   // Its clients wait for 5 s, so nodes may take their time.
-  usual: { workload: 'lin-kv', faults: ['partition'], operationTimeoutMs: 5_000 },
-  promises: (_options, _nodeCount, workload) => promisesOf(workload),
+  defaults: { workload: 'lin-kv', faults: ['partition'], operationTimeoutMs: 5_000 },
+  claims: (_options, _nodeCount, workload) => claimsOf(workload),
   nodes: {
     form: 'maelstrom',
     clusters: ['processes'],

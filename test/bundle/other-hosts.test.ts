@@ -19,9 +19,9 @@ test.each([true, false])('has %s', (seen) => {
   ];
   expect(checkOperations(model, operations).verdict).toBe(seen);
 });`,
-  'program.mjs': `import { judge } from 'splitbrain/checkers';
+  'program.mjs': `import { check } from 'splitbrain/checkers';
 import { checkOperations } from 'splitbrain/porcupine';
-console.log(judge([]).valid, typeof checkOperations);`,
+console.log(check([]).valid, typeof checkOperations);`,
 });
 
 const printed = (...words: readonly string[]): string =>

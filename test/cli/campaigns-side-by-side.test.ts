@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Blob } from '../../src/campaign/campaign-files.js';
+import type { Blob } from '../../src/search/campaign/campaign-files.js';
 import { splitbrain } from './splitbrain.js';
 
 let cwd: string;

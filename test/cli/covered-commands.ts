@@ -19,7 +19,7 @@ export function runCoverage(every: number): void {
   afterAll(leaveDocumentationFolder);
 
   describe('commands that show what a text on replication says', () => {
-    test.each(commands.filter((_, at) => at % every === 0))('%s', async (command) => {
+    test.each(commands.filter((_, index) => index % every === 0))('%s', async (command) => {
       const words = command.split(' ');
       const { code, out, err } = await runInProcess(cutDown(words));
       const right = words[0] === 'experiment' || words[0] === 'list' ? [0] : [0, 1, 2];

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Explanation } from '../../src/explain/explanation.js';
+import type { Explanation } from '../../src/search/causality/explanation.js';
 import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
 
@@ -9,7 +9,7 @@ import { splitbrain } from './splitbrain.js';
 const store = `import { defineTarget } from 'splitbrain';
 export default defineTarget({
   name: 'notes',
-  promises: ['linearizability'],
+  claims: ['linearizability'],
   start(host) {
     const values = new Map<unknown, unknown>();
     return {

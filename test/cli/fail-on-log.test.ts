@@ -34,8 +34,8 @@ test('a line in the middle of a huge stderr of a Maelstrom node fails the run, b
     '--json',
   );
   expect(code).toBe(1);
-  const { judgements } = JSON.parse(out) as { judgements: { guarantee: string }[] };
-  expect(judgements.find(({ guarantee }) => guarantee === 'clean-logs')).toMatchObject({
+  const { results } = JSON.parse(out) as { results: { guarantee: string }[] };
+  expect(results.find(({ guarantee }) => guarantee === 'clean-logs')).toMatchObject({
     anomalies: [
       { facts: { node: 'n0', count: 1, line: expect.stringContaining('assertion failed: 1 < 0') as string } },
     ],

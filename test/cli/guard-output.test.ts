@@ -3,12 +3,12 @@ import pc from 'picocolors';
 import { describe, expect, test } from 'vitest';
 import { harmlessText } from '../../src/cli/guard-output.js';
 
-const plain = { colour: false, atLineStart: true };
+const plain = { color: false, atLineStart: true };
 const { bold, red, bgRed, black, dim, cyan } = pc.createColors(true);
 
 test('our own words and colours stay as they are', () => {
   const own = `${bgRed(black(bold(' FALSE ')))}  ${red('✗')} ${dim('├─ 5 µs')}\n\t${cyan('Zürich → 東京 👍')}\n`;
-  expect(harmlessText(own, { colour: true, atLineStart: true })).toBe(own);
+  expect(harmlessText(own, { color: true, atLineStart: true })).toBe(own);
 });
 
 test.each([
@@ -30,9 +30,7 @@ test.each([
 
 test('colours that could hide text are not ours', () => {
   for (const hidden of ['\u001b[8m', '\u001b[30m', '\u001b[0m', '\u001b[38;5;0m', '\u001b[1;30m']) {
-    expect(harmlessText(`${hidden}x`, { colour: true, atLineStart: true })).toBe(
-      `\\u001b${hidden.slice(1)}x`,
-    );
+    expect(harmlessText(`${hidden}x`, { color: true, atLineStart: true })).toBe(`\\u001b${hidden.slice(1)}x`);
   }
 });
 
@@ -57,12 +55,12 @@ describe('what a CI system takes for a command', () => {
     '~~~ group',
     '^^^ +++',
   ])('%j is none any more', (text) => {
-    const shown = harmlessText(text, { colour: true, atLineStart: true });
+    const shown = harmlessText(text, { color: true, atLineStart: true });
     expect(shown).not.toMatch(
       // oxlint-disable-next-line no-control-regex -- colours begin with one
       /^(\s|\u001b\[\d+m)*::|##\w*\[|section_(start|end):|^(---|\+\+\+|~~~|\^\^\^) /m,
     );
-    expect(harmlessText(shown, { colour: true, atLineStart: true })).toBe(shown);
+    expect(harmlessText(shown, { color: true, atLineStart: true })).toBe(shown);
   });
 
   test('is none in the middle of a line, and stays', () => {

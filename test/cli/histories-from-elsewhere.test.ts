@@ -133,7 +133,7 @@ describe('check --model', () => {
     expect(verdict).toMatchObject({
       valid: false,
       operations: { ok: 2, fail: 0, info: 0 },
-      judgements: [
+      results: [
         {
           guarantee: 'linearizability',
           anomalies: [

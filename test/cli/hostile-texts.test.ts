@@ -59,7 +59,7 @@ const history = [
 
 const plan = drawPlan({
   ...defaultSettings,
-  ...{ nodes: 3, workload: 'session', faults: [], seed: hostile, timeLimitMs: 500, quietMs: 500 },
+  ...{ nodes: 3, workload: 'session', faults: [], seed: hostile, timeLimitMs: 500, quiescenceMs: 500 },
   ...{ bugs: ['ack-before-quorum'] },
 });
 

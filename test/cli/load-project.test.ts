@@ -19,21 +19,21 @@ const configured = projectFolder({
 
 test('modules on the command line become names, and are printed as modules again', async () => {
   const asked = { target: at('one.js'), workload: at('one.js'), faults: ['kill', at('fault.js')] };
-  const { given, catalogue } = await loadProject(asked);
+  const { given, catalog } = await loadProject(asked);
   expect(given).toEqual({ target: 'one', workload: 'calm', faults: ['kill', 'blink'] });
-  expect(wordFor(catalogue, catalogue.target('one'))).toMatch(/one\.js$/);
-  expect(wordFor(catalogue, catalogue.workload('calm'))).toMatch(/one\.js$/);
-  expect(wordFor(catalogue, catalogue.target('leaderless'))).toBe('leaderless');
+  expect(wordFor(catalog, catalog.target('one'))).toMatch(/one\.js$/);
+  expect(wordFor(catalog, catalog.workload('calm'))).toMatch(/one\.js$/);
+  expect(wordFor(catalog, catalog.target('leaderless'))).toBe('leaderless');
 });
 
 test('a config file lists modules and values, and chooses by name', async () => {
-  const { config, catalogue } = await loadProject({ config: join(configured, 'own.config.js') });
+  const { config, catalog } = await loadProject({ config: join(configured, 'own.config.js') });
   expect(config).toEqual({
     target: 'b',
     matrix: { targets: ['a', 'one'] },
     faults: ['kill', 'blink', 'wink'],
   });
-  expect(wordFor(catalogue, catalogue.target('b'))).toBe('b');
+  expect(wordFor(catalog, catalog.target('b'))).toBe('b');
 });
 
 test.each([

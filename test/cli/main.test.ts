@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { LatticePart } from '../../src/check/pipeline/lattices-of-parts.js';
 import { type Ended, type SpawnOptions, splitbrain as run } from './splitbrain.js';
-import type { LatticePart } from '../../src/checkers/lattices-of-parts.js';
 
 let cwd: string;
 

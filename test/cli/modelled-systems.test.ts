@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { builtIn } from '../../src/run/catalogue.js';
+import { builtIn } from '../../src/run/catalog.js';
 import { textOf } from './documented-commands.js';
 import { runInProcess } from './run-in-process.js';
 
 const rows = [
-  ...textOf('docs/modelled-systems.md').matchAll(/^\| .*? \| `([\w-]+)` +\|.*?: `(--faults .*?)`/gm),
+  ...textOf('docs/modeled-systems.md').matchAll(/^\| .*? \| `([\w-]+)` +\|.*?: `(--faults .*?)`/gm),
 ];
 const home = process.cwd();
 const cwd = mkdtempSync(join(tmpdir(), 'splitbrain-modelled-'));
@@ -19,7 +19,7 @@ afterAll(() => {
 
 test('the page has each system that is modelled after its documentation', () => {
   const modelled = builtIn.targets.flatMap(({ presets = [] }) => presets.filter(({ source }) => source));
-  const text = textOf('docs/modelled-systems.md');
+  const text = textOf('docs/modeled-systems.md');
   for (const { name } of modelled) expect(text).toContain(`\`${name}\``);
   expect(rows.length).toBeGreaterThan(8);
 });

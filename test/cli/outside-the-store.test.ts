@@ -20,7 +20,7 @@ import { type Ended, splitbrain as run } from './splitbrain.js';
 
 const plan = drawPlan({
   ...defaultSettings,
-  ...{ nodes: 3, workload: 'session', faults: ['kill'], seed: '7', timeLimitMs: 500, quietMs: 500 },
+  ...{ nodes: 3, workload: 'session', faults: ['kill'], seed: '7', timeLimitMs: 500, quiescenceMs: 500 },
 });
 
 /** Holds a campaign with a failure, made once. */

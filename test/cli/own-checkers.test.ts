@@ -20,7 +20,7 @@ const cwd = projectFolder({
   'greetings.jsonl': history,
   'polite.ts': checker(
     'polite',
-    `{ chances: operations.length, anomalies: ${wrong}.map((one) => ({ operations: [one], text: one.input + ' was called by another name.' })) }`,
+    `{ checked: operations.length, anomalies: ${wrong}.map((one) => ({ operations: [one], text: one.input + ' was called by another name.' })) }`,
   ),
   'no-answer.ts': checker('no-answer', 'undefined'),
   'thrower.ts': checker('thrower', 'operations.nothing.at(1)'),

@@ -7,7 +7,7 @@ const target = (fields: string): string =>
 export default defineTarget({ name: 'own', start: () => ({ receive() {} }), ${fields} });`;
 const workload = (step: string): string =>
   `import { defineWorkload, fc } from 'splitbrain';
-export default defineWorkload({ name: 'own', operations: ['read'], judges: ['linearizability'], step: () => ${step} });`;
+export default defineWorkload({ name: 'own', operations: ['read'], guarantees: ['linearizability'], step: () => ${step} });`;
 
 const cwd = projectFolder({
   'start.ts': target(`start() { throw new Error('boom'); }`),
@@ -16,7 +16,7 @@ const cwd = projectFolder({
   'connect.ts': target(`connect() { throw new Error('boom'); }`),
   'invoke.ts': target(`connect: () => ({ invoke: () => undefined.boom })`),
   'elsewhere.ts': target(`connect: () => ({ invoke: (_, ask) => ask('boom', { type: 'read' }, () => {}) })`),
-  'promises.ts': target(`promises() { throw new Error('boom'); }`),
+  'promises.ts': target(`claims() { throw new Error('boom'); }`),
   'never.mjs': 'await new Promise(() => {});',
   'timer.ts': `${target('')}\nsetInterval(() => {}, 1000);`,
   'fault.ts': `import { defineFault } from 'splitbrain';

@@ -14,7 +14,7 @@ export default defineFault({ kind: 'own', ${inject} });`;
 
 const cwd = projectFolder({
   'right.ts': replica(''),
-  'wrong.ts': replica('host.reveal({ key: "x" });'),
+  'wrong.ts': replica('host.record({ key: "x" });'),
   'awaits.ts': replica('void (async () => { await null; host.send("n1", { type: "copy" }); })();'),
   // Blocks its event loop, so that the cluster is restarted with longer timeouts.
   'slow.ts': `import { defineTarget, z } from 'splitbrain';

@@ -15,10 +15,10 @@ export const b = ${store('b')};`;
 const own = `import { defineChecker, defineFault, defineTarget, defineWorkload, fc } from 'splitbrain';
 const all = {
   targets: ['./stores.ts', ${store('inline')}],
-  workloads: [defineWorkload({ name: 'reading', operations: ['read'], judges: ['prompt'],
+  workloads: [defineWorkload({ name: 'reading', operations: ['read'], guarantees: ['prompt'],
     step: ({ keys }) => fc.constant({ f: 'read', key: keys[0], node: 0 }) })],
   faults: ['partition', defineFault({ kind: 'blink', inject: () => () => {} })],
-  checkers: [defineChecker({ guarantee: 'prompt', find: ({ operations }) => ({ chances: operations.length, anomalies: [] }) })],
+  checkers: [defineChecker({ guarantee: 'prompt', find: ({ operations }) => ({ checked: operations.length, anomalies: [] }) })],
   nodes: 3, rate: 50, minEvidence: 1, options: {}, seed: '7', timeLimitMs: 1000,
 };`;
 

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Verdict } from '../../src/checkers/verdict.js';
-import type { Plan } from '../../src/plan/plan.js';
+import type { Plan } from '../../src/api/plan.js';
+import type { Verdict } from '../../src/api/verdict.js';
 import { splitbrain as run } from './splitbrain.js';
 
 let cwd: string;

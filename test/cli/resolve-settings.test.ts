@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { resolveSettings } from '../../src/cli/resolve-settings.js';
-import { builtIn, catalogueOf } from '../../src/run/catalogue.js';
+import { builtIn, catalogOf } from '../../src/run/catalog.js';
 
-const catalogue = catalogueOf(builtIn);
+const catalog = catalogOf(builtIn);
 
 test('what the config file says about its target does not count for another', () => {
   const config = {
@@ -12,35 +12,35 @@ test('what the config file says about its target does not count for another', ()
     options: { copies: 'all' },
     bugs: ['ack-before-copies'],
   };
-  expect(resolveSettings({}, config, catalogue)).toMatchObject(config);
-  expect(resolveSettings({ target: 'single-leader' }, config, catalogue)).toMatchObject(config);
-  expect(resolveSettings({ target: 'leaderless' }, config, catalogue)).toMatchObject({
+  expect(resolveSettings({}, config, catalog)).toMatchObject(config);
+  expect(resolveSettings({ target: 'single-leader' }, config, catalog)).toMatchObject(config);
+  expect(resolveSettings({ target: 'leaderless' }, config, catalog)).toMatchObject({
     target: 'leaderless',
     nodes: 4,
     workload: 'register',
     options: {},
     bugs: [],
   });
-  expect(resolveSettings({ bin: './node' }, config, catalogue)).toMatchObject({
+  expect(resolveSettings({ bin: './node' }, config, catalog)).toMatchObject({
     options: { bin: './node' },
     bugs: [],
   });
 });
 
 test('options of a config file that names no target are for whatever is tested', () => {
-  const { options } = resolveSettings({ target: 'leaderless' }, { options: { w: 1 } }, catalogue);
+  const { options } = resolveSettings({ target: 'leaderless' }, { options: { w: 1 } }, catalog);
   expect(options).toEqual({ w: 1 });
 });
 
 test('a preset goes before the config file, and what is typed before both', () => {
   const config = { target: 'multi-leader', nodes: 4, options: { followers: 1, retryMs: 50 } };
-  const preset = resolveSettings({ preset: 'data-centres' }, config, catalogue);
+  const preset = resolveSettings({ preset: 'data-centres' }, config, catalog);
   expect(preset).toMatchObject({
     nodes: 6,
-    places: { eu: 3, us: 3 },
+    regions: { eu: 3, us: 3 },
     options: { followers: 2, retryMs: 50 },
   });
-  const typed = resolveSettings({ preset: 'data-centres', nodes: 2 }, config, catalogue);
+  const typed = resolveSettings({ preset: 'data-centres', nodes: 2 }, config, catalog);
   expect(typed).toMatchObject({ nodes: 2, options: { followers: 2 } });
-  expect(typed.places).toBeUndefined();
+  expect(typed.regions).toBeUndefined();
 });

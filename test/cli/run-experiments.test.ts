@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { Experiment } from '../../src/experiment/experiment.js';
 import { experimentNamed } from '../../experiments/registry.js';
+import type { Experiment } from '../../src/api/experiment.js';
 import { runExperiments } from '../../src/cli/run-experiments.js';
 
 let store: string;

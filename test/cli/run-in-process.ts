@@ -1,8 +1,8 @@
-import { vi } from 'vitest';
 import { CommanderError } from '@commander-js/extra-typings';
+import { vi } from 'vitest';
 import { describeError } from '../../src/cli/describe-error.js';
 import { splitbrainProgram } from '../../src/cli/program.js';
-import { showAsWritten } from '../../reports/words/show-value.js';
+import { showAsWritten } from '../../src/history/show-value.js';
 import type { Ended } from './splitbrain.js';
 
 /**

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { eventsOf, r, w } from '../checkers/make-history.js';
+import { eventsOf, r, w } from '../check/make-history.js';
 
 const bin = join(import.meta.dirname, '..', '..', 'bin', 'splitbrain.js');
 

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Blob } from '../../src/campaign/campaign-files.js';
-import { type Ended, splitbrain as run, type SpawnOptions } from './splitbrain.js';
+import type { Blob } from '../../src/search/campaign/campaign-files.js';
+import { type Ended, type SpawnOptions, splitbrain as run } from './splitbrain.js';
 
 let cwd: string;
 
@@ -44,10 +44,12 @@ describe('torture', () => {
     const { code, out } = await splitbrain(['torture', ...args]);
     expect(code, out).not.toBe(1);
     const { cells } = blobIn(campaigns()[0] as string).campaign;
-    expect(cells.map(({ settings }) => [settings.workload, settings.quietMs, settings.options])).toEqual([
-      ['txn-list-append', 0, { partitions: 2 }],
-      ['bank', 2_000, { partitions: 2 }],
-    ]);
+    expect(cells.map(({ settings }) => [settings.workload, settings.quiescenceMs, settings.options])).toEqual(
+      [
+        ['txn-list-append', 0, { partitions: 2 }],
+        ['bank', 2_000, { partitions: 2 }],
+      ],
+    );
   });
 
   test('keeps a failure with its reports, shrinks it, and what is left replays as it was', async () => {
@@ -62,9 +64,9 @@ describe('torture', () => {
     expect(out).toMatch(/shrunk to [1-6] operations? by/);
     // The campaign's page has its picture, whose operations lead to its report.
     const page = readFileSync(join(folder, 'index.html'), 'utf8');
-    const [, picture = ''] = /aria-label="Picture of failure 1"\s*>([\s\S]*?)<\/svg>/.exec(page) ?? [];
-    expect(picture).toMatch(/class="message request"/);
-    const [, report = ''] = /href="([^"]*)#timeline\?operation=\d+"/.exec(picture) ?? [];
+    const [, diagram = ''] = /aria-label="Picture of failure 1"\s*>([\s\S]*?)<\/svg>/.exec(page) ?? [];
+    expect(diagram).toMatch(/class="message request"/);
+    const [, report = ''] = /href="([^"]*)#timeline\?operation=\d+"/.exec(diagram) ?? [];
     expect(existsSync(join(folder, decodeURI(report))), report).toBe(true);
     const replayed = await splitbrain(['replay', path]);
     expect(replayed.code, replayed.err).toBe(1);

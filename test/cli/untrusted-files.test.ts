@@ -3,11 +3,11 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { Verdict } from '../../src/checkers/verdict.js';
+import { serveStore } from '../../reports/serve/serve-store.js';
+import type { Plan } from '../../src/api/plan.js';
+import type { Verdict } from '../../src/api/verdict.js';
 import { splitbrainProgram } from '../../src/cli/program.js';
 import { commandWords } from '../../src/cluster/maelstrom/command-words.js';
-import type { Plan } from '../../src/plan/plan.js';
-import { serveStore } from '../../src/serve/serve-store.js';
 import { projectFolder } from '../examples/project-folder.js';
 import { runInProcess } from './run-in-process.js';
 import { splitbrain } from './splitbrain.js';
@@ -152,9 +152,9 @@ test('every command is either given hostile files here, or known to read none', 
   expect(namesOf(await splitbrainProgram()).sort()).toEqual([...Object.keys(uses), ...others].sort());
 });
 
-test('only the project loader and the processes that it starts call loadCatalogue', () => {
+test('only the project loader and the processes that it starts call loadCatalog', () => {
   const callers = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter(
-    (file) => file.endsWith('.ts') && /\bloadCatalogue\(/.test(readFileSync(join(root, 'src', file), 'utf8')),
+    (file) => file.endsWith('.ts') && /\bloadCatalog\(/.test(readFileSync(join(root, 'src', file), 'utf8')),
   );
   expect(callers.sort()).toEqual([
     'campaign/lone-seed.ts',

@@ -18,25 +18,25 @@ test('a seat that is sold twice is told in words, everywhere', async () => {
   const { code, out, err } = await run('test --seed 1 --verbose');
   expect(code, err).toBe(1);
   expect(out).toMatch(/One passenger a seat +broken ×\d+ +[\d,]+ bookings of a seat that was sold before/);
-  const [story = '', seat = ''] = STORY.exec(out) ?? [];
+  const [explanation = '', seat = ''] = STORY.exec(out) ?? [];
   expect(out).toContain(`✗ Seat sold twice: ${seat}`);
   expect(out.match(/├─ book /g)).toHaveLength(2);
   const read = (name: string): string => readFileSync(join(cwd, 'store/latest', name), 'utf8');
-  expect(read('index.html')).toContain(story);
+  expect(read('index.html')).toContain(explanation);
   expect(read('index.html')).toContain('No seat is sold to two passengers.');
   expect(read('index.html')).toContain('<svg class="figure');
   expect(read('summary.md')).toContain('One passenger a seat');
   expect(read('junit.xml')).toContain('type="seat-sold-twice"');
-  const [judgement] = verdictSchema.parse(JSON.parse(read('verdict.json'))).judgements;
-  expect(judgement).toMatchObject({
+  const [result] = verdictSchema.parse(JSON.parse(read('verdict.json'))).results;
+  expect(result).toMatchObject({
     guarantee: 'one-passenger-a-seat',
     meaning: 'No seat is sold to two passengers.',
   });
-  expect(judgement?.anomalies[0]).toMatchObject({ kind: 'seat-sold-twice', key: seat, text: story });
+  expect(result?.anomalies[0]).toMatchObject({ kind: 'seat-sold-twice', key: seat, text: explanation });
 
   const again = await run('replay store/latest --verbose');
   expect(again.out).toContain('The same history, byte for byte');
-  expect(again.out).toContain(story);
+  expect(again.out).toContain(explanation);
 });
 
 test('an office that waits for the first one sells no seat twice', async () => {

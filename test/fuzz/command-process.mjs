@@ -1,10 +1,10 @@
 // Runs commands one after the other in this process, as the command line would, and says what they printed and how they ended.
 import process from 'node:process';
 import { setImmediate } from 'node:timers';
-import { answerTo } from '../../dist/src/serve/routes.js';
-import { askedFor } from '../../dist/src/serve/request-path.js';
-import { LiveCampaigns } from '../../dist/src/serve/live-campaigns.js';
-import { StoreIndex } from '../../dist/src/store/store-index.js';
+import { answerTo } from '../../dist/reports/serve/routes.js';
+import { askedFor } from '../../dist/reports/serve/request-path.js';
+import { LiveCampaigns } from '../../dist/reports/serve/live-campaigns.js';
+import { StoreIndex } from '../../dist/src/run/store/store-index.js';
 import { runCommand } from '../../dist/src/cli/run-command.js';
 
 let printed = '';

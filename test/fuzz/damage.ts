@@ -34,26 +34,26 @@ interface Place {
   readonly name: string;
 }
 
-function placesIn(value: unknown, places: Place[] = []): Place[] {
-  if (typeof value !== 'object' || value === null) return places;
+function placesIn(value: unknown, regions: Place[] = []): Place[] {
+  if (typeof value !== 'object' || value === null) return regions;
   const parent = value as Record<string, unknown>;
   for (const name of Object.keys(parent)) {
-    places.push({ parent, name });
-    placesIn(parent[name], places);
+    regions.push({ parent, name });
+    placesIn(parent[name], regions);
   }
-  return places;
+  return regions;
 }
 
 /** Changes one place of a JSON value. */
 function changeValue(json: unknown, random: Draw): unknown {
-  const places = placesIn(json);
-  if (places.length === 0 || random.below(20) === 0) return random.of(strangers);
+  const regions = placesIn(json);
+  if (regions.length === 0 || random.below(20) === 0) return random.of(strangers);
   // Fields at the top matter more than the thousandth number of a list.
-  const { parent, name } = random.below(2) ? random.of(places) : random.of(places.slice(0, 20));
+  const { parent, name } = random.below(2) ? random.of(regions) : random.of(regions.slice(0, 20));
   const act = random.below(10);
   if (act === 0) delete parent[name];
   else if (act === 1) parent[name] = nested(random.of([50, 5_000]));
-  else if (act === 2) parent[name] = random.of(places).parent[name];
+  else if (act === 2) parent[name] = random.of(regions).parent[name];
   else if (act === 3) {
     parent[random.of(['x', '__proto__x', 'version', 'kind'])] = parent[name];
     delete parent[name];
@@ -69,11 +69,11 @@ const changedJson: Damage = (bytes, random) => {
     return Buffer.from(before + JSON.stringify(changeValue(JSON.parse(json), random), undefined, 2));
   } catch {
     const lines = text.split('\n');
-    const at = random.below(lines.length);
+    const index = random.below(lines.length);
     try {
-      lines[at] = JSON.stringify(changeValue(JSON.parse(lines[at] as string), random));
+      lines[index] = JSON.stringify(changeValue(JSON.parse(lines[index] as string), random));
     } catch {
-      lines.splice(at, 1);
+      lines.splice(index, 1);
     }
     return Buffer.from(lines.join('\n'));
   }

@@ -33,7 +33,7 @@ const events = [
 
 /** The same history in every format that we read. */
 const histories: Readonly<Record<string, string>> = {
-  'own.jsonl': events.map((one) => `${JSON.stringify(one)}\n`).join(''),
+  'own.jsonl': events.map((event) => `${JSON.stringify(event)}\n`).join(''),
   'array.json': JSON.stringify(events),
   'jepsen.edn': events
     .map(({ process, type, f, value, time }, index) => {
@@ -48,7 +48,9 @@ const histories: Readonly<Record<string, string>> = {
     )
     .join(''),
   'events.csv': `process,type,f,value,time\n${events
-    .map((one) => `${one.process},${one.type},${one.f},"${JSON.stringify(one.value)}",${one.time}\n`)
+    .map(
+      (event) => `${event.process},${event.type},${event.f},"${JSON.stringify(event.value)}",${event.time}\n`,
+    )
     .join('')}`,
   'operations.csv':
     'process,f,key,value,start,end\n0,write,x,1,10,20\n1,read,x,1,12,25\n0,write,y,2,30,35\n1,read,y,2,40,50\n',
@@ -64,7 +66,7 @@ const experiments = {
     {
       id: 'SL1',
       design: 'a design',
-      story: 'a story',
+      explanation: 'a story',
       shows: 'something',
       never: ['another'],
       asSaid: true,

@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, test } from 'vitest';
 import { checkOperations } from 'porcupine-ts';
-import { judgePromises } from '../../src/checkers/judge.js';
-import type { Guarantee } from '../../src/checkers/checker.js';
-import { objectHistory } from '../../src/checkers/objects/object-history.js';
+import { afterAll, describe, expect, test } from 'vitest';
+import type { Guarantee } from '../../src/api/checker.js';
+import { objectHistory } from '../../src/check/object/object-history.js';
+import { checkClaims } from '../../src/check/pipeline/judge.js';
 import { formatJson } from '../../src/history/format-json.js';
-import { importHistory } from '../../src/history/import/import-history.js';
+import { importHistory } from '../../src/history/formats/import-history.js';
 import type { History } from '../../src/history/operation.js';
 import { hasLongFraction, parseJson } from '../../src/history/parse-json.js';
 
@@ -51,12 +51,12 @@ const as = (model: string, history: History) => {
 };
 
 const holds = (guarantee: Guarantee, history: History) =>
-  judgePromises(history, {
-    promises: [{ guarantee, because: 'asked' }],
+  checkClaims(history, {
+    claims: [{ guarantee, because: 'asked' }],
     guarantees: [guarantee],
     minEvidence: 1,
     maxAnomalies: 1,
-  }).judgements[0]?.holds;
+  }).results[0]?.holds;
 
 /** Returns an operation that no other overlaps. */
 const done = (process: number, f: string, input: string, output = input): Line[] => [
@@ -182,8 +182,8 @@ test('a verdict names line and index of the operations in the file', async () =>
   ];
   writeFileSync(path, `; two comments\n; before\n${events.join('\n')}`);
   const { history } = await importHistory(path);
-  const { places } = judgePromises(history, {
-    promises: [],
+  const { sourcePositions: places } = checkClaims(history, {
+    claims: [],
     guarantees: ['linearizability'],
     asked: true,
     minEvidence: 1,

@@ -69,10 +69,10 @@ const usual = '{"index":4,"process":0,"type":"ok","f":"write","key":"x","value":
 test.each([usual, usual.replace('1', '[123,"a"]').replace('}', ',"node":"n1"}'), usual.replace('1', 'null')])(
   'no damage of one character makes the scanner differ from JSON: %s',
   (whole) => {
-    for (let at = 0; at < whole.length; at++) {
+    for (let i = 0; i < whole.length; i++) {
       for (const other of ['', '"', '}', ']', ',', '0', '.', 'e', '-', '\\', 'é', ' ']) {
-        for (const rest of [whole.slice(at), whole.slice(at + 1), '']) {
-          const line = whole.slice(0, at) + other + rest;
+        for (const rest of [whole.slice(i), whole.slice(i + 1), '']) {
+          const line = whole.slice(0, i) + other + rest;
           const [found] = scan(line);
           if (found) expect(found, line).toEqual(parseEvent(line, 5));
         }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Body } from '../../src/replica/message.js';
-import type { RequestResult, OperatorPort } from '../../src/cluster/cluster.js';
-import { ErrorCode } from '../../src/replica/message.js';
+import type { AdminPort, RequestResult } from '../../src/api/cluster.js';
+import { type Body, ErrorCode } from '../../src/api/message.js';
 import { members } from '../../src/nemesis/members.js';
 
 /** Returns an operator whose time passes only when the test says so, and its requests. */
@@ -12,7 +11,7 @@ function operator(answer: (node: string, body: Body) => RequestResult) {
   const port = {
     nodes: ['n1', 'n2', 'n3'],
     number: () => ++orders,
-    order: (node: string, body: Body, answered: (result: RequestResult) => void) => {
+    adminCommand: (node: string, body: Body, answered: (result: RequestResult) => void) => {
       asked.push({ node, body });
       answered(answer(node, body));
     },
@@ -21,7 +20,7 @@ function operator(answer: (node: string, body: Body) => RequestResult) {
       waiting.add(one);
       return () => void waiting.delete(one);
     },
-  } as unknown as OperatorPort;
+  } as unknown as AdminPort;
   /** Runs everything that is due within a second, once. */
   const pass = (): void => {
     for (const one of [...waiting]) {
@@ -91,7 +90,7 @@ test('servers with commands of their own are all members again when the fault ha
       done.push(`members are ${nodes.join(' ')}`);
       return async () => void done.push('all are');
     },
-  } as unknown as OperatorPort;
+  } as unknown as AdminPort;
   const heal = await members.inject(port, { nodes: ['n1'] });
   const later = await heal();
   await new Promise<void>((resolve, reject) => void later?.whenEnded(resolve, reject));

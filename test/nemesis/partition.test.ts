@@ -4,7 +4,7 @@ import { partition } from '../../src/nemesis/partition.js';
 
 const clusters = fc
   .integer({ min: 2, max: 9 })
-  .map((n) => Array.from({ length: n }, (_, at) => `n${at + 1}`))
+  .map((n) => Array.from({ length: n }, (_, index) => `n${index + 1}`))
   .chain((nodes) => fc.record({ nodes: fc.constant(nodes), fields: partition.draw(nodes) }));
 
 const key = (from: string, to: string) => `${from}→${to}`;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { OperatorPort } from '../../src/cluster/cluster.js';
+import type { AdminPort } from '../../src/api/cluster.js';
 import { promote } from '../../src/nemesis/promote.js';
 
 test('servers with a command of their own follow the new leader when the fault ends, which may take long', async () => {
@@ -11,7 +11,7 @@ test('servers with a command of their own follow the new leader when the fault e
       return () => new Promise<void>((resolve) => (followed = resolve));
     },
     order: () => expect.fail('It was asked by a request.'),
-  } as unknown as OperatorPort;
+  } as unknown as AdminPort;
   const heal = await promote.inject(port, { node: 'n2' });
   expect(done).toEqual(['n2']);
   const later = await heal();

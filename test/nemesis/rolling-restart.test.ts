@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { OperatorPort } from '../../src/cluster/cluster.js';
+import type { AdminPort } from '../../src/api/cluster.js';
 import { rollingRestart } from '../../src/nemesis/rolling-restart.js';
-import { singleLeader } from '../../targets/single-leader/target.js';
-import { simulate } from '../../src/controller/simulate.js';
+import { simulate } from '../../src/run/controller/simulate.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
+import { singleLeader } from '../../targets/reference/single-leader/target.js';
 
 const fields = { nodes: ['n2', 'n1'], downMs: 10, pauseMs: 20 };
 
 /** Returns a port that notes what is done, and a function that lets the next thing happen that waits for its time. */
-function operator(more: Partial<OperatorPort> = {}) {
+function operator(more: Partial<AdminPort> = {}) {
   const done: string[] = [];
   const waiting: (() => void)[] = [];
   const port = {
@@ -25,7 +25,7 @@ function operator(more: Partial<OperatorPort> = {}) {
       return () => void waiting.splice(waiting.indexOf(run), 1);
     },
     ...more,
-  } as unknown as OperatorPort;
+  } as unknown as AdminPort;
   return { port, done, next: () => waiting.shift()?.() };
 }
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { Plan } from '../../src/api/plan.js';
 import { generatePlan, type PlanRequest } from '../../src/plan/generate-plan.js';
 import { parsePlan, PlanError } from '../../src/plan/parse-plan.js';
-import type { Plan } from '../../src/plan/plan.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { SettingsError } from '../../src/run/settings-error.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
@@ -76,21 +76,21 @@ test('faults of one kind follow each other and end within the time limit', () =>
   for (const kind of settings.faults) {
     const faults = plan.faults.filter((fault) => fault.kind === kind);
     expect(faults.length).toBeGreaterThan(1);
-    for (const [at, fault] of faults.entries()) {
-      const next = faults[at + 1]?.atMs ?? settings.timeLimitMs;
+    for (const [index, fault] of faults.entries()) {
+      const next = faults[index + 1]?.atMs ?? settings.timeLimitMs;
       expect(fault.atMs + fault.durationMs).toBeLessThanOrEqual(next);
     }
   }
 });
 
 test('operations of one step stay together and in order, and do not raise the rate', () => {
-  const { places: _, capacity: _capacity, allowUnchecked: _allowed, ...unplaced } = settings;
+  const { regions: _, capacity: _capacity, allowUnchecked: _allowed, ...unplaced } = settings;
   const request: PlanRequest = {
     ...drawPlan(settings),
     ...unplaced,
     nodes: ['n1', 'n2'],
     faults: [],
-    knobs: {},
+    workloadOptions: {},
     final: [{ f: 'read', each: 'key' }],
     step: () =>
       fc.constant([
@@ -104,9 +104,9 @@ test('operations of one step stay together and in order, and do not raise the ra
   expect(drawn.length).toBeGreaterThan(expected * 0.8);
   expect(drawn.length).toBeLessThan(expected * 1.1);
   for (const client of plan.clients) {
-    for (const [at, { f, atMs }] of client.operations.entries()) {
-      expect(f).toBe(at % 2 === 0 ? 'begin' : 'end');
-      if (f === 'end') expect(atMs - (client.operations[at - 1]?.atMs ?? 0)).toBeCloseTo(7, 3);
+    for (const [index, { f, atMs }] of client.operations.entries()) {
+      expect(f).toBe(index % 2 === 0 ? 'begin' : 'end');
+      if (f === 'end') expect(atMs - (client.operations[index - 1]?.atMs ?? 0)).toBeCloseTo(7, 3);
     }
   }
   const values = drawn.filter(({ f }) => f === 'begin').map(({ value }) => JSON.stringify(value));
@@ -129,7 +129,7 @@ describe('drawPlan and parsePlan refuse', () => {
     expect(refused({ faults: ['meteor'] })).toContain('There are: partition, ');
     expect(refused({ bugs: ['typo'] })).toContain('ack-before-quorum');
     expect(refused({ options: { ww: 3 } })).toContain('There are: copies, w, r, quorums');
-    expect(refused({ knobs: { colour: 1 } })).toContain('There are: keys, reads');
+    expect(refused({ workloadOptions: { color: 1 } })).toContain('There are: keys, reads');
   });
 
   test('a workload that the target does not support, and list those that it does', () => {

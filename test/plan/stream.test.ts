@@ -9,7 +9,7 @@ const drawn = (seed: string, label: string): number[] => {
 const correlation = (a: readonly number[], b: readonly number[]): number => {
   const mean = (xs: readonly number[]) => xs.reduce((sum, x) => sum + x, 0) / xs.length;
   const [meanA, meanB] = [mean(a), mean(b)];
-  const covariance = mean(a.map((x, at) => (x - meanA) * ((b[at] as number) - meanB)));
+  const covariance = mean(a.map((x, index) => (x - meanA) * ((b[index] as number) - meanB)));
   const deviation = (xs: readonly number[], m: number) => Math.sqrt(mean(xs.map((x) => (x - m) ** 2)));
   return covariance / (deviation(a, meanA) * deviation(b, meanB));
 };

@@ -3,7 +3,7 @@ type Path = readonly (string | number)[];
 /** Fields that contain names chosen by others. */
 const open = new Set([
   'options',
-  'knobs',
+  'workloadOptions',
   'environment',
   'clocks',
   'facts',
@@ -25,17 +25,18 @@ export interface TextPlace {
 
 /** Lists every text within a value; of a list only those in its first and its last member. */
 export function everyText(whole: unknown): TextPlace[] {
-  const places: TextPlace[] = [];
+  const regions: TextPlace[] = [];
   const walk = (value: unknown, path: Path): void => {
     if (typeof value === 'string') {
-      places.push({ name: path.join('.'), with: (text) => replaced(whole, path, () => text) });
+      regions.push({ name: path.join('.'), with: (text) => replaced(whole, path, () => text) });
     } else if (Array.isArray(value)) {
-      for (const at of new Set([0, value.length - 1])) if (at >= 0) walk(value[at] as unknown, [...path, at]);
+      for (const index of new Set([0, value.length - 1]))
+        if (index >= 0) walk(value[index] as unknown, [...path, index]);
     } else if (typeof value === 'object' && value !== null) {
       for (const [field, inside] of Object.entries(value as Record<string, unknown>)) {
         walk(inside, [...path, field]);
         if (!open.has(String(path.at(-1)))) continue;
-        places.push({
+        regions.push({
           name: `${[...path, field].join('.')} (name)`,
           with: (text) => replaced(whole, path, (object) => ({ ...(object as object), [text]: inside })),
         });
@@ -43,13 +44,13 @@ export function everyText(whole: unknown): TextPlace[] {
     }
   };
   walk(whole, []);
-  return places;
+  return regions;
 }
 
 function replaced(whole: unknown, [first, ...rest]: Path, by: (old: unknown) => unknown): unknown {
   if (first === undefined) return by(whole);
   if (Array.isArray(whole)) {
-    return whole.map((item: unknown, at) => (at === first ? replaced(item, rest, by) : item));
+    return whole.map((item: unknown, index) => (index === first ? replaced(item, rest, by) : item));
   }
   const object = whole as Record<string, unknown>;
   return { ...object, [first]: replaced(object[first], rest, by) };

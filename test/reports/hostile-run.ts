@@ -12,7 +12,7 @@ export function hostileRun(text: string): RunRecord {
     writeValue: (number) => (number % 2 === 0 ? `${text}${number}` : { [text]: [text, number] }),
     errorText: text,
     staleEvery: 5,
-    promises: [{ guarantee: 'read-your-writes', because: text }],
+    claims: [{ guarantee: 'read-your-writes', because: text }],
   });
   const fault: FaultWindow = {
     id: text,
@@ -28,7 +28,7 @@ export function hostileRun(text: string): RunRecord {
     replay: text,
     runPath: text,
     historyHash: text,
-    truth: run.history.operations.flatMap(({ f, key, input, completedAt: at, type }) =>
+    groundTruth: run.history.operations.flatMap(({ f, key, input, completedAt: at, type }) =>
       f === 'write' && key !== undefined && type === 'ok'
         ? [{ at, node: text, life: 1, key, version: [at, text], value: input, holds: input }]
         : [],
@@ -61,7 +61,7 @@ export function hostileRun(text: string): RunRecord {
         bugs: [text],
         options: { [text]: text, list: [text] },
         clocks: { [text]: { offsetMs: 5, driftPpm: 0 } },
-        settings: { ...plan.settings, knobs: { [text]: text } },
+        settings: { ...plan.settings, workloadOptions: { [text]: text } },
       },
     }),
   };

@@ -1,11 +1,11 @@
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
-import { judgePromises } from '../../src/checkers/judge.js';
-import type { GuaranteePromise } from '../../src/checkers/verdict.js';
-import { guarantees } from '../../src/checkers/registry.js';
+import type { RunRecord } from '../../reports/run/record.js';
+import type { Plan, PlannedFault } from '../../src/api/plan.js';
+import type { Claim } from '../../src/api/verdict.js';
+import { checkClaims } from '../../src/check/pipeline/judge.js';
+import { guarantees } from '../../src/check/pipeline/registry.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../../src/history/event.js';
 import { pair } from '../../src/history/pair.js';
-import type { Plan, PlannedFault } from '../../src/plan/plan.js';
-import type { RunRecord } from '../../reports/run/record.js';
 
 /** Options of a sample run, including everything that a system under test or a person may choose. */
 export interface SampleOptions {
@@ -18,7 +18,7 @@ export interface SampleOptions {
   readonly errorText?: string;
   /** One read in this many returns an outdated value; 0 for none. */
   readonly staleEvery?: number;
-  readonly promises?: readonly GuaranteePromise[];
+  readonly claims?: readonly Claim[];
 }
 
 const MS = 1e6;
@@ -47,7 +47,7 @@ export function sampleRun({
   writeValue = (number) => number,
   errorText = 'fewer than 2 replicas answered',
   staleEvery = 23,
-  promises = [{ guarantee: 'read-your-writes', because: 'w + r > n' }],
+  claims = [{ guarantee: 'read-your-writes', because: 'w + r > n' }],
 }: SampleOptions = {}): RunRecord {
   const random = uniform([1, 2, 3, 4]);
   const drafts = drawOperations(clients, operationsPerClient, keys, nodes, writeValue, random);
@@ -61,8 +61,8 @@ export function sampleRun({
     title: 'sample · register',
     plan,
     history,
-    verdict: judgePromises(history, {
-      promises,
+    verdict: checkClaims(history, {
+      claims,
       guarantees,
       minEvidence: 10,
       maxAnomalies: 20,
@@ -95,7 +95,7 @@ function drawOperations(
   for (let client = 0; client < clients; client++) {
     let process = client;
     let time = random() * 10 * MS;
-    for (let at = 0; at < count; at++) {
+    for (let i = 0; i < count; i++) {
       time += (4 + random() * 30) * MS;
       const length = (0.4 + random() ** 4 * 40) * MS;
       const draw = random();
@@ -151,8 +151,8 @@ function finalReads(
   for (const { f, key, value, type } of [...drafts].sort((a, b) => a.end - b.end)) {
     if (f === 'write' && key !== undefined && type === 'ok') last.set(key, value);
   }
-  return nodes.flatMap((node, at): Draft[] => {
-    const about = { process: 100_000 + at, node, type: 'ok' as const, final: true as const };
+  return nodes.flatMap((node, index): Draft[] => {
+    const about = { process: 100_000 + index, node, type: 'ok' as const, final: true as const };
     const held = withKeys(keys, (key) => ({ value: last.get(key) ?? null, version: '9@n1' }));
     return [
       { ...about, f: 'inspect', key: undefined, start: from, end: from + MS, value: held },
@@ -263,7 +263,7 @@ function planOf({
     bugs: [],
     timeLimitMs,
     operationTimeoutMs: 200,
-    quietMs: 300,
+    quiescenceMs: 300,
     minEvidence: 10,
     keys,
     clients: Array.from({ length: clients }, () => ({ operations: [] })),
@@ -284,7 +284,7 @@ function planOf({
       faults: ['partition', 'clock'],
       faultIntervalMs: 500,
       faultDurationMs: 500,
-      knobs: { keys: keys.length },
+      workloadOptions: { keys: keys.length },
     },
   };
 }

@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
-import { seedOutcome } from '../../src/campaign/evidence.js';
-import { simulate } from '../../src/controller/simulate.js';
 import type { HistoryEvent, Value } from '../../src/history/event.js';
 import { pair } from '../../src/history/pair.js';
+import { simulate } from '../../src/run/controller/simulate.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { judgeRun } from '../../src/run/judge-run.js';
+import { checkRun } from '../../src/run/judge-run.js';
 import { defaultSettings } from '../../src/run/settings.js';
-import type { Standstills } from '../../src/run/standstills.js';
-import { singleLeader } from '../../targets/single-leader/target.js';
+import type { Stalls } from '../../src/run/stalls.js';
+import { seedOutcome } from '../../src/search/campaign/evidence.js';
+import { singleLeader } from '../../targets/reference/single-leader/target.js';
 
 const settings = { ...defaultSettings, target: 'single-leader', nodes: 3, faults: [], timeLimitMs: 1_500 };
 const plan = drawPlan({ ...settings, seed: 'busy' });
 const { events } = await simulate(plan, singleLeader);
-const stalled: Standstills = { nodes: { n2: { longestMs: 2_400, totalMs: 12_000 } } };
+const stalled: Stalls = { nodes: { n2: { longestMs: 2_400, totalMs: 12_000 } } };
 
-const check = (history: readonly HistoryEvent[], standstills: Standstills) =>
-  judgeRun(pair(history), plan, undefined, { standstills, promisedOnly: true });
+const check = (history: readonly HistoryEvent[], stalls: Stalls) =>
+  checkRun(pair(history), plan, undefined, { stalls, claimedOnly: true });
 
 /** Returns the events with another result for the final operations of one kind on n2. */
 const withFinal = (kind: string, result: Value): HistoryEvent[] =>

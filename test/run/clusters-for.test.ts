@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import { leaderless } from '../../targets/leaderless/target.js';
-import { existing } from '../../src/cluster/existing/existing.js';
+import type { ClusterKind } from '../../src/api/cluster.js';
+import { defineTarget } from '../../src/api/define-target.js';
+import { existing } from '../../src/api/existing.js';
+import { server } from '../../src/api/server.js';
+import type { Target } from '../../src/api/target.js';
 import { commandLine, resolveSettings } from '../../src/cli/resolve-settings.js';
-import { defineTarget } from '../../targets/define-target.js';
-import { builtIn, catalogueOf } from '../../src/run/catalogue.js';
-import type { ClusterKind } from '../../src/cluster/cluster.js';
-import { server } from '../../src/cluster/servers/server.js';
+import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { clustersFor, needsFaultyDisks } from '../../src/run/clusters-for.js';
-import type { Target } from '../../targets/target.js';
-import { defaultFaults, faultsOn } from '../../src/run/possible-faults.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
+import { defaultFaults, faultsOn } from '../../src/run/possible-faults.js';
 import { defaultSettings } from '../../src/run/settings.js';
+import { leaderless } from '../../targets/reference/leaderless/target.js';
 
 const program = defineTarget({
   name: 'program',
@@ -21,15 +21,13 @@ const program = defineTarget({
     cannot: () => ({ clock: 'it has the clock of this machine' }),
   },
 });
-const catalogue = catalogueOf({ ...builtIn, targets: [...builtIn.targets, program] });
+const catalog = catalogOf({ ...builtIn, targets: [...builtIn.targets, program] });
 const settings = { ...defaultSettings, seed: '1', faults: [] };
 
 test('a target of programs runs where its nodes can', () => {
   expect(clustersFor(program)).toEqual(['processes']);
-  expect(drawPlan({ ...settings, target: 'program', cluster: 'processes' }, catalogue).target).toBe(
-    'program',
-  );
-  expect(() => drawPlan({ ...settings, target: 'program' }, catalogue)).toThrow(
+  expect(drawPlan({ ...settings, target: 'program', cluster: 'processes' }, catalog).target).toBe('program');
+  expect(() => drawPlan({ ...settings, target: 'program' }, catalog)).toThrow(
     'The target program cannot run on the simulation cluster. It is a program, whose time cannot be simulated. Use --cluster processes.',
   );
 });
@@ -43,9 +41,9 @@ test('replicas cannot run on a cluster that is there already', () => {
 
 test('nodes of a target may allow other faults than replicas on the same cluster', () => {
   expect(defaultFaults('processes')).not.toContain('corrupt');
-  expect(defaultFaults('processes', catalogue, program)).toContain('corrupt');
+  expect(defaultFaults('processes', catalog, program)).toContain('corrupt');
   expect(() =>
-    drawPlan({ ...settings, target: 'program', cluster: 'processes', faults: ['clock'] }, catalogue),
+    drawPlan({ ...settings, target: 'program', cluster: 'processes', faults: ['clock'] }, catalog),
   ).toThrow('The processes cluster cannot do the fault "clock": it has the clock of this machine.');
 });
 
@@ -58,7 +56,7 @@ test('a cluster that is there already has all of its nodes where nothing else is
       commands: { kill: command, restart: command },
     }),
   });
-  const known = catalogueOf({ ...builtIn, targets: [...builtIn.targets, staging] });
+  const known = catalogOf({ ...builtIn, targets: [...builtIn.targets, staging] });
   const given = resolveSettings({ target: 'staging' }, {}, known);
   expect(given).toMatchObject({ cluster: 'existing', nodes: 2, faults: ['kill'] });
   expect(drawPlan(given, known).nodes).toEqual(['left', 'right']);

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { defineTarget } from '../../src/api/define-target.js';
 import { resolveSettings } from '../../src/cli/resolve-settings.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
-import { builtIn, catalogueOf } from '../../src/run/catalogue.js';
+import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { drawPlan, runnablePlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
-import { defineTarget } from '../../targets/define-target.js';
 
 test('a run of PostgreSQL has one container and no faults where nothing else is said', () => {
   const given = resolveSettings({ target: 'postgres' }, {}, builtIn);
@@ -23,12 +23,12 @@ test('an image can be chosen for servers in containers, and for no others', () =
 
 test('nodes are not inspected in the end by clients that cannot do it', () => {
   const store = defineTarget({ name: 'store', operations: ['txn'], start: () => ({ receive() {} }) });
-  const catalogue = catalogueOf({ ...builtIn, targets: [...builtIn.targets, store] });
+  const catalog = catalogOf({ ...builtIn, targets: [...builtIn.targets, store] });
   const settings = { ...defaultSettings, seed: '1', workload: 'write-skew', faults: [] };
-  expect(drawPlan({ ...settings, target: 'transactional' }, catalogue).final).toEqual([
+  expect(drawPlan({ ...settings, target: 'transactional' }, catalog).final).toEqual([
     { f: 'inspect', each: 'node' },
   ]);
-  expect(drawPlan({ ...settings, target: 'store' }, catalogue).final).toEqual([]);
+  expect(drawPlan({ ...settings, target: 'store' }, catalog).final).toEqual([]);
 });
 
 test('a version stays in the plan, and must be one that the target offers', () => {

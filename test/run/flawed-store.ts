@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { defineTarget } from '../../src/api/define-target.js';
 import { faults } from '../../src/nemesis/registry.js';
-import { builtIn, catalogueOf } from '../../src/run/catalogue.js';
+import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
-import { defineTarget } from '../../targets/define-target.js';
 
 /** Ways in which the store stops serving without ever returning a wrong value. */
 export const outages = [
@@ -20,7 +20,7 @@ export const outages = [
 /** A linearizable store: the first node is the primary, and the others forward requests to it. */
 const flawedStore = defineTarget({
   name: 'flawed',
-  promises: ['linearizability'],
+  claims: ['linearizability'],
   options: z.strictObject({
     flaw: z
       .enum([
@@ -101,7 +101,7 @@ const flawedStore = defineTarget({
 });
 
 /** A catalogue whose only target is the store. */
-export const catalogue = catalogueOf({ ...builtIn, faults, targets: [flawedStore] });
+export const catalog = catalogOf({ ...builtIn, faults, targets: [flawedStore] });
 
 /** Returns settings for a short run of the store. */
 export const settingsFor = (flaw: string, more: Partial<RunSettings> = {}): RunSettings => ({

@@ -1,19 +1,19 @@
+import type { PipelineOptions } from '../../src/check/pipeline/judge.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import type { JudgeOptions } from '../../src/checkers/judge.js';
-import { judgeSimulated, type JudgedSimulation } from '../../src/run/judge-simulated.js';
+import { type CheckedSimulation, checkSimulated } from '../../src/run/judge-simulated.js';
 import type { RunSettings } from '../../src/run/settings.js';
 
 /**
  * Simulates and judges many seeds, one after the other: the settings' seed with a number behind it. What was not promised need
  * not be judged.
  */
-export async function* judgedSeeds(
+export async function* checkedSeeds(
   settings: RunSettings,
   seeds: number,
-  options: Pick<JudgeOptions, 'promisedOnly'> = {},
-): AsyncGenerator<JudgedSimulation & { readonly seed: string }> {
+  options: Pick<PipelineOptions, 'claimedOnly'> = {},
+): AsyncGenerator<CheckedSimulation & { readonly seed: string }> {
   for (let number = 0; number < seeds; number++) {
     const seed = `${settings.seed}-${number}`;
-    yield { seed, ...(await judgeSimulated(drawPlan({ ...settings, seed }), options)) };
+    yield { seed, ...(await checkSimulated(drawPlan({ ...settings, seed }), options)) };
   }
 }

@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Corpus } from '../../src/campaign/regression.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { planAt } from '../../src/run/plan-at.js';
 import { RunFolder } from '../../src/run/run-folder.js';
 import { defaultSettings } from '../../src/run/settings.js';
+import { Corpus } from '../../src/search/campaign/regression.js';
 
 let folder: string;
 const at = (name: string): string => join(folder, name);

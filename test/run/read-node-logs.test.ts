@@ -2,8 +2,8 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { countProbes } from '../../src/replica/probe-log.js';
 import { parseLeftOut } from '../../src/cluster/left-out-lines.js';
+import { countProbes } from '../../src/cluster/replica/probe-log.js';
 import { readNodeLogs } from '../../src/run/read-node-logs.js';
 
 let dir: string;
@@ -14,7 +14,7 @@ const head = ['--- started at 100.000 ms', '50.000 recovered', '--- operations b
 
 /** A line for each millisecond of the server's time, from 101 on. */
 const body = (count: number): string[] =>
-  Array.from({ length: count }, (_, at) => `${(at + 101).toFixed(3)} line ${at} ${'.'.repeat(60)}`);
+  Array.from({ length: count }, (_, index) => `${(index + 101).toFixed(3)} line ${index} ${'.'.repeat(60)}`);
 
 function logOf(lines: readonly string[], spans: readonly (readonly [number, number])[] = []): string[] {
   writeFileSync(join(dir, 'n1.log'), `${lines.join('\n')}\n`);

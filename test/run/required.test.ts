@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { originOf } from '../../src/campaign/origin.js';
-import { reproduce } from '../../src/campaign/reproduce.js';
-import { runSeed } from '../../src/campaign/run-seed.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
+import { checkSimulated } from '../../src/run/judge-simulated.js';
 import { requiring } from '../../src/run/required-guarantees.js';
-import { judgeSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
+import { originOf } from '../../src/search/campaign/origin.js';
+import { reproduce } from '../../src/search/campaign/reproduce.js';
+import { runSeed } from '../../src/search/campaign/run-seed.js';
 
 const settings: RunSettings = {
   ...defaultSettings,
@@ -15,29 +15,29 @@ const settings: RunSettings = {
   options: { w: 1, r: 1 },
   faults: ['partition'],
   timeLimitMs: 1_500,
-  quietMs: 500,
+  quiescenceMs: 500,
   seed: 'required',
 };
 const drawn = (over: Partial<RunSettings>) => drawPlan({ ...settings, ...over });
 
 describe('a guarantee that a run requires', () => {
   test('is a failure where it is violated, though nobody promised it', async () => {
-    const without = await judgeSimulated(drawn({}));
+    const without = await checkSimulated(drawn({}));
     expect(without.verdict.valid).toBe(true);
-    const { verdict } = await judgeSimulated(drawn({ require: ['regular-register'] }));
+    const { verdict } = await checkSimulated(drawn({ require: ['regular-register'] }));
     expect(verdict.valid).toBe(false);
     expect(verdict.reasons[0]).toMatch(/^regular-register was required, but is violated \(\d+ anomal/);
-    expect(verdict.judgements.find(({ guarantee }) => guarantee === 'regular-register')).toMatchObject({
+    expect(verdict.results.find(({ guarantee }) => guarantee === 'regular-register')).toMatchObject({
       holds: false,
-      promise: { required: true },
+      claim: { required: true },
     });
   });
 
   test('stays a promise where the target makes it', async () => {
     const options = { w: 2, r: 2 };
-    const { verdict } = await judgeSimulated(drawn({ options, require: ['read-your-writes'] }));
+    const { verdict } = await checkSimulated(drawn({ options, require: ['read-your-writes'] }));
     expect(verdict.valid).toBe(true);
-    expect(verdict.judgements[0]?.promise).not.toHaveProperty('required');
+    expect(verdict.results[0]?.claim).not.toHaveProperty('required');
   });
 
   test('fails a seed of a campaign, and is looked for when the seed is shrunk', async () => {
@@ -47,8 +47,8 @@ describe('a guarantee that a run requires', () => {
     const [failure] = report.failures;
     if (!failure) throw new Error('no failure');
     const plan = drawPlan(required);
-    expect(await reproduce({ plan, failure, neighbours: [0] })).toEqual({ neighbour: 0, hash: report.hash });
-    expect(await reproduce({ plan: drawn({}), failure, neighbours: [0] })).toBeUndefined();
+    expect(await reproduce({ plan, failure, neighbors: [0] })).toEqual({ neighbor: 0, hash: report.hash });
+    expect(await reproduce({ plan: drawn({}), failure, neighbors: [0] })).toBeUndefined();
   });
 
   test('stands in the plan, whose operations and faults are the same without it', () => {
@@ -67,14 +67,14 @@ describe('a guarantee that a run requires', () => {
   });
 
   test('is unknown, and so is the run, where there is nothing to judge it by', async () => {
-    const copies = await judgeSimulated(drawn({ require: ['write-quorum'] }));
+    const copies = await checkSimulated(drawn({ require: ['write-quorum'] }));
     expect(copies.verdict).toMatchObject({
       valid: 'unknown',
       reasons: [
         expect.stringMatching(/^write-quorum was required, but could not be judged\. Nobody said how/),
       ],
     });
-    const blind = await judgeSimulated(drawn({ require: ['unique-ids'] }));
+    const blind = await checkSimulated(drawn({ require: ['unique-ids'] }));
     expect(blind.verdict).toMatchObject({
       valid: 'unknown',
       causes: [{ kind: 'unsupported', guarantee: 'unique-ids' }],

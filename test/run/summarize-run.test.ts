@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { leaderless } from '../../targets/leaderless/target.js';
 import { summarizeRun } from '../../src/run/summarize-run.js';
+import { leaderless } from '../../targets/reference/leaderless/target.js';
 
 const plan = { target: 'a', workload: 'b', seed: 's', nodes: ['n1', 'n2'], options: { w: 2 }, bugs: ['bug'] };
 
 test('summarizeRun tells anomalies that broke promises from those that were allowed', () => {
-  const judgements = [
-    { promise: { because: 'x' }, anomalies: [{ kind: 'stale-read' }, { kind: 'stale-read' }] },
+  const results = [
+    { claim: { because: 'x' }, anomalies: [{ kind: 'stale-read' }, { kind: 'stale-read' }] },
     { anomalies: [{ kind: 'stale-read' }, { kind: 'lost-write' }] },
   ];
   const faults = [
@@ -14,7 +14,7 @@ test('summarizeRun tells anomalies that broke promises from those that were allo
     { kind: 'partition', injected: 0 },
   ];
   const operations = { ok: 3, fail: 1, info: 0 };
-  const verdict = { valid: false, judgements, faults, operations };
+  const verdict = { valid: false, results, faults, operations };
   expect(summarizeRun({ plan, environment: { cluster: 'docker', wallMs: 7 }, verdict })).toEqual({
     version: 1,
     ...plan,
@@ -47,9 +47,7 @@ test('summarizeRun leaves out what is damaged', () => {
     version: 1,
     ...unknown,
   });
-  expect(
-    summarizeRun({ plan: damaged, verdict: { valid: true, judgements: 1, faults: {} } }).verdict,
-  ).toEqual({
+  expect(summarizeRun({ plan: damaged, verdict: { valid: true, results: 1, faults: {} } }).verdict).toEqual({
     valid: true,
     broken: [],
     allowed: [],

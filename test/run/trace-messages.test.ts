@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
-import { clientOf } from '../../src/controller/client-name.js';
+import type { Plan } from '../../src/api/plan.js';
 import { NEMESIS } from '../../src/history/event.js';
-import type { Plan } from '../../src/plan/plan.js';
+import { clientOf } from '../../src/run/controller/client-name.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { type JudgedSimulation, judgeSimulated } from '../../src/run/judge-simulated.js';
+import { type CheckedSimulation, checkSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 import { traceMessages } from '../../src/run/trace-messages.js';
 
@@ -24,11 +24,11 @@ const plans = ['leaderless', 'single-leader'].map(
   (target) => [target, drawPlan({ ...settings, target })] as const,
 );
 
-const hashesOf = ({ checkpoints, hash }: JudgedSimulation['run']) => ({ checkpoints, eventHash: hash });
+const hashesOf = ({ checkpoints, hash }: CheckedSimulation['run']) => ({ checkpoints, eventHash: hash });
 
 describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   test('have a request for each operation, sent while it was under way', async () => {
-    const { run, history } = await judgeSimulated(plan);
+    const { run, history } = await checkSimulated(plan);
     const messages = await traceMessages(
       plan,
       { operations: history.operations, arrivals: [] },
@@ -50,7 +50,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('tell what brought replicas to take in what they did', async () => {
-    const { run, history } = await judgeSimulated(plan);
+    const { run, history } = await checkSimulated(plan);
     const arrivals = run.revealed.filter(({ life }) => life === 1).slice(20, 40);
     const operations = history.operations.slice(0, 1);
     const messages = await traceMessages(plan, { operations, arrivals }, hashesOf(run));
@@ -61,7 +61,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('have for each answered operation its reply, to the client that asked', async () => {
-    const { run, history } = await judgeSimulated(plan);
+    const { run, history } = await checkSimulated(plan);
     const { operations } = history;
     const messages = await traceMessages(plan, { operations, arrivals: [] }, hashesOf(run));
     const replies = new Map(
@@ -75,7 +75,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('are the same however fast the machine is', async () => {
-    const { run, history } = await judgeSimulated(plan);
+    const { run, history } = await checkSimulated(plan);
     const moments = { operations: history.operations.slice(100, 140), arrivals: [] };
     const fast = await traceMessages(plan, moments, hashesOf(run));
     // Each look at the clock finds that much time has gone by: slices are as short as can be.
@@ -88,15 +88,15 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('are not told where the run would now be another', async () => {
-    const { run, history } = await judgeSimulated(plan);
+    const { run, history } = await checkSimulated(plan);
     const hashes = hashesOf(run);
     const early = { operations: history.operations.slice(0, 3), arrivals: [] };
     const late = { operations: history.operations.slice(-1), arrivals: [] };
     for (const moments of [early, late]) {
       expect(await traceMessages(plan, moments, hashes)).not.toEqual([]);
       for (const changed of [0, 1]) {
-        const checkpoints = hashes.checkpoints.map((one, at) =>
-          at === changed ? { ...one, hash: '0'.repeat(16) } : one,
+        const checkpoints = hashes.checkpoints.map((checkpoint, index) =>
+          index === changed ? { ...checkpoint, hash: '0'.repeat(16) } : checkpoint,
         );
         expect(await traceMessages(plan, moments, { ...hashes, checkpoints })).toEqual([]);
       }
@@ -105,8 +105,14 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('are not those of another run, however short', async () => {
-    const short = { ...plan, clients: plan.clients.slice(0, 1), faults: [], timeLimitMs: 20, quietMs: 10 };
-    const { run, history } = await judgeSimulated(short);
+    const short = {
+      ...plan,
+      clients: plan.clients.slice(0, 1),
+      faults: [],
+      timeLimitMs: 20,
+      quiescenceMs: 10,
+    };
+    const { run, history } = await checkSimulated(short);
     expect(run.happenings).toBeLessThan(1_000);
     const moments = { operations: history.operations, arrivals: [] };
     expect(await traceMessages(short, moments, hashesOf(run))).not.toEqual([]);
@@ -114,7 +120,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('are none when that is called off', async () => {
-    const { run, history } = await judgeSimulated(plan);
+    const { run, history } = await checkSimulated(plan);
     const moments = { operations: history.operations, arrivals: [] };
     expect(await traceMessages(plan, moments, hashesOf(run), AbortSignal.abort())).toEqual([]);
   });
@@ -123,6 +129,6 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
 test('nobody asks, or nobody knows its hashes: nothing is run', async () => {
   const nowhere = { ...(plans[0]?.[1] as Plan), target: 'nobody' };
   expect(await traceMessages(nowhere, { operations: [], arrivals: [] }, { checkpoints: [] })).toEqual([]);
-  const { history } = await judgeSimulated(plans[0]?.[1] as Plan);
+  const { history } = await checkSimulated(plans[0]?.[1] as Plan);
   expect(await traceMessages(nowhere, { operations: history.operations, arrivals: [] }, {})).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { z } from 'zod';
+import type { Target } from '../../src/api/target.js';
 import type { Value } from '../../src/history/event.js';
-import { builtIn } from '../../src/run/catalogue.js';
+import { builtIn } from '../../src/run/catalog.js';
 import { serves } from '../../src/run/possible-settings.js';
 import { defaultSettings } from '../../src/run/settings.js';
-import type { Target } from '../../targets/target.js';
-import { judgedSeeds } from '../run/judged-seeds.js';
+import { checkedSeeds } from '../run/judged-seeds.js';
 
 /** Number of runs, each with its own options, workload and number of nodes. */
 const RUNS = Number(process.env['RUNS'] ?? 50);
@@ -14,7 +14,7 @@ const RUNS = Number(process.env['RUNS'] ?? 50);
  * Runs a target with options that are drawn at random, and returns what it promised and did not keep.
  * @param others values to draw for options that have no list of choices
  */
-export async function brokenPromises<Options extends Record<string, Value>>(
+export async function brokenClaims<Options extends Record<string, Value>>(
   target: Target<Options>,
   others: Readonly<Record<string, readonly Value[]>> = {},
 ): Promise<readonly string[]> {
@@ -38,20 +38,20 @@ export async function brokenPromises<Options extends Record<string, Value>>(
     })
     .filter(({ options, nodes }) => {
       const { success, data } = target.options(nodes).safeParse(options);
-      const names = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
+      const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
       return success && target.refusal?.(data, names, [], []) === undefined;
     });
   const broken: string[] = [];
-  for (const [at, drawn] of fc.sample(settings, { seed: 1, numRuns: RUNS }).entries()) {
+  for (const [index, drawn] of fc.sample(settings, { seed: 1, numRuns: RUNS }).entries()) {
     const run = {
       ...defaultSettings,
       ...drawn,
       target: target.name,
       faults: ['partition', 'clock', 'kill', 'pause', 'loss'],
-      seed: `options-${at}`,
+      seed: `options-${index}`,
       timeLimitMs: 2_000,
     };
-    for await (const { seed, verdict } of judgedSeeds(run, 1, { promisedOnly: true })) {
+    for await (const { seed, verdict } of checkedSeeds(run, 1, { claimedOnly: true })) {
       if (verdict.valid === false) {
         broken.push(`${seed} ${JSON.stringify(drawn)}: ${verdict.reasons.join(' ')}`);
       }

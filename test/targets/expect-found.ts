@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import type { PlantedBug } from '../../src/api/target.js';
 import type { RunSettings } from '../../src/run/settings.js';
-import type { PlantedBug } from '../../targets/target.js';
-import { judgedSeeds } from '../run/judged-seeds.js';
+import { checkedSeeds } from '../run/judged-seeds.js';
 
 /** Expects that a planted bug breaks a promise within so many seeds, with an anomaly that it must cause. */
 export async function expectFound(
@@ -10,11 +10,11 @@ export async function expectFound(
   seeds: number,
 ): Promise<void> {
   const expected: readonly string[] = causes;
-  for await (const { seed, verdict } of judgedSeeds({ ...settings, bugs: [name] }, seeds, {
-    promisedOnly: true,
+  for await (const { seed, verdict } of checkedSeeds({ ...settings, bugs: [name] }, seeds, {
+    claimedOnly: true,
   })) {
-    const kinds = verdict.judgements
-      .filter(({ promise, holds }) => promise && holds === false)
+    const kinds = verdict.results
+      .filter(({ claim, holds }) => claim && holds === false)
       .flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
     if (kinds.some((kind) => expected.includes(kind))) {
       expect(verdict.valid, `seed ${seed}`).toBe(false);

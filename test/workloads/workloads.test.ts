@@ -1,18 +1,18 @@
-import { knows } from '../../src/checkers/define-checker.js';
-import type { Guarantee } from '../../src/checkers/checker.js';
 import { describe, expect, test } from 'vitest';
-import { checkerFor } from '../../src/checkers/judge.js';
-import { askedInTheEnd } from '../../src/plan/plan.js';
+import type { Guarantee } from '../../src/api/checker.js';
+import { knows } from '../../src/api/define-checker.js';
+import { defaultFinalRounds } from '../../src/api/plan.js';
+import { checkerFor } from '../../src/check/pipeline/judge.js';
 import { clustersFor } from '../../src/run/clusters-for.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { serves } from '../../src/run/possible-settings.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 import { targets } from '../../targets/registry.js';
 import { workloads } from '../../workloads/registry.js';
-import { judgedSeeds } from '../run/judged-seeds.js';
+import { checkedSeeds } from '../run/judged-seeds.js';
 
 describe.each(workloads.map((workload) => [workload.name, workload] as const))('%s', (name, workload) => {
-  const target = targets.find((one) => serves(one, workload));
+  const target = targets.find((target) => serves(target, workload));
   const [cluster = 'simulation'] = target ? clustersFor(target) : [];
   const isSimulated = cluster === 'simulation';
   const where = { cluster, ...(target?.name === 'maelstrom' && { options: { bin: 'node' } }) };
@@ -30,15 +30,15 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
       faults: [],
       seed: 'names',
       // Its default is 0.
-      ...(name === 'statements' && { knobs: { registers: 0.2 } }),
+      ...(name === 'statements' && { workloadOptions: { registers: 0.2 } }),
     });
     const drawn = plan.clients.flatMap(({ operations }) => operations.map(({ f }) => f));
-    const asked = (plan.final ?? askedInTheEnd).map(({ f }) => f);
+    const asked = (plan.final ?? defaultFinalRounds).map(({ f }) => f);
     expect(new Set([...drawn, ...asked])).toEqual(new Set(workload.operations));
   });
 
   test('is judged by checkers that support its operations', () => {
-    for (const guarantee of workload.judges) {
+    for (const guarantee of workload.guarantees) {
       const checker = checkerFor(guarantee, workload.model);
       expect(
         workload.operations.filter((f) => !knows(checker, f)),
@@ -57,13 +57,15 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
       timeLimitMs: 500,
     };
     const { options, nodes } = drawPlan(settings);
-    const promised = target?.promises(options, nodes.length, name).map(({ guarantee }) => guarantee);
-    for await (const { verdict } of judgedSeeds(settings, 1, { promisedOnly: true })) {
-      const held = verdict.judgements.filter(({ promise }) => promise).map(({ guarantee }) => guarantee);
+    const claimed = target?.claims(options, nodes.length, name).map(({ guarantee }) => guarantee);
+    for await (const { verdict } of checkedSeeds(settings, 1, { claimedOnly: true })) {
+      const held = verdict.results.filter(({ claim }) => claim).map(({ guarantee }) => guarantee);
       // Without users who have several devices it is the same as read your writes.
       const isShown = (one: Guarantee): boolean =>
         one !== 'user-read-your-writes' || workload.devices !== undefined;
-      const expected = workload.judges.filter((one) => promised?.includes(one) && isShown(one));
+      const expected = workload.guarantees.filter(
+        (guarantee) => claimed?.includes(guarantee) && isShown(guarantee),
+      );
       expect(expected.length).toBeGreaterThan(0);
       expect(held).toEqual(expect.arrayContaining(expected));
     }

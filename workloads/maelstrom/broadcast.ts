@@ -6,7 +6,7 @@ import { aboutOneObject } from './one-object.js';
 export const broadcast = aboutOneObject({
   name: 'broadcast',
   summary: 'messages told to one node, which all nodes must show in the end (Maelstrom)',
-  judges: ['eventual-visibility', 'set-full'],
+  guarantees: ['eventual-visibility', 'set-full'],
   change: 'broadcast',
   value: fc.constant(uniqueValue),
 });

@@ -5,7 +5,7 @@ import { aboutOneObject } from './one-object.js';
 export const gCounter = aboutOneObject({
   name: 'g-counter',
   summary: 'a counter that only grows, of which all nodes must show the sum in the end (Maelstrom)',
-  judges: ['eventual-visibility'],
+  guarantees: ['eventual-visibility'],
   change: 'add',
   value: fc.integer({ min: 0, max: 4 }),
 });
@@ -14,7 +14,7 @@ export const gCounter = aboutOneObject({
 export const pnCounter = aboutOneObject({
   name: 'pn-counter',
   summary: 'a counter that grows and shrinks, of which all nodes must show the sum in the end (Maelstrom)',
-  judges: ['eventual-visibility'],
+  guarantees: ['eventual-visibility'],
   change: 'add',
   value: fc.integer({ min: -5, max: 4 }),
 });

@@ -6,7 +6,7 @@ import { aboutOneObject } from './one-object.js';
 export const gSet = aboutOneObject({
   name: 'g-set',
   summary: 'a set that only grows, and that all nodes must show in the end (Maelstrom)',
-  judges: ['eventual-visibility', 'set-full'],
+  guarantees: ['eventual-visibility', 'set-full'],
   change: 'add',
   value: fc.constant(uniqueValue),
 });

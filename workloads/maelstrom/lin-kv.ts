@@ -1,13 +1,12 @@
 import fc from 'fast-check';
+import type { OperationDraft, Workload } from 'splitbrain';
 import { z } from 'zod';
-import type { OperationDraft } from '../../src/plan/generate-plan.js';
 import { drawKey } from '../draw-key.js';
 import { mixed } from '../mixed.js';
 import { uniqueValue } from '../unique-value.js';
-import type { Workload } from '../workload.js';
 import { numberedKeys } from './numbered-keys.js';
 
-type LinKvKnobs = {
+type LinKvOptions = {
   readonly keys: number;
   readonly reads: number;
   readonly cas: number;
@@ -20,10 +19,10 @@ const fewValues = fc.integer({ min: 0, max: 4 });
  * Clients read, write, and compare-and-set keys of a store. Half of the keys are only read and written, with unique
  * values; the others have a few values and compare-and-sets as well.
  */
-export const linKv: Workload<LinKvKnobs> = {
+export const linKv: Workload<LinKvOptions> = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-sets of a linearizable key-value store (Maelstrom)',
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(1000).default(10).describe('how many keys there are'),
     reads: z.number().min(0).max(1).default(0.5).describe('share of reads among the operations'),
     cas: z
@@ -35,20 +34,20 @@ export const linKv: Workload<LinKvKnobs> = {
   }),
   operations: ['read', 'write', 'cas'],
   model: 'cas-register',
-  judges: ['linearizability'],
+  guarantees: ['linearizability'],
   keyNames: numberedKeys,
   final: [{ f: 'read', each: 'key' }],
-  step: ({ client, nodeCount, keys, knobs }) =>
+  step: ({ client, nodeCount, keys, options }) =>
     drawKey(keys, 0).chain((key) => {
       const at = { key, node: client % nodeCount };
       const has = keys.indexOf(key) % 2 === 1;
       const change: fc.Arbitrary<OperationDraft> = has
         ? mixed(
-            knobs.cas,
+            options.cas,
             fc.tuple(fewValues, fewValues).map((value) => ({ ...at, f: 'cas', value })),
             fewValues.map((value) => ({ ...at, f: 'write', value })),
           )
         : fc.constant({ ...at, f: 'write', value: uniqueValue });
-      return mixed(knobs.reads, fc.constant({ ...at, f: 'read' }), change);
+      return mixed(options.reads, fc.constant({ ...at, f: 'read' }), change);
     }),
 };

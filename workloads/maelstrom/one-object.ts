@@ -1,14 +1,12 @@
 import fc, { type Arbitrary } from 'fast-check';
+import type { FinalRound, OperationDraft, Workload, WorkloadContext } from 'splitbrain';
 import { z } from 'zod';
-import type { OperationDraft } from '../../src/plan/generate-plan.js';
-import type { FinalRound } from '../../src/plan/plan.js';
 import { mixed } from '../mixed.js';
-import type { Workload, WorkloadContext } from '../workload.js';
 
 /** Knobs of a workload about one object that all nodes share. */
-export type OneObjectKnobs = { readonly reads: number };
+export type OneObjectOptions = { readonly reads: number };
 
-const oneObjectKnobs = z.strictObject({
+const oneObjectOptions = z.strictObject({
   reads: z.number().min(0).max(1).default(0.5).describe('share of reads among the operations'),
 });
 
@@ -19,7 +17,7 @@ const readEachNode: readonly FinalRound[] = [{ f: 'read', each: 'node' }];
 const RECOVERY_MS = 10_000;
 
 /** A workload about one object, without what all of them have in common. */
-export interface OneObject extends Pick<Workload, 'name' | 'summary' | 'judges'> {
+export interface OneObject extends Pick<Workload, 'name' | 'summary' | 'guarantees'> {
   /** Name of the operation that changes the object. */
   readonly change: string;
   /** Arguments of that operation. */
@@ -27,25 +25,25 @@ export interface OneObject extends Pick<Workload, 'name' | 'summary' | 'judges'>
 }
 
 /** Makes a workload in which clients change and read one object, which every node must show in the end. */
-export const aboutOneObject = ({ change, value, ...workload }: OneObject): Workload<OneObjectKnobs> => ({
+export const aboutOneObject = ({ change, value, ...workload }: OneObject): Workload<OneObjectOptions> => ({
   ...workload,
-  knobs: oneObjectKnobs,
+  options: oneObjectOptions,
   operations: [change, 'read'],
   servedBy: 'maelstrom',
   final: readEachNode,
-  quietMs: RECOVERY_MS,
+  quiescenceMs: RECOVERY_MS,
   step: (context) => readOrChange(context, change, value),
 });
 
 /** Draws a read or a change. Each client always uses the same node. */
 function readOrChange(
-  { client, nodeCount, knobs }: WorkloadContext<OneObjectKnobs>,
+  { client, nodeCount, options }: WorkloadContext<OneObjectOptions>,
   f: string,
   value: Arbitrary<NonNullable<OperationDraft['value']>>,
 ): Arbitrary<OperationDraft> {
   const node = client % nodeCount;
   return mixed(
-    knobs.reads,
+    options.reads,
     fc.constant({ f: 'read', node }),
     value.map((one) => ({ f, node, value: one })),
   );

@@ -1,4 +1,4 @@
-import type { Workload } from '../workload.js';
+import type { Workload } from 'splitbrain';
 import { broadcast } from './broadcast.js';
 import { gCounter, pnCounter } from './counters.js';
 import { echo } from './echo.js';

@@ -1,13 +1,13 @@
 import type { Random } from 'fast-check';
+import type { Workload } from 'splitbrain';
 import { z } from 'zod';
-import { guaranteesOfLists, isolationGuarantees, sessionGuarantees } from '../isolation-guarantees.js';
-import type { Workload } from '../workload.js';
 import { drawnBy } from '../drawn-by.js';
+import { guaranteesOfLists, isolationGuarantees, sessionGuarantees } from '../isolation-guarantees.js';
 
-type TransactionKnobs = { readonly keys: number; readonly steps: number };
+type TransactionOptions = { readonly keys: number; readonly steps: number };
 
 /** Maximum number of steps in a transaction, exclusive. */
-const MOST_STEPS = 10;
+const MAX_STEPS = 10;
 
 /** Number of transactions after which others take the place of the lists, because whoever reads a list reads all of it. */
 const LISTS_LAST = 1000;
@@ -23,32 +23,32 @@ function drawSteps(random: Random, keys: number, most: number): { key: number; r
   return steps;
 }
 
-const transactions = (name: string, summary: string, change: string): Workload<TransactionKnobs> => ({
+const transactions = (name: string, summary: string, change: string): Workload<TransactionOptions> => ({
   name,
   summary,
-  knobs: z.strictObject({
+  options: z.strictObject({
     keys: z.int().min(1).max(1000).default(10).describe('how many keys there are at a time'),
     steps: z
       .int()
       .min(1)
-      .max(MOST_STEPS - 1)
+      .max(MAX_STEPS - 1)
       .default(4)
       .describe('how many steps a transaction has at most'),
   }),
   operations: ['txn'],
-  judges: change === 'append' ? guaranteesOfLists : isolationGuarantees,
+  guarantees: change === 'append' ? guaranteesOfLists : isolationGuarantees,
   // Convergence needs final reads, which the final phase adds on request.
   onRequest: [...(change === 'append' ? [] : sessionGuarantees), 'transactional-convergence'],
   final: [],
-  quietMs: 0,
-  step: ({ client, nodeCount, keys, knobs }) =>
-    drawnBy((random) => drawSteps(random, keys.length, knobs.steps)).map((steps) => ({
+  quiescenceMs: 0,
+  step: ({ client, nodeCount, keys, options }) =>
+    drawnBy((random) => drawSteps(random, keys.length, options.steps)).map((steps) => ({
       f: 'txn',
       node: client % nodeCount,
       value(unique: number) {
         const first = change === 'append' ? keys.length * Math.floor(unique / LISTS_LAST) : 0;
-        return steps.map(({ key, reads }, at) =>
-          reads ? ['r', first + key, null] : [change, first + key, unique * MOST_STEPS + at],
+        return steps.map(({ key, reads }, index) =>
+          reads ? ['r', first + key, null] : [change, first + key, unique * MAX_STEPS + index],
         );
       },
     })),

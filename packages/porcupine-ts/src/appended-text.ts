@@ -38,15 +38,15 @@ export function decideAppends(
     conflict,
   });
   const growths = new Map<number, number[]>();
-  for (const [at, { input, output, outcome }] of operations.entries()) {
+  for (const [index, { input, output, outcome }] of operations.entries()) {
     if (input.f !== 'get' || outcome !== 'ok' || output === missing) continue;
-    const beginnings = typeof output === 'string' ? parts.beginningsOf(output, at) : [];
-    if (beginnings.length === 0) return violated([at]);
+    const beginnings = typeof output === 'string' ? parts.beginningsOf(output, index) : [];
+    if (beginnings.length === 0) return violated([index]);
     if (beginnings.length > 1) return undefined;
     const [put] = beginnings as [number];
     const reads = growths.get(put);
-    if (reads) reads.push(at);
-    else growths.set(put, [at]);
+    if (reads) reads.push(index);
+    else growths.set(put, [index]);
   }
   const numbers = new Numbers(operations, parts);
   for (const [put, reads] of growths) {
@@ -101,10 +101,10 @@ class Numbers {
       lastCall = Math.max(lastCall, this.#at(writer).call);
       end += part.length;
       for (; next < reads.length && this.#text(reads[next] as number).length <= end; next++) {
-        const at = reads[next] as number;
-        if (this.#text(at).length < end) return [at];
-        this.#read[at] = value;
-        lastCall = Math.max(lastCall, this.#at(at).call);
+        const index = reads[next] as number;
+        if (this.#text(index).length < end) return [index];
+        this.#read[index] = value;
+        lastCall = Math.max(lastCall, this.#at(index).call);
       }
       before = value;
     }
@@ -113,11 +113,11 @@ class Numbers {
 
   /** Returns the operations with numbers instead of texts. */
   onRegister(): OnNumbers[] {
-    return this.#operations.map(({ input, call, return: end, outcome }, at) =>
+    return this.#operations.map(({ input, call, return: end, outcome }, index) =>
       input.f === 'get'
-        ? { input: { f: 'read' }, output: this.#read[at] as number, call, return: end, outcome }
+        ? { input: { f: 'read' }, output: this.#read[index] as number, call, return: end, outcome }
         : {
-            input: this.#changes[at] ?? { f: 'write', value: ++this.#count },
+            input: this.#changes[index] ?? { f: 'write', value: ++this.#count },
             output: true,
             call,
             return: end,

@@ -15,9 +15,9 @@ export interface Attempt<Input, Output> {
 }
 
 /** Maximum number of beginnings examined; there are many if many operations are concurrent. */
-const MOST_LOOKED_AT = 20_000;
-const MOST_ATTEMPTS = 5;
-const MOST_STATES = 100;
+const MAX_LOOKED_AT = 20_000;
+const MAX_ATTEMPTS = 5;
+const MAX_STATES = 100;
 
 /** Describes an operation: as the model does, or by its input and output. */
 export function describeOperation<State, Input, Output>(
@@ -47,14 +47,14 @@ export function longestAttempts<State, Input, Output>(
   const operations = [...needed, ...context];
   const transitions = new Transitions(model);
   const steps = operations.map((operation) => encode(model, transitions, operation).step);
-  const first = (fromAnyState && transitions.closure(MOST_STATES)) || [0];
+  const first = (fromAnyState && transitions.closure(MAX_STATES)) || [0];
   const found = new Map<string, { order: readonly number[]; states: readonly number[] }>();
   const met = new Set<string>();
   const explore = (order: readonly number[], states: readonly number[]): void => {
     const state = states.at(-1) as number;
     const placed = new Set(order);
     const key = `${[...placed].sort((a, b) => a - b).join()} ${state}`;
-    if (met.has(key) || met.size >= MOST_LOOKED_AT) return;
+    if (met.has(key) || met.size >= MAX_LOOKED_AT) return;
     met.add(key);
     const end = `${order
       .filter((at) => at < needed.length)
@@ -62,21 +62,21 @@ export function longestAttempts<State, Input, Output>(
       .join()} ${state}`;
     const known = found.get(end);
     if (!known || known.order.length > order.length) found.set(end, { order, states });
-    for (const at of possibleNext(operations, placed, needed.length)) {
-      for (const after of transitions.next(state, steps[at] as number))
-        explore([...order, at], [...states, after]);
+    for (const index of possibleNext(operations, placed, needed.length)) {
+      for (const after of transitions.next(state, steps[index] as number))
+        explore([...order, index], [...states, after]);
     }
   };
   for (const state of first) explore([], [state]);
 
-  const get = (at: number) => operations[at] as TimedOperation<Input, Output>;
+  const get = (index: number) => operations[index] as TimedOperation<Input, Output>;
   const describeState = (state: number): string =>
     model.describeState?.(transitions.stateOf(state)) ?? canonicalText(transitions.stateOf(state));
   const countNeeded = (order: readonly number[]): number => order.filter((at) => at < needed.length).length;
   const most = Math.max(...Array.from(found.values(), ({ order }) => countNeeded(order)));
   return [...found.values()]
     .filter(({ order }) => countNeeded(order) === most)
-    .slice(0, MOST_ATTEMPTS)
+    .slice(0, MAX_ATTEMPTS)
     .map(({ order, states }) => ({
       order: order.map(get),
       states: states.map(describeState),
@@ -95,7 +95,7 @@ function possibleNext<Input, Output>(
   placed: ReadonlySet<number>,
   needed: number,
 ): number[] {
-  const get = (at: number) => operations[at] as TimedOperation<Input, Output>;
+  const get = (index: number) => operations[index] as TimedOperation<Input, Output>;
   const endOf = ({ outcome, return: end }: TimedOperation<Input, Output>): number =>
     outcome === 'ok' ? (end ?? Infinity) : Infinity;
   const left = [...operations.keys()].filter((at) => !placed.has(at));

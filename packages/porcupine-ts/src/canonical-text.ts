@@ -35,7 +35,7 @@ function objectText(value: object): string {
   }
   const fields = value as Readonly<Record<string, unknown>>;
   const names = Object.keys(fields);
-  if (names.some((name, at) => at > 0 && name < (names[at - 1] as string))) names.sort();
+  if (names.some((name, index) => index > 0 && name < (names[index - 1] as string))) names.sort();
   let text = '{';
   for (const name of names) text += `${quoted(name)}:${canonicalText(fields[name])},`;
   return `${text}}`;

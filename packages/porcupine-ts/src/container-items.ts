@@ -37,27 +37,27 @@ export function contentsOf<Input, Value>(
   putOf: (input: Input) => Value | undefined,
 ): Contents | readonly number[] | undefined {
   const puts = new Map<Value, number>();
-  for (let at = 0; at < operations.length; at++) {
-    const value = putOf((operations[at] as TimedOperation<Input, Value | null>).input);
+  for (let i = 0; i < operations.length; i++) {
+    const value = putOf((operations[i] as TimedOperation<Input, Value | null>).input);
     if (value === undefined) continue;
     if (puts.has(value)) return undefined;
-    puts.set(value, at);
+    puts.set(value, i);
   }
   const takes = new Map<number, number>();
   const empty: number[] = [];
   const unknown: number[] = [];
-  for (let at = 0; at < operations.length; at++) {
-    const { input, output, outcome, return: end } = operations[at] as TimedOperation<Input, Value | null>;
+  for (let i = 0; i < operations.length; i++) {
+    const { input, output, outcome, return: end } = operations[i] as TimedOperation<Input, Value | null>;
     if (putOf(input) !== undefined) continue;
-    if (outcome !== 'ok') unknown.push(at);
-    else if (output === null || output === undefined) empty.push(at);
+    if (outcome !== 'ok') unknown.push(i);
+    else if (output === null || output === undefined) empty.push(i);
     else {
       const put = puts.get(output);
-      if (put === undefined) return [at];
+      if (put === undefined) return [i];
       const other = takes.get(put);
-      if (other !== undefined) return [other, at];
-      if ((end as number) < (operations[put] as { readonly call: number }).call) return [put, at];
-      takes.set(put, at);
+      if (other !== undefined) return [other, i];
+      if ((end as number) < (operations[put] as { readonly call: number }).call) return [put, i];
+      takes.set(put, i);
     }
   }
   const items: Item[] = [];
@@ -88,7 +88,7 @@ export function withUnknownTakes(
   { items, empty, unknown }: Contents,
 ): Contents {
   const missing = items.filter(({ takeFrom }) => takeFrom === Infinity).sort((a, b) => a.putBy - b.putBy);
-  const callOf = (at: number): number => (operations[at] as { readonly call: number }).call;
+  const callOf = (index: number): number => (operations[index] as { readonly call: number }).call;
   const takes = [...unknown].sort((a, b) => callOf(a) - callOf(b));
   const taken = new Map<Item, number>();
   for (const [place, take] of takes.entries()) {
@@ -123,9 +123,9 @@ export function falselyEmpty(
 ): number[] | undefined {
   if (empty.length === 0) return undefined;
   const inside = insideBy(items);
-  const takes = empty.map((at) => ({
-    at,
-    ...(operations[at] as { readonly call: number; readonly return: number }),
+  const takes = empty.map((index) => ({
+    at: index,
+    ...(operations[index] as { readonly call: number; readonly return: number }),
   }));
   takes.sort((a, b) => a.call - b.call);
   let next = 0;
@@ -139,8 +139,8 @@ export function falselyEmpty(
     }
     if (until <= take.call) continue;
     let end = until;
-    for (let at = next; end <= take.return && at < inside.length; at++) {
-      const { putBy, takeFrom } = inside[at] as Item;
+    for (let i = next; end <= take.return && i < inside.length; i++) {
+      const { putBy, takeFrom } = inside[i] as Item;
       if (putBy >= end) break;
       end = Math.max(end, takeFrom);
     }

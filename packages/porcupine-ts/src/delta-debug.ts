@@ -16,7 +16,7 @@ export function deltaDebug<Part>(
     let hasShrunk = false;
     for (let start = 0; start < kept.length;) {
       if (isOver()) return kept;
-      const rest = kept.filter((_, at) => at < start || at >= start + size);
+      const rest = kept.filter((_, index) => index < start || index >= start + size);
       if (holds(rest)) {
         kept = rest;
         hasShrunk = true;

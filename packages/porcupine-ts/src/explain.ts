@@ -33,13 +33,13 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 /** Maximum memory for one check of fewer operations: a search that grows is not worth its time. */
 const BYTES_PER_CHECK = 64 * 2 ** 20;
 /** Maximum number of states for `fromAnyState`; an object with more is always judged from its initial state. */
-const MOST_STATES = 1_000;
-const MOST_CONTEXT = 12;
+const MAX_STATES = 1_000;
+const MAX_CONTEXT = 12;
 /**
  * Maximum number of operations that make an answer impossible; if there are more, the search may give a shorter
  * explanation.
  */
-const MOST_IMPOSSIBLE = 4;
+const MAX_IMPOSSIBLE = 4;
 
 /** The remaining part of a history from which others have been left out. */
 interface Remainder<Input, Output> {
@@ -81,7 +81,7 @@ function fewest<State, Input, Output>(
 ): Remainder<Input, Output> {
   const { method, operations, conflict = [] } = result;
   const isImpossible = method === IMPOSSIBLE_ANSWER;
-  if (isImpossible && conflict.length <= MOST_IMPOSSIBLE) {
+  if (isImpossible && conflict.length <= MAX_IMPOSSIBLE) {
     const needed = new Set(conflict);
     const others = operations.filter((operation) => !needed.has(operation));
     return { needed: conflict, others, fromAnyState: false };
@@ -166,7 +166,7 @@ function lessBySearch<State, Input, Output>(
 ): Remainder<Input, Output> {
   const transitions = new Transitions(model);
   const past = operations.map((operation) => ({ operation, encoded: encode(model, transitions, operation) }));
-  const states = transitions.closure(MOST_STATES);
+  const states = transitions.closure(MAX_STATES);
   const limits = { maxBytes: BYTES_PER_CHECK, isOver };
   const isIllegal = (rest: readonly Encoded<Input, Output>[], first?: readonly number[]): boolean =>
     search(
@@ -246,8 +246,8 @@ function clustersOf<State, Input, Output>(
   });
   const clusters = new Map<Scalar, TimedOperation<Input, Output>[]>();
   const fixed: TimedOperation<Input, Output>[] = [];
-  for (const [at, operation] of operations.entries()) {
-    const value = about[at];
+  for (const [index, operation] of operations.entries()) {
+    const value = about[index];
     const cluster = value === undefined ? fixed : clusters.get(rootOf(value));
     if (cluster) cluster.push(operation);
     else clusters.set(rootOf(value as Scalar), [operation]);
@@ -280,7 +280,7 @@ function contextOf<State, Input, Output>(
         !model.readOnly?.(operation.input, answerOf(operation)) &&
         valuesOf(model, operation).some((value) => about.has(value)),
     )
-    .slice(-MOST_CONTEXT);
+    .slice(-MAX_CONTEXT);
 }
 
 const valuesOf = <State, Input, Output>(

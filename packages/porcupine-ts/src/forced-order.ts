@@ -12,7 +12,7 @@ export function againstTime(
   ranks: Int32Array,
 ): [number, number] | undefined {
   const ranked = Int32Array.from(operations.keys())
-    .filter((at) => (ranks[at] as number) >= 0)
+    .filter((index) => (ranks[index] as number) >= 0)
     .sort((a, b) => (ranks[b] as number) - (ranks[a] as number));
   // Of the operations with a greater rank than the current one, the one that returned first.
   let [first, firstEnd] = [-1, Infinity];
@@ -20,13 +20,14 @@ export function againstTime(
     const rank = ranks[ranked[start] as number];
     let end = start;
     for (; end < ranked.length && ranks[ranked[end] as number] === rank; end++) {
-      const at = ranked[end] as number;
-      if (firstEnd < (operations[at] as { readonly call: number }).call) return [first, at];
+      const index = ranked[end] as number;
+      if (firstEnd < (operations[index] as { readonly call: number }).call) return [first, index];
     }
     for (; start < end; start++) {
-      const at = ranked[start] as number;
-      const { outcome, return: returned } = operations[at] as TimedOperation<unknown, unknown>;
-      if (outcome === 'ok' && (returned as number) < firstEnd) [first, firstEnd] = [at, returned as number];
+      const index = ranked[start] as number;
+      const { outcome, return: returned } = operations[index] as TimedOperation<unknown, unknown>;
+      if (outcome === 'ok' && (returned as number) < firstEnd)
+        [first, firstEnd] = [index, returned as number];
     }
   }
   return undefined;

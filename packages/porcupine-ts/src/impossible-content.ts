@@ -22,13 +22,13 @@ export function impossibleContent<Input, Output>(
     else calls.set(value, [call]);
   }
   for (const times of calls.values()) times.sort((a, b) => a - b);
-  for (const [at, { input, output, outcome, return: end }] of operations.entries()) {
+  for (const [index, { input, output, outcome, return: end }] of operations.entries()) {
     if (outcome !== 'ok' || !output || addedBy(input) !== undefined) continue;
     const seen = new Map<unknown, number>();
     for (const value of shownBy(output)) {
       const before = seen.get(value) ?? 0;
       const call = calls.get(value)?.[before] ?? Infinity;
-      if (call > (end as number)) return [at];
+      if (call > (end as number)) return [index];
       seen.set(value, before + 1);
     }
   }

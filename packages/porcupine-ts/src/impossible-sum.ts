@@ -15,7 +15,7 @@ export function impossibleSum(
   initial: number,
   operations: readonly CounterOperation[],
 ): readonly number[] | undefined {
-  const amountAt = (at: number): number => amountOf(operations[at] as CounterOperation);
+  const amountAt = (index: number): number => amountOf(operations[index] as CounterOperation);
   const adds = [...operations.keys()].filter((at) => amountAt(at) !== 0);
   // Sums of other numbers depend on the order of addition.
   if (!adds.every((at) => Number.isInteger(amountAt(at)))) return undefined;
@@ -25,11 +25,11 @@ export function impossibleSum(
   const byEnd = new Sums(operations, adds, ({ outcome, return: end }) =>
     outcome === 'ok' ? (end as number) : Infinity,
   );
-  for (const [at, { input, output, outcome, call, return: end }] of operations.entries()) {
+  for (const [index, { input, output, outcome, call, return: end }] of operations.entries()) {
     if (outcome !== 'ok' || typeof output !== 'number' || input.f === 'add') continue;
     const sum = output - initial;
     const [gains, losses] = byCall.until(end as number, true);
-    if (sum > gains || sum < losses) return [at];
+    if (sum > gains || sum < losses) return [index];
     const [certainGains, certainLosses] = byEnd.until(call, false);
     // All adds that had returned before it was called have taken effect.
     const isTooSmall = sum < certainGains + losses;
@@ -44,7 +44,7 @@ export function impossibleSum(
       .sort((a, b) => Math.abs(amountAt(b)) - Math.abs(amountAt(a)) || a - b);
     let missing = isTooSmall ? sum - losses : gains - sum;
     const needed = certain.findIndex((add) => (missing -= Math.abs(amountAt(add))) < 0);
-    return [...certain.slice(0, needed + 1), at];
+    return [...certain.slice(0, needed + 1), index];
   }
   return undefined;
 }

@@ -13,12 +13,12 @@ export function impossibleTake<Input, Value>(
 ): readonly number[] | undefined {
   const calls = new Map<unknown, number[]>();
   const takes = new Map<unknown, number[]>();
-  for (const [at, { input, output, outcome, call }] of operations.entries()) {
+  for (const [index, { input, output, outcome, call }] of operations.entries()) {
     const put = putOf(input);
     if (put !== undefined) add(calls, put, call);
-    else if (outcome === 'ok' && output !== null && output !== undefined) add(takes, output, at);
+    else if (outcome === 'ok' && output !== null && output !== undefined) add(takes, output, index);
   }
-  const endOf = (at: number): number => (operations[at] as { readonly return: number }).return;
+  const endOf = (index: number): number => (operations[index] as { readonly return: number }).return;
   for (const [value, taken] of takes) {
     const put = (calls.get(value) ?? []).sort((a, b) => a - b);
     taken.sort((a, b) => endOf(a) - endOf(b) || a - b);

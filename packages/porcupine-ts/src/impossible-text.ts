@@ -2,7 +2,7 @@ import type { KeyValueInput, KeyValueOutput } from './inputs.js';
 import type { TimedOperation } from './operation.js';
 
 /** Maximum number of positions in texts that are examined; longer texts are left to the search. */
-const MOST_PLACES = 200_000;
+const MAX_PLACES = 200_000;
 
 /**
  * Finds a text that cannot have been produced: it does not consist of a text that was put, or nothing, followed by
@@ -32,22 +32,22 @@ export function impossibleText(
       const beginning = String(put ?? '');
       if (since <= by && text.startsWith(beginning)) reached[beginning.length] = 1;
     }
-    for (let at = 0; at < text.length; at++) {
-      if (!reached[at]) continue;
+    for (let i = 0; i < text.length; i++) {
+      if (!reached[i]) continue;
       for (const length of lengths) {
-        if ((appends.get(text.slice(at, at + length)) ?? Infinity) <= by) reached[at + length] = 1;
+        if ((appends.get(text.slice(i, i + length)) ?? Infinity) <= by) reached[i + length] = 1;
       }
     }
     places += text.length * (1 + lengths.length);
     return reached[text.length] === 1;
   };
-  for (const [at, { input, output, outcome, return: end }] of operations.entries()) {
+  for (const [index, { input, output, outcome, return: end }] of operations.entries()) {
     if (outcome !== 'ok') continue;
     const found =
       input.f === 'get' ? output : input.f === 'cas' && output === true ? input.expected : undefined;
     if (found === undefined || (puts.get(found) ?? Infinity) <= (end as number)) continue;
-    if (typeof found !== 'string' || !isPossible(found, end as number)) return [at];
-    if (places > MOST_PLACES) return undefined;
+    if (typeof found !== 'string' || !isPossible(found, end as number)) return [index];
+    if (places > MAX_PLACES) return undefined;
   }
   return undefined;
 }

@@ -3,7 +3,7 @@ import { ValueNumbers } from './value-numbers.js';
 
 const NONE = -1;
 /** Maximum number of passes for chains of compare-and-sets that were called in another order than they took effect. */
-const MOST_PASSES = 8;
+const MAX_PASSES = 8;
 
 /**
  * Finds an answer of a register that is impossible whatever other operations took effect. Either no operation can have
@@ -63,12 +63,12 @@ class Touched {
 
   /** Computes when each value can first have been there; returns false if that takes too long. */
   isReached(): boolean {
-    for (let pass = 0; pass < MOST_PASSES; pass++) {
+    for (let pass = 0; pass < MAX_PASSES; pass++) {
       let isNew = false;
-      for (let at = 0; at < this.#left.length; at++) {
-        const value = this.#left[at] as number;
+      for (let i = 0; i < this.#left.length; i++) {
+        const value = this.#left[i] as number;
         if (value === NONE) continue;
-        const since = this.#since(at);
+        const since = this.#since(i);
         if (since >= (this.#reached[value] as number)) continue;
         this.#reached[value] = since;
         isNew = true;
@@ -80,26 +80,29 @@ class Touched {
 
   /** Returns an operation that had returned before the value that it found can have been there. */
   tooEarly(): number[] | undefined {
-    const at = this.#found.findIndex(
+    const index = this.#found.findIndex(
       (value, position) =>
         value !== NONE && (this.#ends[position] as number) < (this.#reached[value] as number),
     );
-    return at < 0 ? undefined : [at];
+    return index < 0 ? undefined : [index];
   }
 
   /** Returns an operation that was called when the value that it found was certainly gone, and one that proves this. */
   tooLate(): number[] | undefined {
     const [calls, ends] = [this.#calls, this.#ends];
-    const byCall = inOrderOf(calls, (at) => this.#left[at] !== NONE || this.#found[at] !== NONE);
-    const byEnd = inOrderOf(ends, (at) => this.#found[at] !== NONE && (ends[at] as number) < Infinity);
+    const byCall = inOrderOf(calls, (index) => this.#left[index] !== NONE || this.#found[index] !== NONE);
+    const byEnd = inOrderOf(
+      ends,
+      (index) => this.#found[index] !== NONE && (ends[index] as number) < Infinity,
+    );
     const others = new FirstShown(byCall, calls, ends, this.#found, this.#left);
     // For each value, the time at which all operations called so far that can have left it had returned.
     const leftBy = new Float64Array(this.#reached.length).fill(-Infinity);
     let next = 0;
-    for (const at of byEnd) {
+    for (const index of byEnd) {
       for (
         ;
-        next < byCall.length && (calls[byCall[next] as number] as number) <= (ends[at] as number);
+        next < byCall.length && (calls[byCall[next] as number] as number) <= (ends[index] as number);
         next++
       ) {
         const writer = byCall[next] as number;
@@ -107,18 +110,18 @@ class Touched {
         if (value === NONE || this.#since(writer) === Infinity) continue;
         leftBy[value] = Math.max(leftBy[value] as number, ends[writer] as number);
       }
-      const value = this.#found[at] as number;
-      if ((leftBy[value] as number) >= (calls[at] as number)) continue;
+      const value = this.#found[index] as number;
+      if ((leftBy[value] as number) >= (calls[index] as number)) continue;
       const other = others.after(leftBy[value] as number, value);
-      if (other >= 0 && (ends[other] as number) < (calls[at] as number)) return [other, at];
+      if (other >= 0 && (ends[other] as number) < (calls[index] as number)) return [other, index];
     }
     return undefined;
   }
 
   /** Returns the earliest time at which an operation can have taken effect. */
-  #since(at: number): number {
-    const needs = this.#found[at] as number;
-    const call = this.#calls[at] as number;
+  #since(index: number): number {
+    const needs = this.#found[index] as number;
+    const call = this.#calls[index] as number;
     return needs === NONE ? call : Math.max(call, this.#reached[needs] as number);
   }
 }
@@ -144,18 +147,18 @@ class FirstShown {
   ) {
     this.#byCall = byCall;
     this.#calls = calls;
-    this.#shown = left.map((value, at) => (value === NONE ? (found[at] as number) : value));
+    this.#shown = left.map((value, index) => (value === NONE ? (found[index] as number) : value));
     this.#first = new Int32Array(byCall.length + 1).fill(NONE);
     this.#second = new Int32Array(byCall.length + 1).fill(NONE);
-    const endOf = (at: number): number => (at === NONE ? Infinity : (ends[at] as number));
+    const endOf = (index: number): number => (index === NONE ? Infinity : (ends[index] as number));
     let [first, second] = [NONE, NONE];
     for (let place = byCall.length - 1; place >= 0; place--) {
-      const at = byCall[place] as number;
-      const isSame = first !== NONE && this.#shown[at] === this.#shown[first];
-      if (endOf(at) < endOf(first)) {
+      const index = byCall[place] as number;
+      const isSame = first !== NONE && this.#shown[index] === this.#shown[first];
+      if (endOf(index) < endOf(first)) {
         if (!isSame) second = first;
-        first = at;
-      } else if (!isSame && endOf(at) < endOf(second)) second = at;
+        first = index;
+      } else if (!isSame && endOf(index) < endOf(second)) second = index;
       this.#first[place] = first;
       this.#second[place] = second;
     }
@@ -179,11 +182,11 @@ function inOrderOf(times: Float64Array, isWanted: (at: number) => boolean): Int3
   const positions = new Int32Array(times.length);
   let count = 0;
   let isSorted = true;
-  for (let at = 0; at < times.length; at++) {
-    if (!isWanted(at)) continue;
-    if (count > 0 && (times[positions[count - 1] as number] as number) > (times[at] as number))
+  for (let i = 0; i < times.length; i++) {
+    if (!isWanted(i)) continue;
+    if (count > 0 && (times[positions[count - 1] as number] as number) > (times[i] as number))
       isSorted = false;
-    positions[count++] = at;
+    positions[count++] = i;
   }
   const wanted = positions.subarray(0, count);
   return isSorted ? wanted : wanted.sort((a, b) => (times[a] as number) - (times[b] as number) || a - b);

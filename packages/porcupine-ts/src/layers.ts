@@ -130,7 +130,7 @@ class UnderWay {
   /** Removes an operation; the others stay in order of call. */
   leave(operation: number): void {
     const { now } = this;
-    for (let at = now.indexOf(operation) + 1; at < now.length; at++) now[at - 1] = now[at] as number;
+    for (let i = now.indexOf(operation) + 1; i < now.length; i++) now[i - 1] = now[i] as number;
     now.pop();
   }
 }

@@ -26,28 +26,28 @@ export function decideLogOrder<Value extends Scalar>(
   const appends = new Map<Value, number>();
   let longest = -1;
   let log: readonly Value[] = [];
-  for (const [at, { input, output, outcome }] of operations.entries()) {
+  for (const [index, { input, output, outcome }] of operations.entries()) {
     if (input.f === 'append') {
       if (appends.has(input.value)) return undefined;
-      appends.set(input.value, at);
+      appends.set(input.value, index);
     } else if (outcome === 'ok') {
       if (input.from !== undefined && input.from !== 0) return undefined;
       const read = output as readonly Value[];
       if (longest >= 0 && read.length <= log.length) continue;
-      [longest, log] = [at, read];
+      [longest, log] = [index, read];
     }
   }
   const ranks = new Int32Array(operations.length).fill(-1);
   for (const [position, value] of log.entries()) {
-    const at = appends.get(value);
-    if (at === undefined || (ranks[at] as number) >= 0) return violated(longest);
-    ranks[at] = 2 * position + 1;
+    const index = appends.get(value);
+    if (index === undefined || (ranks[index] as number) >= 0) return violated(longest);
+    ranks[index] = 2 * position + 1;
   }
-  for (const [at, { input, output, outcome }] of operations.entries()) {
+  for (const [index, { input, output, outcome }] of operations.entries()) {
     if (input.f === 'append' || outcome !== 'ok') continue;
     const read = output as readonly Value[];
-    if (read.some((value, position) => value !== log[position])) return violated(at, longest);
-    ranks[at] = 2 * read.length;
+    if (read.some((value, position) => value !== log[position])) return violated(index, longest);
+    ranks[index] = 2 * read.length;
   }
   const misplaced = appendAtOtherPosition(operations, ranks);
   if (misplaced >= 0) return violated(misplaced, longest);
@@ -61,12 +61,12 @@ export function decideLogOrder<Value extends Scalar>(
  */
 function appendAtOtherPosition(operations: readonly Operation<unknown>[], ranks: Int32Array): number {
   return operations.findIndex(
-    ({ input, output, outcome }, at) =>
+    ({ input, output, outcome }, index) =>
       input.f === 'append' &&
       outcome === 'ok' &&
       typeof output === 'number' &&
-      (ranks[at] as number) >= 0 &&
-      2 * output + 1 !== ranks[at],
+      (ranks[index] as number) >= 0 &&
+      2 * output + 1 !== ranks[index],
   );
 }
 
@@ -75,18 +75,18 @@ function appendAtOtherPosition(operations: readonly Operation<unknown>[], ranks:
  * answered, or all equal if they answered none. Returns false if that does not order them.
  */
 function rankUnread(operations: readonly Operation<unknown>[], read: number, ranks: Int32Array): boolean {
-  const unread = [...operations.keys()].filter((at) => {
-    const { input, outcome } = operations[at] as Operation<unknown>;
-    return input.f === 'append' && outcome === 'ok' && (ranks[at] as number) < 0;
+  const unread = [...operations.keys()].filter((index) => {
+    const { input, outcome } = operations[index] as Operation<unknown>;
+    return input.f === 'append' && outcome === 'ok' && (ranks[index] as number) < 0;
   });
-  const answers = unread.map((at) => (operations[at] as Operation<unknown>).output);
+  const answers = unread.map((index) => (operations[index] as Operation<unknown>).output);
   const positions = answers.filter((answer) => typeof answer === 'number').sort((a, b) => a - b);
   const hasGaps =
-    positions.length < unread.length || positions.some((position, at) => position !== read + at);
+    positions.length < unread.length || positions.some((position, index) => position !== read + index);
   if (positions.length > 0 && hasGaps) return false;
-  for (const [place, at] of unread.entries()) {
+  for (const [place, index] of unread.entries()) {
     const answer = answers[place];
-    ranks[at] = 2 * (typeof answer === 'number' ? answer : read) + 1;
+    ranks[index] = 2 * (typeof answer === 'number' ? answer : read) + 1;
   }
   return true;
 }

@@ -47,19 +47,19 @@ export function operationsOf<Input, Output>(
   const operations: TimedOperation<Input, Output>[] = [];
   const position = new Map<number, number>();
   for (const [time, step] of steps.entries()) {
-    const at = position.get(step.id);
+    const index = position.get(step.id);
     if (step.kind === 'call') {
-      if (at !== undefined) throw new Error(`Step ${time}: operation ${step.id} is called twice.`);
+      if (index !== undefined) throw new Error(`Step ${time}: operation ${step.id} is called twice.`);
       position.set(step.id, operations.length);
       operations.push({ input: step.input, call: time, outcome: 'info' });
       continue;
     }
-    const open = at === undefined ? undefined : operations[at];
-    if (at === undefined || open?.outcome !== 'info') {
+    const open = index === undefined ? undefined : operations[index];
+    if (index === undefined || open?.outcome !== 'info') {
       throw new Error(`Step ${time}: operation ${step.id} ends, but is not under way.`);
     }
     const { input, call } = open;
-    operations[at] =
+    operations[index] =
       step.kind === 'fail'
         ? { input, call, return: time, outcome: 'fail' }
         : { input, call, output: step.output, return: time, outcome: 'ok' };

@@ -59,7 +59,7 @@ export interface Search {
  * Maximum number of operations that are first searched in this thread. Longer histories are searched in other threads
  * at once; these take about 50 ms to start.
  */
-const MOST_OPERATIONS_HERE = 20_000;
+const MAX_OPERATIONS_HERE = 20_000;
 
 /**
  * Decides like `checkOperations`, but searches several partitions at the same time, each in its own thread. Partitions
@@ -88,7 +88,7 @@ export async function checkInParallel<Input, Output>(
   const model = await loadModel<Input, Output>(start.reference);
   const parts = partitionsOf(model, operations);
   const turns = new Turns(model, parts);
-  if (turns.operations <= MOST_OPERATIONS_HERE) {
+  if (turns.operations <= MAX_OPERATIONS_HERE) {
     turns.searchOnce(model, { maxBytes: start.maxBytes, isOver: () => Date.now() > start.until });
   }
   const count = Math.min(Math.max(1, workers), turns.waiting);

@@ -49,7 +49,7 @@ export const IMPOSSIBLE_ANSWER = 'impossible-answer';
  * make many large states. And they are searched before they are examined for an impossible answer, which is unnecessary
  * if the search ends soon.
  */
-const MOST_OF_SMALL = 200;
+const MAX_OF_SMALL = 200;
 
 /** Decides one partition that `partitionsOf` returned. */
 export function checkPartition<State, Input, Output>(
@@ -72,7 +72,7 @@ export function decidePartition<State, Input, Output>(
   partition: string,
   operations: readonly TimedOperation<Input, Output>[],
 ): PartitionResult<Input, Output> | undefined {
-  const isSmall = operations.length <= MOST_OF_SMALL;
+  const isSmall = operations.length <= MAX_OF_SMALL;
   if (isSmall && isOnlyOrderLegal(model, operations)) {
     const [verdict, method, linearization] = [true, 'only-order', operations] as const;
     return { partition, verdict, method, operations, linearization, configurations: 0 };
@@ -86,7 +86,9 @@ export function decidePartition<State, Input, Output>(
     method,
     operations,
     linearization: [],
-    ...(conflict && { conflict: conflict.map((at) => operations[at] as TimedOperation<Input, Output>) }),
+    ...(conflict && {
+      conflict: conflict.map((index) => operations[index] as TimedOperation<Input, Output>),
+    }),
     configurations: 0,
   };
 }
@@ -102,7 +104,7 @@ export function refute<State, Input, Output>(
 ): PartitionResult<Input, Output> | undefined {
   const conflict = model
     .impossible?.(operations)
-    ?.map((at) => operations[at] as TimedOperation<Input, Output>);
+    ?.map((index) => operations[index] as TimedOperation<Input, Output>);
   return (
     conflict && {
       partition,
@@ -128,7 +130,7 @@ export function searchPartition<State, Input, Output>(
   operations: readonly TimedOperation<Input, Output>[],
   limits: SearchLimits,
 ): SearchedPartition<Input, Output> {
-  if (operations.length > MOST_OF_SMALL) return findOrder(model, partition, operations, limits);
+  if (operations.length > MAX_OF_SMALL) return findOrder(model, partition, operations, limits);
   let hasLooked = false;
   let refuted: PartitionResult<Input, Output> | undefined;
   const isOver = (): boolean => {
@@ -147,7 +149,7 @@ function findOrder<State, Input, Output>(
   limits: SearchLimits,
 ): SearchedPartition<Input, Output> {
   const unseen = new Set(model.unseen?.(operations));
-  const seen = unseen.size === 0 ? operations : operations.filter((_, at) => !unseen.has(at));
+  const seen = unseen.size === 0 ? operations : operations.filter((_, index) => !unseen.has(index));
   const transitions = new Transitions(model);
   const { linearization, stuckAt, ...found } = search(
     seen.map((operation) => encode(model, transitions, operation)),

@@ -48,9 +48,9 @@ function overtaken(items: readonly Item[]): Overtaken | undefined {
   const byPut = [...items].sort((a, b) => a.putFrom - b.putFrom);
   // Of the items put in from each index on, the one that was taken out first.
   const firstOut = new Int32Array(byPut.length);
-  for (let at = byPut.length - 1, first = at; at >= 0; at--) {
-    if ((byPut[at] as Item).takeBy < (byPut[first] as Item).takeBy) first = at;
-    firstOut[at] = first;
+  for (let i = byPut.length - 1, first = i; i >= 0; i--) {
+    if ((byPut[i] as Item).takeBy < (byPut[first] as Item).takeBy) first = i;
+    firstOut[i] = first;
   }
   const puts = Float64Array.from(byPut, ({ putFrom }) => putFrom);
   for (const item of byPut) {

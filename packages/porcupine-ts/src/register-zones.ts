@@ -30,12 +30,12 @@ export function decideByZones<Value>(
   const values = new ValueNumbers(2 * operations.length + 16);
   values.add(initial);
   const writers = [NONE];
-  for (let at = 0; at < operations.length; at++) {
-    const { input, outcome, output } = operations[at] as RegisterOperation<Value>;
+  for (let i = 0; i < operations.length; i++) {
+    const { input, outcome, output } = operations[i] as RegisterOperation<Value>;
     if (input.f === 'read') continue;
     if (outcome === 'ok' && output === false) return undefined;
     if (!values.add(input.value)) return undefined;
-    writers.push(at);
+    writers.push(i);
   }
   const clusters = new Clusters(operations, values, Int32Array.from(writers));
   const conflict = clusters.join();
@@ -77,25 +77,25 @@ class Clusters<Value> {
    */
   join(): number[] | undefined {
     const seen = this.#seen();
-    for (let at = 0; at < this.#operations.length; at++) {
-      const { input, output, outcome, call, return: end } = this.#operations[at] as RegisterOperation<Value>;
+    for (let i = 0; i < this.#operations.length; i++) {
+      const { input, output, outcome, call, return: end } = this.#operations[i] as RegisterOperation<Value>;
       const isKnown = outcome === 'ok';
       if (input.f === 'read') {
         const cluster = this.#values.of(output);
-        if (cluster < 0) return [at];
+        if (cluster < 0) return [i];
         const writer = this.#writers[cluster] as number;
-        if (writer >= 0 && (end as number) < this.#operation(writer).call) return [writer, at];
-        this.#extend(cluster, at, call, end as number);
+        if (writer >= 0 && (end as number) < this.#operation(writer).call) return [writer, i];
+        this.#extend(cluster, i, call, end as number);
         continue;
       }
       const cluster = this.#values.of(input.value);
       if (!isKnown && !seen?.[cluster]) continue;
-      this.#extend(cluster, at, call, isKnown ? (end as number) : Infinity);
+      this.#extend(cluster, i, call, isKnown ? (end as number) : Infinity);
       if (input.f === 'write') continue;
       const from = this.#values.of(input.expected);
-      if (from < 0) return [at];
+      if (from < 0) return [i];
       const rival = this.#next[from] as number;
-      if (rival >= 0) return [this.#writers[rival] as number, at];
+      if (rival >= 0) return [this.#writers[rival] as number, i];
       this.#next[from] = cluster;
       this.#wasMade[cluster] = 1;
     }
@@ -149,12 +149,12 @@ class Clusters<Value> {
     for (let head = 0; head < count; head++) {
       if (this.#wasMade[head] || !this.#isAlive(head)) continue;
       chain.length = 0;
-      for (let at = head; at >= 0; at = this.#next[at] as number) chain.push(at);
+      for (let index = head; index >= 0; index = this.#next[index] as number) chain.push(index);
       joined += chain.length;
       // No operation of a later cluster may have returned before an operation of an earlier one was called.
       let [first, firstOf, last, lastOf] = [Infinity, NONE, -Infinity, NONE];
-      for (let at = chain.length - 1; at >= 0; at--) {
-        const cluster = chain[at] as number;
+      for (let i = chain.length - 1; i >= 0; i--) {
+        const cluster = chain[i] as number;
         if (first < (this.#lastCall[cluster] as number))
           return [this.#lastCallOf[cluster] as number, firstOf];
         if ((this.#firstEnd[cluster] as number) < first) {
@@ -170,19 +170,19 @@ class Clusters<Value> {
       blocks.add(head === INITIAL ? -Infinity : first, firstOf, last, lastOf);
     }
     // Values that cannot be reached from the first value of a chain form a cycle: each replaced another of them.
-    const alive = Array.from({ length: count }, (_, at) => at).filter((at) => this.#isAlive(at));
+    const alive = Array.from({ length: count }, (_, index) => index).filter((at) => this.#isAlive(at));
     if (joined === alive.length) return blocks;
     return alive
-      .filter((at) => this.#wasMade[at] && (this.#next[at] as number) >= 0)
-      .map((at) => this.#writers[at] as number);
+      .filter((index) => this.#wasMade[index] && (this.#next[index] as number) >= 0)
+      .map((index) => this.#writers[index] as number);
   }
 
   #isAlive(cluster: number): boolean {
     return cluster === INITIAL || (this.#lastCallOf[cluster] as number) >= 0;
   }
 
-  #operation(at: number): RegisterOperation<Value> {
-    return this.#operations[at] as RegisterOperation<Value>;
+  #operation(index: number): RegisterOperation<Value> {
+    return this.#operations[index] as RegisterOperation<Value>;
   }
 }
 
@@ -219,8 +219,8 @@ class Blocks {
   decide(): Decision {
     const [first, last] = [this.#first, this.#last];
     const forward = this.#forward();
-    for (let at = 1; at < forward.length; at++) {
-      const [before, after] = [forward[at - 1] as number, forward[at] as number];
+    for (let i = 1; i < forward.length; i++) {
+      const [before, after] = [forward[i - 1] as number, forward[i] as number];
       if ((first[after] as number) < (last[before] as number)) return this.#conflict(before, after);
     }
     const begins = Float64Array.from(forward, (block) => first[block] as number);

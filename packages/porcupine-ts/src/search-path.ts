@@ -48,8 +48,8 @@ class Order {
 
   read(layer: number, state: number): void {
     const { readers, readersFrom } = this.#walk.layers;
-    for (let at = readersFrom[layer] as number; at < (readersFrom[layer + 1] ?? 0); at++) {
-      const reader = readers[at] as number;
+    for (let i = readersFrom[layer] as number; i < (readersFrom[layer + 1] ?? 0); i++) {
+      const reader = readers[i] as number;
       if (this.#isDone[reader]) continue;
       if (this.#walk.steps.next(state, this.#operation(reader).step).length > 0) this.#add(reader);
     }
@@ -68,7 +68,7 @@ class Order {
     this.#chunks.at(-1)?.push(operation);
   }
 
-  #operation(at: number): SearchOperation {
-    return this.#walk.operations[at] as SearchOperation;
+  #operation(index: number): SearchOperation {
+    return this.#walk.operations[index] as SearchOperation;
   }
 }

@@ -20,11 +20,11 @@ export function decideSetOrder<Value extends Scalar>(
 ): Decision | undefined {
   const adders = new Map<Value, number>();
   const reads: { readonly at: number; readonly values: ReadonlySet<Value> }[] = [];
-  for (const [at, { input, output, outcome }] of operations.entries()) {
+  for (const [index, { input, output, outcome }] of operations.entries()) {
     if (input.f === 'add') {
       if (adders.has(input.value)) return undefined;
-      adders.set(input.value, at);
-    } else if (outcome === 'ok' && output) reads.push({ at, values: new Set(output) });
+      adders.set(input.value, index);
+    } else if (outcome === 'ok' && output) reads.push({ at: index, values: new Set(output) });
   }
   reads.sort((a, b) => a.values.size - b.values.size);
   const ranks = new Int32Array(operations.length).fill(-1);
@@ -44,14 +44,14 @@ export function decideSetOrder<Value extends Scalar>(
     ranks[at] = rank;
     before = read;
   }
-  for (const at of adders.values()) {
-    if ((ranks[at] as number) < 0 && operations[at]?.outcome === 'ok') ranks[at] = rank + 1;
+  for (const index of adders.values()) {
+    if ((ranks[index] as number) < 0 && operations[index]?.outcome === 'ok') ranks[index] = rank + 1;
   }
   const conflict = againstTime(operations, ranks);
   if (!conflict) return { linearizable: true, method: METHOD };
-  const [early, late] = conflict.map((at) => ranks[at] as number) as [number, number];
+  const [early, late] = conflict.map((index) => ranks[index] as number) as [number, number];
   // Two adds are ordered by a read that has one of the elements but not the other.
   const between = reads.find(({ at }) => late < (ranks[at] as number) && (ranks[at] as number) < early);
-  const isByAdds = conflict.every((at) => operations[at]?.input.f === 'add');
+  const isByAdds = conflict.every((index) => operations[index]?.input.f === 'add');
   return isByAdds && between ? violated(...conflict, between.at) : violated(...conflict);
 }

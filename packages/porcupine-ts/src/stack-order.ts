@@ -5,7 +5,7 @@ import type { TimedOperation } from './operation.js';
 import { popsSuffice } from './unknown-pops.js';
 
 const METHOD = 'stack-order';
-const MOST_IN_CONFLICT = 8;
+const MAX_IN_CONFLICT = 8;
 
 const violated = (conflict: readonly number[]): Decision => ({
   linearizable: false,
@@ -47,7 +47,7 @@ export function decideStackOrder<Value extends string | number | bigint>(
   const falsely = falselyEmpty(operations, popped);
   if (falsely) return violated(falsely);
   if (conflictOf(popped.items) === undefined) return { linearizable: true, method: METHOD };
-  const calls = contents.unknown.map((at) => (operations[at] as { readonly call: number }).call);
+  const calls = contents.unknown.map((index) => (operations[index] as { readonly call: number }).call);
   const linearizable = popsSuffice(items, calls, (tried) => conflictOf(tried) === undefined);
   if (linearizable === undefined) return undefined;
   return linearizable ? { linearizable, method: METHOD } : violated(conflict);
@@ -60,7 +60,7 @@ function withoutBottom(items: readonly Item[]): number[] | undefined {
     for (const { from, until, members } of filledSpans(part)) {
       const others = members.filter(({ putFrom, takeBy }) => putFrom > from || takeBy < until);
       if (others.length === members.length)
-        return others.length > MOST_IN_CONFLICT ? [] : others.flatMap(({ put, take }) => [put, take]);
+        return others.length > MAX_IN_CONFLICT ? [] : others.flatMap(({ put, take }) => [put, take]);
       if (others.length > 1) left.push(others);
     }
   }

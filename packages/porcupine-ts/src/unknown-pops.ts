@@ -1,7 +1,7 @@
 import type { Item } from './container-items.js';
 
 /** Maximum number of items that are judged, counting repetitions, before the question is left open: a few seconds. */
-const MOST_JUDGED = 10_000_000;
+const MAX_CHECKED = 10_000_000;
 
 /**
  * Returns whether pops of unknown outcome can have removed missing items in such a way that the history is legal. An
@@ -23,15 +23,15 @@ export function popsSuffice(
   calls: readonly number[],
   isLegal: (items: readonly Item[]) => boolean,
 ): boolean | undefined {
-  const missing = [...items.keys()].filter((at) => (items[at] as Item).takeFrom === Infinity);
+  const missing = [...items.keys()].filter((index) => (items[index] as Item).takeFrom === Infinity);
   const times = [...calls].sort((a, b) => a - b);
   const never = times.push(Infinity) - 1;
-  let judged = 0;
+  let checked = 0;
   const isLegalWith = (deadlines: ReadonlyMap<number, number>): boolean => {
-    judged += items.length;
+    checked += items.length;
     return isLegal(
-      items.map((item, at) =>
-        item.takeFrom === Infinity ? { ...item, takeFrom: times[deadlines.get(at) ?? 0] as number } : item,
+      items.map((item, index) =>
+        item.takeFrom === Infinity ? { ...item, takeFrom: times[deadlines.get(index) ?? 0] as number } : item,
       ),
     );
   };
@@ -41,7 +41,7 @@ export function popsSuffice(
   const forced: number[] = [];
   const groups = [missing];
   for (let group = groups.pop(); group; group = groups.pop()) {
-    if (forced.length > never || judged > MOST_JUDGED) break;
+    if (forced.length > never || checked > MAX_CHECKED) break;
     if (isLegalWith(new Map([...together, ...group.map((at) => [at, never] as const)]))) {
       for (const at of group) together.set(at, never);
     } else if (group.length > 1) {
@@ -58,7 +58,7 @@ export function popsSuffice(
   }
   if (together.size === missing.length && canEachHaveOne(forced.map((at) => together.get(at) as number)))
     return true;
-  if (judged > MOST_JUDGED) return undefined;
+  if (checked > MAX_CHECKED) return undefined;
   const alone = forced.map((at) => lastOf(never + 1, (deadline) => isLegalWith(new Map([[at, deadline]]))));
   return canEachHaveOne(alone.filter((deadline) => deadline < never)) ? undefined : false;
 }

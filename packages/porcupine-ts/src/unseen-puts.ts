@@ -15,9 +15,9 @@ export function unseenPuts<Input, Value>(
   for (const { input, output, outcome } of operations)
     if (outcome === 'ok' && putOf(input) === undefined) taken.add(output);
   const positions: number[] = [];
-  for (const [at, { input, outcome }] of operations.entries()) {
+  for (const [index, { input, outcome }] of operations.entries()) {
     const value = putOf(input);
-    if (outcome === 'info' && value !== undefined && !taken.has(value)) positions.push(at);
+    if (outcome === 'info' && value !== undefined && !taken.has(value)) positions.push(index);
   }
   return positions;
 }

@@ -39,10 +39,10 @@ export class Walk {
     const firstWord = { updater: 0, reader: this.masks.readersAt, overwriter: this.masks.doneAt };
     const word = new Array<number>(operations.length);
     const bit = new Array<number>(operations.length);
-    for (let at = 0; at < operations.length; at++) {
-      const slot = slotOf[at] as number;
-      word[at] = firstWord[slotRole(operations[at] as SearchOperation)] + (slot >>> 5);
-      bit[at] = 1 << (slot & 31);
+    for (let i = 0; i < operations.length; i++) {
+      const slot = slotOf[i] as number;
+      word[i] = firstWord[slotRole(operations[i] as SearchOperation)] + (slot >>> 5);
+      bit[i] = 1 << (slot & 31);
     }
     this.#word = word;
     this.#bit = bit;
@@ -117,8 +117,8 @@ export class Walk {
     const { returning, writers, writersFrom } = this.layers;
     const first = writersFrom[layer] as number;
     // The loop runs backwards, so that the operation that was called first is tried first.
-    for (let at = (writersFrom[layer + 1] as number) - 1; at >= first; at--) {
-      const operation = writers[at] as number;
+    for (let i = (writersFrom[layer + 1] as number) - 1; i >= first; i--) {
+      const operation = writers[i] as number;
       if (operation === returning[layer] || this.#isTaken(operation)) continue;
       if (this.#isBehindTwin(layer, operation)) continue;
       for (const next of this.steps.next(state, (this.operations[operation] as SearchOperation).step)) {
@@ -166,8 +166,8 @@ export class Walk {
     const { writers, writersFrom } = this.layers;
     const { step, return: end, isOptional } = this.operations[operation] as SearchOperation;
     if (!this.#isShared[step]) return false;
-    for (let at = writersFrom[layer] as number; at < (writersFrom[layer + 1] as number); at++) {
-      const other = writers[at] as number;
+    for (let i = writersFrom[layer] as number; i < (writersFrom[layer + 1] as number); i++) {
+      const other = writers[i] as number;
       const twin = this.operations[other] as SearchOperation;
       if (twin.step !== step || twin.isOptional !== isOptional || other === operation) continue;
       if ((twin.return < end || (twin.return === end && other < operation)) && !this.#isTaken(other))
@@ -195,8 +195,8 @@ export class Walk {
   #freeOverwriters(layer: number): void {
     const { writers, writersFrom } = this.layers;
     const end = writersFrom[layer + 1] as number;
-    for (let at = writersFrom[layer] as number; at < end; at++) {
-      const operation = writers[at] as number;
+    for (let i = writersFrom[layer] as number; i < end; i++) {
+      const operation = writers[i] as number;
       if ((this.operations[operation] as SearchOperation).role === 'overwriter') this.#free(operation);
     }
   }
@@ -205,8 +205,8 @@ export class Walk {
   #freeOptional(layer: number): void {
     const { writers, writersFrom } = this.layers;
     const end = writersFrom[layer + 1] ?? 0;
-    for (let at = writersFrom[layer] as number; at < end; at++) {
-      const operation = writers[at] as number;
+    for (let i = writersFrom[layer] as number; i < end; i++) {
+      const operation = writers[i] as number;
       if ((this.operations[operation] as SearchOperation).isOptional) this.#free(operation);
     }
   }
@@ -234,8 +234,8 @@ export class Walk {
     const { readers, readersFrom } = this.layers;
     const after = this.#after;
     const end = readersFrom[layer + 1] ?? 0;
-    for (let at = readersFrom[layer] as number; at < end; at++) {
-      const operation = readers[at] as number;
+    for (let i = readersFrom[layer] as number; i < end; i++) {
+      const operation = readers[i] as number;
       const word = this.#word[operation] as number;
       const bit = this.#bit[operation] as number;
       if (((after[word] as number) & bit) !== 0) continue;

@@ -9,7 +9,7 @@ const model = await loadModel<unknown, unknown>(reference);
 const limits = { maxBytes, isOver: () => Date.now() > until };
 
 parentPort?.on('message', ({ operations, maxConfigurations }: Search) => {
-  const position = new Map(operations.map((operation, at) => [operation, at]));
+  const position = new Map(operations.map((operation, index) => [operation, index]));
   const positionOf = (operation: TimedOperation<unknown, unknown>): number => position.get(operation) ?? -1;
   const { verdict, method, linearization, stuckAt, conflict, configurations, isPaused } = searchPartition(
     model,

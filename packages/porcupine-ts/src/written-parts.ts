@@ -15,18 +15,19 @@ const endOf = ({ outcome, return: end }: KeyValueOperation): number =>
  */
 export function writtenParts(operations: readonly KeyValueOperation[]): WrittenParts | undefined {
   const writers = new Map<string, number[]>();
-  for (const [at, { input }] of operations.entries()) {
+  for (const [index, { input }] of operations.entries()) {
     if (input.f === 'get') continue;
     if (input.f !== 'put' && input.f !== 'append') return undefined;
     // Callers without type checks may pass numbers here, which are joined to texts.
     if (typeof input.value !== 'string' || input.value === '') return undefined;
     const known = writers.get(input.value);
-    if (known) known.push(at);
-    else writers.set(input.value, [at]);
+    if (known) known.push(index);
+    else writers.set(input.value, [index]);
   }
   // In sorted order, a text that begins with a part follows that part directly.
   const sorted = [...writers.keys()].sort();
-  if (sorted.some((part, at) => at > 0 && part.startsWith(sorted[at - 1] as string))) return undefined;
+  if (sorted.some((part, index) => index > 0 && part.startsWith(sorted[index - 1] as string)))
+    return undefined;
   return new WrittenParts(operations, writers);
 }
 

@@ -129,9 +129,9 @@ describe('a result', () => {
   });
 
   test('does not depend on the number of unknown operations that no other saw', () => {
-    const unknown = Array.from({ length: 2_000 }, (_, at) => ({
+    const unknown = Array.from({ length: 2_000 }, (_, index) => ({
       input: { f: 'read' as const },
-      call: at,
+      call: index,
       outcome: 'info' as const,
     }));
     const result = checkOperations(register<number>(0), [...unknown, write(1, 5, 6), read(1, 7, 8)]);

@@ -32,7 +32,7 @@ const fValue = (...names: string[]): fc.Arbitrary<{ f: string; value: number }> 
   fc.record({ f: fc.constantFrom(...names), value });
 
 /** Each model with its operations, and with answers, most of them wrong. */
-const subjects: Readonly<
+const dataTypes: Readonly<
   Record<
     string,
     readonly [model: unknown, input: fc.Arbitrary<unknown>, output: (f: string) => fc.Arbitrary<unknown>]
@@ -118,7 +118,7 @@ const subjects: Readonly<
 };
 
 describe('an answer is found to be impossible only when it is, whatever else took effect, of a', () => {
-  test.each(Object.entries(subjects))('%s', (_, [given, input, output]) => {
+  test.each(Object.entries(dataTypes))('%s', (_, [given, input, output]) => {
     const model = given as AnyModel;
     let found = 0;
     fc.assert(
@@ -132,7 +132,7 @@ describe('an answer is found to be impossible only when it is, whatever else too
           const others = [...operations.keys()].filter((at) => !conflict.includes(at));
           for (let choice = 0; choice < 2 ** others.length; choice++) {
             const some = new Set([...conflict, ...others.filter((_, place) => (choice >> place) & 1)]);
-            const chosen = operations.filter((_, at) => some.has(at));
+            const chosen = operations.filter((_, index) => some.has(index));
             expect(isLinearizable(model, chosen)).toBe(false);
           }
         },
@@ -148,8 +148,10 @@ describe('an impossible answer', () => {
   const write = (written: number) => ({ f: 'write', value: written }) as const;
   const cas = (expected: number, written: number) => ({ f: 'cas', expected, value: written }) as const;
   // The same values are written repeatedly, so there are too many orders for the search to end.
-  const hard: Operation[] = Array.from({ length: 60 }, (_, at) =>
-    at % 3 === 0 ? info(write(at % 5), at) : ok(cas(at % 5, (at + 2) % 5), true, at, 1_000 + at),
+  const hard: Operation[] = Array.from({ length: 60 }, (_, index) =>
+    index % 3 === 0
+      ? info(write(index % 5), index)
+      : ok(cas(index % 5, (index + 2) % 5), true, index, 1_000 + index),
   );
 
   test.each<[string, Operation, number]>([

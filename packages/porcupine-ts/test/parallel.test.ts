@@ -42,10 +42,10 @@ const read = (key: string, sum: number, call: number, end: number): Operation =>
   outcome: 'ok',
 });
 
-const history = Array.from({ length: 12 }, (_, at) => `key ${at}`).flatMap((key, at) => [
+const history = Array.from({ length: 12 }, (_, index) => `key ${index}`).flatMap((key, index) => [
   add(key, 1, 0, 10),
   add(key, 2, 0, 12),
-  read(key, at === 7 ? 4 : 3, 13, 14),
+  read(key, index === 7 ? 4 : 3, 13, 14),
 ]);
 
 test('finds what one thread finds, in the same order', async () => {
@@ -62,10 +62,10 @@ test('an impossible answer that is found in a thread names its operation', async
   const module = await moduleOf(counters);
   // There are too many operations for a first search without threads.
   const long = Array.from({ length: 202 }, (_, key) =>
-    Array.from({ length: 100 }, (_, at) => add(`key ${key}`, 1, at, at + 1)),
+    Array.from({ length: 100 }, (_, index) => add(`key ${key}`, 1, index, index + 1)),
   ).flat();
   // Concurrent adds have so many sums that the search looks for an impossible answer before it ends.
-  const adds = Array.from({ length: 20 }, (_, at) => add('hard', 3 ** at, 0, 10));
+  const adds = Array.from({ length: 20 }, (_, index) => add('hard', 3 ** index, 0, 10));
   const wrong = read('hard', -1, 0, 10);
   const { partitions } = await checkInParallel({ module, name: 'counters' }, [...long, ...adds, wrong], {
     workers: 1,
@@ -91,7 +91,7 @@ test('starts no thread for what a faster method decides', async () => {
 test('keeps its time limit in every thread', async () => {
   const module = await moduleOf(counters);
   const hard = ['a', 'b', 'c'].flatMap((key) => [
-    ...Array.from({ length: 24 }, (_, at) => add(key, 3 ** at, 0, 10)),
+    ...Array.from({ length: 24 }, (_, index) => add(key, 3 ** index, 0, 10)),
     read(key, 2, 0, 10),
   ]);
   const began = performance.now();
@@ -105,7 +105,10 @@ test('keeps its time limit in every thread', async () => {
 
 test('stops when its signal is aborted', async () => {
   const module = await moduleOf(counters);
-  const hard = [...Array.from({ length: 24 }, (_, at) => add('a', 3 ** at, 0, 10)), read('a', 2, 0, 10)];
+  const hard = [
+    ...Array.from({ length: 24 }, (_, index) => add('a', 3 ** index, 0, 10)),
+    read('a', 2, 0, 10),
+  ];
   const signal = AbortSignal.timeout(200);
   await expect(checkInParallel({ module, name: 'counters' }, hard, { signal })).rejects.toThrow('timeout');
 });

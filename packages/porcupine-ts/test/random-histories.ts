@@ -134,14 +134,14 @@ export function withOneChange<Input, Output>(
   output: (input: Input) => fc.Arbitrary<Output>,
 ): fc.Arbitrary<TimedOperation<Input, Output>[]> {
   return arbitrary.chain((history) => {
-    const answered = [...history.keys()].filter((at) => history[at]?.outcome === 'ok');
+    const answered = [...history.keys()].filter((index) => history[index]?.outcome === 'ok');
     if (answered.length === 0) return fc.constant(history);
-    return fc.constantFrom(...answered).chain((at) => {
-      const operation = history[at] as TimedOperation<Input, Output>;
+    return fc.constantFrom(...answered).chain((index) => {
+      const operation = history[index] as TimedOperation<Input, Output>;
       return fc
         .oneof(fc.constant(operation.input), input)
         .chain((asked) =>
-          output(asked).map((answer) => history.with(at, { ...operation, input: asked, output: answer })),
+          output(asked).map((answer) => history.with(index, { ...operation, input: asked, output: answer })),
         );
     });
   });

@@ -86,11 +86,11 @@ function perform(drafts: readonly Draft[]): Operation[] {
 /** Fails unless the register allows these operations one after the other, in an order that respects time. */
 function expectOrder(order: readonly Operation[]): void {
   let state = model.init();
-  for (const [at, { input, output, outcome, call }] of order.entries()) {
+  for (const [index, { input, output, outcome, call }] of order.entries()) {
     const next = model.step(state, input, outcome === 'ok' ? (output as Output) : UNKNOWN);
     expect(next).toHaveLength(1);
     state = next[0] as number;
-    for (const later of order.slice(at + 1)) {
+    for (const later of order.slice(index + 1)) {
       expect(later.outcome === 'ok' ? later.return : Infinity).toBeGreaterThanOrEqual(call);
     }
   }
@@ -142,16 +142,16 @@ describe('the search', () => {
   });
 
   test('needs no more configurations for many equal operations of unknown outcome', () => {
-    const unknown = Array.from({ length: 3_000 }, (_, at): Operation => ({
-      input: { f: 'write', value: at % VALUES },
-      call: at,
+    const unknown = Array.from({ length: 3_000 }, (_, index): Operation => ({
+      input: { f: 'write', value: index % VALUES },
+      call: index,
       outcome: 'info',
     }));
-    const reads = Array.from({ length: 3_000 }, (_, at): Operation => ({
+    const reads = Array.from({ length: 3_000 }, (_, index): Operation => ({
       input: { f: 'read' },
-      output: (at * 7) % VALUES,
-      call: at * 2,
-      return: at * 2 + 1,
+      output: (index * 7) % VALUES,
+      call: index * 2,
+      return: index * 2 + 1,
       outcome: 'ok',
     }));
     const [partition] = checkOperations(model, [...unknown, ...reads]).partitions;
@@ -168,7 +168,7 @@ describe('the search', () => {
       outcome: 'ok',
     });
     const read: Operation = { input: { f: 'read' }, output: 99, call: 0, return: 200, outcome: 'ok' };
-    const history = [...Array.from({ length: 40 }, (_, at) => write(at)), read];
+    const history = [...Array.from({ length: 40 }, (_, index) => write(index)), read];
     const [partition] = checkOperations(model, history).partitions;
     expect(partition?.verdict).toBe(false);
     expect(partition?.configurations).toBeLessThan(2_000);
@@ -178,11 +178,11 @@ describe('the search', () => {
 describe('a limit of the search', () => {
   /** Twenty concurrent additions of different amounts, and a sum that none of their million subsets has. */
   const additions = [
-    ...Array.from({ length: 20 }, (_, at) => ({
-      input: { f: 'add' as const, amount: 3 ** at },
+    ...Array.from({ length: 20 }, (_, index) => ({
+      input: { f: 'add' as const, amount: 3 ** index },
       output: null,
       call: 0,
-      return: 10 + at,
+      return: 10 + index,
       outcome: 'ok' as const,
     })),
     { input: { f: 'read' as const }, output: 2, call: 0, return: 10, outcome: 'ok' as const },
@@ -229,8 +229,8 @@ describe('a limit of the search', () => {
   });
 
   test('holds for large states', () => {
-    const enqueues = Array.from({ length: 14 }, (_, at) => ({
-      input: { f: 'enqueue' as const, value: 'x'.repeat(1_000) + at },
+    const enqueues = Array.from({ length: 14 }, (_, index) => ({
+      input: { f: 'enqueue' as const, value: 'x'.repeat(1_000) + index },
       output: null,
       call: 0,
       return: 10,
@@ -250,11 +250,11 @@ describe('a limit of the search', () => {
   });
 
   test('holds where all operations overlap, so that their layers would need more', () => {
-    const writes = Array.from({ length: 20_000 }, (_, at) => ({
-      input: { f: 'write' as const, value: at },
+    const writes = Array.from({ length: 20_000 }, (_, index) => ({
+      input: { f: 'write' as const, value: index },
       output: null,
-      call: at,
-      return: 20_000 + at,
+      call: index,
+      return: 20_000 + index,
       outcome: 'ok' as const,
     }));
     expect(checkOperations(model, writes, { maxMemoryMb: 500 }).verdict).toBe('unknown');

@@ -151,8 +151,8 @@ describe('a stack is decided by order', () => {
   });
 
   test('also when pops of unknown outcome are among a thousand operations', () => {
-    const history = longHistory(kind, 5).map((operation, at) =>
-      at % 97 === 50 ? unknown(operation) : operation,
+    const history = longHistory(kind, 5).map((operation, index) =>
+      index % 97 === 50 ? unknown(operation) : operation,
     );
     expect(checkOperations(model, history).partitions).toMatchObject([
       { verdict: true, method: 'stack-order' },
@@ -217,7 +217,7 @@ describe('a stack is decided by order', () => {
     for (const [place, operation] of history.entries()) {
       if (place % 2_003 !== 1_500 || operation.input.f === 'push') continue;
       const gone = 1 + 200 * Math.floor(place / 400);
-      const planted = history.map((one, at) => (at === place ? { ...one, output: gone } : one));
+      const planted = history.map((one, index) => (index === place ? { ...one, output: gone } : one));
       const { verdict, partitions } = checkOperations(model, planted);
       expect(verdict).toBe(false);
       const [partition] = partitions;

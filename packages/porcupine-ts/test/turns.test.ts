@@ -27,12 +27,12 @@ const read = (key: string, sum: number, call: number, end: number): Operation =>
 
 /** Returns concurrent adds, and a possible sum that none of their orders gives, so that no search ends soon. */
 const hard = (key: string): Operation[] => [
-  ...Array.from({ length: 24 }, (_, at) => add(key, 3 ** at, 0, 10)),
+  ...Array.from({ length: 24 }, (_, index) => add(key, 3 ** index, 0, 10)),
   read(key, 2, 0, 10),
 ];
 /** Returns the same with so few adds that a search ends, though not in its first turn. */
 const illegal = (key: string): Operation[] => [
-  ...Array.from({ length: 11 }, (_, at) => add(key, 3 ** at, 0, 10)),
+  ...Array.from({ length: 11 }, (_, index) => add(key, 3 ** index, 0, 10)),
   read(key, 2, 0, 10),
 ];
 const legal = (key: string): Operation[] => [add(key, 1, 0, 1), read(key, 1, 2, 3)];

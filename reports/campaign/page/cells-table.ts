@@ -1,7 +1,7 @@
-import type { Tally } from '../../../src/campaign/tally.js';
+import { formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
+import type { Tally } from '../../../src/search/campaign/tally.js';
 import { html, type Markup } from '../../html/markup.js';
-import { formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
 
 /** Renders the cells of a campaign's matrix with the share of seeds that kept every promise. */
 export function cellsTable({ cells }: Tally): Markup {

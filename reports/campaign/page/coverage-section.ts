@@ -1,11 +1,11 @@
+import { formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
-import { formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
 import { evidenceRows, faultRows } from '../evidence-rows.js';
 import type { CampaignRecord } from '../record.js';
 
 /** Maximum number of cells, and of kinds of faults, in a table that people can still read. */
-const MOST_CELLS = 12;
+const MAX_CELLS = 12;
 const SHADES = 5;
 
 /** Renders what the campaign covered: probes, kinds of faults, promises, and faults in each cell. */
@@ -13,14 +13,14 @@ export function coverageSection(record: CampaignRecord): Markup | false {
   const { tally } = record;
   const probes = Object.values(tally.probes);
   const faults = faultRows(tally);
-  const promises = evidenceRows(tally);
+  const claims = evidenceRows(tally);
   const shares = [
     ['Probes seen', probes.filter((count) => count > 0).length, probes.length],
     ['Kinds of faults that struck', faults.filter(({ struck }) => struck > 0).length, faults.length],
     [
       'Promises with enough evidence in each cell',
-      promises.filter(({ isThin }) => !isThin).length,
-      promises.length,
+      claims.filter(({ isThin }) => !isThin).length,
+      claims.length,
     ],
   ] as const;
   const known = shares.filter(([, , all]) => all > 0);
@@ -53,7 +53,7 @@ export function coverageSection(record: CampaignRecord): Markup | false {
 function faultsByCell({ tally: { cells, faults } }: CampaignRecord): Markup | false {
   const names = Object.keys(cells);
   const kinds = Object.keys(faults).sort();
-  if (names.length < 2 || names.length > MOST_CELLS || kinds.length === 0) return false;
+  if (names.length < 2 || names.length > MAX_CELLS || kinds.length === 0) return false;
   const count = (cell: string, kind: string): number =>
     cells[cell]?.evidence[`operations under ${kind}`]?.met ?? 0;
   const most = Math.max(1, ...names.flatMap((cell) => kinds.map((kind) => count(cell, kind))));

@@ -1,7 +1,7 @@
-import { titleOf } from '../../run/words/guarantee-words.js';
+import { formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
-import { formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
+import { titleOf } from '../../run/words/guarantee-words.js';
 import { evidenceRows, faultRows, gapSentences } from '../evidence-rows.js';
 import type { CampaignRecord } from '../record.js';
 
@@ -10,14 +10,14 @@ import type { CampaignRecord } from '../record.js';
  * struck.
  */
 export function evidenceSection({ tally }: CampaignRecord): Markup | false {
-  const promises = evidenceRows(tally);
+  const claims = evidenceRows(tally);
   const faults = faultRows(tally);
-  if (promises.length === 0 && faults.length === 0) return false;
+  if (claims.length === 0 && faults.length === 0) return false;
   return html`<section id="evidence">
     <h2>Evidence</h2>
     ${gapSentences(tally.cells).map((sentence) => html`<p>${sentence}</p>`)}
     ${
-      promises.length > 0 &&
+      claims.length > 0 &&
       html`<div class="scroll">
         <table>
           <thead>
@@ -29,7 +29,7 @@ export function evidenceSection({ tally }: CampaignRecord): Markup | false {
             </tr>
           </thead>
           <tbody>
-            ${promises.map(
+            ${claims.map(
               ({ name, all, least, isThin, impliedBy }) =>
                 html`<tr>
                   <td>

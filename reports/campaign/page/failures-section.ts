@@ -1,15 +1,15 @@
-import { pictureMarkup } from '../../picture/anomaly-picture.js';
+import { counted, formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
-import { counted, formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
+import { diagramMarkup } from '../../picture/anomaly-picture.js';
 import { knownWords, notSeenWords } from '../known-failure-words.js';
 import type { CampaignRecord, KeptFailure } from '../record.js';
 import {
-  shrinkingWords,
   failuresByFrequency,
   failureTitle,
   keptOf,
   searchWords,
+  shrinkingWords,
   sizeWords,
 } from '../words.js';
 
@@ -22,7 +22,9 @@ export function failuresSection(record: CampaignRecord): Markup {
     ${
       failures.length === 0
         ? html`<p class="empty">None.</p>`
-        : failures.map((failure, at) => failureArticle(keptOf(failure, kept) ?? { failure, command: '' }, at))
+        : failures.map((failure, index) =>
+            failureArticle(keptOf(failure, kept) ?? { failure, command: '' }, index),
+          )
     }
     ${notSeenWords(record).map((text) => html`<p>${showText(text, 500)}</p>`)}
   </section>`;
@@ -36,7 +38,7 @@ function failureArticle(kept: KeptFailure, at: number): Markup {
   return html`<div class="group ${failure.known ? 'unknown' : 'broken'}" id="failure-${at}">
     <article class="anomaly">
       <h3>${showText(failureTitle(failure), 200)}</h3>
-      ${shrunk?.story && html`<p class="story">${showText(shrunk.story, 2000)}</p>`}
+      ${shrunk?.explanation && html`<p class="story">${showText(shrunk.explanation, 2000)}</p>`}
       <p class="lead">
         ${showText(cell, 80)} · ${counted(seeds, 'seed')}, first number ${formatCount(first)} · smallest
         ${showText(smallest.seed, 60)}, ${counted(smallest.operations, 'operation')}
@@ -59,7 +61,7 @@ function failureArticle(kept: KeptFailure, at: number): Markup {
           </ol>
         </details>`
       }
-      ${shrunk?.picture && pictureMarkup(shrunk.picture, `Picture of failure ${at + 1}`)}
+      ${shrunk?.diagram && diagramMarkup(shrunk.diagram, `Picture of failure ${at + 1}`)}
       ${report && html`<p><a href="${encodeURI(report)}">Report of the ${search ? 'run on the cluster' : 'smallest seed'}</a></p>`}
       ${[shrunk?.command, command].map(
         (text, which) =>

@@ -1,12 +1,12 @@
-import { groupBy } from '../../words/group-by.js';
+import { groupBy } from '../../../src/base/group-by.js';
+import { counted, formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
-import { counted, formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
-import { cellsTable, percent } from './cells-table.js';
 import type { CampaignRecord } from '../record.js';
 import { kindsByFrequency } from '../words.js';
+import { cellsTable, percent } from './cells-table.js';
 
-const MOST_KINDS = 3;
+const MAX_KINDS = 3;
 
 /** Renders the pass rates of targets by workloads, and those of single cells where several share a field. */
 export function matrixSection({ campaign, tally }: CampaignRecord): Markup {
@@ -69,7 +69,7 @@ function matrixField(names: readonly string[], tally: CampaignRecord['tally']): 
     <strong>${percent(valid / all)}</strong>
     <span>of ${counted(all, 'seed')}${names.length > 1 && ` in ${counted(names.length, 'cell')}`}</span>
     ${unknown > 0 && html`<span>${formatCount(unknown)} unknown</span>`}
-    ${kinds.slice(0, MOST_KINDS).map(({ kind, seeds }) => html`<span>${showText(kind, 40)} ${formatCount(seeds)}×</span>`)}
-    ${kinds.length > MOST_KINDS && html`<span>and ${counted(kinds.length - MOST_KINDS, 'more kind')}</span>`}
+    ${kinds.slice(0, MAX_KINDS).map(({ kind, seeds }) => html`<span>${showText(kind, 40)} ${formatCount(seeds)}×</span>`)}
+    ${kinds.length > MAX_KINDS && html`<span>and ${counted(kinds.length - MAX_KINDS, 'more kind')}</span>`}
   </td>`;
 }

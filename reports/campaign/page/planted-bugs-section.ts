@@ -1,6 +1,6 @@
+import { counted, formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
-import { counted, formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
 import type { CampaignRecord } from '../record.js';
 import { sizeWords } from '../words.js';
 
@@ -28,7 +28,7 @@ export function plantedBugRows({ campaign, tally, kept }: CampaignRecord): Plant
     const failures = Object.values(tally.failures)
       .filter(({ cell, failure }) => cell === name && failure)
       .sort((a, b) => b.seeds - a.seeds);
-    const first = Math.min(...failures.map((one) => one.first));
+    const first = Math.min(...failures.map((failure) => failure.first));
     const [smallest] = kept
       .filter(({ failure }) => failures.includes(failure))
       .flatMap(({ shrunk }) => shrunk?.size ?? [])

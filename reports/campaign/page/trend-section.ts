@@ -1,14 +1,14 @@
-import type { TrendNight } from '../../../src/campaign/trend.js';
+import { counted, formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
+import type { TrendNight } from '../../../src/search/campaign/trend.js';
 import { html, type Markup } from '../../html/markup.js';
-import { counted, formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
 import { percent } from './cells-table.js';
 
 /** Maximum number of nights shown, the newest ones. */
-const MOST_NIGHTS = 60;
+const MAX_NIGHTS = 60;
 /** Maximum number of kinds of failures with a picture of their own, the most frequent ones. */
-const MOST_KINDS = 12;
-const MOST_NAMED = 8;
+const MAX_KINDS = 12;
+const MAX_NAMED = 8;
 /** Minimum number of columns in a picture. With fewer nights there is room for those to come. */
 const FEWEST_PLACES = 12;
 const WIDTH = 240;
@@ -30,14 +30,14 @@ export function trendSection(nights: readonly TrendNight[]): Markup | false {
 
 /** Renders the trend as small pictures in which the same column is the same night; nothing for a single night. */
 export function trendPanels(all: readonly TrendNight[]): Markup | false {
-  const nights = all.slice(-MOST_NIGHTS);
+  const nights = all.slice(-MAX_NIGHTS);
   const last = nights.at(-1);
   if (nights.length < 2 || !last) return false;
   const kinds = kindsIn(nights);
   const rates = nights.map(({ rate }) => rate ?? 0);
   return html`<div class="trend">
     <ul class="panels">
-      ${panel('Pass rate', percentOf(passRate(last)), passRatePicture(nights))}
+      ${panel('Pass rate', percentOf(passRate(last)), passRateDiagram(nights))}
       ${panel(
         'Seeds per second',
         last.rate === undefined ? '–' : last.rate.toFixed(1),
@@ -67,7 +67,7 @@ function kindsIn(nights: readonly TrendNight[]): string[] {
     for (const [kind, seeds] of Object.entries(kinds)) sums.set(kind, (sums.get(kind) ?? 0) + seeds);
   return [...sums]
     .sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))
-    .slice(0, MOST_KINDS)
+    .slice(0, MAX_KINDS)
     .map(([kind]) => kind);
 }
 
@@ -80,11 +80,11 @@ function passRate({ valid, seeds }: TrendNight): number | undefined {
 
 const percentOf = (share: number | undefined): string => (share === undefined ? '–' : percent(share));
 
-function panel(title: string, now: string, picture: Markup): Markup {
+function panel(title: string, now: string, diagram: Markup): Markup {
   return html`<li>
     <h3>${title}</h3>
     <p class="now">${now}</p>
-    ${picture}
+    ${diagram}
   </li>`;
 }
 
@@ -96,24 +96,24 @@ function frame(label: string, content: Markup): Markup {
 }
 
 /** Draws the pass rate of each night; nights without a failure have another colour. */
-function passRatePicture(nights: readonly TrendNight[]): Markup {
+function passRateDiagram(nights: readonly TrendNight[]): Markup {
   const shares = nights.map(passRate);
   const known = shares.filter((share) => share !== undefined);
   const least = Math.min(...known, 1);
   // Differences near 100 % matter, so the scale begins just below the worst night.
   const bottom = least === 1 ? 0.9 : Math.max(0, least - (1 - least) * 0.15);
   const y = (share: number): number => 6 + (1 - (share - bottom) / (1 - bottom)) * (HEIGHT - 12);
-  const places = shares.flatMap((share, at) =>
-    share === undefined ? [] : [{ at, x: (at + 0.5) * placeWidth(nights), y: y(share), share }],
+  const regions = shares.flatMap((share, index) =>
+    share === undefined ? [] : [{ at: index, x: (index + 0.5) * placeWidth(nights), y: y(share), share }],
   );
   return frame(
     `Pass rate of ${nights.length} nights, from ${percentOf(shares[0])} to ${percentOf(shares.at(-1))}`,
     html`<line class="axis" x1="0" x2="${WIDTH}" y1="6" y2="6" />
       <polyline
         class="pass"
-        points="${places.map((place) => `${place.x.toFixed(1)},${place.y.toFixed(1)}`).join(' ')}"
+        points="${regions.map((place) => `${place.x.toFixed(1)},${place.y.toFixed(1)}`).join(' ')}"
       />
-      ${places.map(
+      ${regions.map(
         ({ at, x, y: height, share }) =>
           html`<circle
             class="${share === 1 ? 'kept' : 'broken'}"
@@ -138,16 +138,16 @@ function columns(
   return frame(
     `${nights.length} nights, the last ${words(figures.at(-1) ?? 0)}, at most ${words(most < 1e-8 ? 0 : most)}`,
     html`<line class="axis" x1="0" x2="${WIDTH}" y1="${HEIGHT - 0.5}" y2="${HEIGHT - 0.5}" /> ${figures.map(
-        (figure, at) => {
+        (figure, index) => {
           const height = (figure / most) * (HEIGHT - 6);
           return html`<rect
             class="${name}"
-            x="${(at * width + Math.min(2, width * 0.15)).toFixed(1)}"
+            x="${(index * width + Math.min(2, width * 0.15)).toFixed(1)}"
             y="${(HEIGHT - height).toFixed(1)}"
             width="${Math.max(1, width - Math.min(4, width * 0.3)).toFixed(1)}"
             height="${height.toFixed(1)}"
           >
-            <title>${day(nights[at] as TrendNight)}: ${words(figure)}</title>
+            <title>${day(nights[index] as TrendNight)}: ${words(figure)}</title>
           </rect>`;
         },
       )}`,
@@ -162,24 +162,24 @@ function comings(nights: readonly TrendNight[]): Markup {
   const most = Math.max(1, ...counts.flat());
   const width = placeWidth(nights);
   const middle = HEIGHT / 2;
-  const bar = (at: number, count: number, name: string, up: boolean): Markup | false => {
+  const bar = (index: number, count: number, name: string, up: boolean): Markup | false => {
     const height = (count / most) * (middle - 3);
     return (
       count > 0 &&
       html`<rect
         class="${name}"
-        x="${(at * width + Math.min(2, width * 0.15)).toFixed(1)}"
+        x="${(index * width + Math.min(2, width * 0.15)).toFixed(1)}"
         y="${(up ? middle - height : middle).toFixed(1)}"
         width="${Math.max(1, width - Math.min(4, width * 0.3)).toFixed(1)}"
         height="${height.toFixed(1)}"
       >
-        <title>${day(nights[at] as TrendNight)}: ${formatCount(count)} ${name}</title>
+        <title>${day(nights[index] as TrendNight)}: ${formatCount(count)} ${name}</title>
       </rect>`
     );
   };
   return frame(
     `New and gone failures of ${nights.length} nights`,
-    html`${counts.map(([fresh, gone], at) => [bar(at, fresh, 'new', true), bar(at, gone, 'gone', false)])}
+    html`${counts.map(([fresh, gone], index) => [bar(index, fresh, 'new', true), bar(index, gone, 'gone', false)])}
       <line class="axis" x1="0" x2="${WIDTH}" y1="${middle}" y2="${middle}" />`,
   );
 }
@@ -191,8 +191,8 @@ function changes({ appeared = [], vanished = [] }: TrendNight): Markup | false {
     html`<div class="${tone}">
       <dt>${title}</dt>
       <dd>
-        ${names.slice(0, MOST_NAMED).map((name) => html`<span>${showText(name, 160)}</span> `)}
-        ${names.length > MOST_NAMED && html`<span>and ${formatCount(names.length - MOST_NAMED)} more</span>`}
+        ${names.slice(0, MAX_NAMED).map((name) => html`<span>${showText(name, 160)}</span> `)}
+        ${names.length > MAX_NAMED && html`<span>and ${formatCount(names.length - MAX_NAMED)} more</span>`}
       </dd>
     </div>`;
   return (

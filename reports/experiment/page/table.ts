@@ -1,11 +1,11 @@
-import type { ExperimentOutcome, ExperimentTable } from '../../../src/store/experiment-outcomes.js';
-import { icon } from '../../html/icon.js';
+import { counted, formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
+import type { ExperimentOutcome, ExperimentTable } from '../../../src/run/store/experiment-outcomes.js';
 import { figuresList } from '../../html/figures-list.js';
+import { icon } from '../../html/icon.js';
 import { html, type Markup } from '../../html/markup.js';
-import { counted, formatCount } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
-import { encodePath } from '../../store/address.js';
 import { momentMarkup } from '../../html/moment.js';
+import { encodePath } from '../../store/address.js';
 
 /** Says in a sentence whether all experiments gave the expected result. */
 export function experimentTableAnswer({ outcomes, asked }: ExperimentTable): string {
@@ -54,14 +54,14 @@ export function experimentTable(table: ExperimentTable, base: string): Markup {
 }
 
 function row(outcome: ExperimentOutcome, base: string): Markup {
-  const { id, design, story, asSaid, witness } = outcome;
+  const { id, design, explanation, asSaid, witness } = outcome;
   const tone = asSaid ? 'kept' : 'broken';
   return html`<li class="${tone}">
     ${icon(tone)}
     <div class="name">
       <strong><span class="row-id">${showText(id, 20)}</span> ${showText(design, 200)}</strong
-      ><span>${showText(story, 600)}</span>
-      ${witness?.story.map((sentence) => html`<span>${showText(sentence, 800)}</span>`)}
+      ><span>${showText(explanation, 600)}</span>
+      ${witness?.explanation.map((sentence) => html`<span>${showText(sentence, 800)}</span>`)}
       ${witness && html`<span><a class="onto" href="${base}${encodePath(witness.report)}">Report of the directed schedule</a></span>`}
     </div>
     <div class="status"><span class="chip">${asSaid ? 'as expected' : 'not as expected'}</span></div>

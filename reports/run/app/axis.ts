@@ -1,6 +1,6 @@
-import { formatCount } from '../../words/quantity.js';
-import { faultColour, theme } from './theme.js';
+import { formatCount } from '../../../src/base/quantity.js';
 import type { PageFault } from '../timeline/columns.js';
+import { faultColor, theme } from './theme.js';
 import type { View } from './view.js';
 
 /** The area of a picture in which time runs from `left` to `right`, in CSS pixels. */
@@ -55,15 +55,15 @@ export function drawTimeAxis(
   frame: Frame,
   labelled: boolean,
 ): void {
-  const colours = theme();
-  context.font = `11px ${colours.font}`;
+  const colors = theme();
+  context.font = `11px ${colors.font}`;
   context.textAlign = 'center';
   for (const { ns, label } of ticks(view, frame)) {
     const x = Math.round(xOf(ns, view, frame)) + 0.5;
-    context.strokeStyle = colours.hairline;
+    context.strokeStyle = colors.hairline;
     line(context, x, frame.top, x, frame.bottom);
     if (!labelled) continue;
-    context.fillStyle = colours.muted;
+    context.fillStyle = colors.muted;
     const half = context.measureText(label).width / 2;
     context.fillText(label, Math.min(Math.max(x, frame.left + half), frame.right - half), frame.bottom + 15);
   }
@@ -75,13 +75,13 @@ export function drawHeights(
   { left, right }: Frame,
   marks: readonly { readonly y: number; readonly label: string }[],
 ): void {
-  const colours = theme();
-  context.font = `11px ${colours.font}`;
+  const colors = theme();
+  context.font = `11px ${colors.font}`;
   context.textAlign = 'right';
   for (const { y, label } of marks) {
-    context.strokeStyle = colours.hairline;
+    context.strokeStyle = colors.hairline;
     line(context, left, Math.round(y) + 0.5, right, Math.round(y) + 0.5);
-    context.fillStyle = colours.muted;
+    context.fillStyle = colors.muted;
     context.fillText(label, left - 8, y + 4);
   }
 }
@@ -99,7 +99,7 @@ export function drawFaultBands(
     if (end < view.from || from > view.to) continue;
     const [x, right] = clip(xOf(from, view, frame), xOf(end, view, frame), frame);
     context.globalAlpha = 0.09;
-    context.fillStyle = faultColour(kind);
+    context.fillStyle = faultColor(kind);
     context.fillRect(x, frame.top, Math.max(1, right - x), frame.bottom - frame.top);
   }
   context.restore();
@@ -120,19 +120,19 @@ export function drawTurns(
   frame: Frame,
   turns: readonly number[],
 ): void {
-  const colours = theme();
+  const colors = theme();
   for (const [number, at] of turns.entries()) {
     if (at < view.from || at > view.to) continue;
     const x = Math.round(xOf(at, view, frame));
-    context.fillStyle = colours.fail;
+    context.fillStyle = colors.fail;
     context.fillRect(x, frame.top, 2, frame.bottom - frame.top);
     if (number > 0) continue;
-    context.font = `600 11px ${colours.sans}`;
+    context.font = `600 11px ${colors.sans}`;
     const words = 'likely from here on';
     const width = context.measureText(words).width + 10;
     const left = x + width > frame.right ? x + 2 - width : x;
     context.fillRect(left, frame.bottom, width, 18);
-    context.fillStyle = colours['on-bar'];
+    context.fillStyle = colors['on-bar'];
     context.textAlign = 'left';
     context.fillText(words, left + 5, frame.bottom + 13);
   }
@@ -164,32 +164,32 @@ export function drawTitle(
   { left, right }: Frame,
   title: string,
   unit: string,
-  legend?: readonly (readonly [name: string, colour: string])[],
+  legend?: readonly (readonly [name: string, color: string])[],
 ): void {
-  const colours = theme();
+  const colors = theme();
   let x = left;
-  const write = (text: string, colour: string, weight = 400): void => {
-    context.font = `${weight} 12px ${colours.sans}`;
-    context.fillStyle = colour;
+  const write = (text: string, color: string, weight = 400): void => {
+    context.font = `${weight} 12px ${colors.sans}`;
+    context.fillStyle = color;
     context.fillText(text, x, 14);
     x += context.measureText(text).width;
   };
   context.textAlign = 'left';
-  write(title, colours.text, 600);
+  write(title, colors.text, 600);
   x += 8;
-  if (right - left > 460) write(unit, colours.muted);
+  if (right - left > 460) write(unit, colors.muted);
   const outcomes = legend ?? [
-    ['ok', colours.ok],
-    ['failed', colours.fail],
-    ['unknown', colours.info],
+    ['ok', colors.ok],
+    ['failed', colors.fail],
+    ['unknown', colors.info],
   ];
   const room = outcomes.reduce((sum, [name]) => sum + 27 + context.measureText(name).width, 0);
   x = Math.max(x + 8, right - room + 14);
-  for (const [outcome, colour] of outcomes) {
-    context.fillStyle = colour;
+  for (const [outcome, color] of outcomes) {
+    context.fillStyle = color;
     context.fillRect(x, 6, 8, 8);
     x += 13;
-    write(outcome, colours.muted);
+    write(outcome, colors.muted);
     x += 14;
   }
 }

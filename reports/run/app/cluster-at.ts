@@ -1,8 +1,8 @@
-import { clockOffset } from '../timeline/clock-offset.js';
-import { LastBefore } from './last-before.js';
+import { counted, formatDuration } from '../../../src/base/quantity.js';
 import { splitMetricName } from '../../logs/metric-name.js';
+import { clockOffset } from '../timeline/clock-offset.js';
 import type { PageCluster } from '../timeline/columns.js';
-import { counted, formatDuration } from '../../words/quantity.js';
+import { LastBefore } from './last-before.js';
 import type { RunData } from './run-data.js';
 
 /** The state of a node at some time. */
@@ -80,7 +80,7 @@ export class ClusterOverTime {
         leads: metrics.filter(isLeads).map(([full, term]) => [splitMetricName(full).part, term] as const),
         behind: this.#behindAt(ns, node),
         offsetMs: clockOffset(node, ns, cluster, faults),
-        metrics: metrics.filter((one) => !isLeads(one)),
+        metrics: metrics.filter((metric) => !isLeads(metric)),
       } as const;
     });
     return { nodes, links };

@@ -1,5 +1,5 @@
+import { timeFormat } from '../../../src/base/quantity.js';
 import type { PageCluster } from '../timeline/columns.js';
-import { timeFormat } from '../../words/quantity.js';
 import { ClusterOverTime, type ClusterState, clusterWords, nodeNotes } from './cluster-at.js';
 import type { RunData } from './run-data.js';
 
@@ -21,7 +21,7 @@ export class ClusterPanel {
   readonly #cluster: PageCluster;
   readonly #data: RunData;
   readonly #overTime: ClusterOverTime;
-  readonly #picture: SVGSVGElement;
+  readonly #diagram: SVGSVGElement;
   readonly #words: HTMLElement;
   #shown = '';
 
@@ -31,11 +31,11 @@ export class ClusterPanel {
     this.#overTime = new ClusterOverTime(cluster, data);
     this.element = document.createElement('div');
     this.element.className = 'cluster';
-    this.#picture = document.createElementNS(SVG, 'svg');
-    this.#picture.setAttribute('viewBox', `0 ${-ABOVE} ${SIZE.width} ${SIZE.height + ABOVE}`);
-    this.#picture.setAttribute('role', 'img');
+    this.#diagram = document.createElementNS(SVG, 'svg');
+    this.#diagram.setAttribute('viewBox', `0 ${-ABOVE} ${SIZE.width} ${SIZE.height + ABOVE}`);
+    this.#diagram.setAttribute('role', 'img');
     this.#words = document.createElement('div');
-    this.element.append(this.#picture, this.#words);
+    this.element.append(this.#diagram, this.#words);
   }
 
   /** Shows the cluster at a time in nanoseconds. */
@@ -46,7 +46,7 @@ export class ClusterPanel {
     const known = JSON.stringify([title, lines]);
     if (known === this.#shown) return;
     this.#shown = known;
-    this.#picture.setAttribute('aria-label', [title, ...lines].join('. '));
+    this.#diagram.setAttribute('aria-label', [title, ...lines].join('. '));
     this.#draw(state);
     const heading = document.createElement('strong');
     heading.textContent = title;
@@ -83,9 +83,9 @@ export class ClusterPanel {
         parts.push(made('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: `${fate}${half}` }));
       }
     }
-    for (const [at, name] of names.entries()) {
-      const { x, y } = this.#place(at);
-      const node = nodes[at];
+    for (const [index, name] of names.entries()) {
+      const { x, y } = this.#place(index);
+      const node = nodes[index];
       const kind = node ? node.state : 'clients';
       parts.push(
         made('circle', {
@@ -103,7 +103,7 @@ export class ClusterPanel {
         parts.push(made('text', { x: onOwnSide(x, note), y: first + line * LINE, class: 'note' }, note)),
       );
     }
-    this.#picture.replaceChildren(...parts);
+    this.#diagram.replaceChildren(...parts);
   }
 }
 

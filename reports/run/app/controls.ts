@@ -1,8 +1,8 @@
+import { formatCount } from '../../../src/base/quantity.js';
 import { type RowKind, rowKinds } from './rows.js';
-import { searchFields } from './search.js';
 import type { RunData } from './run-data.js';
-import { formatCount } from '../../words/quantity.js';
-import { operationColour, theme } from './theme.js';
+import { searchFields } from './search.js';
+import { operationColor, theme } from './theme.js';
 import type { View } from './view.js';
 
 /** Maximum number of keys that are listed one by one. */
@@ -85,11 +85,11 @@ export class Controls {
 
 function legend(data: RunData): HTMLElement {
   const list = element('ul', 'legend');
-  const colours = new Set(data.kinds.map((kind) => operationColour(kind)));
+  const colors = new Set(data.kinds.map((kind) => operationColor(kind)));
   const entries: (readonly [string, string])[] = [];
-  if (colours.has(theme().write)) entries.push(['write', 'write']);
-  if (colours.has(theme().read)) entries.push(['read', 'read']);
-  if (colours.has(theme().other)) entries.push(['other', 'other']);
+  if (colors.has(theme().write)) entries.push(['write', 'write']);
+  if (colors.has(theme().read)) entries.push(['read', 'read']);
+  if (colors.has(theme().other)) entries.push(['other', 'other']);
   entries.push(['fail', 'failed'], ['info', 'unknown outcome']);
   if (data.marked.includes(1)) entries.push(['mark', 'in an anomaly']);
   for (const [name, text] of entries) {

@@ -1,18 +1,18 @@
 import { ClusterPanel } from './cluster.js';
-import { addPlots } from './plots.js';
-import { nearbyList } from './nearby-operations.js';
-import { readFragment, writeFragment } from './fragment.js';
-import { type RowKind, rowsBy } from './rows.js';
-import { search } from './search.js';
 import { Controls } from './controls.js';
-import { LanesPicture } from './lanes.js';
-import { OverviewPicture } from './overview.js';
+import { readFragment, writeFragment } from './fragment.js';
+import { LanesDiagram } from './lanes.js';
+import { nearbyList } from './nearby-operations.js';
 import { addOverviewGestures } from './overview-gestures.js';
+import { OverviewDiagram } from './overview.js';
+import { addPlots } from './plots.js';
+import { type RowKind, rowsBy } from './rows.js';
 import type { RunData } from './run-data.js';
+import { scrollToTimeline } from './scroll-to-timeline.js';
+import { search } from './search.js';
 import { selectionWords } from './selection-words.js';
 import { Stage } from './stage.js';
 import type { Surface } from './surface.js';
-import { scrollToTimeline } from './scroll-to-timeline.js';
 import { onThemeChange } from './theme.js';
 import { View } from './view.js';
 
@@ -30,7 +30,7 @@ export class Explorer {
   readonly #controls: Controls;
   readonly #details = document.createElement('p');
   readonly #nearby = document.createElement('div');
-  readonly #lanes: LanesPicture;
+  readonly #lanes: LanesDiagram;
   readonly #lanesSurface: Surface;
   #cluster: ClusterPanel | undefined;
   #rows: RowKind = 'client';
@@ -55,13 +55,13 @@ export class Explorer {
       if (at === undefined) this.#choose({});
       else this.#select(at);
     });
-    const overview = new OverviewPicture(data, view);
+    const overview = new OverviewDiagram(data, view);
     addOverviewGestures(
       this.#stage.addPlain(overview, 'The whole run at a glance; drag to choose what is shown below'),
       view,
       overview,
     );
-    const lanes = new LanesPicture(data, view);
+    const lanes = new LanesDiagram(data, view);
     this.#lanes = lanes;
     this.#lanesSurface = this.#stage.add(
       lanes,
@@ -106,17 +106,17 @@ export class Explorer {
   show(indexes: readonly number[]): void {
     const names = new Set(indexes);
     const positions: number[] = [];
-    for (let at = 0; at < this.#data.count; at++)
-      if (names.has(this.#data.index[at] as number)) positions.push(at);
+    for (let i = 0; i < this.#data.count; i++)
+      if (names.has(this.#data.index[i] as number)) positions.push(i);
     if (positions.length === 0) return;
     this.#choose({
       spotlight: new Set(positions),
       ...(positions.length === 1 && { selected: positions[0] }),
     });
-    const from = Math.min(...positions.map((at) => this.#data.start[at] as number));
+    const from = Math.min(...positions.map((index) => this.#data.start[index] as number));
     const to = Math.max(
-      ...positions.map((at) =>
-        this.#data.open[at] ? (this.#data.start[at] as number) : (this.#data.end[at] as number),
+      ...positions.map((index) =>
+        this.#data.open[index] ? (this.#data.start[index] as number) : (this.#data.end[index] as number),
       ),
     );
     const margin = Math.max((to - from) * 0.25, 2e6);
@@ -213,10 +213,10 @@ export class Explorer {
   }
 
   /** Selects an operation, and moves the view to it if necessary. */
-  #showSelected(at: number): void {
-    this.#select(at);
+  #showSelected(index: number): void {
+    this.#select(index);
     const { from, to, span } = this.#view;
-    const start = this.#data.start[at] as number;
+    const start = this.#data.start[index] as number;
     if (start < from || start > to) this.#view.glide(start - span / 2, start + span / 2);
   }
 

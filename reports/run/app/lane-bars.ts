@@ -1,9 +1,9 @@
 import { clip, type Frame, xOf } from './axis.js';
 import { drawMark, drawUnfinished, fit } from './lane-shapes.js';
-import { Pixels, pixelColour } from './pixels.js';
+import { pixelColor, Pixels } from './pixels.js';
 import type { Rows } from './rows.js';
 import { firstEndingAfter, isChosen, type RunData } from './run-data.js';
-import { operationColour, theme } from './theme.js';
+import { operationColor, theme } from './theme.js';
 import type { View } from './view.js';
 
 const DIM = 0.13;
@@ -61,69 +61,69 @@ export class LaneBars {
     const pixel = view.span / (frame.right - frame.left);
     let drawnTo = -Infinity;
     for (let next = firstEndingAfter(positions, data, view.from); next < positions.length;) {
-      const at = positions[next] as number;
-      const start = data.start[at] as number;
+      const index = positions[next] as number;
+      const start = data.start[index] as number;
       if (start > view.to) break;
-      const end = data.end[at] as number;
+      const end = data.end[index] as number;
       if (end <= drawnTo) {
         next = Math.max(next + 1, firstEndingAfter(positions, data, drawnTo, next));
         continue;
       }
       next++;
       // Operations that did not end with ok are drawn in a pass of their own.
-      if (!notable && data.type[at] !== 0) continue;
-      if (lit !== undefined && this.#isLit(at) !== lit) continue;
-      this.#drawBar(frame, y, at);
+      if (!notable && data.type[index] !== 0) continue;
+      if (lit !== undefined && this.#isLit(index) !== lit) continue;
+      this.#drawBar(frame, y, index);
       if (end - start < pixel) drawnTo = start + pixel;
     }
   }
 
-  #drawBar(frame: Frame, y: number, at: number): void {
-    const { x, width, top, height } = this.#box(frame, y, at);
-    const unfinished = this.#data.type[at] !== 0 && width >= HATCHED;
+  #drawBar(frame: Frame, y: number, index: number): void {
+    const { x, width, top, height } = this.#box(frame, y, index);
+    const unfinished = this.#data.type[index] !== 0 && width >= HATCHED;
     if (!unfinished) {
-      const alpha = this.#isLit(at) ? 1 : DIM;
-      this.#pixels.fill(x, top, width, height, pixelColour(this.#colour(at), alpha));
+      const alpha = this.#isLit(index) ? 1 : DIM;
+      this.#pixels.fill(x, top, width, height, pixelColor(this.#color(index), alpha));
     }
-    if (unfinished || (width > LABELLED && height >= 11) || this.#isPointedOut(at))
-      this.#special.push({ at, y });
+    if (unfinished || (width > LABELLED && height >= 11) || this.#isPointedOut(index))
+      this.#special.push({ at: index, y });
   }
 
-  #drawSpecial(context: CanvasRenderingContext2D, frame: Frame, y: number, at: number): void {
-    const type = this.#data.type[at];
-    const { x, width, top, height } = this.#box(frame, y, at);
-    context.globalAlpha = this.#isLit(at) ? 1 : DIM;
+  #drawSpecial(context: CanvasRenderingContext2D, frame: Frame, y: number, index: number): void {
+    const type = this.#data.type[index];
+    const { x, width, top, height } = this.#box(frame, y, index);
+    context.globalAlpha = this.#isLit(index) ? 1 : DIM;
     if (type !== 0 && width >= HATCHED) {
-      context.fillStyle = this.#colour(at);
-      drawUnfinished(context, this.#colour(at), x, top, width, height, type === 2);
+      context.fillStyle = this.#color(index);
+      drawUnfinished(context, this.#color(index), x, top, width, height, type === 2);
     }
-    if (width > LABELLED && height >= 11) this.#drawLabel(context, at, x, top, width, height);
+    if (width > LABELLED && height >= 11) this.#drawLabel(context, index, x, top, width, height);
     context.globalAlpha = 1;
-    if (!this.#isPointedOut(at)) return;
-    const colours = theme();
-    const chosen = at === this.#view.selected || this.#view.spotlight.has(at);
-    context.strokeStyle = chosen ? colours.accent : colours.text;
+    if (!this.#isPointedOut(index)) return;
+    const colors = theme();
+    const chosen = index === this.#view.selected || this.#view.spotlight.has(index);
+    context.strokeStyle = chosen ? colors.accent : colors.text;
     context.lineWidth = chosen ? 2 : 1;
     context.strokeRect(x - 1, top - 1, width + 2, height + 2);
   }
 
   /** Returns the position of an operation's bar, in CSS pixels. */
-  #box(frame: Frame, y: number, at: number) {
+  #box(frame: Frame, y: number, index: number) {
     const { start, end } = this.#data;
     const view = this.#view;
     const [x, right] = clip(
-      xOf(start[at] as number, view, frame),
-      xOf(end[at] as number, view, frame),
+      xOf(start[index] as number, view, frame),
+      xOf(end[index] as number, view, frame),
       frame,
     );
     const gap = this.#row >= 14 ? 3 : 1;
     return { x, width: Math.max(1.5, right - x), top: y + gap, height: this.#row - 2 * gap };
   }
 
-  #colour(at: number): string {
+  #color(index: number): string {
     const { type, kinds, f } = this.#data;
-    if (type[at] === 1) return theme().fail;
-    return type[at] === 2 ? theme().info : operationColour(kinds[f[at] as number]);
+    if (type[index] === 1) return theme().fail;
+    return type[index] === 2 ? theme().info : operationColor(kinds[f[index] as number]);
   }
 
   #isPointedOut(at: number): boolean {
@@ -137,13 +137,13 @@ export class LaneBars {
     const view = this.#view;
     let last = -Infinity;
     for (let next = firstEndingAfter(positions, data, view.from); next < positions.length; next++) {
-      const at = positions[next] as number;
-      const start = data.start[at] as number;
+      const index = positions[next] as number;
+      const start = data.start[index] as number;
       if (start > view.to) break;
       const x = Math.max(frame.left, xOf(start, view, frame));
-      if (!data.marked[at] || x - last < 8) continue;
+      if (!data.marked[index] || x - last < 8) continue;
       last = x;
-      context.globalAlpha = this.#isLit(at) ? 1 : DIM;
+      context.globalAlpha = this.#isLit(index) ? 1 : DIM;
       drawMark(context, x, y + this.#row);
       context.globalAlpha = 1;
     }
@@ -151,20 +151,20 @@ export class LaneBars {
 
   #drawLabel(
     context: CanvasRenderingContext2D,
-    at: number,
+    index: number,
     x: number,
     top: number,
     width: number,
     height: number,
   ): void {
     const data = this.#data;
-    const what = data.what(at);
+    const what = data.what(index);
     const short = what.replace(/^(read|write|holds) /, '');
     const text = fit(what, width - 8) ?? fit(short, width - 6);
     if (!text) return;
     context.font = `11px ${theme().font}`;
     context.textAlign = 'left';
-    context.fillStyle = data.type[at] === 0 ? theme()['on-bar'] : theme().text;
+    context.fillStyle = data.type[index] === 0 ? theme()['on-bar'] : theme().text;
     context.fillText(text, x + 4, top + height / 2 + 4);
   }
 

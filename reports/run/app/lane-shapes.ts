@@ -3,7 +3,7 @@ import { theme } from './theme.js';
 /** Draws a failed operation as an outline, and one of unknown outcome hatched and without its right edge. */
 export function drawUnfinished(
   context: CanvasRenderingContext2D,
-  colour: string,
+  color: string,
   x: number,
   top: number,
   width: number,
@@ -14,7 +14,7 @@ export function drawUnfinished(
   context.globalAlpha = alpha * 0.22;
   context.fillRect(x, top, width, height);
   context.globalAlpha = alpha;
-  context.strokeStyle = colour;
+  context.strokeStyle = color;
   context.lineWidth = 1.25;
   context.beginPath();
   context.moveTo(x + width, top + 0.5);
@@ -41,11 +41,11 @@ export function label(
   text: string,
   x: number,
   y: number,
-  colour: string,
+  color: string,
 ): void {
   context.font = `11px ${theme().font}`;
   context.textAlign = 'right';
-  context.fillStyle = colour;
+  context.fillStyle = color;
   context.fillText(fit(text, x - 2) ?? '', x, y);
 }
 

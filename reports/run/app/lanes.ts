@@ -14,14 +14,14 @@ import { fit, label } from './lane-shapes.js';
 import type { Rows } from './rows.js';
 import { firstEndingAfter, type RunData } from './run-data.js';
 import type { Surface } from './surface.js';
-import { faultColour, theme } from './theme.js';
+import { faultColor, theme } from './theme.js';
 import type { View } from './view.js';
 
 const STRIP = 16;
 const AXIS = 24;
 
 /** The timeline itself: a row for each client, a bar for each operation, and the faults above and behind them. */
-export class LanesPicture {
+export class LanesDiagram {
   height = 0;
   readonly #data: RunData;
   #rows: Rows;
@@ -69,22 +69,22 @@ export class LanesPicture {
 
   #drawFaultStrips(context: CanvasRenderingContext2D, frame: Frame): void {
     const view = this.#view;
-    const colours = theme();
-    for (const [at, kind] of this.#faultKinds.entries()) {
-      const y = 4 + at * STRIP;
-      label(context, kind, frame.left - 10, y + 10, colours.muted);
+    const colors = theme();
+    for (const [index, kind] of this.#faultKinds.entries()) {
+      const y = 4 + index * STRIP;
+      label(context, kind, frame.left - 10, y + 10, colors.muted);
       const faults = this.#data.faults.filter((fault) => fault.kind === kind);
       for (const [number, fault] of faults.entries()) {
         const end = fault.to ?? view.end;
         if (end < view.from || fault.from > view.to) continue;
         const [x, right] = clip(xOf(fault.from, view, frame), xOf(end, view, frame), frame);
         const width = Math.max(2, right - x);
-        context.fillStyle = faultColour(kind);
+        context.fillStyle = faultColor(kind);
         context.globalAlpha = 0.28;
         context.fillRect(x, y, width, STRIP - 3);
         context.globalAlpha = 1;
         context.fillRect(x, y, 2, STRIP - 3);
-        context.font = `11px ${colours.font}`;
+        context.font = `11px ${colors.font}`;
         const text = fault.text.replace(`${kind} `, '').replace(/^of /, '');
         // When another fault of the same kind begins, its own label starts there.
         const next = faults[number + 1];
@@ -92,7 +92,7 @@ export class LanesPicture {
         const fitting = fit(text, room - 10);
         if (fitting) {
           context.textAlign = 'left';
-          context.fillStyle = colours.text;
+          context.fillStyle = colors.text;
           context.fillText(fitting, x + 6, y + 10);
         }
       }
@@ -102,11 +102,11 @@ export class LanesPicture {
   #drawRow(context: CanvasRenderingContext2D, frame: Frame, lane: number): void {
     const y = frame.top + lane * this.#row;
     const { label: name, final } = this.#rows.lanes[lane] as RunData['lanes'][number];
-    const colours = theme();
-    context.strokeStyle = colours.hairline;
+    const colors = theme();
+    context.strokeStyle = colors.hairline;
     line(context, frame.left, y + this.#row - 0.5, frame.right, y + this.#row - 0.5);
     if (this.#row >= 11 || lane % 2 === 0 || this.#rows !== this.#data) {
-      label(context, name, frame.left - 10, y + this.#row / 2 + 4, final ? colours.faint : colours.muted);
+      label(context, name, frame.left - 10, y + this.#row / 2 + 4, final ? colors.faint : colors.muted);
     }
   }
 
@@ -122,11 +122,11 @@ export class LanesPicture {
     let best: number | undefined;
     let distance = reach;
     for (let next = firstEndingAfter(positions, this.#data, ns - reach); next < positions.length; next++) {
-      const at = positions[next] as number;
-      if ((start[at] as number) > ns + reach) break;
-      const away = Math.max(0, (start[at] as number) - ns, ns - (end[at] as number));
+      const index = positions[next] as number;
+      if ((start[index] as number) > ns + reach) break;
+      const away = Math.max(0, (start[index] as number) - ns, ns - (end[index] as number));
       if (away < distance || (best === undefined && away <= distance)) {
-        best = at;
+        best = index;
         distance = away;
       }
     }

@@ -1,7 +1,7 @@
-import { formatDuration } from '../../words/quantity.js';
+import { formatDuration } from '../../../src/base/quantity.js';
 import { drawCursor, drawFaultBands, drawHeights, drawTimeAxis, drawTitle, type Frame, xOf } from './axis.js';
 import { gutter } from './lanes.js';
-import { Pixels, pixelColour } from './pixels.js';
+import { pixelColor, Pixels } from './pixels.js';
 import { quantilesOver, type WindowQuantiles } from './quantiles.js';
 import { firstStartingAfter, isChosen, type RunData } from './run-data.js';
 import type { Surface } from './surface.js';
@@ -28,7 +28,7 @@ interface Measured {
  * The latency of operations over time: a point for each on a logarithmic scale, and lines for the median and the 95th and
  * 99th percentile of acknowledged operations.
  */
-export class LatencyPicture {
+export class LatencyDiagram {
   readonly height = 190;
   readonly #data: RunData;
   readonly #view: View;
@@ -70,7 +70,7 @@ export class LatencyPicture {
     }
     const most = Math.max(2, Math.floor((frame.bottom - frame.top) / 22));
     const every = Math.ceil(marks.length / most);
-    return marks.filter((_, at) => at % every === 0);
+    return marks.filter((_, index) => index % every === 0);
   }
 
   #y(ns: number, { top, bottom }: Frame): number {
@@ -91,27 +91,27 @@ export class LatencyPicture {
     ] as const;
     this.#pixels.begin(frame);
     for (const lit of key === undefined && found === undefined ? [true] : [false, true])
-      for (const [type, colour] of kinds)
-        this.#fillPoints(frame, type, pixelColour(colour, lit ? 0.75 : 0.12), lit);
+      for (const [type, color] of kinds)
+        this.#fillPoints(frame, type, pixelColor(color, lit ? 0.75 : 0.12), lit);
     this.#pixels.paint(context);
     if (this.#view.hovered !== undefined) this.#ring(context, frame, this.#view.hovered);
   }
 
-  #fillPoints(frame: Frame, type: number, colour: number, lit: boolean): void {
+  #fillPoints(frame: Frame, type: number, color: number, lit: boolean): void {
     const data = this.#data;
     const view = this.#view;
     const { left, right, top, bottom } = frame;
     const { from, to } = view;
     const { longest, parts } = this.#measured;
     const scale = (right - left) / view.span;
-    for (let at = firstStartingAfter(data, from - longest); at < data.count; at++) {
-      if ((data.start[at] as number) > to) break;
-      const end = data.end[at] as number;
-      if (data.type[at] !== type || end < from || end > to || data.open[at]) continue;
-      if (isChosen(data, at, view) !== lit) continue;
+    for (let i = firstStartingAfter(data, from - longest); i < data.count; i++) {
+      if ((data.start[i] as number) > to) break;
+      const end = data.end[i] as number;
+      if (data.type[i] !== type || end < from || end > to || data.open[i]) continue;
+      if (isChosen(data, i, view) !== lit) continue;
       const x = left + (end - from) * scale;
-      const y = bottom - (parts[at] as number) * (bottom - top);
-      if (!this.#pixels.has(x, y, colour)) this.#pixels.dot(x, y, 2.5, colour);
+      const y = bottom - (parts[i] as number) * (bottom - top);
+      if (!this.#pixels.has(x, y, color)) this.#pixels.dot(x, y, 2.5, color);
     }
   }
 
@@ -141,9 +141,9 @@ export class LatencyPicture {
     context.restore();
   }
 
-  #ring(context: CanvasRenderingContext2D, frame: Frame, at: number): void {
-    const [start, end] = [this.#data.start[at] as number, this.#data.end[at] as number];
-    if (this.#data.open[at] || end < this.#view.from || end > this.#view.to) return;
+  #ring(context: CanvasRenderingContext2D, frame: Frame, index: number): void {
+    const [start, end] = [this.#data.start[index] as number, this.#data.end[index] as number];
+    if (this.#data.open[index] || end < this.#view.from || end > this.#view.to) return;
     context.strokeStyle = theme().text;
     context.lineWidth = 1.5;
     context.beginPath();
@@ -159,16 +159,16 @@ export class LatencyPicture {
     const { longest, parts } = this.#measured;
     let best: number | undefined;
     let distance = 8;
-    for (let at = firstStartingAfter(data, view.from - longest); at < data.count; at++) {
-      if ((data.start[at] as number) > view.to) break;
-      if (data.open[at]) continue;
-      const end = data.end[at] as number;
+    for (let i = firstStartingAfter(data, view.from - longest); i < data.count; i++) {
+      if ((data.start[i] as number) > view.to) break;
+      if (data.open[i]) continue;
+      const end = data.end[i] as number;
       const dx = xOf(end, view, frame) - x;
       if (dx > distance || dx < -distance) continue;
-      const dy = frame.bottom - (parts[at] as number) * (frame.bottom - frame.top) - y;
+      const dy = frame.bottom - (parts[i] as number) * (frame.bottom - frame.top) - y;
       const away = Math.hypot(dx, dy);
       if (away < distance) {
-        best = at;
+        best = i;
         distance = away;
       }
     }
@@ -179,20 +179,20 @@ export class LatencyPicture {
 function measure(data: RunData): Measured {
   const acknowledged = { ends: [] as number[], ns: [] as number[] };
   let [least, most] = [Infinity, 0];
-  for (let at = 0; at < data.count; at++) {
-    if (data.open[at]) continue;
-    const ns = Math.max(1, (data.end[at] as number) - (data.start[at] as number));
+  for (let i = 0; i < data.count; i++) {
+    if (data.open[i]) continue;
+    const ns = Math.max(1, (data.end[i] as number) - (data.start[i] as number));
     least = Math.min(least, ns);
     most = Math.max(most, ns);
-    if (data.type[at] !== 0) continue;
-    acknowledged.ends.push(data.end[at] as number);
+    if (data.type[i] !== 0) continue;
+    acknowledged.ends.push(data.end[i] as number);
     acknowledged.ns.push(ns);
   }
   const shortest = 10 ** Math.floor(Math.log10(Math.min(least, most || 1e6)));
   const longest = Math.max(shortest * 10, 10 ** Math.ceil(Math.log10(most || 1e6)));
   const parts = new Float32Array(data.count);
-  for (let at = 0; at < data.count; at++)
-    parts[at] = partOf((data.end[at] as number) - (data.start[at] as number), { shortest, longest });
+  for (let i = 0; i < data.count; i++)
+    parts[i] = partOf((data.end[i] as number) - (data.start[i] as number), { shortest, longest });
   const quantiles = quantilesOver(acknowledged, data.endedAt, WINDOWS, SHARES);
   return { shortest, longest, quantiles, parts };
 }

@@ -1,11 +1,11 @@
-import type { OverviewPicture } from './overview.js';
+import type { OverviewDiagram } from './overview.js';
 import type { Surface } from './surface.js';
 import type { View } from './view.js';
 
 const CLICK_PIXELS = 4;
 
 /** Dragging inside the window moves it, dragging elsewhere draws a new one, and a click centres it. */
-export function addOverviewGestures(surface: Surface, view: View, picture: OverviewPicture): void {
+export function addOverviewGestures(surface: Surface, view: View, diagram: OverviewDiagram): void {
   const { canvas } = surface;
   let grip:
     | {
@@ -17,7 +17,7 @@ export function addOverviewGestures(surface: Surface, view: View, picture: Overv
       }
     | undefined;
   const xOf = (event: PointerEvent): number => event.clientX - canvas.getBoundingClientRect().left;
-  const timeOf = (event: PointerEvent): number => picture.timeAt(xOf(event), picture.frame(surface));
+  const timeOf = (event: PointerEvent): number => diagram.timeAt(xOf(event), diagram.frame(surface));
 
   canvas.addEventListener('pointerdown', (event) => {
     canvas.setPointerCapture(event.pointerId);

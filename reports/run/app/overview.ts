@@ -2,11 +2,11 @@ import type { Frame } from './axis.js';
 import { gutter } from './lanes.js';
 import type { RunData } from './run-data.js';
 import type { Surface } from './surface.js';
-import { faultColour, theme } from './theme.js';
+import { faultColor, theme } from './theme.js';
 import type { View } from './view.js';
 
 /** The whole run in one picture, with a window over the range that the other pictures show. */
-export class OverviewPicture {
+export class OverviewDiagram {
   readonly height = 46;
   readonly #data: RunData;
   readonly #view: View;
@@ -17,7 +17,7 @@ export class OverviewPicture {
   constructor(data: RunData, view: View) {
     this.#data = data;
     this.#view = view;
-    for (let at = 0; at < data.count; at++) if (data.marked[at]) this.#marks.push(data.start[at] as number);
+    for (let i = 0; i < data.count; i++) if (data.marked[i]) this.#marks.push(data.start[i] as number);
   }
 
   frame({ width, height }: Surface): Frame {
@@ -37,27 +37,27 @@ export class OverviewPicture {
   draw(context: CanvasRenderingContext2D, surface: Surface): void {
     const frame = this.frame(surface);
     const { left, right, top, bottom } = frame;
-    const colours = theme();
-    context.fillStyle = colours.hairline;
+    const colors = theme();
+    context.fillStyle = colors.hairline;
     context.fillRect(left, top, right - left, bottom - top);
     for (const { kind, from, to } of this.#data.faults) {
       const x = this.x(from, frame);
       context.globalAlpha = 0.2;
-      context.fillStyle = faultColour(kind);
+      context.fillStyle = faultColor(kind);
       context.fillRect(x, top, Math.max(1, this.x(to ?? this.#view.end, frame) - x), bottom - top);
     }
     context.globalAlpha = 1;
     this.#drawDensity(context, frame);
     this.#drawMarks(context, frame);
-    context.fillStyle = colours.fail;
+    context.fillStyle = colors.fail;
     for (const at of this.#data.turns) context.fillRect(Math.round(this.x(at, frame)), top, 2, bottom - top);
     const [from, to] = [this.x(this.#view.from, frame), this.x(this.#view.to, frame)];
     context.globalAlpha = 0.72;
-    context.fillStyle = colours.surface;
+    context.fillStyle = colors.surface;
     context.fillRect(left, top, from - left, bottom - top);
     context.fillRect(to, top, right - to, bottom - top);
     context.globalAlpha = 1;
-    context.strokeStyle = colours.accent;
+    context.strokeStyle = colors.accent;
     context.lineWidth = 1.5;
     context.strokeRect(from + 0.75, top, Math.max(2, to - from - 1.5), bottom - top);
   }
@@ -67,9 +67,9 @@ export class OverviewPicture {
     const counts = this.#countsOf(buckets);
     const most = counts.reduce((a, b) => Math.max(a, b), 1);
     context.fillStyle = theme().faint;
-    for (const [at, count] of counts.entries()) {
+    for (const [index, count] of counts.entries()) {
       const height = Math.sqrt(count / most) * (bottom - top - 8);
-      context.fillRect(left + (at * (right - left)) / buckets, bottom - height, 2, height);
+      context.fillRect(left + (index * (right - left)) / buckets, bottom - height, 2, height);
     }
   }
 
@@ -77,8 +77,8 @@ export class OverviewPicture {
   #countsOf(buckets: number): Float64Array {
     if (this.#counts.length === buckets) return this.#counts;
     this.#counts = new Float64Array(buckets);
-    for (let at = 0; at < this.#data.count; at++) {
-      const part = (this.#data.start[at] as number) / this.#view.end;
+    for (let i = 0; i < this.#data.count; i++) {
+      const part = (this.#data.start[i] as number) / this.#view.end;
       const bucket = Math.min(buckets - 1, Math.floor(part * buckets));
       this.#counts[bucket] = (this.#counts[bucket] as number) + 1;
     }

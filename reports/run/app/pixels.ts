@@ -8,7 +8,7 @@ export class Pixels {
   readonly #canvas = document.createElement('canvas');
   readonly #context = this.#canvas.getContext('2d') as CanvasRenderingContext2D;
   #image = new ImageData(1, 1);
-  #colours = new Uint32Array(this.#image.data.buffer);
+  #colors = new Uint32Array(this.#image.data.buffer);
   /** Left edge of the frame in device pixels. */
   #left = 0;
   #top = 0;
@@ -21,12 +21,12 @@ export class Pixels {
     this.#top = Math.round(top * ratio);
     const width = Math.max(1, Math.round(right * ratio) - this.#left);
     const height = Math.max(1, Math.round(bottom * ratio) - this.#top);
-    if (this.#image.width === width && this.#image.height === height) this.#colours.fill(0);
+    if (this.#image.width === width && this.#image.height === height) this.#colors.fill(0);
     else {
       this.#canvas.width = width;
       this.#canvas.height = height;
       this.#image = new ImageData(width, height);
-      this.#colours = new Uint32Array(this.#image.data.buffer);
+      this.#colors = new Uint32Array(this.#image.data.buffer);
     }
   }
 
@@ -34,7 +34,7 @@ export class Pixels {
    * Fills a rectangle, given in CSS pixels of the picture. It is rounded to whole device pixels, at least one.
    * @param colour a value of `pixelColour`
    */
-  fill(x: number, y: number, width: number, height: number, colour: number): void {
+  fill(x: number, y: number, width: number, height: number, color: number): void {
     const { width: wide, height: high } = this.#image;
     const ratio = this.#ratio;
     const x1 = Math.round(x * ratio) - this.#left;
@@ -42,21 +42,21 @@ export class Pixels {
     const from = Math.max(0, x1);
     const to = Math.min(wide, Math.max(x1 + 1, Math.round((x + width) * ratio) - this.#left));
     const down = Math.min(high, Math.max(y1 + 1, Math.round((y + height) * ratio) - this.#top));
-    const colours = this.#colours;
+    const colors = this.#colors;
     for (let row = Math.max(0, y1); row < down; row++)
-      for (let at = row * wide + from; at < row * wide + to; at++) colours[at] = colour;
+      for (let i = row * wide + from; i < row * wide + to; i++) colors[i] = color;
   }
 
   /** Fills a small square around a point. */
-  dot(x: number, y: number, size: number, colour: number): void {
-    this.fill(x - size / 2, y - size / 2, size, size, colour);
+  dot(x: number, y: number, size: number, color: number): void {
+    this.fill(x - size / 2, y - size / 2, size, size, color);
   }
 
   /** Returns whether the pixel at a point already has a colour. */
-  has(x: number, y: number, colour: number): boolean {
+  has(x: number, y: number, color: number): boolean {
     const at = Math.round(x * this.#ratio) - this.#left;
     const row = Math.round(y * this.#ratio) - this.#top;
-    return this.#colours[row * this.#image.width + at] === colour;
+    return this.#colors[row * this.#image.width + at] === color;
   }
 
   /** Draws the image over the picture. */
@@ -70,14 +70,14 @@ export class Pixels {
 }
 
 /** Converts a colour of the style sheet, such as `#4f56d3`, to the four bytes of a pixel. */
-export function pixelColour(css: string, alpha = 1): number {
-  let colour = opaque.get(css);
-  if (colour === undefined) {
+export function pixelColor(css: string, alpha = 1): number {
+  let color = opaque.get(css);
+  if (color === undefined) {
     const hex = Number.parseInt(css.slice(1), 16);
-    colour = ((hex >> 16) & 0xff) | (hex & 0xff00) | ((hex & 0xff) << 16);
-    opaque.set(css, colour);
+    color = ((hex >> 16) & 0xff) | (hex & 0xff00) | ((hex & 0xff) << 16);
+    opaque.set(css, color);
   }
-  return ((Math.round(alpha * 255) << 24) | colour) >>> 0;
+  return ((Math.round(alpha * 255) << 24) | color) >>> 0;
 }
 
 const opaque = new Map<string, number>();

@@ -1,12 +1,12 @@
-import { formatDuration } from '../../words/quantity.js';
-import { timeAt } from './axis.js';
+import { formatDuration } from '../../../src/base/quantity.js';
 import { clocksGoWrong } from '../timeline/clock-offset.js';
-import { LatencyPicture } from './latency.js';
+import { timeAt } from './axis.js';
+import { LatencyDiagram } from './latency.js';
 import { operationLines } from './operation-lines.js';
-import { PointsPicture } from './points.js';
-import { RatePicture } from './rate.js';
+import { PointsDiagram } from './points.js';
+import { RateDiagram } from './rate.js';
 import { isChosen, type RunData } from './run-data.js';
-import { SkewPicture } from './skew.js';
+import { SkewDiagram } from './skew.js';
 import type { Stage, TellAt } from './stage.js';
 import type { View } from './view.js';
 
@@ -15,50 +15,50 @@ import type { View } from './view.js';
  */
 export function addPlots(data: RunData, view: View, stage: Stage): void {
   const { stale, lag, cluster } = data;
-  const latency = new LatencyPicture(data, view);
+  const latency = new LatencyDiagram(data, view);
   stage.add(latency, 'Latency of every operation over time', {
     find: (...place) => latency.operationAt(...place),
   });
-  stage.add(new RatePicture(data, view), 'Operations begun per second over time, by outcome', {});
+  stage.add(new RateDiagram(data, view), 'Operations begun per second over time, by outcome', {});
   if (stale.at.length > 0) {
-    const picture = new PointsPicture(data, view, stale, {
+    const diagram = new PointsDiagram(data, view, stale, {
       title: 'Staleness',
       unit: 'for how long what a read returned had been overwritten',
-      tell: (at) => [
-        `${formatDuration(stale.ns[at] as number)} stale`,
-        ...operationLines(data, stale.of[at] as number),
+      tell: (index) => [
+        `${formatDuration(stale.ns[index] as number)} stale`,
+        ...operationLines(data, stale.of[index] as number),
       ],
-      isChosen: (at) => isChosen(data, stale.of[at] as number, view),
+      isChosen: (index) => isChosen(data, stale.of[index] as number, view),
       ...(data.predictedFresh !== undefined && {
         level: { ns: data.predictedFresh, words: 'predicted: 99 % of reads fresh from here on' },
       }),
     });
-    stage.add(picture, 'Staleness of reads over time', { tell: (...place) => picture.tellAt(...place) });
+    stage.add(diagram, 'Staleness of reads over time', { tell: (...place) => diagram.tellAt(...place) });
   }
   if (lag.at.length > 0) {
-    const picture = new PointsPicture(data, view, lag, {
+    const diagram = new PointsDiagram(data, view, lag, {
       title: 'Replication lag',
       unit: 'from the first replica that took in a write to each other one',
-      tell: (at) => [
-        `${formatDuration(lag.ns[at] as number)} after the first replica`,
-        `replica ${cluster?.names[lag.of[at] as number] ?? ''}`,
+      tell: (index) => [
+        `${formatDuration(lag.ns[index] as number)} after the first replica`,
+        `replica ${cluster?.names[lag.of[index] as number] ?? ''}`,
       ],
     });
-    stage.add(picture, 'Replication lag over time', { tell: (...place) => picture.tellAt(...place) });
+    stage.add(diagram, 'Replication lag over time', { tell: (...place) => diagram.tellAt(...place) });
   }
   if (cluster && clocksGoWrong(cluster, data.faults)) {
-    const picture = new SkewPicture(data, view, cluster);
+    const diagram = new SkewDiagram(data, view, cluster);
     const tell: TellAt = (surface, x) => {
-      const ns = timeAt(x, view, picture.frame(surface));
+      const ns = timeAt(x, view, diagram.frame(surface));
       const nodes = cluster.names.slice(0, -1);
       return [
         'Wall clocks',
         ...nodes.map((name, node) => {
-          const ms = picture.offsetAt(node, ns);
+          const ms = diagram.offsetAt(node, ns);
           return `${name}: ${ms === 0 ? 'right' : `${formatDuration(Math.abs(ms) * 1e6)} ${ms < 0 ? 'behind' : 'ahead'}`}`;
         }),
       ];
     };
-    stage.add(picture, 'Offset of every wall clock over time', { tell });
+    stage.add(diagram, 'Offset of every wall clock over time', { tell });
   }
 }

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../words/quantity.js';
+import { formatDuration } from '../../../src/base/quantity.js';
 import type { PagePoints } from '../timeline/columns.js';
 import {
   drawCursor,
@@ -11,7 +11,7 @@ import {
   xOf,
 } from './axis.js';
 import { gutter } from './lanes.js';
-import { Pixels, pixelColour } from './pixels.js';
+import { pixelColor, Pixels } from './pixels.js';
 import type { RunData } from './run-data.js';
 import type { Surface } from './surface.js';
 import { theme } from './theme.js';
@@ -30,7 +30,7 @@ export interface PointsOptions {
 }
 
 /** Durations over time: a point for each, on a logarithmic scale. */
-export class PointsPicture {
+export class PointsDiagram {
   readonly height = 150;
   readonly #data: RunData;
   readonly #view: View;
@@ -80,15 +80,15 @@ export class PointsPicture {
 
   #drawPoints(context: CanvasRenderingContext2D, frame: Frame): void {
     const { at, ns } = this.#points;
-    const [dim, lit] = [0.12, 0.75].map((alpha) => pixelColour(theme().info, alpha)) as [number, number];
+    const [dim, lit] = [0.12, 0.75].map((alpha) => pixelColor(theme().info, alpha)) as [number, number];
     // Few points are drawn larger, so that they are not overlooked.
     const size = at.length < 100 ? 5 : 2.5;
     this.#pixels.begin(frame);
     for (let point = this.#firstAfter(this.#view.from); point < at.length; point++) {
       const moment = at[point] as number;
       if (moment > this.#view.to) break;
-      const colour = (this.#options.isChosen?.(point) ?? true) ? lit : dim;
-      this.#pixels.dot(xOf(moment, this.#view, frame), this.#y(ns[point] as number, frame), size, colour);
+      const color = (this.#options.isChosen?.(point) ?? true) ? lit : dim;
+      this.#pixels.dot(xOf(moment, this.#view, frame), this.#y(ns[point] as number, frame), size, color);
     }
     this.#pixels.paint(context);
   }
@@ -97,14 +97,14 @@ export class PointsPicture {
     const { level } = this.#options;
     if (!level) return;
     const y = Math.round(this.#y(Math.max(level.ns, this.#shortest), frame)) + 0.5;
-    const colours = theme();
-    context.strokeStyle = colours.text;
+    const colors = theme();
+    context.strokeStyle = colors.text;
     context.setLineDash([5, 4]);
     line(context, frame.left, y, frame.right, y);
     context.setLineDash([]);
-    context.font = `11px ${colours.font}`;
+    context.font = `11px ${colors.font}`;
     context.textAlign = 'right';
-    context.fillStyle = colours.text;
+    context.fillStyle = colors.text;
     context.fillText(level.words, frame.right - 4, y - frame.top > 16 ? y - 4 : y + 13);
   }
 

@@ -22,8 +22,8 @@ export function quantilesOver(
 ): WindowQuantiles[] {
   const length = endedAt / windows;
   const inWindow = Array.from({ length: windows }, (): number[] => []);
-  for (const [at, end] of ends.entries()) {
-    inWindow[Math.min(windows - 1, Math.floor(end / length))]?.push(ns[at] as number);
+  for (const [index, end] of ends.entries()) {
+    inWindow[Math.min(windows - 1, Math.floor(end / length))]?.push(ns[index] as number);
   }
   return inWindow.flatMap((durations, window): WindowQuantiles[] => {
     if (durations.length < FEWEST) return [];

@@ -18,7 +18,7 @@ import type { View } from './view.js';
 const BUCKET_PIXELS = 7;
 
 /** The number of operations that began in each second, stacked by outcome. */
-export class RatePicture {
+export class RateDiagram {
   readonly height = 150;
   readonly #data: RunData;
   readonly #view: View;
@@ -46,7 +46,7 @@ export class RatePicture {
     drawTitle(context, frame, 'Rate', 'operations begun per second');
     drawFaultBands(context, view, frame, this.#data.faults);
     drawTimeAxis(context, view, frame, true);
-    const marks = Array.from({ length: Math.round(top / heightStep) + 1 }, (_, at) => at * heightStep);
+    const marks = Array.from({ length: Math.round(top / heightStep) + 1 }, (_, index) => index * heightStep);
     drawHeights(
       context,
       frame,
@@ -56,20 +56,20 @@ export class RatePicture {
     context.beginPath();
     context.rect(frame.left, frame.top - 1, frame.right - frame.left, frame.bottom - frame.top + 1);
     context.clip();
-    const colours = theme();
-    for (const [at, [ok, fail, info]] of counts.entries()) {
-      const left = xOf((first + at) * step, view, frame);
-      const width = Math.max(1, xOf((first + at + 1) * step, view, frame) - left - 1);
+    const colors = theme();
+    for (const [index, [ok, fail, info]] of counts.entries()) {
+      const left = xOf((first + index) * step, view, frame);
+      const width = Math.max(1, xOf((first + index + 1) * step, view, frame) - left - 1);
       let base = 0;
-      for (const [count, colour] of [
-        [fail, colours.fail],
-        [info, colours.info],
-        [ok, colours.ok],
+      for (const [count, color] of [
+        [fail, colors.fail],
+        [info, colors.info],
+        [ok, colors.ok],
       ] as const) {
         if (count === 0) continue;
         const [low, high] = [y(base * perSecond), y((base + count) * perSecond)];
-        context.globalAlpha = colour === colours.ok ? 0.55 : 0.95;
-        context.fillStyle = colour;
+        context.globalAlpha = color === colors.ok ? 0.55 : 0.95;
+        context.fillStyle = color;
         context.fillRect(left, high, width, low - high);
         base += count;
       }
@@ -112,9 +112,9 @@ export class RatePicture {
     const byOutcome = [0, 1, 2].map(() => new Uint32Array(data.count + 1));
     for (const [type, before] of byOutcome.entries()) {
       let sum = 0;
-      for (let at = 0; at < data.count; at++) {
-        if (data.type[at] === type && isChosen(data, at, this.#view)) sum++;
-        before[at + 1] = sum;
+      for (let i = 0; i < data.count; i++) {
+        if (data.type[i] === type && isChosen(data, i, this.#view)) sum++;
+        before[i + 1] = sum;
       }
     }
     this.#sums = { key, found, byOutcome };

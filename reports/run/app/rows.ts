@@ -22,12 +22,12 @@ const MAX_ROWS = 160;
 export function rowsBy(kind: RowKind, data: RunData): Rows {
   if (kind === 'client') return data;
   const groups = new Map<string, { positions: number[]; final: boolean }>();
-  for (let at = 0; at < data.count; at++) {
-    const wanted = kind === 'node' ? nodeName(data, at) : keyName(data, at);
+  for (let i = 0; i < data.count; i++) {
+    const wanted = kind === 'node' ? nodeName(data, i) : keyName(data, i);
     const name = groups.has(wanted) || groups.size < MAX_GROUPS ? wanted : `other ${kind}s`;
     const group = groups.get(name);
-    if (group) group.positions.push(at);
-    else groups.set(name, { positions: [at], final: false });
+    if (group) group.positions.push(i);
+    else groups.set(name, { positions: [i], final: false });
   }
   const lanes: { label: string; final: boolean }[] = [];
   const byLane: number[][] = [];
@@ -35,28 +35,28 @@ export function rowsBy(kind: RowKind, data: RunData): Rows {
   for (const [name, { positions }] of sorted) {
     const first = lanes.length;
     const free: number[] = [];
-    for (const at of positions) {
-      let row = free.findIndex((end) => end <= (data.start[at] as number));
+    for (const index of positions) {
+      let row = free.findIndex((end) => end <= (data.start[index] as number));
       if (row === -1 && (free.length === 0 || lanes.length < MAX_ROWS)) {
         row = free.length;
         lanes.push({ label: row === 0 ? name : '', final: false });
         byLane.push([]);
       } else if (row === -1) row = free.indexOf(Math.min(...free));
-      free[row] = Math.max(free[row] ?? 0, data.end[at] as number);
-      (byLane[first + row] as number[]).push(at);
+      free[row] = Math.max(free[row] ?? 0, data.end[index] as number);
+      (byLane[first + row] as number[]).push(index);
     }
   }
   return {
     lanes,
     byLane: byLane.map((positions) => Int32Array.from(positions)),
     notableByLane: byLane.map((positions) =>
-      Int32Array.from(positions.filter((at) => data.type[at] !== 0 || data.marked[at])),
+      Int32Array.from(positions.filter((index) => data.type[index] !== 0 || data.marked[index])),
     ),
   };
 }
 
-function nodeName(data: RunData, at: number): string {
-  return data.nodes[data.node[at] as number] ?? whoOf(data, at);
+function nodeName(data: RunData, index: number): string {
+  return data.nodes[data.node[index] as number] ?? whoOf(data, index);
 }
 
 function keyName(data: RunData, at: number): string {

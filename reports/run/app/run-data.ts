@@ -61,7 +61,7 @@ function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   if (fromBase64) return fromBase64.call(Uint8Array, base64);
   const characters = atob(base64);
   const bytes = new Uint8Array(characters.length);
-  for (let at = 0; at < bytes.length; at++) bytes[at] = characters.charCodeAt(at);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = characters.charCodeAt(i);
   return bytes;
 }
 
@@ -78,9 +78,9 @@ function unpackPage(bytes: Uint8Array): RunData {
   const start = sumUp(from.column(new Float64Array(count)));
   const end = lessOne(from.column(new Float64Array(count)));
   const open = new Uint8Array(count);
-  for (let at = 0; at < count; at++) {
-    open[at] = Number(end[at] === -1);
-    end[at] = open[at] ? page.endedAt : (start[at] as number) + (end[at] as number);
+  for (let i = 0; i < count; i++) {
+    open[i] = Number(end[i] === -1);
+    end[i] = open[i] ? page.endedAt : (start[i] as number) + (end[i] as number);
   }
   const node = lessOne(from.column(new Int32Array(count)));
   const error = lessOne(from.column(new Int32Array(count)));
@@ -88,14 +88,14 @@ function unpackPage(bytes: Uint8Array): RunData {
   const what = readTexts(from, count);
   const marks = new Set(page.marked);
   const marked = new Uint8Array(count);
-  if (marks.size > 0) for (let at = 0; at < count; at++) marked[at] = Number(marks.has(index[at] as number));
+  if (marks.size > 0) for (let i = 0; i < count; i++) marked[i] = Number(marks.has(index[i] as number));
   const { keys: keyNames, marked: _marked, ...rest } = page;
   const columns = { count, index, lane, process, f, keys, what, type, start, end, open, node, error, marked };
   return {
     ...rest,
     ...columns,
     byLane: inLanes(page.lanes.length, lane, () => true),
-    notableByLane: inLanes(page.lanes.length, lane, (at) => type[at] !== 0 || marked[at] === 1),
+    notableByLane: inLanes(page.lanes.length, lane, (index) => type[index] !== 0 || marked[index] === 1),
     keyNames,
     cluster: page.cluster,
     turns: page.turns ?? [],
@@ -108,17 +108,17 @@ function inLanes(lanes: number, lane: Uint16Array, isWanted: (at: number) => boo
   const wanted = new Int32Array(lane.length);
   const counts = new Uint32Array(lanes);
   let found = 0;
-  for (let at = 0; at < lane.length; at++) {
-    if (!isWanted(at)) continue;
-    wanted[found++] = at;
-    counts[lane[at] as number] = (counts[lane[at] as number] as number) + 1;
+  for (let i = 0; i < lane.length; i++) {
+    if (!isWanted(i)) continue;
+    wanted[found++] = i;
+    counts[lane[i] as number] = (counts[lane[i] as number] as number) + 1;
   }
   const positions = Array.from(counts, (count) => new Int32Array(count));
   for (let next = found - 1; next >= 0; next--) {
-    const at = wanted[next] as number;
-    const place = (counts[lane[at] as number] as number) - 1;
-    counts[lane[at] as number] = place;
-    (positions[lane[at] as number] as Int32Array)[place] = at;
+    const index = wanted[next] as number;
+    const place = (counts[lane[index] as number] as number) - 1;
+    counts[lane[index] as number] = place;
+    (positions[lane[index] as number] as Int32Array)[place] = index;
   }
   return positions;
 }
@@ -126,12 +126,12 @@ function inLanes(lanes: number, lane: Uint16Array, isWanted: (at: number) => boo
 function readKeys(from: Unpacker, count: number): RunData['keys'] {
   const soles = from.column(new Uint32Array(count));
   const lists = new Map<number, number[]>();
-  for (let at = soles.indexOf(0); at !== -1; at = soles.indexOf(0, at + 1))
+  for (let index = soles.indexOf(0); index !== -1; index = soles.indexOf(0, index + 1))
     lists.set(
-      at,
+      index,
       Array.from({ length: from.natural() }, () => from.natural()),
     );
-  return (at) => lists.get(at) ?? (soles[at] as number) - 1;
+  return (index) => lists.get(index) ?? (soles[index] as number) - 1;
 }
 
 /**
@@ -141,16 +141,16 @@ function readKeys(from: Unpacker, count: number): RunData['keys'] {
 function readTexts(from: Unpacker, count: number): (at: number) => string {
   const ends = sumUp(from.column(new Uint32Array(count)));
   const all = from.laterText();
-  return (at) => all().slice(ends[at - 1] ?? 0, ends[at]);
+  return (index) => all().slice(ends[index - 1] ?? 0, ends[index]);
 }
 
 function sumUp<T extends Float64Array | Uint32Array>(steps: T): T {
-  for (let at = 1; at < steps.length; at++) steps[at] = (steps[at - 1] as number) + (steps[at] as number);
+  for (let i = 1; i < steps.length; i++) steps[i] = (steps[i - 1] as number) + (steps[i] as number);
   return steps;
 }
 
 function lessOne<T extends Float64Array | Int32Array>(numbers: T): T {
-  for (let at = 0; at < numbers.length; at++) numbers[at] = (numbers[at] as number) - 1;
+  for (let i = 0; i < numbers.length; i++) numbers[i] = (numbers[i] as number) - 1;
   return numbers;
 }
 
@@ -187,8 +187,8 @@ export function firstStartingAfter({ start, count }: RunData, ns: number): numbe
 }
 
 /** Returns whether an operation matches the chosen key and the search. */
-export function isChosen(data: RunData, at: number, { key, found }: Chosen): boolean {
-  return (key === undefined || touches(data, at, key)) && (found === undefined || found[at] === 1);
+export function isChosen(data: RunData, index: number, { key, found }: Chosen): boolean {
+  return (key === undefined || touches(data, index, key)) && (found === undefined || found[index] === 1);
 }
 
 interface Chosen {

@@ -15,12 +15,12 @@ const fields: Readonly<Record<string, TextOf>> = {
     return numbers.map((key) => ` ${data.keyNames[key] ?? ''} `).join('');
   },
   value: valueOf,
-  process: (data, at) => ` ${data.process[at]} `,
+  process: (data, index) => ` ${data.process[index]} `,
   client: (data, at) => `${whoOf(data, at)} `,
-  node: (data, at) => ` ${data.nodes[data.node[at] as number] ?? ''} `,
-  kind: (data, at) => ` ${data.kinds[data.f[at] as number] ?? ''} `,
-  outcome: (data, at) => ` ${outcomes[data.type[at] as number] ?? ''} `,
-  error: (data, at) => data.errors[data.error[at] as number] ?? '',
+  node: (data, index) => ` ${data.nodes[data.node[index] as number] ?? ''} `,
+  kind: (data, index) => ` ${data.kinds[data.f[index] as number] ?? ''} `,
+  outcome: (data, index) => ` ${outcomes[data.type[index] as number] ?? ''} `,
+  error: (data, index) => data.errors[data.error[index] as number] ?? '',
 };
 
 /** Fields that must match completely: `node:n1` does not find n10. */
@@ -48,18 +48,18 @@ export function search(words: string, data: RunData): Uint8Array | undefined {
   );
   if (tests.length === 0) return undefined;
   const found = new Uint8Array(data.count);
-  for (let at = 0; at < data.count; at++) {
-    found[at] = Number(tests.every(({ textOf, wanted }) => textOf(data, at).toLowerCase().includes(wanted)));
+  for (let i = 0; i < data.count; i++) {
+    found[i] = Number(tests.every(({ textOf, wanted }) => textOf(data, i).toLowerCase().includes(wanted)));
   }
   return found;
 }
 
-const anywhere: TextOf = (data, at) =>
+const anywhere: TextOf = (data, index) =>
   [
-    data.what(at),
-    data.kinds[data.f[at] as number],
-    whoOf(data, at),
-    data.nodes[data.node[at] as number],
-    outcomes[data.type[at] as number],
-    data.errors[data.error[at] as number],
+    data.what(index),
+    data.kinds[data.f[index] as number],
+    whoOf(data, index),
+    data.nodes[data.node[index] as number],
+    outcomes[data.type[index] as number],
+    data.errors[data.error[index] as number],
   ].join(' ');

@@ -1,5 +1,6 @@
+import { formatDuration } from '../../../src/base/quantity.js';
+import { clockOffset } from '../timeline/clock-offset.js';
 import type { PageCluster } from '../timeline/columns.js';
-import { formatDuration } from '../../words/quantity.js';
 import {
   drawCursor,
   drawFaultBands,
@@ -9,7 +10,6 @@ import {
   type Frame,
   timeAt,
 } from './axis.js';
-import { clockOffset } from '../timeline/clock-offset.js';
 import { gutter } from './lanes.js';
 import type { RunData } from './run-data.js';
 import type { Surface } from './surface.js';
@@ -20,7 +20,7 @@ import type { View } from './view.js';
 const LEAST_MS = 0.1;
 
 /** The offset of each node's wall clock over time. The scale is linear near 0 and logarithmic beyond. */
-export class SkewPicture {
+export class SkewDiagram {
   readonly height = 150;
   readonly #data: RunData;
   readonly #view: View;
@@ -51,7 +51,7 @@ export class SkewPicture {
       frame,
       'Clock skew',
       'wall clocks ahead (above) and behind (below)',
-      names.slice(0, 5).map((name, node) => [name, colourOf(node)] as const),
+      names.slice(0, 5).map((name, node) => [name, colorOf(node)] as const),
     );
     drawFaultBands(context, view, frame, this.#data.faults);
     drawTimeAxis(context, view, frame, true);
@@ -65,7 +65,7 @@ export class SkewPicture {
   }
 
   #drawNode(context: CanvasRenderingContext2D, frame: Frame, node: number): void {
-    context.strokeStyle = colourOf(node);
+    context.strokeStyle = colorOf(node);
     context.lineWidth = 1.5;
     context.beginPath();
     for (let x = frame.left; x <= frame.right; x++) {
@@ -88,7 +88,7 @@ export class SkewPicture {
   }
 }
 
-function colourOf(node: number): string {
+function colorOf(node: number): string {
   const { write, read, info, fail, other } = theme();
   return [write, read, info, fail, other][node % 5] as string;
 }

@@ -7,7 +7,7 @@ import { Tooltip } from './tooltip.js';
 import type { View } from './view.js';
 
 /** Something that is drawn along the shared time axis. */
-export interface Picture {
+export interface Diagram {
   readonly height: number;
   draw(context: CanvasRenderingContext2D, surface: Surface): void;
   frame(surface: Surface): Frame;
@@ -40,9 +40,9 @@ export class Stage {
   }
 
   /** Adds a picture that responds to the keyboard only. */
-  addPlain(picture: Picture, label: string): Surface {
-    const surface = new Surface(this.#parent, picture.height, label, (context, on) =>
-      picture.draw(context, on),
+  addPlain(diagram: Diagram, label: string): Surface {
+    const surface = new Surface(this.#parent, diagram.height, label, (context, on) =>
+      diagram.draw(context, on),
     );
     this.#surfaces.push(surface);
     surface.canvas.tabIndex = 0;
@@ -52,13 +52,13 @@ export class Stage {
 
   /** Adds a picture that also responds to the pointer. */
   add(
-    picture: Picture,
+    diagram: Diagram,
     label: string,
     { find = () => undefined, tell = () => undefined }: { readonly find?: FindAt; readonly tell?: TellAt },
   ): Surface {
-    const surface = this.addPlain(picture, label);
+    const surface = this.addPlain(diagram, label);
     const view = this.#view;
-    const frameOf = (): Frame => picture.frame(surface);
+    const frameOf = (): Frame => diagram.frame(surface);
     addGestures(surface, view, frameOf, {
       hover: (x, y) => {
         const at = find(surface, x, y);

@@ -35,12 +35,12 @@ let current: Theme | undefined;
 export function theme(): Theme {
   if (current) return current;
   const style = getComputedStyle(document.documentElement);
-  const colours = Object.fromEntries(names.map((name) => [name, style.getPropertyValue(`--${name}`).trim()]));
+  const colors = Object.fromEntries(names.map((name) => [name, style.getPropertyValue(`--${name}`).trim()]));
   const font = style.getPropertyValue('--mono').trim();
   const probe = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D;
   probe.font = `11px ${font}`;
   current = {
-    ...(colours as Record<(typeof names)[number], string>),
+    ...(colors as Record<(typeof names)[number], string>),
     font,
     sans: style.getPropertyValue('--sans').trim(),
     character: probe.measureText('x').width,
@@ -64,12 +64,12 @@ export function onThemeChange(listener: () => void): void {
 const knownFaults = new Set(['partition', 'clock', 'kill', 'pause']);
 
 /** Returns the colour of a kind of fault. */
-export function faultColour(kind: string): string {
+export function faultColor(kind: string): string {
   return theme()[(knownFaults.has(kind) ? `fault-${kind}` : 'fault-other') as (typeof names)[number]];
 }
 
 /** Returns the colour of a kind of operation. */
-export function operationColour(f: string | undefined): string {
+export function operationColor(f: string | undefined): string {
   if (f === 'write') return theme().write;
   return f === 'read' || f === 'multi-read' ? theme().read : theme().other;
 }

@@ -16,8 +16,8 @@ export class Tooltip {
    */
   show(lines: readonly string[], x: number, y: number): void {
     this.#box.replaceChildren(
-      ...lines.map((text, at) => {
-        const line = document.createElement(at === 0 ? 'strong' : 'span');
+      ...lines.map((text, index) => {
+        const line = document.createElement(index === 0 ? 'strong' : 'span');
         line.textContent = text;
         return line;
       }),

@@ -1,28 +1,28 @@
-import type { Anomaly } from '../../../src/checkers/checker.js';
+import type { Anomaly } from '../../../src/api/checker.js';
+import { Explainer } from '../../../src/api/explainer.js';
+import { counted, formatCount, timeFormat } from '../../../src/base/quantity.js';
+import type { Part, Sentence } from '../../../src/base/sentence.js';
+import { describeOperation } from '../../../src/history/describe-operation.js';
 import type { History } from '../../../src/history/operation.js';
-import { type AnomalyGroup, anomalyGroups } from '../anomaly-groups.js';
-import { similarExperiment } from '../similar-experiment.js';
-import { describeOperation } from '../../words/describe-operation.js';
-import { explainAnomaly, type AnomalyExplanation } from '../words/explain-anomaly.js';
-import type { Part, Sentence } from '../../words/sentence.js';
-import { Telling } from '../../words/telling.js';
-import { meanwhile } from '../words/faults-during.js';
-import { rivalLeaders } from '../../logs/rival-leaders.js';
-import { logsDuring } from '../../logs/logs-during.js';
-import { inSentence, titleOf } from '../words/guarantee-words.js';
-import { takenBackAmong } from '../../logs/taken-back.js';
-import { counted, formatCount, timeFormat } from '../../words/quantity.js';
-import type { RunRecord } from '../record.js';
-import { showName, showText } from '../../words/show-value.js';
-import { cyclePicture } from '../../picture/cycle-picture.js';
-import { drawAnomaly, pictureMarkup } from '../../picture/anomaly-picture.js';
-import { reasonClass } from '../../picture/relations.js';
-import { operationClass } from '../../picture/bars.js';
+import { showName, showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
-import { linearizationMarkup } from './linearization.js';
+import { logsDuring } from '../../logs/logs-during.js';
+import { rivalLeaders } from '../../logs/rival-leaders.js';
+import { takenBackAmong } from '../../logs/taken-back.js';
+import { diagramMarkup, drawAnomaly } from '../../picture/anomaly-picture.js';
+import { operationClass } from '../../picture/bars.js';
+import { cycleDiagram } from '../../picture/cycle-picture.js';
 import { PICTURED } from '../../picture/pictured-moments.js';
+import { reasonClass } from '../../picture/relations.js';
 import { replicaSteps } from '../../picture/replica-steps.js';
 import { type Scene, sceneOf } from '../../picture/scene.js';
+import { type AnomalyGroup, anomalyGroups } from '../anomaly-groups.js';
+import type { RunRecord } from '../record.js';
+import { similarExperiment } from '../similar-experiment.js';
+import { type AnomalyExplanation, explainAnomaly } from '../words/explain-anomaly.js';
+import { meanwhile } from '../words/faults-during.js';
+import { inSentence, titleOf } from '../words/guarantee-words.js';
+import { linearizationMarkup } from './linearization.js';
 
 /** Maximum number of anomalies of each kind that are described at least in a sentence. */
 const IN_BRIEF = 20;
@@ -33,13 +33,13 @@ const MAX_LOG_LINES = 10;
  * Renders the anomalies that broke promises, by kind, with the operations that prove them; nothing where there are none.
  */
 export function brokenSection(run: RunRecord): Markup | false {
-  const groups = anomalyGroups(run.verdict).filter(({ promised }) => promised);
+  const groups = anomalyGroups(run.verdict).filter(({ claimed }) => claimed);
   const scene = sceneOf(run);
   return (
     groups.length > 0 &&
     html`<section id="anomalies">
       <h2>What happened</h2>
-      ${groups.map((group, at) => (at === 0 ? groupMarkup(group, scene) : foldedGroup(group, scene, false)))}
+      ${groups.map((group, index) => (index === 0 ? groupMarkup(group, scene) : foldedGroup(group, scene, false)))}
       ${exampleMarkup(run, groups)}
     </section>`
   );
@@ -48,7 +48,7 @@ export function brokenSection(run: RunRecord): Markup | false {
 /** Renders the anomalies that no promise rules out, or says that there are none of any kind. */
 export function observedSection(run: RunRecord): Markup | false {
   const groups = anomalyGroups(run.verdict);
-  const observed = groups.filter(({ promised }) => !promised);
+  const observed = groups.filter(({ claimed }) => !claimed);
   if (groups.length === 0) {
     return html`<section id="anomalies">
       <h2>Anomalies</h2>
@@ -63,7 +63,7 @@ export function observedSection(run: RunRecord): Markup | false {
       <p class="lead">
         These anomalies violate guarantees that were not ${scene.asked ? 'asked for' : 'promised'}.
       </p>
-      ${observed.map((group, at) => foldedGroup(group, scene, at === 0 && observed.length === groups.length))}
+      ${observed.map((group, index) => foldedGroup(group, scene, index === 0 && observed.length === groups.length))}
       ${observed.length === groups.length && exampleMarkup(run, observed)}
     </section>`
   );
@@ -93,17 +93,17 @@ function foldedGroup(group: AnomalyGroup, scene: Scene, isOpen: boolean): Markup
   </details>`;
 }
 
-function standingOf({ promised, isOnlyRequired }: AnomalyGroup, { asked }: Scene): string {
-  if (!promised) return 'Observed, allowed';
+function standingOf({ claimed, isOnlyRequired }: AnomalyGroup, { asked }: Scene): string {
+  if (!claimed) return 'Observed, allowed';
   if (asked) return 'Violated';
   return isOnlyRequired ? 'Required, not promised' : 'Promise broken';
 }
 
 function groupMarkup(group: AnomalyGroup, scene: Scene): Markup {
-  const { anomalies, count, promised } = group;
+  const { anomalies, count, claimed } = group;
   const [first, ...rest] = anomalies;
   const standing = standingOf(group, scene);
-  return html`<section id="anomaly-${group.anomaly.kind}" class="group ${promised ? 'broken' : 'observed'}">
+  return html`<section id="anomaly-${group.anomaly.kind}" class="group ${claimed ? 'broken' : 'observed'}">
     ${
       first &&
       anomalyMarkup(
@@ -137,11 +137,11 @@ function groupMarkup(group: AnomalyGroup, scene: Scene): Markup {
 function anomalyMarkup(anomaly: Anomaly, scene: Scene, tags?: Markup): Markup {
   const { history } = scene;
   const explanation = explainAnomaly(anomaly, history);
-  const telling = new Telling(anomaly, history);
-  const picture = drawAnomaly(anomaly, history, scene);
-  const during = meanwhile(telling.operations, history);
-  const rivals = rivalLeaders(telling.operations, scene.metrics, history.faults, telling.times.moment);
-  const takenBack = takenBackAmong(telling.operations, scene.takenBack, telling.times.moment);
+  const explainer = new Explainer(anomaly, history);
+  const diagram = drawAnomaly(anomaly, history, scene);
+  const during = meanwhile(explainer.operations, history);
+  const rivals = rivalLeaders(explainer.operations, scene.metrics, history.faults, explainer.times.moment);
+  const takenBack = takenBackAmong(explainer.operations, scene.takenBack, explainer.times.moment);
   const indexes = anomaly.operations.join(' ');
   return html`<article class="anomaly">
     <div class="top">
@@ -155,16 +155,16 @@ function anomalyMarkup(anomaly: Anomaly, scene: Scene, tags?: Markup): Markup {
     ${during !== undefined && html`<p class="during">${during}</p>`}
     ${rivals !== undefined && html`<p class="during"><strong>${rivals}</strong></p>`}
     ${takenBack !== undefined && html`<p class="during">${takenBack}</p>`}
-    ${picture && pictureMarkup(picture, 'Picture of the anomaly')} ${logsMarkup(telling, scene)}
+    ${diagram && diagramMarkup(diagram, 'Picture of the anomaly')} ${logsMarkup(explainer, scene)}
     ${explanation.order && html`<p class="order">${sentenceMarkup(explanation.order)}</p>`}
     ${operationsTable(anomaly, history)} ${linearizationMarkup(anomaly, history)}
-    ${cyclePicture(anomaly, history)} ${argumentMarkup(explanation)}
+    ${cycleDiagram(anomaly, history)} ${argumentMarkup(explanation)}
   </article>`;
 }
 
 /** Renders what the nodes logged at that time, which often shows the cause. */
-function logsMarkup({ operations }: Telling, { history, logs, truth }: Scene): Markup | false {
-  const until = Math.max(0, ...replicaSteps(operations, truth).map(({ at }) => at));
+function logsMarkup({ operations }: Explainer, { history, logs, groundTruth }: Scene): Markup | false {
+  const until = Math.max(0, ...replicaSteps(operations, groundTruth).map(({ at }) => at));
   const { lines, left } = logsDuring(operations, logs, { until, most: MAX_LOG_LINES });
   if (lines.length === 0) return false;
   const times = timeFormat([history.endedAt]);
@@ -209,7 +209,7 @@ function argumentMarkup({ relations }: AnomalyExplanation): Markup | false {
 }
 
 function operationsTable(anomaly: Anomaly, history: History): Markup {
-  const { operations, times } = new Telling(anomaly, history);
+  const { operations, times } = new Explainer(anomaly, history);
   const sorted = [...operations].sort((a, b) => a.index - b.index);
   const isFromFile = sorted.some(({ source }) => source);
   return html`<div class="scroll" tabindex="0" role="group" aria-label="Operations of the anomaly">

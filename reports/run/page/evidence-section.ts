@@ -1,22 +1,22 @@
-import type { Plan } from '../../../src/plan/plan.js';
-import { NOT_LOOKED_FOR } from '../../../src/checkers/checker.js';
-import type { Judgement } from '../../../src/checkers/verdict.js';
-import { countProbes } from '../../../src/replica/probe-log.js';
+import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
+import type { Plan } from '../../../src/api/plan.js';
+import type { GuaranteeResult } from '../../../src/api/verdict.js';
+import { groupBy } from '../../../src/base/group-by.js';
+import { counted, formatCount, formatDuration, hasTimes } from '../../../src/base/quantity.js';
+import { worthTelling } from '../../../src/check/pipeline/variants.js';
+import { countProbes } from '../../../src/cluster/replica/probe-log.js';
+import { showName, showText } from '../../../src/history/show-value.js';
+import { figuresList } from '../../html/figures-list.js';
+import { type Content, html, type Markup } from '../../html/markup.js';
+import type { RunRecord } from '../record.js';
 import { activityWords } from '../words/activity.js';
 import { chancesWords } from '../words/chances.js';
 import { titleOf } from '../words/guarantee-words.js';
-import { groupBy } from '../../words/group-by.js';
-import { counted, formatCount, formatDuration, hasTimes } from '../../words/quantity.js';
-import type { RunRecord } from '../record.js';
-import { showName, showText } from '../../words/show-value.js';
-import { figuresList } from '../../html/figures-list.js';
-import { type Content, html, type Markup } from '../../html/markup.js';
-import { worthTelling } from '../../../src/checkers/variants.js';
 import { brokenIn, reasonsList } from './verdict-section.js';
 
 const MAX_STATES = 30;
 /** Maximum number of promises whose chances to fail are described in words. */
-const MOST_IN_FULL = 4;
+const MAX_IN_FULL = 4;
 
 /**
  * Renders the evidence behind the verdict: the run in numbers, the operations that faults affected, and the chances that
@@ -25,22 +25,22 @@ const MOST_IN_FULL = 4;
 export function evidenceSection(run: RunRecord): Markup {
   return html`<section id="evidence">
     <h2>Evidence</h2>
-    ${figures(run)} ${chances(run)} ${brokenIn(run.verdict).length > 0 && reasonsList(run.verdict)}
+    ${figures(run)} ${checked(run)} ${brokenIn(run.verdict).length > 0 && reasonsList(run.verdict)}
   </section>`;
 }
 
-function chances({ verdict, ...run }: RunRecord): Markup | false {
+function checked({ verdict, ...run }: RunRecord): Markup | false {
   const { faults } = verdict;
   const { reached, never } = rareStates(run);
   const met = faults.filter(({ injected }) => injected > 0);
-  const promised = worthTelling(verdict).filter(({ promise }) => promise);
+  const claimed = worthTelling(verdict).filter(({ claim }) => claim);
   const rows: (readonly [string, readonly string[]])[] = [
     [
       'Operations under faults',
       met.map(({ kind, operations }) => `${showText(kind, 30)} ${formatCount(operations)}`),
     ],
     ['Activity', activityWords(verdict.evidence)],
-    ['Chances to fail', couldHaveFailed(promised)],
+    ['Chances to fail', couldHaveFailed(claimed)],
     ['Rare states reached', reached],
     ['Rare states never reached', never],
   ];
@@ -63,14 +63,14 @@ function chances({ verdict, ...run }: RunRecord): Markup | false {
  * Lists the promises with their chances to fail, the thinnest evidence first: in words where there are few promises,
  * because otherwise each has its own text further down.
  */
-function couldHaveFailed(promised: readonly Judgement[]): string[] {
-  const few = promised.length <= MOST_IN_FULL;
-  return [...promised]
-    .sort((a, b) => a.evidence.chances - b.evidence.chances)
+function couldHaveFailed(claimed: readonly GuaranteeResult[]): string[] {
+  const few = claimed.length <= MAX_IN_FULL;
+  return [...claimed]
+    .sort((a, b) => a.evidence.checked - b.evidence.checked)
     .map(({ guarantee, evidence }) => {
       const title = titleOf(guarantee);
       if (few || evidence.what === NOT_LOOKED_FOR) return `${title}: ${chancesWords(evidence)}`;
-      return `${title} ${formatCount(evidence.chances)}`;
+      return `${title} ${formatCount(evidence.checked)}`;
     });
 }
 
@@ -117,8 +117,8 @@ function figures({ verdict, plan, clusterKind, history }: RunRecord): Markup {
 }
 
 /** Returns the number of nodes in each place. */
-function placesOf({ places }: Plan): readonly string[] {
-  const byPlace = groupBy(Object.values(places?.nodes ?? {}), (place) => place);
+function placesOf({ regions }: Plan): readonly string[] {
+  const byPlace = groupBy(Object.values(regions?.nodes ?? {}), (place) => place);
   return [...byPlace].map(([place, nodes]) => `${nodes.length} in ${showName(place)}`);
 }
 

@@ -1,14 +1,14 @@
-import type { Guarantee } from '../../../src/checkers/checker.js';
-import { followsAtOnce } from '../../../src/checkers/lattice.js';
-import { checkers } from '../../../src/checkers/registry.js';
-import type { Judgement } from '../../../src/checkers/verdict.js';
-import { meaningOf, titleOf } from '../words/guarantee-words.js';
+import type { Guarantee } from '../../../src/api/checker.js';
+import type { GuaranteeResult } from '../../../src/api/verdict.js';
+import { followsAtOnce } from '../../../src/check/pipeline/lattice.js';
+import { checkers } from '../../../src/check/pipeline/registry.js';
 import { html, type Markup } from '../../html/markup.js';
+import { meaningOf, titleOf } from '../words/guarantee-words.js';
 
 /** Places of the guarantees that are drawn, from the top left. */
-const places: ReadonlyMap<Guarantee, readonly [column: number, row: number]> = new Map(
+const regions: ReadonlyMap<Guarantee, readonly [column: number, row: number]> = new Map(
   checkers
-    .flatMap(({ guarantee, place }) => (place ? [[guarantee, place] as const] : []))
+    .flatMap(({ guarantee, position: place }) => (place ? [[guarantee, place] as const] : []))
     .sort(([, [a, b]], [, [c, d]]) => b - d || a - c),
 );
 
@@ -20,7 +20,7 @@ const ROW = 68;
 const BOX = { width: 150, height: 36 };
 const PAD = 8;
 const LINE = 14;
-const MOST_LETTERS = 24;
+const MAX_LETTERS = 24;
 
 /** Class and label for the result of a guarantee. */
 const standings = {
@@ -45,20 +45,20 @@ const standingsAsked: Readonly<Record<keyof typeof standings, string>> = {
  * that violate it or to its evidence. Returns false where fewer than two of them were judged.
  * @param asked true if the guarantees were asked for, not promised
  */
-export function latticePicture(judgements: readonly Judgement[], asked = false): Markup | false {
-  const judged = new Map(judgements.map((judgement) => [judgement.guarantee, judgement]));
-  const left = judged.has(OPTIONAL) ? undefined : OPTIONAL;
-  const names = [...places.keys()].filter((name) => name !== left);
+export function latticeDiagram(results: readonly GuaranteeResult[], asked = false): Markup | false {
+  const checked = new Map(results.map((result) => [result.guarantee, result]));
+  const left = checked.has(OPTIONAL) ? undefined : OPTIONAL;
+  const names = [...regions.keys()].filter((name) => name !== left);
   const below = (name: Guarantee): readonly Guarantee[] =>
     followsAtOnce(name).flatMap((weaker) => (weaker === left ? followsAtOnce(weaker) : [weaker]));
-  if (names.filter((name) => judged.has(name)).length < 2) return false;
+  if (names.filter((name) => checked.has(name)).length < 2) return false;
   const shown = new Set<string>();
   const labels = asked ? standingsAsked : standings;
   const boxes = names.map((name) => {
-    const judgement = judged.get(name);
-    const standing = standingOf(judgement);
+    const result = checked.get(name);
+    const standing = standingOf(result);
     shown.add(standing);
-    return box(name, standing, labels[standing], judgement);
+    return box(name, standing, labels[standing], result);
   });
   const [width, height] = [COLUMN * 5 + BOX.width + 2 * PAD, ROW * 4 + BOX.height + 2 * PAD];
   return html`<h3>From strong to weak</h3>
@@ -74,16 +74,16 @@ export function latticePicture(judgements: readonly Judgement[], asked = false):
     </ul>`;
 }
 
-function standingOf(judgement: Judgement | undefined): keyof typeof standings {
-  if (!judgement) return 'absent';
-  const { holds, promise } = judgement;
+function standingOf(result: GuaranteeResult | undefined): keyof typeof standings {
+  if (!result) return 'absent';
+  const { holds, claim } = result;
   if (holds === 'unknown') return 'unknown';
-  if (holds) return promise ? 'kept' : 'held';
-  return promise ? 'broken' : 'allowed';
+  if (holds) return claim ? 'kept' : 'held';
+  return claim ? 'broken' : 'allowed';
 }
 
 function corner(name: Guarantee): { readonly x: number; readonly y: number } | undefined {
-  const place = places.get(name);
+  const place = regions.get(name);
   return place && { x: PAD + place[0] * COLUMN, y: PAD + place[1] * ROW };
 }
 
@@ -98,7 +98,7 @@ function box(
   name: Guarantee,
   standing: keyof typeof standings,
   label: string,
-  judgement: Judgement | undefined,
+  result: GuaranteeResult | undefined,
 ): Markup {
   const { x, y } = corner(name) ?? { x: 0, y: 0 };
   const title = titleOf(name);
@@ -108,15 +108,15 @@ function box(
     <rect x="${x}" y="${y}" width="${BOX.width}" height="${BOX.height}" rx="8" /><text y="${top}"
       >${lines.map((line, number) => html`<tspan x="${x + BOX.width / 2}" dy="${number && LINE}">${line}</tspan>`)}</text
     >`;
-  if (!judgement) return html`<g class="guarantee ${standing}">${inside}</g>`;
-  const witness = judgement.anomalies[0];
+  if (!result) return html`<g class="guarantee ${standing}">${inside}</g>`;
+  const witness = result.anomalies[0];
   const target = witness ? `anomaly-${witness.kind}` : `guarantee-${name}`;
   return html`<a class="guarantee ${standing}" href="#${target}">${inside}</a>`;
 }
 
 /** Splits a title that is too long for its box into two lines of about the same length. */
 function linesOf(title: string): readonly string[] {
-  if (title.length <= MOST_LETTERS) return [title];
+  if (title.length <= MAX_LETTERS) return [title];
   const spaces = [...title.matchAll(/ /g)].map(({ index }) => index);
   const middle = (at: number): number => Math.abs(at - title.length / 2);
   const cut = spaces.sort((a, b) => middle(a) - middle(b))[0] ?? title.length;

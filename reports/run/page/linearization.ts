@@ -1,27 +1,27 @@
-import type { Anomaly, AnomalyKind } from '../../../src/checkers/checker.js';
+import type { Anomaly, AnomalyKind } from '../../../src/api/checker.js';
+import { Explainer } from '../../../src/api/explainer.js';
+import { actorOf, pair, whatOf } from '../../../src/history/describe-operation.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
-import { actorOf, pair, whatOf } from '../../words/describe-operation.js';
-import { Telling } from '../../words/telling.js';
-import { longestOrder } from '../../picture/longest-order.js';
-import { cutText } from '../../words/show-value.js';
-import { linearizationPicture } from '../../picture/linearization-picture.js';
+import { cutText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
+import { linearizationDiagram } from '../../picture/linearization-picture.js';
+import { longestOrder } from '../../picture/longest-order.js';
 
 const kinds: ReadonlySet<AnomalyKind> = new Set(['stale-read', 'new-old-inversion', 'non-linearizable']);
 
 /** Renders how far the operations of a history that is not linearizable fit into one order, and where they do not. */
 export function linearizationMarkup(anomaly: Anomaly, history: History): Markup | false {
   if (!kinds.has(anomaly.kind)) return false;
-  const telling = new Telling(anomaly, history);
-  const longest = longestOrder(telling.operations.map((operation) => ofOneKey(operation, anomaly.key)));
+  const explainer = new Explainer(anomaly, history);
+  const longest = longestOrder(explainer.operations.map((operation) => ofOneKey(operation, anomaly.key)));
   if (!longest) return false;
   const { order, holds, stuck } = longest;
   const now = pair(anomaly.key, holds, 24);
   return html`<div class="linearization">
     <h4>As far as one order can go</h4>
     <div class="scroll" tabindex="0" role="group" aria-label="Picture of the longest order">
-      ${linearizationPicture(longest, telling.times)}
+      ${linearizationDiagram(longest, explainer.times)}
     </div>
     <ol>
       ${order.map((operation) => html`<li>${operationLink(operation)}</li>`)}

@@ -1,12 +1,12 @@
+import { parseMetrics } from '../../../src/api/metrics.js';
+import { counted } from '../../../src/base/quantity.js';
 import { parseLeftOut } from '../../../src/cluster/left-out-lines.js';
 import type { Operation } from '../../../src/history/operation.js';
-import { parseMetrics } from '../../../src/replica/metrics.js';
-import { isForPrograms, type LogLine, logLines } from '../../logs/log-lines.js';
-import { counted } from '../../words/quantity.js';
-import type { NodeLog } from '../record.js';
-import { showName, showText } from '../../words/show-value.js';
-import { takenBackByNode, takenBackIn } from '../../logs/taken-back.js';
+import { showName, showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
+import { isForPrograms, type LogLine, logLines } from '../../logs/log-lines.js';
+import { takenBackByNode, takenBackIn } from '../../logs/taken-back.js';
+import type { NodeLog } from '../record.js';
 
 /** Number of lines that the page contains of a log: the first, the last, and in between those around anomalies. */
 const FIRST = 400;

@@ -1,15 +1,15 @@
+import type { Plan } from '../../../src/api/plan.js';
+import { groupBy } from '../../../src/base/group-by.js';
+import { counted, formatCount, formatDuration, timeFormat } from '../../../src/base/quantity.js';
+import { describeFailedFault } from '../../../src/check/pipeline/describe-failed-fault.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/operation.js';
-import type { Plan } from '../../../src/plan/plan.js';
-import { groupBy } from '../../words/group-by.js';
-import { describeFault, describeOtherAction } from '../words/describe-fault.js';
-import { describeFailedFault } from '../../words/describe-failed-fault.js';
-import { figureWords } from '../words/figures.js';
-import { counted, formatCount, formatDuration, timeFormat } from '../../words/quantity.js';
-import type { RunRecord } from '../record.js';
-import { showName, showText, showValue } from '../../words/show-value.js';
-import { faultClass } from '../../picture/fault-class.js';
+import { showName, showText, showValue } from '../../../src/history/show-value.js';
 import { type Content, html, type Markup } from '../../html/markup.js';
+import { faultClass } from '../../picture/fault-class.js';
+import type { RunRecord } from '../record.js';
+import { describeFault, describeOtherAction } from '../words/describe-fault.js';
+import { figureWords } from '../words/figures.js';
 
 const MAX_FAULTS = 500;
 /** Fields of the environment that have rows of their own. */
@@ -96,12 +96,12 @@ function valueRows(values: { readonly [name: string]: Value | undefined }): Row[
 }
 
 function workloadRows(plan: Plan): Row[] {
-  const { settings, bugs, clients, operationTimeoutMs, minEvidence, quietMs } = plan;
+  const { settings, bugs, clients, operationTimeoutMs, minEvidence, quiescenceMs } = plan;
   return [
     ['clients', clients.length],
     ['operations per second', formatCount(settings.rate)],
     ['operation timeout', formatDuration(operationTimeoutMs * 1e6)],
-    ['pause before final reads', formatDuration(quietMs * 1e6)],
+    ['pause before final reads', formatDuration(quiescenceMs * 1e6)],
     ['chances needed for a verdict', minEvidence],
     ...(plan.containerMemoryMb === undefined
       ? []
@@ -109,27 +109,27 @@ function workloadRows(plan: Plan): Row[] {
     ...(plan.required
       ? [['required guarantees', plan.required.map((name) => showText(name, 40)).join(', ')] as const]
       : []),
-    ...valueRows(settings.knobs),
+    ...valueRows(settings.workloadOptions),
     ['planted bugs', bugs.length > 0 ? bugs.map((bug) => showName(bug)).join(', ') : 'none'],
   ];
 }
 
 /** Returns the nodes of each place, and the time that messages take between two places. */
-function placeRows({ places }: Plan): Row[] {
-  if (!places) return [];
-  const byPlace = groupBy(Object.entries(places.nodes), ([, place]) => place);
+function placeRows({ regions }: Plan): Row[] {
+  if (!regions) return [];
+  const byPlace = groupBy(Object.entries(regions.nodes), ([, place]) => place);
   const names = [...byPlace.keys()];
   return [
     ...[...byPlace].map(([place, nodes]): Row => [
       showName(place),
       nodes.map(([node]) => showName(node)).join(', '),
     ]),
-    ...names.flatMap((one, at) =>
+    ...names.flatMap((name, index) =>
       names
-        .slice(at + 1)
+        .slice(index + 1)
         .map((other): Row => [
-          `${showName(one)} ↔ ${showName(other)}`,
-          ms(places.distancesMs[one]?.[other] ?? 0),
+          `${showName(name)} ↔ ${showName(other)}`,
+          ms(regions.distancesMs[name]?.[other] ?? 0),
         ]),
     ),
   ];

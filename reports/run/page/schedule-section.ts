@@ -1,4 +1,4 @@
-import type { ScheduledStep } from '../../../src/exhaust/kept-schedule.js';
+import type { ScheduledStep } from '../../../src/search/model-check/kept-schedule.js';
 import { html, type Markup } from '../../html/markup.js';
 import { scheduleLines } from '../../schedule/words.js';
 

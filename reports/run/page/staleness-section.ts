@@ -1,18 +1,18 @@
-import type { KeyStaleness, Staleness } from '../../../src/checkers/staleness/measure-staleness.js';
-import { formatCount, formatDuration } from '../../words/quantity.js';
-import { showKey } from '../../words/show-value.js';
+import { formatCount, formatDuration } from '../../../src/base/quantity.js';
+import type { KeyStaleness, Staleness } from '../../../src/check/staleness/measure-staleness.js';
+import { showKey } from '../../../src/history/show-value.js';
+import { figuresList } from '../../html/figures-list.js';
+import { html, type Markup } from '../../html/markup.js';
 import {
   boundsText,
   feltStaleness,
   isFresh,
   percent,
   predictionWords,
-  type StaleShare,
   stalenessFigures,
+  type StaleShare,
   staleShares,
 } from '../words/staleness.js';
-import { figuresList } from '../../html/figures-list.js';
-import { html, type Markup } from '../../html/markup.js';
 
 const WIDTH = 720;
 const HEIGHT = 200;
@@ -28,13 +28,13 @@ export function stalenessSection(staleness: Staleness | undefined): Markup | fal
     <h2>Staleness</h2>
     ${figuresList(stalenessFigures(staleness).map(({ name, value, meaning }) => [name, value, meaning] as const))}
     <p class="lead">${feltStaleness(staleness).join(' ')}</p>
-    ${!isFresh(staleness) && [picture(staleness), keysTable(staleness)]}
+    ${!isFresh(staleness) && [diagram(staleness), keysTable(staleness)]}
     ${staleness.prediction && html`<p class="lead">${predictionWords(staleness)}</p>`}
   </section>`;
 }
 
 /** Draws a bar for each range of time since the newest acknowledgement, and a dot at the predicted value. */
-function picture(staleness: Staleness): Markup | false {
+function diagram(staleness: Staleness): Markup | false {
   const shares = staleShares(staleness);
   if (!shares.some(({ stale }) => stale > 0)) return false;
   const most = Math.max(...shares.flatMap(({ observed, predicted = 0 }) => [observed, predicted]));
@@ -53,7 +53,7 @@ function picture(staleness: Staleness): Markup | false {
           html`<line x1="${FRAME.left}" x2="${FRAME.right}" y1="${y(share)}" y2="${y(share)}" />
             <text class="height" x="${FRAME.left - 6}" y="${y(share) + 4}">${percent(share)}</text>`,
       )}
-      ${shares.map((share, at) => bar(share, FRAME.left + at * step, step, y))}
+      ${shares.map((share, index) => bar(share, FRAME.left + index * step, step, y))}
     </svg>
     <figcaption>
       Share of stale reads by the time since the newest write had been

@@ -1,22 +1,22 @@
-import type { Judgement, Verdict } from '../../../src/checkers/verdict.js';
+import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
+import { counted, formatCount, lengthOf } from '../../../src/base/quantity.js';
+import { worthTelling } from '../../../src/check/pipeline/variants.js';
+import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
+import { showName, showText } from '../../../src/history/show-value.js';
+import { icon } from '../../html/icon.js';
+import { html, type Markup } from '../../html/markup.js';
 import { type AnomalyGroup, anomalyGroups } from '../anomaly-groups.js';
-import { violatedBeside } from '../../../src/checkers/violated-beside.js';
+import type { RunRecord } from '../record.js';
 import { besideWords } from '../words/answer.js';
 import { coverageWords } from '../words/coverage.js';
 import { meaningOf, titleOf } from '../words/guarantee-words.js';
-import { isolationSentence } from '../words/isolation.js';
-import { worthTelling } from '../../../src/checkers/variants.js';
-import { mostlyUnserved } from '../words/mostly-unserved.js';
 import { headline } from '../words/headline.js';
-import { counted, formatCount, lengthOf } from '../../words/quantity.js';
-import type { RunRecord } from '../record.js';
-import { showName, showText } from '../../words/show-value.js';
-import { icon } from '../../html/icon.js';
-import { html, type Markup } from '../../html/markup.js';
+import { isolationSentence } from '../words/isolation.js';
+import { mostlyUnserved } from '../words/mostly-unserved.js';
 
 const MAX_REASONS = 20;
 /** Maximum number of names of violated guarantees that were not promised. A section further down has all. */
-const MOST_BESIDE = 6;
+const MAX_BESIDE = 6;
 /** Maximum number of characters shown of a paragraph of notes. */
 const MAX_NOTE = 10_000;
 
@@ -31,7 +31,7 @@ export function verdictSection(run: RunRecord): Markup {
   const isolation = isolationSentence(verdict);
   const unserved = mostlyUnserved(run)?.more ?? [];
   return html`<header class="verdict ${tone}">
-    <p class="subject">${subject(run)}</p>
+    <p class="subject">${dataType(run)}</p>
     <h1>${icon(tone)}<span>${headline(run)}</span></h1>
     ${run.notes?.map((note) => html`<p>${showText(note, MAX_NOTE)}</p>`)}
     ${
@@ -46,13 +46,13 @@ export function verdictSection(run: RunRecord): Markup {
 }
 
 /** Returns the promises that were broken, without variants that say no more than others. */
-export const brokenIn = (verdict: Verdict): readonly Judgement[] =>
-  worthTelling(verdict).filter(({ promise, holds }) => promise && holds === false);
+export const brokenIn = (verdict: Verdict): readonly GuaranteeResult[] =>
+  worthTelling(verdict).filter(({ claim, holds }) => claim && holds === false);
 
 /** Lists further reasons why the verdict is not `true`, and other violations. */
 export function reasonsList(verdict: Verdict): Markup | false {
   const broken = brokenIn(verdict);
-  const beside = besideWords(verdict, MOST_BESIDE);
+  const beside = besideWords(verdict, MAX_BESIDE);
   const reasons = [
     ...verdict.reasons
       .filter((reason) => !broken.some(({ guarantee }) => reason.startsWith(`${guarantee} `)))
@@ -70,7 +70,7 @@ export function reasonsList(verdict: Verdict): Markup | false {
 }
 
 /** Describes the target and workload, the options that differ from the defaults, and the cluster. */
-function subject({ title, plan, chosen = [], clusterKind, history, verdict }: RunRecord): string {
+function dataType({ title, plan, chosen = [], clusterKind, history, verdict }: RunRecord): string {
   const options = chosen.map((name) => {
     const value = plan?.options[name];
     return showText(`${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`, 60);
@@ -78,7 +78,7 @@ function subject({ title, plan, chosen = [], clusterKind, history, verdict }: Ru
   const parts = [
     showText(title, 160),
     options.length > 0 && options.join(', '),
-    verdict.subject && `taken for ${showText(verdict.subject.title, 80)}`,
+    verdict.dataType && `taken for ${showText(verdict.dataType.title, 80)}`,
     plan &&
       `${counted(plan.nodes.length, 'node')}${clusterKind === undefined ? '' : ` (${showText(clusterKind, 30)})`}`,
     plan?.image !== undefined && showText(plan.image, 60),
@@ -92,40 +92,40 @@ function subject({ title, plan, chosen = [], clusterKind, history, verdict }: Ru
 }
 
 /** Lists the broken promises with the number of violations and a link to the proof, in the order of the proofs. */
-function breaches(broken: readonly Judgement[], verdict: Verdict): Markup | false {
-  const first = anomalyGroups(verdict).find(({ promised }) => promised);
+function breaches(broken: readonly GuaranteeResult[], verdict: Verdict): Markup | false {
+  const first = anomalyGroups(verdict).find(({ claimed }) => claimed);
   const [lead, ...others] = [...broken].sort((a, b) => Number(isIn(first, b)) - Number(isIn(first, a)));
   if (!lead) return false;
-  const { evidence, promise } = lead;
+  const { evidence, claim } = lead;
   const meaning = meaningOf(lead);
   // A required guarantee was not promised by anybody.
-  const isBare = verdict.asked || promise?.required;
+  const isBare = verdict.asked || claim?.required;
   const word = isBare ? 'is violated' : 'was broken';
   return html`<div class="breaches">
     <p>
       ${breachLink(lead)} ${word}
       ${lead.anomalyCount === 1 ? 'once' : `${formatCount(lead.anomalyCount)} times`}, out of
-      ${formatCount(evidence.chances)} ${evidence.chances === 1 ? 'chance' : 'chances'} to see it
+      ${formatCount(evidence.checked)} ${evidence.checked === 1 ? 'chance' : 'chances'} to see it
       (${showText(evidence.what, 120)}).
     </p>
     <p class="promised">
-      ${meaning !== '' && html`${verdict.asked ? 'It means' : promise?.required ? 'Required' : 'Promised'}: ${meaning}`}
-      ${!isBare && promise && html`Because ${showText(promise.because, 400)}.`}
+      ${meaning !== '' && html`${verdict.asked ? 'It means' : claim?.required ? 'Required' : 'Promised'}: ${meaning}`}
+      ${!isBare && claim && html`Because ${showText(claim.because, 400)}.`}
     </p>
     ${
       others.length > 0 &&
       html`<p class="promised">
         Also ${verdict.asked ? 'violated' : 'broken'}:
-        ${others.map((one, at) => html`${at > 0 && ', '}${breachLink(one)} ${formatCount(one.anomalyCount)}×`)}.
+        ${others.map((one, index) => html`${index > 0 && ', '}${breachLink(one)} ${formatCount(one.anomalyCount)}×`)}.
       </p>`
     }
   </div>`;
 }
 
-const isIn = (group: AnomalyGroup | undefined, { guarantee }: Judgement): boolean =>
+const isIn = (group: AnomalyGroup | undefined, { guarantee }: GuaranteeResult): boolean =>
   group?.guarantees.includes(guarantee) ?? false;
 
-function breachLink({ guarantee, anomalies: [first] }: Judgement): Markup {
+function breachLink({ guarantee, anomalies: [first] }: GuaranteeResult): Markup {
   const target = first ? `anomaly-${first.kind}` : `guarantee-${guarantee}`;
   return html`<a href="#${target}"><strong>${titleOf(guarantee)}</strong></a>`;
 }
@@ -145,7 +145,7 @@ function reproduce(command: string): Markup {
   // Prevents line breaks within `--seed` or `-o`.
   const words = showText(command, 2000)
     .split(/((?<= )--?[a-z-]+)/)
-    .map((part, at) => (at % 2 === 1 ? html`<span class="flag">${part}</span>` : part));
+    .map((part, index) => (index % 2 === 1 ? html`<span class="flag">${part}</span>` : part));
   return html`<div class="reproduce">
     <span class="label">Reproduce</span><code id="replay">${words}</code
     ><button type="button" class="copy" data-copy="replay">Copy</button>

@@ -1,12 +1,12 @@
-import type { Verdict } from '../../../src/checkers/verdict.js';
-import { violatedBeside } from '../../../src/checkers/violated-beside.js';
-import { headline } from '../words/headline.js';
-import { coverageWords } from '../words/coverage.js';
-import { mostlyUnserved } from '../words/mostly-unserved.js';
-import { counted, lengthOf } from '../../words/quantity.js';
-import { showName, showText } from '../../words/show-value.js';
-import type { Page } from './page.js';
+import type { Verdict } from '../../../src/api/verdict.js';
+import { counted, lengthOf } from '../../../src/base/quantity.js';
+import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
+import { showName, showText } from '../../../src/history/show-value.js';
 import { indent, type Palette, wrap } from '../../terminal/text.js';
+import { coverageWords } from '../words/coverage.js';
+import { headline } from '../words/headline.js';
+import { mostlyUnserved } from '../words/mostly-unserved.js';
+import type { Page } from './page.js';
 
 /** Limits of what is said at the top. */
 export interface AnswerLimits {
@@ -39,8 +39,8 @@ export function answerLines({ run, palette, width }: Page, limits: AnswerLimits)
     ...indent(rest.map(palette.bold), ' '.repeat(word.length + 2)),
   ];
   lines.push(palette.dim(`  ${about.join(' · ')}`));
-  const { subject } = verdict;
-  if (subject) lines.push(palette.dim(`  Taken for ${subject.title}; --as chooses something else.`));
+  const { dataType } = verdict;
+  if (dataType) lines.push(palette.dim(`  Taken for ${dataType.title}; --as chooses something else.`));
   for (const sentence of [...coverageWords(verdict), ...(mostlyUnserved(run)?.more ?? [])])
     lines.push(...indent(wrap(sentence, width - 4), '  '));
   for (const reason of verdict.reasons.slice(0, limits.reasons)) {

@@ -1,10 +1,10 @@
-import type { Guarantee } from '../../../src/checkers/checker.js';
-import type { Aspect, LatticePart } from '../../../src/checkers/lattices-of-parts.js';
-import { titleOf } from '../words/guarantee-words.js';
-import { counted } from '../../words/quantity.js';
-import { showName } from '../../words/show-value.js';
-import { type TerminalOptions, terminalOf } from '../../terminal/options.js';
+import type { Guarantee } from '../../../src/api/checker.js';
+import { counted } from '../../../src/base/quantity.js';
+import type { Aspect, LatticePart } from '../../../src/check/pipeline/lattices-of-parts.js';
+import { showName } from '../../../src/history/show-value.js';
+import { terminalOf, type TerminalOptions } from '../../terminal/options.js';
 import { indent, type Palette, wrap } from '../../terminal/text.js';
+import { titleOf } from '../words/guarantee-words.js';
 
 const SHOWN_NAMES = 8;
 

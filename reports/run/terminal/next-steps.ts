@@ -1,8 +1,8 @@
-import { showText } from '../../words/show-value.js';
+import { showText } from '../../../src/history/show-value.js';
+import { alignColumns } from '../../terminal/text.js';
 import { anomalyGroups } from '../anomaly-groups.js';
 import { similarExperiment } from '../similar-experiment.js';
 import type { Page } from './page.js';
-import { alignColumns } from '../../terminal/text.js';
 
 /**
  * Returns how a reader can go on: the command that reproduces a run, its report, and a small simulation that shows the same kind of

@@ -1,5 +1,6 @@
-import type { Staleness } from '../../../src/checkers/staleness/measure-staleness.js';
-import { counted } from '../../words/quantity.js';
+import { counted } from '../../../src/base/quantity.js';
+import type { Staleness } from '../../../src/check/staleness/measure-staleness.js';
+import { alignColumns, indent, type Palette, wrap } from '../../terminal/text.js';
 import {
   feltStaleness,
   isFresh,
@@ -8,7 +9,6 @@ import {
   stalenessFigures,
   staleShares,
 } from '../words/staleness.js';
-import { alignColumns, indent, type Palette, wrap } from '../../terminal/text.js';
 
 const BAR_WIDTH = 20;
 

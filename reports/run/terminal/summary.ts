@@ -1,28 +1,28 @@
-import type { Guarantee } from '../../../src/checkers/checker.js';
-import { ownFailures } from '../../../src/checkers/own-failures.js';
-import { isSeen } from '../../../src/checkers/violated-beside.js';
+import type { Guarantee } from '../../../src/api/checker.js';
+import { counted, formatCount } from '../../../src/base/quantity.js';
+import { describeFailedFault } from '../../../src/check/pipeline/describe-failed-fault.js';
+import { ownFailures } from '../../../src/check/pipeline/own-failures.js';
+import { isSeen } from '../../../src/check/pipeline/violated-beside.js';
+import { showText } from '../../../src/history/show-value.js';
+import type { TerminalOptions } from '../../terminal/options.js';
+import { diagramOf } from '../../terminal/picture.js';
+import { colorSentence, indent, wrap } from '../../terminal/text.js';
 import { anomalyGroups } from '../anomaly-groups.js';
+import type { RunRecord } from '../record.js';
 import { behindPlanWords } from '../words/activity.js';
 import { explainAnomaly } from '../words/explain-anomaly.js';
-import { describeFailedFault } from '../../words/describe-failed-fault.js';
 import { figureWords } from '../words/figures.js';
 import { titleOf } from '../words/guarantee-words.js';
 import { isolationSentence } from '../words/isolation.js';
-import { counted, formatCount } from '../../words/quantity.js';
-import type { RunRecord } from '../record.js';
-import { showText } from '../../words/show-value.js';
 import { answerLines } from './answer-lines.js';
 import { nextSteps } from './next-steps.js';
-import type { TerminalOptions } from '../../terminal/options.js';
 import { type Page, pageOf } from './page.js';
-import { pictureOf } from '../../terminal/picture.js';
-import { colourSentence, indent, wrap } from '../../terminal/text.js';
 
 /** Maximum number of crashes and breaches of the protocol that are told. */
-const MOST_FAILURES = 3;
+const MAX_FAILURES = 3;
 
 /** Maximum number of anomalies named beside the first one. */
-const MOST_OTHERS = 3;
+const MAX_OTHERS = 3;
 
 /**
  * Summarises the verdict on a run for the terminal, on about ten lines: the answer, what was done, the most telling anomaly
@@ -44,7 +44,7 @@ export function summarizeVerdict(run: RunRecord, options: TerminalOptions, detai
 /** Returns how many reasons are said: those that no anomaly tells. */
 function reasonsToSay({ verdict, history }: RunRecord): number {
   if (verdict.valid === 'unknown') return 2;
-  return verdict.valid === false ? Math.min(MOST_FAILURES, ownFailures(history).length) : 0;
+  return verdict.valid === false ? Math.min(MAX_FAILURES, ownFailures(history).length) : 0;
 }
 
 /** Returns how many operations met how many faults, and which guarantees tell most about the run. */
@@ -78,8 +78,8 @@ function workLines({ run, palette, width }: Page): string[] {
 }
 
 /** Says how many missing items of queues were not counted as lost, because a pass does not vouch for them. */
-function excusedWords({ judgements }: RunRecord['verdict']): string {
-  const excused = judgements
+function excusedWords({ results }: RunRecord['verdict']): string {
+  const excused = results
     .map(({ facts }) => facts?.['perhapsLost'])
     .find((count) => typeof count === 'number');
   if (!excused) return '';
@@ -90,20 +90,20 @@ function excusedWords({ judgements }: RunRecord['verdict']): string {
 function anomalyLines({ run, palette, width }: Page): string[] {
   const [first, ...others] = anomalyGroups(run.verdict).filter(({ guarantees }) => guarantees.some(isSeen));
   if (!first) return [];
-  const titleLine = ({ anomaly, count, promised }: typeof first): string => {
+  const titleLine = ({ anomaly, count, claimed }: typeof first): string => {
     const { headline } = explainAnomaly(anomaly, run.history);
-    const mark = promised ? palette.red('✗') : palette.yellow('•');
+    const mark = claimed ? palette.red('✗') : palette.yellow('•');
     return `${mark} ${palette.bold(headline)}${count > 1 ? palette.dim(` — the smallest of ${formatCount(count)}`) : ''}`;
   };
   const { sentence } = explainAnomaly(first.anomaly, run.history);
-  const picture = pictureOf(first.anomaly, run.history, palette, width - 4);
-  const more = others.length - MOST_OTHERS;
+  const diagram = diagramOf(first.anomaly, run.history, palette, width - 4);
+  const more = others.length - MAX_OTHERS;
   return [
     titleLine(first),
-    ...indent(colourSentence(sentence, width - 4, palette), '  '),
-    ...(picture.length > 0 ? ['', ...indent(picture, '    ')] : []),
+    ...indent(colorSentence(sentence, width - 4, palette), '  '),
+    ...(diagram.length > 0 ? ['', ...indent(diagram, '    ')] : []),
     ...(others.length > 0 ? [''] : []),
-    ...others.slice(0, MOST_OTHERS).map(titleLine),
+    ...others.slice(0, MAX_OTHERS).map(titleLine),
     ...(more > 0 ? [palette.dim(`… and ${counted(more, 'other kind')} of anomaly`)] : []),
   ];
 }

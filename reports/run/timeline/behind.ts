@@ -1,5 +1,5 @@
-import { compareVersions, type Revelation } from '../../../src/history/revelation.js';
-import { type ReplicaMetric, metricsByPart } from '../../logs/replica-metrics.js';
+import { compareVersions, type GroundTruthEvent } from '../../../src/history/ground-truth.js';
+import { metricsByPart, type ReplicaMetric } from '../../logs/replica-metrics.js';
 
 /** How far a replica is behind the others, from some time on. */
 export interface Behind {
@@ -65,13 +65,16 @@ function behindInLog(metrics: readonly ReplicaMetric[]): Behind[] {
 }
 
 /** Computes on how many keys replicas are behind, from what they revealed. Used for stores without a shared log. */
-export function behindByTruth(truth: readonly Revelation[]): Behind[] {
+export function behindByTruth(groundTruth: readonly GroundTruthEvent[]): Behind[] {
   const arrivals = new Map<string, { readonly at: number; readonly version: Version }[]>();
   const replicas = new Map(
-    truth.map(({ node }) => [node, { held: new Map<string, Version>(), lacks: new Map<string, number>() }]),
+    groundTruth.map(({ node }) => [
+      node,
+      { held: new Map<string, Version>(), lacks: new Map<string, number>() },
+    ]),
   );
   const reported = new Map<string, Behind>();
-  return truth.flatMap(({ at, node, key, version }): Behind[] => {
+  return groundTruth.flatMap(({ at, node, key, version }): Behind[] => {
     const taker = replicas.get(node);
     if (!taker) return [];
     const own = taker.held.get(key);
@@ -101,7 +104,7 @@ export function behindByTruth(truth: readonly Revelation[]): Behind[] {
   });
 }
 
-type Version = Revelation['version'];
+type Version = GroundTruthEvent['version'];
 
 /** Number of recent versions of each key that are remembered. */
 const ARRIVALS = 101;

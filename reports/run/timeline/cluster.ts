@@ -1,11 +1,11 @@
+import type { Plan } from '../../../src/api/plan.js';
+import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
 import type { FaultWindow, History } from '../../../src/history/operation.js';
-import type { Plan } from '../../../src/plan/plan.js';
-import type { Revelation } from '../../../src/history/revelation.js';
-import { describeFault, describeOtherAction } from '../words/describe-fault.js';
-import { showName, showText } from '../../words/show-value.js';
+import { showName, showText } from '../../../src/history/show-value.js';
 import type { ReplicaMetric } from '../../logs/replica-metrics.js';
-import { faultEffect } from './fault-effect.js';
+import { describeFault, describeOtherAction } from '../words/describe-fault.js';
 import type { PageCluster, PageFault } from './columns.js';
+import { faultEffect } from './fault-effect.js';
 import { pageBehind, pageMetrics } from './metrics.js';
 
 /** Returns a function that numbers the plan's nodes, followed by the clients. */
@@ -18,12 +18,12 @@ export function nodeNumbers(plan: Plan | undefined): (name: string) => number | 
 export function pageCluster(
   plan: Plan,
   metrics: readonly ReplicaMetric[] = [],
-  truth: readonly Revelation[] = [],
+  groundTruth: readonly GroundTruthEvent[] = [],
 ): PageCluster {
   return {
     names: [...plan.nodes, 'clients'].map((name) => showName(name, 16)),
     metrics: pageMetrics(metrics, nodeNumbers(plan)),
-    behind: pageBehind(metrics, truth, nodeNumbers(plan)),
+    behind: pageBehind(metrics, groundTruth, nodeNumbers(plan)),
     clocks: plan.nodes.map((node) => plan.clocks[node] ?? { offsetMs: 0, driftPpm: 0 }),
   };
 }

@@ -1,17 +1,17 @@
 import { deflateSync } from 'node:zlib';
+import { keysOf, whatOf } from '../../../src/history/describe-operation.js';
 import { formatJson } from '../../../src/history/format-json.js';
-import { keysOf, whatOf } from '../../words/describe-operation.js';
-import type { RunRecord } from '../record.js';
-import { cutText, showKey, showName, showText } from '../../words/show-value.js';
-import { Packer } from './packing.js';
-import type { Columns, PageData } from './columns.js';
-import { nodeNumbers, pageActions, pageCluster, pageFaults } from './cluster.js';
-import { lagOfPositions, replicationLag } from './replication-lag.js';
-import { metricsByPart, metricsIn } from '../../logs/replica-metrics.js';
-import { freshFrom } from '../words/staleness.js';
+import { cutText, showKey, showName, showText } from '../../../src/history/show-value.js';
 import { turnsOf } from '../../explanation/turns.js';
-import { staleReads } from './stale-reads.js';
+import { metricsByPart, metricsIn } from '../../logs/replica-metrics.js';
+import type { RunRecord } from '../record.js';
+import { freshFrom } from '../words/staleness.js';
+import { nodeNumbers, pageActions, pageCluster, pageFaults } from './cluster.js';
+import type { Columns, PageData } from './columns.js';
 import { lanesOf } from './lanes.js';
+import { Packer } from './packing.js';
+import { lagOfPositions, replicationLag } from './replication-lag.js';
+import { staleReads } from './stale-reads.js';
 
 /** Maximum number of keys of an operation that the page's key filter can find it by. */
 const MAX_KEYS = 32;
@@ -50,7 +50,7 @@ export function pageData({
   history,
   plan,
   verdict,
-  truth = [],
+  groundTruth = [],
   logs = [],
   explanation,
 }: RunRecord): PageData {
@@ -95,9 +95,7 @@ export function pageData({
       error && showText(error.text === undefined ? error.kind : `${error.kind}: ${error.text}`, 120);
     columns.error.push(text === undefined ? -1 : errors.numberOf(text));
   }
-  const marked = new Set(
-    verdict.judgements.flatMap(({ anomalies }) => anomalies.flatMap((a) => a.operations)),
-  );
+  const marked = new Set(verdict.results.flatMap(({ anomalies }) => anomalies.flatMap((a) => a.operations)));
   return {
     endedAt,
     lanes,
@@ -108,11 +106,11 @@ export function pageData({
     errors: errors.shown,
     faults: [...pageFaults(faults, plan), ...pageActions(history)],
     marked: [...marked].sort((a, b) => a - b),
-    ...(plan && { cluster: pageCluster(plan, metrics, truth) }),
+    ...(plan && { cluster: pageCluster(plan, metrics, groundTruth) }),
     lag:
       metricsByPart(metrics, 'position').size > 0
         ? lagOfPositions(metrics, nodeNumbers(plan))
-        : replicationLag(truth, nodeNumbers(plan)),
+        : replicationLag(groundTruth, nodeNumbers(plan)),
     stale: staleReads(operations),
     ...(explanation && { turns: turnsOf(explanation) }),
     ...(predictedFresh !== undefined && { predictedFresh }),

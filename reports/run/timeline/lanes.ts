@@ -1,8 +1,8 @@
+import type { Plan } from '../../../src/api/plan.js';
+import { actorOf } from '../../../src/history/describe-operation.js';
 import { QUORUM_READERS } from '../../../src/history/event.js';
-import type { History, Operation } from '../../../src/history/operation.js';
-import type { Plan } from '../../../src/plan/plan.js';
-import { actorOf } from '../../words/describe-operation.js';
 import { compareNames } from '../../../src/history/name-order.js';
+import type { History, Operation } from '../../../src/history/operation.js';
 
 /** A row of the timeline, whose operations never overlap. */
 export interface Lane {
@@ -46,7 +46,7 @@ export function lanesOf({ operations }: History, plan?: Plan): Lanes {
     ([a, one], [b, other]) =>
       Number(one.final) - Number(other.final) || (one.final ? compareNames(a, b) : one.first - other.first),
   );
-  const numbers = new Map(sorted.map(([name], at) => [name, at]));
+  const numbers = new Map(sorted.map(([name], index) => [name, index]));
   return {
     lanes: sorted.map(([label, { final }]) => ({ label, final })),
     laneOf: names.map((name) => numbers.get(name) ?? 0),
@@ -62,5 +62,5 @@ function packed(operations: readonly Operation[]): Lanes {
     freeFrom[lane] = endedAt;
     return lane;
   });
-  return { lanes: freeFrom.map((_, at) => ({ label: `row ${at + 1}`, final: false })), laneOf };
+  return { lanes: freeFrom.map((_, index) => ({ label: `row ${index + 1}`, final: false })), laneOf };
 }

@@ -1,6 +1,6 @@
-import type { Revelation } from '../../../src/history/revelation.js';
-import { showName } from '../../words/show-value.js';
-import { type ReplicaMetric, metricsByPart } from '../../logs/replica-metrics.js';
+import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
+import { showName } from '../../../src/history/show-value.js';
+import { metricsByPart, type ReplicaMetric } from '../../logs/replica-metrics.js';
 import { behindByPositions, behindByTruth } from './behind.js';
 import type { PageBehind, PageMetrics } from './columns.js';
 
@@ -33,14 +33,16 @@ export function pageMetrics(metrics: readonly ReplicaMetric[], numberOf: NumberO
  */
 export function pageBehind(
   metrics: readonly ReplicaMetric[],
-  truth: readonly Revelation[],
+  groundTruth: readonly GroundTruthEvent[],
   numberOf: NumberOf,
 ): PageBehind {
   const hasLog = metricsByPart(metrics, 'position').size > 0;
-  const all = (hasLog ? behindByPositions(metrics) : behindByTruth(truth)).flatMap(({ node, ...rest }) => {
-    const number = numberOf(node);
-    return number === undefined ? [] : [{ ...rest, node: number }];
-  });
+  const all = (hasLog ? behindByPositions(metrics) : behindByTruth(groundTruth)).flatMap(
+    ({ node, ...rest }) => {
+      const number = numberOf(node);
+      return number === undefined ? [] : [{ ...rest, node: number }];
+    },
+  );
   const kept = lastOfEach(all, ({ node }) => `${node}`);
   return {
     unit: hasLog ? 'entry' : 'key',

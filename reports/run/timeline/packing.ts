@@ -33,14 +33,14 @@ export class Packer {
   column(numbers: ArrayLike<number>): void {
     const count = numbers.length;
     let greatest = 0;
-    for (let at = 0; at < count; at++) greatest = Math.max(greatest, numbers[at] as number);
+    for (let i = 0; i < count; i++) greatest = Math.max(greatest, numbers[i] as number);
     const width = widthOf(greatest);
     this.natural(width);
     this.natural(count);
     this.#makeRoom(width * count);
     for (let place = 0, scale = 1; place < width; place++, scale *= 256)
-      for (let at = 0; at < count; at++)
-        this.#bytes[this.#length++] = Math.floor((numbers[at] as number) / scale) % 256;
+      for (let i = 0; i < count; i++)
+        this.#bytes[this.#length++] = Math.floor((numbers[i] as number) / scale) % 256;
   }
 
   text(text: string): void {
@@ -101,7 +101,7 @@ export class Unpacker {
     for (let place = 0, scale = 1; place < width; place++, scale *= 256) {
       const bytes = this.#take(count);
       if (place === 0) into.set(bytes);
-      else for (let at = 0; at < count; at++) into[at] = (into[at] as number) + (bytes[at] as number) * scale;
+      else for (let i = 0; i < count; i++) into[i] = (into[i] as number) + (bytes[i] as number) * scale;
     }
     return into;
   }

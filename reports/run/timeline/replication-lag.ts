@@ -1,6 +1,6 @@
 import { formatJson } from '../../../src/history/format-json.js';
-import type { Revelation } from '../../../src/history/revelation.js';
-import { type ReplicaMetric, metricsByPart } from '../../logs/replica-metrics.js';
+import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
+import { metricsByPart, type ReplicaMetric } from '../../logs/replica-metrics.js';
 import type { PagePoints } from './columns.js';
 import { thinned } from './thinned.js';
 
@@ -9,13 +9,13 @@ import { thinned } from './thinned.js';
  * @param numberOf returns a node's number, or undefined for an unknown name
  */
 export function replicationLag(
-  truth: readonly Revelation[],
+  groundTruth: readonly GroundTruthEvent[],
   numberOf: (name: string) => number | undefined,
 ): PagePoints {
   const first = new Map<string, number>();
   const known = new Set<string>();
   const points: [at: number, ns: number, node: number][] = [];
-  for (const { at, node, key, version } of truth) {
+  for (const { at, node, key, version } of groundTruth) {
     const write = formatJson([key, version]);
     const arrival = `${node} ${write}`;
     if (known.has(arrival)) continue;

@@ -1,6 +1,6 @@
+import { groupBy } from '../../../src/base/group-by.js';
 import { formatJson } from '../../../src/history/format-json.js';
 import type { Operation } from '../../../src/history/operation.js';
-import { groupBy } from '../../words/group-by.js';
 import type { PagePoints } from './columns.js';
 import { thinned } from './thinned.js';
 
@@ -36,8 +36,8 @@ export function staleReads(operations: readonly Operation[]): PagePoints {
 function overwrittenAt(writes: readonly Operation[]): ReadonlyMap<string, number> | undefined {
   const sorted = [...writes].sort((a, b) => a.invokedAt - b.invokedAt);
   const doneFrom: number[] = [];
-  for (let at = sorted.length - 1, least = Infinity; at >= 0; at--) {
-    doneFrom[at] = least = Math.min(least, (sorted[at] as Operation).completedAt);
+  for (let i = sorted.length - 1, least = Infinity; i >= 0; i--) {
+    doneFrom[i] = least = Math.min(least, (sorted[i] as Operation).completedAt);
   }
   const times = new Map<string, number>([['null', doneFrom[0] ?? Infinity]]);
   for (const { input, completedAt } of sorted) {

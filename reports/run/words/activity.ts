@@ -1,6 +1,6 @@
-import type { RunEvidence } from '../../../src/checkers/verdict.js';
-import { counted, formatCount, formatShare } from '../../words/quantity.js';
-import { showText } from '../../words/show-value.js';
+import type { RunEvidence } from '../../../src/api/verdict.js';
+import { counted, formatCount, formatShare } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
 
 /** Share of the planned operations below which every report says how many were executed. */
 const NOTABLE_SHARE = 0.5;

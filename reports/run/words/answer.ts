@@ -1,42 +1,42 @@
-import type { Judgement, Verdict } from '../../../src/checkers/verdict.js';
+import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
+import { counted } from '../../../src/base/quantity.js';
+import { worthTelling } from '../../../src/check/pipeline/variants.js';
+import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
 import { NOT_JOINED, REPLICA_CRASH } from '../../../src/history/event.js';
-import { violatedBeside } from '../../../src/checkers/violated-beside.js';
+import { showText } from '../../../src/history/show-value.js';
 import { unsupportedIn } from './coverage.js';
-import { showText } from '../../words/show-value.js';
 import { inSentence, titleOf } from './guarantee-words.js';
-import { worthTelling } from '../../../src/checkers/variants.js';
-import { counted } from '../../words/quantity.js';
 
 /** Returns the verdict as a short sentence without its full stop. */
 export function answer(verdict: Verdict): string {
-  const { valid, judgements, asked } = verdict;
+  const { valid, results, asked } = verdict;
   if (valid === false) return brokenWords(verdict);
   if (valid === true) {
     if (asked) return 'Every guarantee asked for holds';
     if (violatedBeside(verdict).length > 0) return 'Nothing promised was broken';
-    const isPromised = judgements.some(({ promise }) => promise && !promise.required);
-    return isPromised ? 'Every promise held' : 'Every required guarantee holds';
+    const isClaimed = results.some(({ claim }) => claim && !claim.required);
+    return isClaimed ? 'Every promise held' : 'Every required guarantee holds';
   }
-  if (!asked && !judgements.some(({ promise }) => promise)) {
+  if (!asked && !results.some(({ claim }) => claim)) {
     return verdict.suspended?.length
       ? 'No promise counts in this run'
       : 'Nothing was promised under these options';
   }
-  return judgements.length === 0 ? 'Nothing could be judged' : 'Not enough evidence to tell';
+  return results.length === 0 ? 'Nothing could be judged' : 'Not enough evidence to tell';
 }
 
 /** Returns the verdict as a sentence that also mentions the evidence. */
 export function answerInFull(verdict: Verdict): string {
-  const { valid, asked, judgements } = verdict;
+  const { valid, asked, results } = verdict;
   const short = answer(verdict);
   if (valid === true) {
     if (asked) return 'Every guarantee that could be judged holds, with enough chances to fail.';
     return violatedBeside(verdict).length > 0 ? `${short}.` : `${short}, with enough chances to fail.`;
   }
-  if (valid === false || !judgements.some(({ promise }) => promise)) return `${short}.`;
+  if (valid === false || !results.some(({ claim }) => claim)) return `${short}.`;
   const unsupported = showText(unsupportedIn(verdict).join(', '), 200);
   if (unsupported !== '') return `No violation was found, but ${unsupported} could not be checked.`;
-  if (verdict.evidence && judgements.every(({ promise, holds }) => !promise || holds === true)) {
+  if (verdict.evidence && results.every(({ claim, holds }) => !claim || holds === true)) {
     return 'No violation was found, but there is too little evidence for a pass.';
   }
   return asked
@@ -46,12 +46,12 @@ export function answerInFull(verdict: Verdict): string {
 
 function brokenWords(verdict: Verdict): string {
   const { asked, faults } = verdict;
-  const isBroken = ({ promise, holds }: Judgement): boolean => promise !== undefined && holds === false;
+  const isBroken = ({ claim, holds }: GuaranteeResult): boolean => claim !== undefined && holds === false;
   const told = worthTelling(verdict).filter(isBroken);
   // A weaker guarantee that nobody promised may say as much.
-  const broken = told.length > 0 ? told : verdict.judgements.filter(isBroken);
-  const required = broken.filter(({ promise }) => promise?.required).length;
-  const promises = broken.length - required;
+  const broken = told.length > 0 ? told : verdict.results.filter(isBroken);
+  const required = broken.filter(({ claim }) => claim?.required).length;
+  const claims = broken.length - required;
   if (broken.length === 0) {
     const kinds = new Set(faults.map(({ kind }) => kind));
     if (kinds.has(REPLICA_CRASH)) return 'A replica crashed';
@@ -60,7 +60,7 @@ function brokenWords(verdict: Verdict): string {
   if (asked)
     return broken.length === 1 ? 'A guarantee is violated' : `${broken.length} guarantees are violated`;
   const parts = [
-    promises > 0 && (promises === 1 ? 'A promise was broken' : `${promises} promises were broken`),
+    claims > 0 && (claims === 1 ? 'A promise was broken' : `${claims} promises were broken`),
     required > 0 &&
       `${required === 1 ? 'a required guarantee is' : `${required} required guarantees are`} violated`,
   ].filter((part) => part !== false);

@@ -1,8 +1,8 @@
+import { describeNodes, type FaultFields, nodesOf } from '../../../src/api/fault-fields.js';
 import { NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../../src/history/event.js';
 import type { OtherAction } from '../../../src/history/operation.js';
+import { showName, showText, showValue } from '../../../src/history/show-value.js';
 import { faults } from '../../../src/nemesis/registry.js';
-import { describeNodes, type FaultFields, nodesOf } from '../../words/fault-fields.js';
-import { showName, showText, showValue } from '../../words/show-value.js';
 
 /** Descriptions of faults by their kinds, and of what a target does wrong by itself. */
 const descriptions: ReadonlyMap<string, (fields: FaultFields) => string | undefined> = new Map([

@@ -1,13 +1,13 @@
-import type { Anomaly, Relation } from '../../../src/checkers/checker.js';
-import { violationOf } from '../../../src/checkers/define-checker.js';
-import { anomalyWords } from '../../../src/checkers/registry.js';
+import type { Anomaly, Relation } from '../../../src/api/checker.js';
+import { violationOf } from '../../../src/api/define-checker.js';
+import { Explainer, type Narrative } from '../../../src/api/explainer.js';
+import { nameInWords } from '../../../src/base/name-in-words.js';
+import { enumerate, say, type Sentence, strong } from '../../../src/base/sentence.js';
+import { anomalyWords } from '../../../src/check/pipeline/registry.js';
+import { keysOf } from '../../../src/history/describe-operation.js';
 import type { History } from '../../../src/history/operation.js';
-import { keysOf } from '../../words/describe-operation.js';
-import { enumerate, say, type Sentence, strong } from '../../words/sentence.js';
-import { type Story, Telling } from '../../words/telling.js';
+import { showKey, showText } from '../../../src/history/show-value.js';
 import { inSentence, titleOf } from './guarantee-words.js';
-import { nameInWords } from '../../words/name-in-words.js';
-import { showKey, showText } from '../../words/show-value.js';
 
 /** An anomaly in words, without any formatting. */
 export interface AnomalyExplanation {
@@ -28,12 +28,13 @@ export interface AnomalyExplanation {
 export function explainAnomaly(anomaly: Anomaly, history: History): AnomalyExplanation {
   const { kind, text } = anomaly;
   const words = text === undefined ? anomalyWords.get(kind) : undefined;
-  const telling = new Telling(anomaly, history, words);
-  const story = text === undefined ? words?.tell(telling) : { sentence: say`${showText(text, 1000)}` };
+  const explainer = new Explainer(anomaly, history, words);
+  const explanation =
+    text === undefined ? words?.explain(explainer) : { sentence: say`${showText(text, 1000)}` };
   return {
-    headline: words?.headline(keysInHeadline(telling)) ?? ownHeadline(anomaly),
-    ...(story ?? untold(telling)),
-    relations: anomaly.relations.map((relation) => ({ relation, reason: reasonFor(relation, telling) })),
+    headline: words?.headline(keysInHeadline(explainer)) ?? ownHeadline(anomaly),
+    ...(explanation ?? untold(explainer)),
+    relations: anomaly.relations.map((relation) => ({ relation, reason: reasonFor(relation, explainer) })),
   };
 }
 
@@ -47,7 +48,7 @@ function ownHeadline({ kind, guarantee, key }: Anomaly): string {
   return `${titleOf(guarantee)} violated${key === undefined ? '' : ` on ${showKey(key)}`}`;
 }
 
-function keysInHeadline({ anomaly, operations, object }: Telling): string {
+function keysInHeadline({ anomaly, operations, object }: Explainer): string {
   if (anomaly.key !== undefined) return showKey(anomaly.key);
   const keys = new Set(
     operations.flatMap((operation) => (operation.f === 'multi-read' ? [] : keysOf(operation))),
@@ -60,9 +61,9 @@ function keysInHeadline({ anomaly, operations, object }: Telling): string {
 }
 
 /** Explains an anomaly that does not have the operations expected for its kind, as in a verdict of another version. */
-function untold(telling: Telling): Story {
-  const operations = telling.operations.slice(0, 6).map((operation) => telling.whose(operation));
-  const title = titleOf(telling.anomaly.guarantee);
+function untold(explainer: Explainer): Narrative {
+  const operations = explainer.operations.slice(0, 6).map((operation) => explainer.whose(operation));
+  const title = titleOf(explainer.anomaly.guarantee);
   return {
     sentence:
       operations.length > 0
@@ -71,21 +72,21 @@ function untold(telling: Telling): Story {
   };
 }
 
-function reasonFor({ from, to, reason }: Relation, telling: Telling): Sentence {
-  const [first, second] = [telling.operation(from), telling.operation(to)];
+function reasonFor({ from, to, reason }: Relation, explainer: Explainer): Sentence {
+  const [first, second] = [explainer.operation(from), explainer.operation(to)];
   if (!first || !second) return say`${reason}`;
   switch (reason) {
     case 'session order':
-      return say`Same client: ${telling.whose(first)} came before its ${telling.what(second)}.`;
+      return say`Same client: ${explainer.whose(first)} came before its ${explainer.what(second)}.`;
     case 'reads from':
-      return say`${telling.whose(second)} returned what ${telling.whose(first)} had written.`;
+      return say`${explainer.whose(second)} returned what ${explainer.whose(first)} had written.`;
     case 'real time':
-      return say`${telling.whose(first)} ended (${telling.at(first.completedAt)}) before ${telling.whose(second)} began (${telling.at(second.invokedAt)}).`;
+      return say`${explainer.whose(first)} ended (${explainer.at(first.completedAt)}) before ${explainer.whose(second)} began (${explainer.at(second.invokedAt)}).`;
     case 'older version':
-      return say`${telling.whose(first)} shows a version older than that of ${telling.whose(second)}.`;
+      return say`${explainer.whose(first)} shows a version older than that of ${explainer.whose(second)}.`;
     case 'conflict':
-      return say`A client that had to know ${telling.whose(first)} returned ${telling.whose(second)}: so that came later.`;
+      return say`A client that had to know ${explainer.whose(first)} returned ${explainer.whose(second)}: so that came later.`;
     case 'same read':
-      return say`${telling.what(first)} and ${telling.what(second)} are seen by one read.`;
+      return say`${explainer.what(first)} and ${explainer.what(second)} are seen by one read.`;
   }
 }

@@ -1,7 +1,7 @@
-import type { CheckResult } from '../../../src/checkers/checker.js';
+import type { CheckResult } from '../../../src/api/checker.js';
+import { formatCount, formatDuration } from '../../../src/base/quantity.js';
 import type { Value } from '../../../src/history/event.js';
-import { formatCount, formatDuration } from '../../words/quantity.js';
-import { showText, showValue } from '../../words/show-value.js';
+import { showText, showValue } from '../../../src/history/show-value.js';
 
 /** A number that a checker recorded, in words: `never read`, `12`. */
 export interface FactWords {

@@ -1,6 +1,6 @@
+import { timeFormat } from '../../../src/base/quantity.js';
 import type { FaultWindow, History, Operation } from '../../../src/history/operation.js';
 import { describeFault } from './describe-fault.js';
-import { timeFormat } from '../../words/quantity.js';
 
 /** The time that an operation took. */
 type Span = Pick<Operation, 'invokedAt' | 'endedAt'>;

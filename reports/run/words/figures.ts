@@ -1,7 +1,7 @@
+import { formatCount } from '../../../src/base/quantity.js';
 import type { Value } from '../../../src/history/event.js';
-import { type FactWords, factsWords } from './facts.js';
-import { formatCount } from '../../words/quantity.js';
 import type { RunRecord } from '../record.js';
+import { factsWords, type FactWords } from './facts.js';
 
 type Fields = { readonly [name: string]: Value | undefined };
 

@@ -1,8 +1,8 @@
-import type { Guarantee } from '../../../src/checkers/checker.js';
-import { builtInChecker } from '../../../src/checkers/registry.js';
-import type { Judgement } from '../../../src/checkers/verdict.js';
-import { nameInWords } from '../../words/name-in-words.js';
-import { showText } from '../../words/show-value.js';
+import type { Guarantee } from '../../../src/api/checker.js';
+import type { GuaranteeResult } from '../../../src/api/verdict.js';
+import { nameInWords } from '../../../src/base/name-in-words.js';
+import { builtInChecker } from '../../../src/check/pipeline/registry.js';
+import { showText } from '../../../src/history/show-value.js';
 
 /** Returns a title for use within a sentence: `causal consistency`, but `PRAM`. */
 export function inSentence(title: string): string {
@@ -15,7 +15,10 @@ export function titleOf(guarantee: Guarantee): string {
 }
 
 /** Returns the meaning of a judged guarantee in a sentence; empty where a project's own checker gives none. */
-export function meaningOf({ guarantee, meaning = '' }: Pick<Judgement, 'guarantee' | 'meaning'>): string {
+export function meaningOf({
+  guarantee,
+  meaning = '',
+}: Pick<GuaranteeResult, 'guarantee' | 'meaning'>): string {
   const checker = builtInChecker(guarantee);
   if (checker) return checker.meaning;
   const text = showText(meaning, 300);

@@ -1,6 +1,6 @@
-import type { IsolationGuarantee } from '../../../src/checkers/isolation/levels.js';
-import { latticeOf } from '../../../src/checkers/lattice.js';
-import type { Verdict } from '../../../src/checkers/verdict.js';
+import type { Verdict } from '../../../src/api/verdict.js';
+import { latticeOf } from '../../../src/check/pipeline/lattice.js';
+import type { IsolationGuarantee } from '../../../src/check/transaction/levels.js';
 import { inSentence, titleOf } from './guarantee-words.js';
 
 /** The levels that people know from their databases. */
@@ -17,15 +17,15 @@ const wellKnown: readonly IsolationGuarantee[] = [
  * Returns which of the well-known levels of isolation a history has, and which not: `Isolation: snapshot isolation, but not
  * serializability.` Undefined if it was not judged by them, or if it has all.
  */
-export function isolationSentence({ judgements }: Verdict): string | undefined {
-  const known = judgements.filter(({ guarantee }) => (wellKnown as readonly string[]).includes(guarantee));
+export function isolationSentence({ results }: Verdict): string | undefined {
+  const known = results.filter(({ guarantee }) => (wellKnown as readonly string[]).includes(guarantee));
   const resultOf = (name: IsolationGuarantee): unknown =>
     known.find(({ guarantee }) => guarantee === name)?.holds;
   // Only selections by a condition make a difference between the two.
   const isSame = resultOf('repeatable-read') === resultOf('serializability');
-  const judged = known.filter(({ guarantee }) => !isSame || guarantee !== 'repeatable-read');
-  const { strongestHeld, weakestBroken } = latticeOf(judged);
-  const open = judged.filter(({ holds, evidence }) => holds === 'unknown' && evidence.chances > 0);
+  const checked = known.filter(({ guarantee }) => !isSame || guarantee !== 'repeatable-read');
+  const { strongestHeld, weakestBroken } = latticeOf(checked);
+  const open = checked.filter(({ holds, evidence }) => holds === 'unknown' && evidence.checked > 0);
   const list = (names: readonly string[], type: 'conjunction' | 'disjunction' = 'conjunction'): string =>
     new Intl.ListFormat('en-GB', { type }).format(names.map((name) => inSentence(titleOf(name))));
   if (weakestBroken.length > 0) {

@@ -1,9 +1,9 @@
-import { ErrorCode } from '../../../src/replica/message.js';
+import { ErrorCode } from '../../../src/api/message.js';
+import { counted, formatCount, formatDuration } from '../../../src/base/quantity.js';
 import type { Value } from '../../../src/history/event.js';
 import type { Operation } from '../../../src/history/operation.js';
-import { counted, formatCount, formatDuration } from '../../words/quantity.js';
+import { showText } from '../../../src/history/show-value.js';
 import type { RunRecord } from '../record.js';
-import { showText } from '../../words/show-value.js';
 
 /** The introduction to a run that tested little because most operations were not served, or none of one name succeeded. */
 export interface MostlyUnserved {
@@ -28,13 +28,13 @@ const transportWords: Readonly<Record<string, string>> = {
   reset: 'the connection broke',
 };
 
-const MOST_CAUSES = 3;
+const MAX_CAUSES = 3;
 /** Minimum share of operations that must be served for a run to test much, even if all guarantees had their chances. */
 const LEAST_SERVED = 1 / 20;
 /** Minimum number of operations of one name of which one should have succeeded. */
 const ENOUGH_TRIES = 10;
 /** Minimum length in milliseconds of a standstill that can explain failed operations. */
-const LONG_STANDSTILL_MS = 100;
+const LONG_STALL_MS = 100;
 
 /**
  * Returns the introduction; undefined where at least half of the operations were served and some of each name succeeded,
@@ -48,7 +48,7 @@ export function mostlyUnserved(run: RunRecord): MostlyUnserved | undefined {
   const unserved = asked.filter(isUnserved);
   if (unserved.length * 2 <= asked.length) return neverDone(asked);
   const isReal = clusterKind === 'docker' || clusterKind === 'processes';
-  const busy = isReal ? standstill(environment?.['standstills']) : undefined;
+  const busy = isReal ? stall(environment?.['stalls']) : undefined;
   const isTested =
     verdict.valid !== 'unknown' && asked.length - unserved.length >= asked.length * LEAST_SERVED;
   if (isTested && busy === undefined) return neverDone(asked);
@@ -83,7 +83,7 @@ function causes(unserved: readonly Operation[]): string {
   }
   const all = [...counts].sort(([, a], [, b]) => b - a);
   const shown = all
-    .slice(0, MOST_CAUSES)
+    .slice(0, MAX_CAUSES)
     .map(([cause, count]) => `${showText(cause, 80)} (${formatCount(count)}×)`);
   const rest = all.length - shown.length;
   return `Why: ${shown.join(', ')}${rest > 0 ? ` and ${counted(rest, 'other reason')}` : ''}.`;
@@ -96,13 +96,13 @@ interface Measured {
 }
 
 /** Names the processes that stood still for longest, where heartbeats measured it. */
-function standstill(standstills: Value | undefined): string | undefined {
-  const { controller, nodes = {} } = (standstills ?? {}) as Measured;
+function stall(stalls: Value | undefined): string | undefined {
+  const { controller, nodes = {} } = (stalls ?? {}) as Measured;
   const all = Object.entries({ ...(controller && { 'the controller': controller }), ...nodes });
   const long = all
-    .filter(([, { longestMs }]) => longestMs >= LONG_STANDSTILL_MS)
+    .filter(([, { longestMs }]) => longestMs >= LONG_STALL_MS)
     .sort(([, a], [, b]) => b.longestMs - a.longestMs)
-    .slice(0, MOST_CAUSES);
+    .slice(0, MAX_CAUSES);
   if (long.length === 0) return undefined;
   const list = long.map(
     ([name, { longestMs }]) => `${showText(name, 40)} for ${formatDuration(longestMs * 1e6)}`,

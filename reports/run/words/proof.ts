@@ -1,9 +1,9 @@
-import type { Judgement } from '../../../src/checkers/verdict.js';
-import { explainAnomaly } from './explain-anomaly.js';
-import { plainText } from '../../words/sentence.js';
+import type { GuaranteeResult } from '../../../src/api/verdict.js';
+import { plainText } from '../../../src/base/sentence.js';
 import type { RunRecord } from '../record.js';
+import { explainAnomaly } from './explain-anomaly.js';
 
 /** Explains how a promise was broken, by its smallest anomaly; empty where there is none. */
-export function proofWords({ anomalies: [first] }: Judgement, { history }: RunRecord): string {
+export function proofWords({ anomalies: [first] }: GuaranteeResult, { history }: RunRecord): string {
   return first ? plainText(explainAnomaly(first, history).sentence) : '';
 }

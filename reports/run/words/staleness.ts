@@ -1,6 +1,6 @@
-import type { KeyStaleness, Staleness } from '../../../src/checkers/staleness/measure-staleness.js';
-import { counted, formatCount, formatDuration } from '../../words/quantity.js';
-import { showKey } from '../../words/show-value.js';
+import { counted, formatCount, formatDuration } from '../../../src/base/quantity.js';
+import type { KeyStaleness, Staleness } from '../../../src/check/staleness/measure-staleness.js';
+import { showKey } from '../../../src/history/show-value.js';
 
 const NS_PER_MS = 1e6;
 
@@ -101,8 +101,8 @@ export function feltStaleness(staleness: Staleness): readonly string[] {
 
 /** Returns the share of stale reads by the time since the newest acknowledgement. */
 export function staleShares({ visibility, prediction }: Staleness): readonly StaleShare[] {
-  return visibility.map(({ fromMs, toMs, reads, stale }, at) => {
-    const predicted = prediction?.staleShares[at];
+  return visibility.map(({ fromMs, toMs, reads, stale }, index) => {
+    const predicted = prediction?.staleShares[index];
     return {
       after: stretch(fromMs, toMs),
       reads,

@@ -3,8 +3,8 @@ export function chooseTwo(): void {
   const ticked: HTMLInputElement[] = [];
   document.addEventListener('change', ({ target }) => {
     if (!(target instanceof HTMLInputElement) || target.name !== 'run') return;
-    const at = ticked.indexOf(target);
-    if (at >= 0) ticked.splice(at, 1);
+    const index = ticked.indexOf(target);
+    if (index >= 0) ticked.splice(index, 1);
     if (target.checked) ticked.push(target);
     // A new search may have removed ticked runs from the page.
     const here = ticked.filter((box) => box.isConnected && box.checked);

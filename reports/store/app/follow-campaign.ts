@@ -25,8 +25,8 @@ function replaceChanged(live: HTMLElement, fresh: HTMLElement): void {
     live.replaceChildren(...after);
     return;
   }
-  for (const [at, element] of after.entries()) {
-    const old = before[at];
+  for (const [index, element] of after.entries()) {
+    const old = before[index];
     if (old && !old.isEqualNode(element)) old.replaceWith(element);
   }
 }

@@ -1,6 +1,6 @@
 import { Command } from '@commander-js/extra-typings';
 import { bisectExitCode } from '../bisect-exit-code.js';
-import { withTrust } from '../catalogue-of-file.js';
+import { withTrust } from '../catalog-of-file.js';
 
 /** `splitbrain bisect` tells `git bisect run` whether a commit has a failure. */
 export function bisectCommand() {

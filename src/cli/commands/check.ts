@@ -2,38 +2,38 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import { DEFAULT_MEMORY_MB, DEFAULT_TIMEOUT_MS } from 'porcupine-ts';
-import type { CheckSettings } from '../../checkers/checker.js';
-import { type Cause, outcomeOf } from '../../checkers/cause.js';
-import type { Verdict } from '../../checkers/verdict.js';
-import { guarantees as allGuarantees } from '../../checkers/registry.js';
-import { type OwnHistoryOptions, withRequirements } from '../../checkers/judge-with-own.js';
-import { type Requirements, requirementsIn } from '../../checkers/requirements.js';
-import { type Aspect, aspects, latticesOfParts } from '../../checkers/lattices-of-parts.js';
-import { objectModelNamed, objectModels } from '../../checkers/objects/registry.js';
-import { understoodBy } from '../../checkers/objects/object-model.js';
-import { subjects } from '../../checkers/subjects/subjects.js';
-import type { ImportOptions } from '../../history/import/import-history.js';
-import type { History } from '../../history/operation.js';
 import { renderLatticeParts } from '../../../reports/run/terminal/lattice-parts.js';
-import { judgeObject, type ObjectCheck } from '../../checkers/objects/judge-object.js';
-import type { GivenTrust } from '../catalogue-of-file.js';
+import { type Cause, outcomeOf } from '../../api/cause.js';
+import type { CheckSettings } from '../../api/checker.js';
+import { type Requirements, requirementsIn } from '../../api/requirements.js';
+import type { Verdict } from '../../api/verdict.js';
+import { shortPath } from '../../base/short-path.js';
+import { dataTypes } from '../../check/data-types/subjects.js';
+import { checkObject, type ObjectCheck } from '../../check/object/judge-object.js';
+import { understoodBy } from '../../check/object/object-model.js';
+import { objectModelNamed, objectModels } from '../../check/object/registry.js';
+import { type OwnHistoryOptions, withRequirements } from '../../check/pipeline/judge-with-own.js';
+import { type Aspect, aspects, latticesOfParts } from '../../check/pipeline/lattices-of-parts.js';
+import { guarantees as allGuarantees } from '../../check/pipeline/registry.js';
+import type { ImportOptions } from '../../history/formats/import-history.js';
+import type { History } from '../../history/operation.js';
+import { startTimeout } from '../../run/deadline-in.js';
+import type { GivenTrust } from '../catalog-of-file.js';
 import { exitCodeOf } from '../exit-code.js';
 import { formatHelp, importOptions } from '../import-options.js';
 import { interruptible } from '../interrupt.js';
-import { judgeOrAsk, judgingOptions, withJudging } from '../judging-options.js';
+import { checkOptions, checkOrAsk, withChecking } from '../judging-options.js';
 import { parsePositive, parsePositiveCount } from '../parse-values.js';
 import { printing } from '../printing.js';
-import { shortPath } from '../../../reports/words/short-path.js';
 import { readAsWritten, typedValue } from '../read-as-written.js';
 import { sayLeftOut } from '../say-left-out.js';
 import { showSeconds } from '../show-seconds.js';
-import { startTimeout } from '../../run/deadline-in.js';
 import { timeoutOption } from '../timeout-option.js';
 import { type Detail, jsonOption, printVerdict, quietOption, verboseOption } from '../verdict-output.js';
 
 /** `splitbrain check` judges a history. */
 export function checkCommand() {
-  return withJudging('check')
+  return withChecking('check')
     .description(
       'Judges a history. The folder of a run is judged by what its target promised; any other history by the guarantees named, or by all; with --model by whether it is linearizable as that of such an object.',
     )
@@ -67,7 +67,7 @@ export function checkCommand() {
           maxMemoryMb,
           ...(workers !== undefined && { workers }),
         };
-        const guarantees = more.guarantee && (await judgingOptions(more)).guarantees;
+        const guarantees = more.guarantee && (await checkOptions(more)).guarantees;
         await checkAsObject(file, options, { ...facts, guarantees, model, limits }, detail);
       } else if (!more.guarantee && existsSync(join(path, 'plan.json'))) {
         await checkRun(
@@ -82,7 +82,7 @@ export function checkCommand() {
           file,
           options,
           by,
-          { ...(await judgingOptions(more)), deadline: startTimeout(timeout) },
+          { ...(await checkOptions(more)), deadline: startTimeout(timeout) },
           detail,
         );
       }
@@ -103,7 +103,7 @@ In a project the samples are in node_modules/splitbrain/examples/histories.
 Guarantees: ${allGuarantees.join(', ')}.
 
 Subjects, for --as:
-${subjects.map(({ name, title }) => `  ${name.padEnd(18)} ${title}`).join('\n')}
+${dataTypes.map(({ name, title }) => `  ${name.padEnd(18)} ${title}`).join('\n')}
 
 Models, and the operations that they understand (one object per key, where operations name keys):
 ${objectModels.map((model) => `  ${model.name.padEnd(18)} ${understoodBy(model)}`).join('\n')}
@@ -124,16 +124,16 @@ async function checkRun(
   limits: Limits,
   detail: Detail,
 ): Promise<void> {
-  const { catalogueForReading, sayUnloaded } = await import('../catalogue-of-file.js');
+  const { catalogForReading, sayUnloaded } = await import('../catalog-of-file.js');
   const { RunFolder } = await import('../../run/run-folder.js');
   const { checkStage, recordOf } = await import('../../run/stages.js');
   const folder = RunFolder.open(path, sayLeftOut);
-  const catalogue = await catalogueForReading(folder.planFile, given);
-  sayUnloaded(catalogue);
-  const plan = { ...folder.readPlan(catalogue), ...requirementsIn(given) };
-  const { history, verdict: whole } = await checkStage(folder, plan, catalogue, limits.deadline);
+  const catalog = await catalogForReading(folder.planFile, given);
+  sayUnloaded(catalog);
+  const plan = { ...folder.readPlan(catalog), ...requirementsIn(given) };
+  const { history, verdict: whole } = await checkStage(folder, plan, catalog, limits.deadline);
   const { verdict, ...parts } = partsBy(by, history, whole, limits);
-  const run = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalogue);
+  const run = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
   printVerdict({ run, data: { ...verdict, ...parts.data }, more: parts.text }, detail);
   process.exitCode = exitCodeOf(verdict.valid);
 }
@@ -176,7 +176,7 @@ async function checkAsObject(
   const nullReads = check.nullReads ?? (isKnossos ? 'unknown' : 'value');
   const { verdict: linearizable, notes } = await showSeconds(limits.timeoutMs, () =>
     interruptible((signal) =>
-      judgeObject(history, {
+      checkObject(history, {
         ...check,
         initial,
         nullReads,
@@ -200,7 +200,7 @@ async function checkGuarantees(
   detail: Detail,
 ): Promise<void> {
   const { history: given } = await readAsWritten(file, importing);
-  const { history, verdict: whole } = judgeOrAsk(given, options);
+  const { history, verdict: whole } = checkOrAsk(given, options);
   const { verdict, ...parts } = partsBy(by, history, whole, {
     minEvidence: options.minEvidence ?? 1,
     deadline: options.deadline,

@@ -1,5 +1,5 @@
 import { Command } from '@commander-js/extra-typings';
-import { counted } from '../../../reports/words/quantity.js';
+import { counted } from '../../base/quantity.js';
 
 /** `splitbrain clean` removes containers and networks of controllers that were killed. */
 export function cleanCommand() {

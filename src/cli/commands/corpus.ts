@@ -1,37 +1,42 @@
 import { availableParallelism } from 'node:os';
 import { Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
-import type { Confirmed } from '../../campaign/confirm-regression.js';
-import { measureRates } from '../../campaign/count-sightings.js';
-import { failuresOf } from '../../campaign/failure.js';
-import { type Origin, originOf } from '../../campaign/origin.js';
-import { Corpus, readRegression, type Regression, RegressionError } from '../../campaign/regression.js';
-import { type FailureKind, shows } from '../../campaign/reproduce.js';
-import { SeedPool } from '../../campaign/seed-pool.js';
-import type { Plan } from '../../plan/plan.js';
+import { alignColumns } from '../../../reports/terminal/text.js';
+import type { Plan } from '../../api/plan.js';
+import { counted } from '../../base/quantity.js';
+import { shortPath } from '../../base/short-path.js';
+import { visibleText } from '../../base/visible-text.js';
+import { showText } from '../../history/show-value.js';
 import { planSize } from '../../plan/shrinking/plan-size.js';
-import { type Catalogue, modulesOf } from '../../run/catalogue.js';
-import { catalogueForFile, namedIn } from '../../run/trust.js';
-import { catalogueOfFile, type GivenTrust, withTrust } from '../catalogue-of-file.js';
+import { type Catalog, modulesOf } from '../../run/catalog.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { currentCommit } from '../../run/current-commit.js';
-import { judgeSimulated } from '../../run/judge-simulated.js';
-import { planAt } from '../../run/plan-at.js';
-import { counted } from '../../../reports/words/quantity.js';
-import { showText } from '../../../reports/words/show-value.js';
-import { alignColumns } from '../../../reports/terminal/text.js';
-import { visibleText } from '../../../reports/words/visible-text.js';
 import { runnablePlan } from '../../run/draw-plan.js';
+import { checkSimulated } from '../../run/judge-simulated.js';
+import { planAt } from '../../run/plan-at.js';
 import { requiring } from '../../run/required-guarantees.js';
 import { SettingsError } from '../../run/settings-error.js';
+import { catalogForFile, namedIn } from '../../run/trust.js';
+import type { Confirmed } from '../../search/campaign/confirm-regression.js';
+import { measureRates } from '../../search/campaign/count-sightings.js';
+import { failuresOf } from '../../search/campaign/failure.js';
+import { type Origin, originOf } from '../../search/campaign/origin.js';
+import {
+  Corpus,
+  readRegression,
+  type Regression,
+  RegressionError,
+} from '../../search/campaign/regression.js';
+import { type FailureKind, shows } from '../../search/campaign/reproduce.js';
+import { SeedPool } from '../../search/campaign/seed-pool.js';
+import { catalogOfFile, type GivenTrust, withTrust } from '../catalog-of-file.js';
 import { loadConfigFile } from '../config-file.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import { parseDuration, parseList, parsePositiveCount } from '../parse-values.js';
 import { regressionRequiring, type RerunOptions, rerunRegression } from '../rerun-regression.js';
-import { REQUIRE_HELP } from '../settings-options.js';
-import { shortPath } from '../../../reports/words/short-path.js';
 import { sayLeftOut } from '../say-left-out.js';
+import { REQUIRE_HELP } from '../settings-options.js';
 
 const withFolder = (name: string) =>
   new Command(name).option('--corpus <folder>', 'where the regressions are kept', 'corpus');
@@ -76,25 +81,25 @@ function addCommand() {
     .option('--replace', 'replace one of the same name')
     .option('--require <names>', REQUIRE_HELP, parseList)
     .action(async (run, { name, seeds, workers, replace, corpus, require: required, ...given }) => {
-      const catalogue = await catalogueOfFile(run, given);
-      const { plan: kept, run: folder } = planAt(run, sayLeftOut, catalogue);
-      const plan = requiring(kept, required, catalogue);
+      const catalog = await catalogOfFile(run, given);
+      const { plan: kept, run: folder } = planAt(run, sayLeftOut, catalog);
+      const plan = requiring(kept, required, catalog);
       const known = folder?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
-      const { failure, hash } = await failureOf(plan, known, catalogue);
-      const origin = known?.origin ?? originOf(plan, catalogue);
+      const { failure, hash } = await failureOf(plan, known, catalog);
+      const origin = known?.origin ?? originOf(plan, catalog);
       const called = name ?? `${failure.kind}-${plan.target}-${hash.slice(0, 8)}`;
       const pool = new SeedPool({
         workers,
         timeoutMs: 60_000,
         memoryMb: 1024,
-        modules: modulesOf(catalogue),
+        modules: modulesOf(catalog),
       });
       try {
         const { perturbed: seen, fresh } = await interruptible((signal) =>
           measureRates(
             { name: called, plan, origin },
             { failure, runner: pool, count: seeds, signal },
-            catalogue,
+            catalog,
           ),
         );
         const commit = currentCommit();
@@ -128,15 +133,15 @@ function addCommand() {
 async function failureOf(
   plan: Plan,
   wanted: FailureKind | undefined,
-  catalogue: Catalogue,
+  catalog: Catalog,
 ): Promise<{ failure: FailureKind; hash: string }> {
-  if (!clustersFor(catalogue.target(plan.target)).includes('simulation')) {
+  if (!clustersFor(catalog.target(plan.target)).includes('simulation')) {
     throw new SettingsError(
       `A regression is a failure that comes back exactly, which needs a simulation, and ${plan.target} runs in real time. Keep the run's plan.json in its place, and run it as often as you like: npx splitbrain replay PLAN ends with exit code 1 where the failure shows.`,
     );
   }
-  runnablePlan(plan, 'simulation', catalogue);
-  const { run, history, verdict } = await judgeSimulated(plan, { promisedOnly: true, catalogue });
+  runnablePlan(plan, 'simulation', catalog);
+  const { run, history, verdict } = await checkSimulated(plan, { claimedOnly: true, catalog });
   const failure =
     wanted && shows(verdict, wanted) ? wanted : wanted ? undefined : failuresOf(verdict, history)[0];
   if (!failure) {
@@ -164,7 +169,7 @@ function listCommand() {
         try {
           const { name, failure, seen, commit, addedAt, plan } = readRegression(
             file,
-            catalogueForFile(namedIn(file).modules),
+            catalogForFile(namedIn(file).modules),
           );
           const { operations, faults } = planSize(plan);
           return [
@@ -244,14 +249,14 @@ async function replayRegression(
   file: string,
   required: readonly string[] | undefined,
   given: GivenTrust,
-  options: Omit<RerunOptions, 'regression' | 'catalogue'>,
+  options: Omit<RerunOptions, 'regression' | 'catalog'>,
 ): Promise<{ outcome: Outcome; text: string }> {
   try {
-    const catalogue = await catalogueOfFile(file, given);
-    const stored = readRegression(file, catalogue);
+    const catalog = await catalogOfFile(file, given);
+    const stored = readRegression(file, catalog);
     const { name, failure } = stored;
-    const regression = regressionRequiring(stored, required, catalogue);
-    const { outcome, text, hash } = await rerunRegression({ ...options, regression, catalogue });
+    const regression = regressionRequiring(stored, required, catalog);
+    const { outcome, text, hash } = await rerunRegression({ ...options, regression, catalog });
     const label = {
       back: pc.red('✗ back   '),
       other: pc.red('✗ other  '),

@@ -1,6 +1,6 @@
 import { Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
-import { builtIn } from '../../run/catalogue.js';
+import { builtIn } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../run/settings.js';
 import { exitCodeOf } from '../exit-code.js';

@@ -1,5 +1,5 @@
-import { parseOperations } from '../../exhaust/parse-operations.js';
 import { drawPlan } from '../../run/draw-plan.js';
+import { parseOperations } from '../../search/model-check/parse-operations.js';
 import { DEFAULT_BUDGET_MS, exhaustPlan } from '../exhaust-plan.js';
 import { exitCodeOf } from '../exit-code.js';
 import { loadProject } from '../load-project.js';
@@ -17,7 +17,7 @@ export function exhaustCommand() {
     'bugs',
     'require',
     'allowUnchecked',
-    'quietMs',
+    'quiescenceMs',
     'seed',
   ])
     .description(
@@ -48,12 +48,12 @@ Exit codes: 0 no schedule breaks a promise, 1 one does, 2 unknown, 254 bad argum
     .action(async (options) => {
       const { operations, crashes, budget: budgetMs = DEFAULT_BUDGET_MS, store, ...more } = options;
       const { verbose, quiet, json, ...given } = more;
-      const { catalogue, ...project } = await loadProject(given);
-      const settings = resolveSettings({ seed: '0', ...project.given }, project.config, catalogue);
-      const drawn = drawPlan({ ...settings, timeLimitMs: 1, faults: [], minEvidence: 1 }, catalogue);
-      const clients = parseOperations(operations, drawn.nodes, catalogue.workload(drawn.workload).operations);
-      const keys = [...new Set(clients.flatMap((one) => one.operations.map(({ key = '' }) => key)))];
+      const { catalog, ...project } = await loadProject(given);
+      const settings = resolveSettings({ seed: '0', ...project.given }, project.config, catalog);
+      const drawn = drawPlan({ ...settings, timeLimitMs: 1, faults: [], minEvidence: 1 }, catalog);
+      const clients = parseOperations(operations, drawn.nodes, catalog.workload(drawn.workload).operations);
+      const keys = [...new Set(clients.flatMap((client) => client.operations.map(({ key = '' }) => key)))];
       const shown = { crashes, budgetMs, store, verbose, quiet, json };
-      process.exitCode = exitCodeOf(await exhaustPlan({ ...drawn, clients, keys }, shown, catalogue));
+      process.exitCode = exitCodeOf(await exhaustPlan({ ...drawn, clients, keys }, shown, catalog));
     });
 }

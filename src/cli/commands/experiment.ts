@@ -1,8 +1,8 @@
 import { Command, Option } from '@commander-js/extra-typings';
-import type { Experiment } from '../../experiment/experiment.js';
 import { experimentGroups, experimentNamed, experiments } from '../../../experiments/registry.js';
 import { listedExperiment } from '../../../reports/experiment/json.js';
 import { experimentList } from '../../../reports/experiment/terminal.js';
+import type { Experiment } from '../../api/experiment.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { parseCount, parsePositiveCount } from '../parse-values.js';
 import { printing } from '../printing.js';
@@ -73,7 +73,7 @@ Exit codes: 0 all results are as expected, 1 some are not, 130 interrupted, 254 
       if (chosen.length === 0) {
         process.stdout.write(
           json
-            ? experiments.map((one) => `${JSON.stringify(listedExperiment(one))}\n`).join('')
+            ? experiments.map((experiment) => `${JSON.stringify(listedExperiment(experiment))}\n`).join('')
             : `${experimentList(experimentGroups, printing)}\n`,
         );
         return;

@@ -3,27 +3,27 @@ import { Option } from '@commander-js/extra-typings';
 import pc from 'picocolors';
 import { renderExplanation } from '../../../reports/explanation/terminal.js';
 import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
-import { counted, formatDuration } from '../../../reports/words/quantity.js';
-import { shortPath } from '../../../reports/words/short-path.js';
-import { isRegressionFile, readRegression } from '../../campaign/regression.js';
-import type { FailureKind } from '../../campaign/reproduce.js';
-import { SeedPool } from '../../campaign/seed-pool.js';
-import { explainRun, type FailedRun } from '../../explain/explain-run.js';
-import type { Explanation } from '../../explain/explanation.js';
-import { type ShownFailure, shownFailures } from '../../explain/failure-to-explain.js';
+import type { Plan } from '../../api/plan.js';
+import { findNamed } from '../../base/named.js';
+import { counted, formatDuration } from '../../base/quantity.js';
+import { shortPath } from '../../base/short-path.js';
 import { formatJson } from '../../history/format-json.js';
-import { findNamed } from '../../named.js';
-import type { Plan } from '../../plan/plan.js';
-import { type Catalogue, modulesOf } from '../../run/catalogue.js';
-import { catalogueOfFile } from '../catalogue-of-file.js';
+import { type Catalog, modulesOf } from '../../run/catalog.js';
 import { drawPlan, runnablePlan } from '../../run/draw-plan.js';
-import { requiring } from '../../run/required-guarantees.js';
-import { judgeSimulated } from '../../run/judge-simulated.js';
+import { checkSimulated } from '../../run/judge-simulated.js';
 import { planAt } from '../../run/plan-at.js';
+import { requiring } from '../../run/required-guarantees.js';
 import type { RunFolder } from '../../run/run-folder.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { checkStage, recordOf, reportStage } from '../../run/stages.js';
 import { commandOn } from '../../run/trust.js';
+import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
+import type { FailureKind } from '../../search/campaign/reproduce.js';
+import { SeedPool } from '../../search/campaign/seed-pool.js';
+import { explainRun, type FailedRun } from '../../search/causality/explain-run.js';
+import type { Explanation } from '../../search/causality/explanation.js';
+import { type ShownFailure, shownFailures } from '../../search/causality/failure-to-explain.js';
+import { catalogOfFile } from '../catalog-of-file.js';
 import { ExitCode } from '../exit-code.js';
 import { cutShort, interruptible } from '../interrupt.js';
 import { loadProject } from '../load-project.js';
@@ -61,27 +61,27 @@ Examples:
 Exit codes: 0 there is an answer, 2 there was no time for one, 254 the run broke no promise or was not simulated, 255 crash.`,
     )
     .action(async (run, { failure: kind, futures, budget, workers, store, json, ...given }) => {
-      const subject = await subjectOf(run, given);
-      const { plan, catalogue } = subject;
-      const { folder, failure, others } = await failedRun(subject, kind, store);
-      const { history, verdict } = await checkStage(folder, plan, catalogue);
+      const dataType = await dataTypeOf(run, given);
+      const { plan, catalog } = dataType;
+      const { folder, failure, others } = await failedRun(dataType, kind, store);
+      const { history, verdict } = await checkStage(folder, plan, catalog);
       const { headline } = explainAnomaly(failure.anomaly, history);
       if (!json) process.stdout.write(`${pc.red('✗')} ${pc.bold(headline)}\n\n`);
       const pool = new SeedPool({
         workers,
         timeoutMs: budget,
         memoryMb: 1024,
-        modules: modulesOf(catalogue),
+        modules: modulesOf(catalog),
       });
-      const explanation = await searched({ plan, history, failure }, { pool, futures, budget, catalogue });
+      const explanation = await searched({ plan, history, failure }, { pool, futures, budget, catalog });
       if (!explanation) {
         process.stderr.write('The search ended before it had seen anything. Give it more time: --budget.\n');
         process.exitCode = ExitCode.unknown;
         return;
       }
       folder.write(folder.explanationFile, explanation);
-      const record = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalogue);
-      const report = await reportStage(folder, record, undefined, catalogue);
+      const record = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
+      const report = await reportStage(folder, record, undefined, catalog);
       if (json) {
         process.stdout.write(`${formatJson({ ...explanation, run: shortPath(folder.path) }, 2)}\n`);
         return;
@@ -100,9 +100,9 @@ Exit codes: 0 there is an answer, 2 there was no time for one, 254 the run broke
 }
 
 /** A plan whose failure is to be explained. */
-interface Subject {
+interface DataType {
   readonly plan: Plan;
-  readonly catalogue: Catalogue;
+  readonly catalog: Catalog;
   /** Folder of the run that is asked about, if it has one that can be kept. */
   readonly run?: RunFolder | undefined;
   /** Failure for which the plan was kept. */
@@ -110,33 +110,33 @@ interface Subject {
 }
 
 /** Reads a run, a plan or a regression, or draws the plan of a seed. @throws SettingsError if it was not simulated */
-async function subjectOf(path: string | undefined, given: GivenSettings): Promise<Subject> {
+async function dataTypeOf(path: string | undefined, given: GivenSettings): Promise<DataType> {
   if (path === undefined) {
     if (given.seed === undefined)
       throw new SettingsError(
         'Say what to explain: a run such as store/latest, or --seed with the same options.',
       );
-    const { catalogue, ...project } = await loadProject(given);
-    const settings = resolveSettings(project.given, project.config, catalogue);
-    return { plan: drawPlan({ ...settings, cluster: 'simulation' }, catalogue), catalogue };
+    const { catalog, ...project } = await loadProject(given);
+    const settings = resolveSettings(project.given, project.config, catalog);
+    return { plan: drawPlan({ ...settings, cluster: 'simulation' }, catalog), catalog };
   }
-  const catalogue = await catalogueOfFile(path, given);
+  const catalog = await catalogOfFile(path, given);
   if (isRegressionFile(path)) {
-    const { plan, failure } = readRegression(path, catalogue);
-    return { plan: requiring(plan, given.require, catalogue), catalogue, wanted: failure };
+    const { plan, failure } = readRegression(path, catalog);
+    return { plan: requiring(plan, given.require, catalog), catalog, wanted: failure };
   }
-  const { plan, run } = planAt(path, sayLeftOut, catalogue);
+  const { plan, run } = planAt(path, sayLeftOut, catalog);
   const { cluster = 'simulation' } = run?.readEnvironment() ?? {};
   if (cluster !== 'simulation') {
     throw new SettingsError(
-      `${path} ran on the ${cluster} cluster, in real time, where nothing can be repeated up to a moment. See whether its plan also fails in simulation: ${commandOn('replay', path, plan, catalogue)} --cluster simulation; then explain that run.`,
+      `${path} ran on the ${cluster} cluster, in real time, where nothing can be repeated up to a moment. See whether its plan also fails in simulation: ${commandOn('replay', path, plan, catalog)} --cluster simulation; then explain that run.`,
     );
   }
   const wanted = run?.readFailure();
   // A run that is judged by other guarantees is another one.
   return given.require === undefined
-    ? { plan, catalogue, run, wanted }
-    : { plan: requiring(plan, given.require, catalogue), catalogue };
+    ? { plan, catalog, run, wanted }
+    : { plan: requiring(plan, given.require, catalog), catalog };
 }
 
 /**
@@ -144,16 +144,16 @@ async function subjectOf(path: string | undefined, given: GivenSettings): Promis
  * @throws SettingsError if it breaks no promise
  */
 async function failedRun(
-  { plan, catalogue, run, wanted }: Subject,
+  { plan, catalog, run, wanted }: DataType,
   kind: string | undefined,
   store: string,
 ): Promise<{ folder: RunFolder; failure: ShownFailure; others: readonly string[] }> {
-  runnablePlan(plan, 'simulation', catalogue);
-  const again = await judgeSimulated(plan, { promisedOnly: true, catalogue });
+  runnablePlan(plan, 'simulation', catalog);
+  const again = await checkSimulated(plan, { claimedOnly: true, catalog });
   const failures = shownFailures(again.verdict, again.history);
   const failure =
     kind === undefined
-      ? (failures.find((one) => one.kind === wanted?.kind) ?? failures[0])
+      ? (failures.find((failure) => failure.kind === wanted?.kind) ?? failures[0])
       : failures.length > 0
         ? findNamed('failure of this run', failures, kind, (one) => one.kind)
         : undefined;
@@ -162,28 +162,23 @@ async function failedRun(
       'This run breaks no promise in simulation, so there is no failure to explain. If it violates a guarantee that nobody promised, name it: --require GUARANTEE.',
     );
   }
-  const others = failures.filter((one) => one !== failure).map((one) => one.kind);
+  const others = failures.filter((one) => one !== failure).map((failure) => failure.kind);
   if (run && run.readEnvironment()?.eventHash === again.run.hash) return { folder: run, failure, others };
   if (run) process.stderr.write(`The code has changed since ${shortPath(run.path)}, so this is a new run.\n`);
-  const { folder } = await interruptible((signal) => runStage(plan, 'simulation', store, signal, catalogue));
+  const { folder } = await interruptible((signal) => runStage(plan, 'simulation', store, signal, catalog));
   return { folder, failure, others };
 }
 
 /** Searches with progress on stderr. After Ctrl-C it returns what is known until then. */
 async function searched(
   failed: FailedRun,
-  {
-    pool,
-    futures,
-    budget,
-    catalogue,
-  }: { pool: SeedPool; futures: number; budget: number; catalogue: Catalogue },
+  { pool, futures, budget, catalog }: { pool: SeedPool; futures: number; budget: number; catalog: Catalog },
 ): Promise<Explanation | undefined> {
   const line = new StatusLine();
   try {
     return await cutShort((signal) =>
       explainRun(failed, {
-        ...{ runner: pool, futures, budgetMs: budget, catalogue, signal },
+        ...{ runner: pool, futures, budgetMs: budget, catalog, signal },
         onProgress: (count, at) =>
           line.show(() => pc.dim(`${counted(count, 'future')}; now those from ${formatDuration(at)} on`)),
       }),

@@ -3,15 +3,15 @@ import { basename, dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { Option } from '@commander-js/extra-typings';
-import { formatEdnEvent } from '../../history/export/jepsen-edn.js';
-import { importEvents, type ImportOptions } from '../../history/import/import-history.js';
+import { chromeTrace, type TraceRecord } from '../../../reports/run/chrome-trace.js';
 import type { HistoryEvent } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
+import { importEvents, type ImportOptions } from '../../history/formats/import-history.js';
+import { formatEdnEvent } from '../../history/formats/jepsen-edn.js';
 import { formatEvent } from '../../history/jsonl.js';
 import { readNodeLogs } from '../../run/read-node-logs.js';
-import { catalogueForFile, namedIn } from '../../run/trust.js';
 import { RunFolder } from '../../run/run-folder.js';
-import { chromeTrace, type TraceRecord } from '../../../reports/run/chrome-trace.js';
+import { catalogForFile, namedIn } from '../../run/trust.js';
 import { formatHelp, importOptions, withImport } from '../import-options.js';
 import { readAsWritten } from '../read-as-written.js';
 import { sayLeftOut } from '../say-left-out.js';
@@ -84,13 +84,13 @@ async function recordBeside(path: string, options: ImportOptions): Promise<Trace
   const { history } = await readAsWritten(path, options);
   const folder = new RunFolder(dirname(path), sayLeftOut);
   if (basename(path) !== basename(folder.historyFile)) return { history };
-  const truth = folder.readTruth();
+  const groundTruth = folder.readTruth();
   return {
     history,
     ...(existsSync(folder.planFile) && {
-      plan: folder.readPlan(catalogueForFile(namedIn(folder.planFile).modules)),
+      plan: folder.readPlan(catalogForFile(namedIn(folder.planFile).modules)),
     }),
-    ...(truth && { truth }),
+    ...(groundTruth && { groundTruth }),
     logs: readNodeLogs(folder.logs),
   };
 }

@@ -1,9 +1,9 @@
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
+import { shortPath } from '../../base/short-path.js';
 import { packageFolder } from '../../run/package-folder.js';
 import { SettingsError } from '../../run/settings-error.js';
-import { shortPath } from '../../../reports/words/short-path.js';
 
 /** Files of a new project, each with the file of the example from which it is copied. */
 const files: readonly (readonly [file: string, example: string])[] = [

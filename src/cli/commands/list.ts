@@ -1,18 +1,18 @@
-import { inabilities } from '../../cluster/abilities.js';
 import { Argument, Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
 import { z } from 'zod';
-import { understoodBy } from '../../checkers/objects/object-model.js';
-import { objectModels } from '../../checkers/objects/registry.js';
-import { formats } from '../../history/import/format.js';
-import type { MayBreak } from '../../nemesis/fault.js';
-import type { Catalogue } from '../../run/catalogue.js';
+import { inabilities } from '../../api/capabilities.js';
+import type { MayBreak } from '../../api/fault.js';
+import { counted } from '../../base/quantity.js';
+import { understoodBy } from '../../check/object/object-model.js';
+import { objectModels } from '../../check/object/registry.js';
+import { formats } from '../../history/formats/format.js';
+import type { Catalog } from '../../run/catalog.js';
 import { SettingsError } from '../../run/settings-error.js';
+import { defaultSettings } from '../../run/settings.js';
 import { loadProject } from '../load-project.js';
 import { parseList } from '../parse-values.js';
 import { LOAD_HELP } from '../settings-options.js';
-import { counted } from '../../../reports/words/quantity.js';
-import { defaultSettings } from '../../run/settings.js';
 
 type Row = readonly [name: string, text: string];
 
@@ -55,25 +55,25 @@ function optionTable(heading: string, schema: z.ZodType): string {
 }
 
 /** Full descriptions of targets and workloads, which are printed if their names are given. */
-const inFull: Readonly<Record<string, (catalogue: Catalogue, name: string) => string>> = {
-  targets(catalogue, name) {
-    const target = catalogue.target(name);
+const inFull: Readonly<Record<string, (catalog: Catalog, name: string) => string>> = {
+  targets(catalog, name) {
+    const target = catalog.target(name);
     const { summary, operations, presets = [] } = target;
     const useCases = presets.map(({ name: called, summary: what, source }): Row => [
       called,
       source === undefined ? what : `${what} (${source})`,
     ]);
-    const nodes = target.usual?.nodes ?? defaultSettings.nodes;
+    const nodes = target.defaults?.nodes ?? defaultSettings.nodes;
     const shown = useCases.length === 0 ? '' : `\n  presets (--preset name):\n${table(useCases, '    ')}`;
     return `${table([[name, summary]])}${optionTable(`options (-o name=value, defaults on ${counted(nodes, 'node')})`, target.options(nodes))}${shown}\n  operations: ${operations.join(', ')}`;
   },
-  workloads(catalogue, name) {
-    const { summary, knobs, operations, judges } = catalogue.workload(name);
-    return `${table([[name, summary]])}${optionTable('knobs (-k name=value)', knobs)}\n  operations: ${operations.join(', ')}\n  judged by: ${judges.join(', ')}`;
+  workloads(catalog, name) {
+    const { summary, options: workloadOptions, operations, guarantees: checks } = catalog.workload(name);
+    return `${table([[name, summary]])}${optionTable('knobs (-k name=value)', workloadOptions)}\n  operations: ${operations.join(', ')}\n  judged by: ${checks.join(', ')}`;
   },
 };
 
-const lists: Readonly<Record<string, (catalogue: Catalogue) => string>> = {
+const lists: Readonly<Record<string, (catalog: Catalog) => string>> = {
   targets: ({ targets }) =>
     `${table(targets.map(({ name, summary }) => [name, summary]))}\n${pc.dim(`Options of one: npx splitbrain list targets ${targets[0]?.name}`)}`,
   workloads: ({ workloads }) =>
@@ -82,7 +82,7 @@ const lists: Readonly<Record<string, (catalogue: Catalogue) => string>> = {
     table(
       faults.map(({ kind, summary, needs, mayBreak, mustBeNamed }) => {
         const able = (['simulation', 'processes', 'docker'] as const).filter((cluster) =>
-          needs.every((ability) => inabilities[cluster][ability] === undefined),
+          needs.every((capability) => inabilities[cluster][capability] === undefined),
         );
         const why = mayBreak ? `: may break ${wordsFor(mayBreak)}, because ${mayBreak.because}` : '';
         const named = mayBreak || mustBeNamed ? ` ${pc.yellow(`only when named${why}`)}` : '';
@@ -130,7 +130,7 @@ export function listCommand() {
       '\nExamples:\n  $ npx splitbrain list targets\n  $ npx splitbrain list targets leaderless',
     )
     .action(async (what, names, given) => {
-      const { catalogue } = await loadProject(given);
+      const { catalog } = await loadProject(given);
       const show = inFull[what];
       if (names.length > 0 && !show) {
         throw new SettingsError(
@@ -138,7 +138,7 @@ export function listCommand() {
         );
       }
       const texts =
-        show && names.length > 0 ? names.map((name) => show(catalogue, name)) : [lists[what]?.(catalogue)];
+        show && names.length > 0 ? names.map((name) => show(catalog, name)) : [lists[what]?.(catalog)];
       process.stdout.write(`${texts.join('\n\n')}\n`);
     });
 }

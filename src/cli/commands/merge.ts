@@ -2,20 +2,20 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
-import { CampaignFolder } from '../../campaign/campaign-folder.js';
-import { earlierNights } from '../../campaign/earlier-nights.js';
-import { copyKept, mergeCampaigns } from '../../campaign/merge-campaigns.js';
-import { SeedPool } from '../../campaign/seed-pool.js';
-import { SettingsError } from '../../run/settings-error.js';
 import { leftOutWords } from '../../../reports/campaign/words.js';
-import { failuresToKeep } from '../../campaign/conclude-campaign.js';
-import { modulesOf } from '../../run/catalogue.js';
+import { modulesOf } from '../../run/catalog.js';
+import { SettingsError } from '../../run/settings-error.js';
 import { whyUntrusted } from '../../run/trust.js';
-import { catalogueNaming, sayUnloaded, withTrust } from '../catalogue-of-file.js';
-import { sayLeftOut } from '../say-left-out.js';
-import { printConclusion } from '../print-conclusion.js';
+import { CampaignFolder } from '../../search/campaign/campaign-folder.js';
+import { failuresToKeep } from '../../search/campaign/conclude-campaign.js';
+import { earlierNights } from '../../search/campaign/earlier-nights.js';
+import { copyKept, mergeCampaigns } from '../../search/campaign/merge-campaigns.js';
+import { SeedPool } from '../../search/campaign/seed-pool.js';
+import { catalogNaming, sayUnloaded, withTrust } from '../catalog-of-file.js';
 import { exitCodeOf } from '../exit-code.js';
 import { parseDuration, parsePositiveCount } from '../parse-values.js';
+import { printConclusion } from '../print-conclusion.js';
+import { sayLeftOut } from '../say-left-out.js';
 
 /** `splitbrain merge`: the shards of a campaign as one. */
 export function mergeCommand() {
@@ -53,14 +53,14 @@ Exit codes: as of torture; a campaign whose shards are not all there, or not all
       }
       const { campaign, shard, commit, knownFailures } = blob;
       const cells = campaign.cells.map(({ settings }) => settings);
-      const catalogue = await catalogueNaming(
+      const catalog = await catalogNaming(
         campaign.modules ?? [],
         cells.map(({ target }) => target),
         given,
       );
-      const refusals = cells.flatMap((cell) => whyUntrusted(cell, catalogue) ?? []);
+      const refusals = cells.flatMap((cell) => whyUntrusted(cell, catalog) ?? []);
       for (const why of refusals) sayLeftOut(`Failures are merged, but not run again or shrunk. ${why}`);
-      if (refusals.length === 0) sayUnloaded(catalogue);
+      if (refusals.length === 0) sayUnloaded(catalog);
       const about = {
         campaign,
         shard,
@@ -72,15 +72,15 @@ Exit codes: as of torture; a campaign whose shards are not all there, or not all
           ? CampaignFolder.create(store, about, new Date())
           : CampaignFolder.at(out, about, new Date());
       for (const failure of failuresToKeep(blob.tally)) copyKept(failure, folders, folder);
-      const earlier = earlierNights({ campaign, folder, store, places: trend });
-      const modules = modulesOf(catalogue);
+      const earlier = earlierNights({ campaign, folder, store, regions: trend });
+      const modules = modulesOf(catalog);
       const pool = new SeedPool({ workers, timeoutMs: 60_000, memoryMb: 1024, modules });
       try {
         const valid = await printConclusion({
           folder,
           blob,
           pool,
-          catalogue,
+          catalog,
           shrinkBudgetMs: shrinkBudget,
           reruns: 0,
           earlier,

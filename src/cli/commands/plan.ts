@@ -17,9 +17,9 @@ Examples:
   $ npx splitbrain run plan.json`,
     )
     .action(async ({ out, ...given }) => {
-      const { catalogue, ...project } = await loadProject(given);
-      const settings = resolveSettings(project.given, project.config, catalogue);
-      const text = `${JSON.stringify(drawPlan(settings, catalogue), undefined, 2)}\n`;
+      const { catalog, ...project } = await loadProject(given);
+      const settings = resolveSettings(project.given, project.config, catalog);
+      const text = `${JSON.stringify(drawPlan(settings, catalog), undefined, 2)}\n`;
       if (out === undefined) process.stdout.write(text);
       else writeFileSync(out, text);
     });

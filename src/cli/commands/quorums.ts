@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { renderQuorums } from '../../../reports/quorums/page.js';
 import { quorumHeading, quorumLine } from '../../../reports/quorums/terminal.js';
-import { shortPath } from '../../../reports/words/short-path.js';
-import { measureQuorums, type QuorumFigures } from '../../experiment/measure-quorums.js';
+import { replaceFile } from '../../base/replace-file.js';
+import { shortPath } from '../../base/short-path.js';
 import { folderInside } from '../../run/folder-inside.js';
 import { datedName, newFolder } from '../../run/new-folder.js';
-import { replaceFile } from '../../store/replace-file.js';
+import { measureQuorums, type QuorumFigures } from '../../search/experiment/measure-quorums.js';
 import { interruptible } from '../interrupt.js';
 import { loadProject } from '../load-project.js';
 import { parsePositiveCount } from '../parse-values.js';
@@ -35,13 +35,13 @@ Examples:
 Exit codes: 0 done, 130 interrupted, 254 bad arguments, 255 crash.`,
     )
     .action(async ({ seeds, store, ...given }) => {
-      const { catalogue, ...project } = await loadProject({ faults: usualFaults, ...given });
-      const settings = resolveSettings(project.given, project.config, catalogue);
-      const command = `${commandLine('quorums', settings, catalogue)} --seeds ${seeds}`;
+      const { catalog, ...project } = await loadProject({ faults: usualFaults, ...given });
+      const settings = resolveSettings(project.given, project.config, catalog);
+      const command = `${commandLine('quorums', settings, catalog)} --seeds ${seeds}`;
       const figures: QuorumFigures[] = [];
       let folder = '';
       await interruptible((signal) =>
-        measureQuorums(settings, seeds, catalogue, {
+        measureQuorums(settings, seeds, catalog, {
           signal,
           // The page is complete after each line, in case that no other one comes.
           onFigures(one) {

@@ -1,24 +1,24 @@
 import { Option } from '@commander-js/extra-typings';
-import { isRegressionFile, readRegression } from '../../campaign/regression.js';
-import { guaranteesNamed } from '../../checkers/registry.js';
-import type { Plan } from '../../plan/plan.js';
-import type { Catalogue } from '../../run/catalogue.js';
-import { requirementsIn } from '../../checkers/requirements.js';
-import { bisectExitCode } from '../bisect-exit-code.js';
-import { catalogueOfFile } from '../catalogue-of-file.js';
+import type { Plan } from '../../api/plan.js';
+import { requirementsIn } from '../../api/requirements.js';
+import { shortPath } from '../../base/short-path.js';
+import { guaranteesNamed } from '../../check/pipeline/registry.js';
+import type { Catalog } from '../../run/catalog.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { drawPlan } from '../../run/draw-plan.js';
+import { planAt } from '../../run/plan-at.js';
 import { requiring } from '../../run/required-guarantees.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { describeParting } from '../../run/verify-determinism.js';
-import { planAt } from '../../run/plan-at.js';
-import { loadProject } from '../load-project.js';
+import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
+import { bisectExitCode } from '../bisect-exit-code.js';
+import { catalogOfFile } from '../catalog-of-file.js';
 import { DEFAULT_BUDGET_MS, exhaustPlan } from '../exhaust-plan.js';
 import { exitCodeOf } from '../exit-code.js';
+import { loadProject } from '../load-project.js';
 import { commandLine, resolveSettings } from '../resolve-settings.js';
-import { withSettings } from '../settings-options.js';
-import { shortPath } from '../../../reports/words/short-path.js';
 import { sayLeftOut } from '../say-left-out.js';
+import { withSettings } from '../settings-options.js';
 import { timeoutOption } from '../timeout-option.js';
 import { jsonOption, quietOption, verboseOption } from '../verdict-output.js';
 import { testPlan } from './test.js';
@@ -49,11 +49,11 @@ Examples:
       )
       .action(async (run, { store, exitCode, timeout, verbose, quiet, json, ...given }) => {
         const output = { store, timeout, verbose, quiet, json };
-        const adjusted = (plan: Plan, catalogue: Catalogue): Plan => ({
-          ...requiring(plan, given.require, catalogue),
+        const adjusted = (plan: Plan, catalog: Catalog): Plan => ({
+          ...requiring(plan, given.require, catalog),
           ...requirementsIn(given),
           ...(given.allowUnchecked && {
-            allowUnchecked: guaranteesNamed(given.allowUnchecked, catalogue.checkers),
+            allowUnchecked: guaranteesNamed(given.allowUnchecked, catalog.checkers),
           }),
         });
         if (exitCode) {
@@ -63,11 +63,11 @@ Examples:
           return;
         }
         if (run !== undefined && isRegressionFile(run)) {
-          const catalogue = await catalogueOfFile(run, given);
-          const { plan: stored } = readRegression(run, catalogue);
-          const where = given.cluster ?? clustersFor(catalogue.target(stored.target))[0];
-          const plan = adjusted(stored, catalogue);
-          const { verdict } = await testPlan(plan, where, catalogue, output);
+          const catalog = await catalogOfFile(run, given);
+          const { plan: stored } = readRegression(run, catalog);
+          const where = given.cluster ?? clustersFor(catalog.target(stored.target))[0];
+          const plan = adjusted(stored, catalog);
+          const { verdict } = await testPlan(plan, where, catalog, output);
           process.exitCode = exitCodeOf(verdict.valid);
           return;
         }
@@ -77,30 +77,29 @@ Examples:
               'Say what to replay: a run such as store/latest, or --seed with the same options.',
             );
           }
-          const { catalogue, ...project } = await loadProject(given);
-          const settings = resolveSettings(project.given, project.config, catalogue);
-          const { verdict } = await testPlan(drawPlan(settings, catalogue), settings.cluster, catalogue, {
+          const { catalog, ...project } = await loadProject(given);
+          const settings = resolveSettings(project.given, project.config, catalog);
+          const { verdict } = await testPlan(drawPlan(settings, catalog), settings.cluster, catalog, {
             ...output,
-            replay: commandLine('test', settings, catalogue),
+            replay: commandLine('test', settings, catalog),
           });
           process.exitCode = exitCodeOf(verdict.valid);
           return;
         }
-        const catalogue = await catalogueOfFile(run, given);
-        const { plan, run: before } = planAt(run, sayLeftOut, catalogue);
+        const catalog = await catalogOfFile(run, given);
+        const { plan, run: before } = planAt(run, sayLeftOut, catalog);
         const schedule = before?.readSchedule();
         if (schedule) {
           const search = { ...output, crashes: schedule.crashes, budgetMs: DEFAULT_BUDGET_MS };
-          process.exitCode = exitCodeOf(await exhaustPlan(adjusted(plan, catalogue), search, catalogue));
+          process.exitCode = exitCodeOf(await exhaustPlan(adjusted(plan, catalog), search, catalog));
           return;
         }
         const environment = before?.readEnvironment();
-        const cluster =
-          given.cluster ?? environment?.cluster ?? clustersFor(catalogue.target(plan.target))[0];
+        const cluster = given.cluster ?? environment?.cluster ?? clustersFor(catalog.target(plan.target))[0];
         const programmed =
           given.bin === undefined ? plan : { ...plan, options: { ...plan.options, bin: given.bin } };
-        const wanted = adjusted(programmed, catalogue);
-        const { verdict, folder } = await testPlan(wanted, cluster, catalogue, output);
+        const wanted = adjusted(programmed, catalog);
+        const { verdict, folder } = await testPlan(wanted, cluster, catalog, output);
         const { historyHash: hash, checkpoints = [] } = folder.readEnvironment() ?? {};
         if (
           before &&

@@ -1,32 +1,32 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { hashFile } from '../../history/hash.js';
-import type { ImportOptions } from '../../history/import/import-history.js';
-import { readHistory } from '../../history/jsonl.js';
-import type { Deadline } from '../../checkers/checker.js';
-import type { Verdict } from '../../checkers/verdict.js';
-import type { OwnHistoryOptions } from '../../checkers/judge-with-own.js';
-import { checkWithoutModules } from '../../run/check-without-modules.js';
-import { missingDefinitions } from '../../run/trust.js';
-import { catalogueForReading, type GivenTrust, sayUnloaded } from '../catalogue-of-file.js';
-import { judgeRun } from '../../run/judge-run.js';
-import { isMachineError } from '../../replica/machine-error.js';
-import { RunFolder } from '../../run/run-folder.js';
-import { version } from '../../run/version.js';
 import { renderReport } from '../../../reports/run/page.js';
 import type { RunRecord } from '../../../reports/run/record.js';
-import { formatHelp, importOptions } from '../import-options.js';
-import { judgeOrAsk, judgingOptions, withJudging } from '../judging-options.js';
-import { shortPath } from '../../../reports/words/short-path.js';
+import type { Deadline } from '../../api/checker.js';
+import type { Verdict } from '../../api/verdict.js';
+import { shortPath } from '../../base/short-path.js';
+import type { OwnHistoryOptions } from '../../check/pipeline/judge-with-own.js';
+import { isMachineError } from '../../cluster/replica/machine-error.js';
+import type { ImportOptions } from '../../history/formats/import-history.js';
+import { hashFile } from '../../history/hash.js';
+import { readHistory } from '../../history/jsonl.js';
+import { checkWithoutModules } from '../../run/check-without-modules.js';
+import { startTimeout } from '../../run/deadline-in.js';
+import { checkRun } from '../../run/judge-run.js';
+import { RunFolder } from '../../run/run-folder.js';
 import { recordOf, reportStage, storedVerdict } from '../../run/stages.js';
+import { missingDefinitions } from '../../run/trust.js';
+import { version } from '../../run/version.js';
+import { catalogForReading, type GivenTrust, sayUnloaded } from '../catalog-of-file.js';
+import { formatHelp, importOptions } from '../import-options.js';
+import { checkOptions, checkOrAsk, withChecking } from '../judging-options.js';
 import { readAsWritten } from '../read-as-written.js';
 import { sayLeftOut } from '../say-left-out.js';
-import { startTimeout } from '../../run/deadline-in.js';
 import { timeoutOption } from '../timeout-option.js';
 
 /** `splitbrain report` writes the HTML report of a run or of any history. */
 export function reportCommand() {
-  return withJudging('report')
+  return withChecking('report')
     .description(
       'Writes a history and its verdict as one HTML page that needs nothing else. The page of a run is index.html in its folder; that of any other history, judged as `check` judges it, lies in the current directory.',
     )
@@ -48,7 +48,7 @@ export function reportCommand() {
         isFolder && !given.guarantee && (existsSync(join(path, 'plan.json')) || !existsSync(inFolder));
       const options = async () => ({
         importing: importOptions(given),
-        judging: { ...(await judgingOptions(given)), deadline },
+        checking: { ...(await checkOptions(given)), deadline },
       });
       const file = isRun
         ? await reportRun(path, given, words, out, deadline)
@@ -71,7 +71,7 @@ type Words = Partial<Pick<RunRecord, 'title' | 'notes'>>;
 
 /** Returns the paragraphs of the file with that name, if there is one, otherwise of the text itself. */
 function paragraphsOf(notes: string): string[] {
-  const isFile = notes.length < MOST_NAME && statSync(notes, { throwIfNoEntry: false })?.isFile();
+  const isFile = notes.length < MAX_NAME && statSync(notes, { throwIfNoEntry: false })?.isFile();
   return (isFile ? readFileSync(notes, 'utf8') : notes)
     .split(/\n\s*\n/)
     .map((paragraph) => paragraph.trim().replace(/\s+/g, ' '))
@@ -79,7 +79,7 @@ function paragraphsOf(notes: string): string[] {
 }
 
 /** Maximum length of the name of a file. */
-const MOST_NAME = 255;
+const MAX_NAME = 255;
 
 async function reportRun(
   path: string,
@@ -89,32 +89,32 @@ async function reportRun(
   deadline: Deadline | undefined,
 ): Promise<string> {
   const folder = RunFolder.open(path, sayLeftOut);
-  const catalogue = await catalogueForReading(path, given);
-  sayUnloaded(catalogue);
-  const plan = folder.readPlan(catalogue);
+  const catalog = await catalogForReading(path, given);
+  sayUnloaded(catalog);
+  const plan = folder.readPlan(catalog);
   const history = await readHistory(folder.historyFile);
   const environment = folder.readEnvironment();
   const report = (verdict: Verdict): Promise<string> =>
     reportStage(
       folder,
-      { ...recordOf(folder, plan, history, verdict, environment, catalogue), ...words },
+      { ...recordOf(folder, plan, history, verdict, environment, catalog), ...words },
       undefined,
-      catalogue,
+      catalog,
     );
-  const judged = (): Verdict =>
-    missingDefinitions(plan, catalogue).length > 0
-      ? checkWithoutModules(history, plan, undefined, catalogue, deadline)
-      : judgeRun(history, plan, folder.readTruth(), {
-          catalogue,
-          standstills: environment?.standstills,
+  const checked = (): Verdict =>
+    missingDefinitions(plan, catalog).length > 0
+      ? checkWithoutModules(history, plan, undefined, catalog, deadline)
+      : checkRun(history, plan, folder.readTruth(), {
+          catalog,
+          stalls: environment?.stalls,
           deadline,
         });
   const stored = storedVerdict(folder);
-  const file = await report(stored ?? judged()).catch((error: unknown) => {
+  const file = await report(stored ?? checked()).catch((error: unknown) => {
     if (!stored || isMachineError(error)) throw error;
     // The verdict names operations that are not in the history, or has unexpected fields.
     sayLeftOut(`${folder.verdictFile} is damaged, and left out: the history was judged again.`);
-    return report(judged());
+    return report(checked());
   });
   if (out === undefined) return file;
   mkdirSync(dirname(out), { recursive: true });
@@ -124,12 +124,12 @@ async function reportRun(
 
 async function reportHistory(
   path: string,
-  { importing, judging }: { readonly importing: ImportOptions; readonly judging: OwnHistoryOptions },
+  { importing, checking }: { readonly importing: ImportOptions; readonly checking: OwnHistoryOptions },
   words: Words,
   out = `${basename(path).replace(/(?:\.[a-z]+)?(?:\.gz)?$/i, '')}.report.html`,
 ): Promise<string> {
   const { format, history: given } = await readAsWritten(path, importing);
-  const { history, verdict } = judgeOrAsk(given, judging);
+  const { history, verdict } = checkOrAsk(given, checking);
   const page = renderReport({
     title: basename(path),
     ...words,

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { Command, Option } from '@commander-js/extra-typings';
-import { clusterKinds } from '../../cluster/cluster.js';
+import { clusterKinds } from '../../api/cluster.js';
+import { shortPath } from '../../base/short-path.js';
 import { parsePlan } from '../../plan/parse-plan.js';
-import { catalogueOfFile, withTrust } from '../catalogue-of-file.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { requiring } from '../../run/required-guarantees.js';
+import { commandOn } from '../../run/trust.js';
+import { catalogOfFile, withTrust } from '../catalog-of-file.js';
 import { interruptible } from '../interrupt.js';
 import { parseList } from '../parse-values.js';
-import { REQUIRE_HELP } from '../settings-options.js';
 import { runStage } from '../run-stage.js';
-import { shortPath } from '../../../reports/words/short-path.js';
-import { commandOn } from '../../run/trust.js';
+import { REQUIRE_HELP } from '../settings-options.js';
 
 /** `splitbrain run` runs a plan and records its history. */
 export function runCommand() {
@@ -27,13 +27,13 @@ export function runCommand() {
     .option('--store <folder>', 'where runs are kept', 'store')
     .addHelpText('after', '\nExample:\n  $ npx splitbrain run plan.json --cluster docker')
     .action(async (file, { cluster: where, store, require: names, ...given }) => {
-      const catalogue = await catalogueOfFile(file, given);
-      const stored = parsePlan(readFileSync(file, 'utf8'), catalogue);
-      const cluster = where ?? clustersFor(catalogue.target(stored.target))[0];
-      const plan = requiring(stored, names, catalogue);
-      const { folder } = await interruptible((signal) => runStage(plan, cluster, store, signal, catalogue));
+      const catalog = await catalogOfFile(file, given);
+      const stored = parsePlan(readFileSync(file, 'utf8'), catalog);
+      const cluster = where ?? clustersFor(catalog.target(stored.target))[0];
+      const plan = requiring(stored, names, catalog);
+      const { folder } = await interruptible((signal) => runStage(plan, cluster, store, signal, catalog));
       process.stdout.write(
-        `${shortPath(folder.historyFile)}\nJudge it: ${commandOn('check', folder.path, plan, catalogue)}\n`,
+        `${shortPath(folder.historyFile)}\nJudge it: ${commandOn('check', folder.path, plan, catalog)}\n`,
       );
     });
 }

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import { serveStore } from '../../serve/serve-store.js';
+import { serveStore } from '../../../reports/serve/serve-store.js';
+import { shortPath } from '../../base/short-path.js';
 import { interrupted } from '../interrupt.js';
-import { shortPath } from '../../../reports/words/short-path.js';
 
 const DEFAULT_PORT = 4700;
 

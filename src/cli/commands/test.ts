@@ -1,33 +1,33 @@
 import pc from 'picocolors';
-import type { Verdict } from '../../checkers/verdict.js';
-import type { Plan } from '../../plan/plan.js';
-import type { Catalogue } from '../../run/catalogue.js';
+import type { ClusterKind } from '../../api/cluster.js';
+import type { Plan } from '../../api/plan.js';
+import type { Verdict } from '../../api/verdict.js';
+import { counted } from '../../base/quantity.js';
+import { shortPath } from '../../base/short-path.js';
+import { showName } from '../../history/show-value.js';
+import type { Catalog } from '../../run/catalog.js';
+import { startTimeout } from '../../run/deadline-in.js';
 import { drawPlan } from '../../run/draw-plan.js';
-import { SettingsError } from '../../run/settings-error.js';
-import { describeDivergence, verifyDeterminism } from '../../run/verify-determinism.js';
 import type { RunFolder } from '../../run/run-folder.js';
-import type { ClusterKind } from '../../cluster/cluster.js';
-import { counted } from '../../../reports/words/quantity.js';
-import { showName } from '../../../reports/words/show-value.js';
+import { SettingsError } from '../../run/settings-error.js';
+import { checkStage, recordOf, reportStage } from '../../run/stages.js';
 import { commandOn } from '../../run/trust.js';
-import { loadProject } from '../load-project.js';
-import { printClaimNotices } from '../print-claim-notices.js';
+import { describeDivergence, verifyDeterminism } from '../../run/verify-determinism.js';
 import { exitCodeOf } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
-import { type Detail, jsonOption, printVerdict, quietOption, verboseOption } from '../verdict-output.js';
-import { shortPath } from '../../../reports/words/short-path.js';
+import { loadProject } from '../load-project.js';
+import { printClaimNotices } from '../print-claim-notices.js';
 import { commandLine, resolveSettings } from '../resolve-settings.js';
-import { withSettings } from '../settings-options.js';
-import { checkStage, recordOf, reportStage } from '../../run/stages.js';
 import { runStage } from '../run-stage.js';
-import { startTimeout } from '../../run/deadline-in.js';
+import { withSettings } from '../settings-options.js';
 import { timeoutOption } from '../timeout-option.js';
+import { type Detail, jsonOption, printVerdict, quietOption, verboseOption } from '../verdict-output.js';
 
 /** Runs a plan, judges and reports it, and prints the verdict. */
 export async function testPlan(
   plan: Plan,
   cluster: ClusterKind,
-  catalogue: Catalogue,
+  catalog: Catalog,
   {
     store,
     replay,
@@ -43,28 +43,28 @@ export async function testPlan(
         `${plan.target} on ${counted(plan.nodes.length, 'node')} (${cluster}), workload ${plan.workload}: ${counted(operations, 'planned operation')} of ${counted(plan.clients.length, 'client')}, ${counted(plan.faults.length, 'fault')}, seed ${showName(plan.seed, 60)}\n`,
       ),
     );
-    printClaimNotices([{ plan, cluster }], catalogue);
-    const { folder, environment } = await runStage(plan, cluster, store, signal, catalogue);
-    const { history, verdict } = await checkStage(folder, plan, catalogue, startTimeout(timeout));
-    const record = recordOf(folder, plan, history, verdict, environment, catalogue);
+    printClaimNotices([{ plan, cluster }], catalog);
+    const { folder, environment } = await runStage(plan, cluster, store, signal, catalog);
+    const { history, verdict } = await checkStage(folder, plan, catalog, startTimeout(timeout));
+    const record = recordOf(folder, plan, history, verdict, environment, catalog);
     const report = replay === undefined ? record : { ...record, replay };
-    await reportStage(folder, report, signal, catalogue);
+    await reportStage(folder, report, signal, catalog);
     printVerdict(
       {
         run: report,
         data: { ...verdict, run: shortPath(folder.path) },
-        details: `${commandOn('check', folder.path, plan, catalogue)} --verbose`,
+        details: `${commandOn('check', folder.path, plan, catalog)} --verbose`,
       },
       detail,
     );
-    if (verifyTwice) await verify(plan, catalogue);
+    if (verifyTwice) await verify(plan, catalog);
     return { verdict, folder };
   });
 }
 
 /** Runs the plan twice more and compares every event. @throws SettingsError if they differ */
-async function verify(plan: Plan, catalogue: Catalogue): Promise<void> {
-  const divergence = await verifyDeterminism(plan, { catalogue });
+async function verify(plan: Plan, catalog: Catalog): Promise<void> {
+  const divergence = await verifyDeterminism(plan, { catalog });
   if (divergence) throw new Error(`Not deterministic. ${describeDivergence(divergence)}`);
   process.stdout.write('Determinism verified: two more runs went through the very same events.\n');
 }
@@ -94,17 +94,17 @@ Examples:
 Exit codes: 0 every promise held, 1 a promise was broken, 2 unknown, 254 bad arguments, 255 crash.`,
     )
     .action(async ({ store, verifyDeterminism: twice, timeout, verbose, quiet, json, ...given }) => {
-      const { catalogue, ...project } = await loadProject(given);
-      const settings = resolveSettings(project.given, project.config, catalogue);
+      const { catalog, ...project } = await loadProject(given);
+      const settings = resolveSettings(project.given, project.config, catalog);
       if (twice && settings.cluster !== 'simulation') {
         throw new SettingsError(
           '--verify-determinism needs --cluster simulation: only there is a run exact.',
         );
       }
-      const { verdict } = await testPlan(drawPlan(settings, catalogue), settings.cluster, catalogue, {
+      const { verdict } = await testPlan(drawPlan(settings, catalog), settings.cluster, catalog, {
         ...{ store, timeout, verbose, quiet, json },
         verifyTwice: twice ?? false,
-        ...(settings.cluster === 'simulation' && { replay: commandLine('test', settings, catalogue) }),
+        ...(settings.cluster === 'simulation' && { replay: commandLine('test', settings, catalog) }),
       });
       process.exitCode = exitCodeOf(verdict.valid);
     });

@@ -1,30 +1,30 @@
 import { availableParallelism } from 'node:os';
 import { Option } from '@commander-js/extra-typings';
-import type { Campaign } from '../../campaign/campaign.js';
-import { cellsOf } from '../../campaign/matrix.js';
-import { readRegression } from '../../campaign/regression.js';
-import { catalogueOfFile } from '../catalogue-of-file.js';
-import { modulesOf } from '../../run/catalogue.js';
+import { modulesOf } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
-import { type SettingName, settings } from '../../run/settings.js';
 import { SettingsError } from '../../run/settings-error.js';
+import { type SettingName, settings } from '../../run/settings.js';
+import type { Campaign } from '../../search/campaign/campaign.js';
+import { cellsOf } from '../../search/campaign/matrix.js';
+import { readRegression } from '../../search/campaign/regression.js';
+import { catalogOfFile } from '../catalog-of-file.js';
 import { loadConfigFile } from '../config-file.js';
-import { loadProject } from '../load-project.js';
-import { printClaimNotices } from '../print-claim-notices.js';
 import { exitCodeOf } from '../exit-code.js';
 import { cutShort } from '../interrupt.js';
+import { loadProject } from '../load-project.js';
 import {
+  parseCount,
   parseDuration,
   parseFrequency,
-  parseCount,
   parsePositive,
   parsePositiveCount,
 } from '../parse-values.js';
-import { randomSeed, resolveSettings } from '../resolve-settings.js';
+import { printClaimNotices } from '../print-claim-notices.js';
 import { regressionRequiring, rerunRegression, validOf } from '../rerun-regression.js';
+import { randomSeed, resolveSettings } from '../resolve-settings.js';
+import { runTorture } from '../run-torture.js';
 import { type GivenSettings, withSettings } from '../settings-options.js';
 import { parseShard, shardOf } from '../shard.js';
-import { runTorture } from '../run-torture.js';
 import { timeoutOption } from '../timeout-option.js';
 
 const DEFAULT_SEEDS = 100;
@@ -156,15 +156,15 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
       const threads = { timeoutMs: seedTimeout, memoryMb: maxMemory };
       if (confirm !== undefined) {
         refuseWithConfirm(given);
-        const catalogue = await catalogueOfFile(confirm, given);
-        const regression = regressionRequiring(readRegression(confirm, catalogue), given.require, catalogue);
+        const catalog = await catalogOfFile(confirm, given);
+        const regression = regressionRequiring(readRegression(confirm, catalog), given.require, catalog);
         const { knownFailures } = await loadConfigFile(given.config);
         const limits = { runs: seeds, budgetMs: budget, workers, limits: threads };
         const confirmed = await cutShort((signal) =>
           rerunRegression({
             ...limits,
             regression,
-            catalogue,
+            catalog,
             before,
             knownFailures,
             store,
@@ -176,7 +176,7 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
         process.exitCode = exitCodeOf(validOf(confirmed));
         return;
       }
-      const { catalogue, config, given: named } = await loadProject(given);
+      const { catalog, config, given: named } = await loadProject(given);
       const several = named.target?.includes(',') ? named.target.split(',') : config.matrix?.targets;
       const seed = named.seed ?? config.seed ?? randomSeed();
       const cells = cellsOf(
@@ -184,16 +184,16 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
           resolveSettings(
             { ...named, ...choice, seed, options: { ...named.options, ...choice.options } },
             config,
-            catalogue,
+            catalog,
           ),
         { ...config.matrix, targets: several },
       );
       // Wrong settings are reported at once, and not by every seed.
       const samples = cells.map((cell) => ({
-        plan: drawPlan({ ...cell.settings, timeLimitMs: 1 }, catalogue),
+        plan: drawPlan({ ...cell.settings, timeLimitMs: 1 }, catalog),
         cluster: cell.settings.cluster,
       }));
-      printClaimNotices(samples, catalogue);
+      printClaimNotices(samples, catalog);
       if (shard && shards !== undefined && shards !== shard.count) {
         throw new SettingsError(
           `--shard ${shard.index}/${shard.count} and --shards ${shards} contradict each other.`,
@@ -204,7 +204,7 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
       const pool = {
         ...threads,
         workers: workers ?? (isSimulated ? threadsFor(count) : 1),
-        modules: modulesOf(catalogue),
+        modules: modulesOf(catalog),
       };
       const campaign: Campaign = {
         seed,
@@ -216,10 +216,10 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
         ...(timeout !== undefined && { checkTimeoutMs: timeout }),
       };
       if (canary !== undefined) {
-        for (const cell of cells) drawPlan({ ...cell.settings, timeLimitMs: 1, bugs: [canary] }, catalogue);
+        for (const cell of cells) drawPlan({ ...cell.settings, timeLimitMs: 1, bugs: [canary] }, catalog);
       }
       await runTorture(campaign, shard ?? shardOf(process.env, shards), {
-        catalogue,
+        catalog,
         seedIsGiven: (given.seed ?? config.seed) !== undefined,
         fresh: fresh ?? false,
         store,

@@ -1,4 +1,4 @@
-import { compiledFile } from '../compiled-file.js';
+import { compiledFile } from '../../base/compiled-file.js';
 import { packCode } from './code-archive.js';
 import type { ContainerContents } from './contained-servers.js';
 import { FOLDER } from './container-settings.js';

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
+import { dist } from '../../base/compiled-file.js';
 
 /** The code for a container, as a tar that is unpacked at its root. */
 export interface CodeArchive {
@@ -20,6 +21,10 @@ function importsOf(file: string): string[] {
   for (const [, from, bare, dynamic] of readFileSync(file, 'utf8').matchAll(IMPORTS)) {
     const name = from ?? bare ?? dynamic ?? '';
     if (name.startsWith('node:')) continue;
+    if (name === 'splitbrain/replica') {
+      found.push(join(dist, 'src', 'replica.js'));
+      continue;
+    }
     if (!name.startsWith('.')) {
       throw new Error(
         `${file} imports "${name}", but in a container a replica has only node:* and the files that it imports by relative paths: bundle it into one file, and let the target's "module" name that.`,
@@ -79,8 +84,10 @@ export async function packCode(entries: readonly string[], folder: string): Prom
     packages.set(within, source);
   }
   for (const [name, source] of packages) {
-    const { type = 'commonjs' } = JSON.parse(readFileSync(source, 'utf8')) as { type?: string };
-    tar.entry({ name: place(name) }, JSON.stringify({ type }));
+    const manifest = JSON.parse(readFileSync(source, 'utf8')) as { type?: string };
+    // The built-in stores resolve `splitbrain/replica` through the exports of the compiled package.
+    const kept = dirname(source) === dist ? manifest : { type: manifest.type ?? 'commonjs' };
+    tar.entry({ name: place(name) }, JSON.stringify(kept));
   }
   tar.finalize();
   return { tar: await buffer(tar), pathOf: (entry) => `/${place(inside(entry))}` };

@@ -1,7 +1,7 @@
+import type { Address } from '../replica/address.js';
 import type { Program } from './agent/protocol.js';
-import type { Address } from '../../replica/address.js';
-import type { Engine } from './engine.js';
 import type { EnsureImageOptions } from './base-image.js';
+import type { Engine } from './engine.js';
 
 /** Files that are unpacked in a container before it is started. */
 export interface Unpacked {

@@ -1,18 +1,18 @@
 import { randomBytes } from 'node:crypto';
+import { CLIENTS, type Cluster, type FaultPort, type Link } from '../../api/cluster.js';
 import { logFileOf } from '../log-file.js';
-import { CLIENTS, type Cluster, type FaultPort, type Link } from '../cluster.js';
 import { OPERATIONS_BEGIN, RealTime } from '../real-time.js';
 import type { Drops } from './agent/protocol.js';
+import type { Note } from './base-image.js';
 import type { ContainedServers } from './contained-servers.js';
 import type { DockerError } from './docker-error.js';
 import { type Engine, openEngine } from './engine.js';
-import { type Delay, LinkFaults } from './link-faults.js';
 import { RUN_LABEL } from './labels.js';
+import { type Delay, LinkFaults } from './link-faults.js';
 import { DEFAULT_MEMORY_MB } from './memory-limit.js';
+import { NodeContainer } from './node-container.js';
 import { NodeLog } from './node-log.js';
 import { removeLabelled } from './removal.js';
-import { NodeContainer } from './node-container.js';
-import type { Note } from './base-image.js';
 import { createRunNetwork, type Reach } from './run-network.js';
 import { sweep } from './sweep.js';
 
@@ -104,7 +104,7 @@ export function createContainerCluster(
       sweep(engine).catch((error: Error) => note?.(`Leftovers of earlier runs stay: ${error.message}`)),
     ]);
     signal.throwIfAborted();
-    for (const [at, id] of nodes.entries()) {
+    for (const [index, id] of nodes.entries()) {
       const log = new NodeLog(logFileOf(dir, id), () => time.now() / 1e6);
       logs.push(log);
       const onCrash = (why: string): void => {
@@ -113,7 +113,7 @@ export function createContainerCluster(
       containers.set(
         id,
         new NodeContainer({
-          ...{ engine, runId, id, network, servers, contents, ports: servers.portsOf(at) },
+          ...{ engine, runId, id, network, servers, contents, ports: servers.portsOf(index) },
           ...{ log, memoryMb, onCrash, onOutOfMemory, hasFaultyDisk: hasFaultyDisks },
         }),
       );
@@ -188,14 +188,14 @@ export function createContainerCluster(
 
   const faults: FaultPort = {
     nodes,
-    cut: (which) => change(which, () => links.cut(which)),
-    mend: (which) => change(which, () => links.mend(which)),
+    partition: (which) => change(which, () => links.cut(which)),
+    heal: (which) => change(which, () => links.heal(which)),
     impair: async (which, { loss, corruption, ...latency }) => {
       if (corruption !== undefined) throw new Error('Packets between containers cannot be damaged.');
       if (loss !== undefined) await change(which, () => links.lose(which, loss));
       if (Object.keys(latency).length > 0) await delay(which, latency);
     },
-    stretch: (link, distanceMs) => delay([link], { distanceMs }),
+    addLatency: (link, distanceMs) => delay([link], { distanceMs }),
     setClock: (node, setting) => each([node], (container) => container.setClock(setting)),
     kill: (ids) => each(ids, (container) => container.kill()),
     shutDown: (ids) => each(ids, (container) => container.shutDown()),
@@ -204,12 +204,12 @@ export function createContainerCluster(
     pause: (ids) => each(ids, (container) => container.pause()),
     resume: (ids) => each(ids, (container) => container.resume()),
     failDisk: (ids, how) => each(ids, (container) => container.disk.fail(how)),
-    mendDisk: (ids) => each(ids, (container) => container.mendDisk()),
+    healDisk: (ids) => each(ids, (container) => container.healDisk()),
     slowDisk: (ids, syncMs) => each(ids, (container) => container.disk.slow(syncMs)),
     disks: {
       wipe: (ids) => each(ids, (container) => container.disk.change('wipe')),
       copy: (ids) => each(ids, (container) => container.disk.change('copy')),
-      putBack: (ids) => each(ids, (container) => container.disk.change('put-back')),
+      restore: (ids) => each(ids, (container) => container.disk.change('put-back')),
     },
     after: (delayMs, action) => time.after(delayMs, action),
   };

@@ -1,8 +1,8 @@
-import type { Target } from '../../../targets/target.js';
-import { formatAddress } from '../../replica/address.js';
-import { crashReason, serverExit } from '../../replica/server-exit.js';
-import type { Cluster } from '../cluster.js';
-import { compiledFile, serverFile } from '../compiled-file.js';
+import type { Cluster } from '../../api/cluster.js';
+import type { Target } from '../../api/target.js';
+import { compiledFile, serverFile } from '../../base/compiled-file.js';
+import { formatAddress } from '../replica/address.js';
+import { crashReason, serverExit } from '../replica/server-exit.js';
 import { awaitServer } from '../tcp/await-server.js';
 import { measureRoundTrip } from '../tcp/measure-round-trip.js';
 import { TcpClients } from '../tcp/tcp-clients.js';

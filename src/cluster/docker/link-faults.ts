@@ -1,4 +1,4 @@
-import { CLIENTS, type Link, type LinkImpairment } from '../cluster.js';
+import { CLIENTS, type Link, type LinkImpairment } from '../../api/cluster.js';
 import { type LinkLatency, linkLatency } from '../link-latency.js';
 
 /** The faults of the links to a node, and of those to and from clients. */
@@ -41,7 +41,7 @@ export class LinkFaults {
   }
 
   /** Heals these cut links. Returns the nodes whose packet filter changes. */
-  mend(links: readonly Link[]): string[] {
+  heal(links: readonly Link[]): string[] {
     return nodesOf(links.filter(([from, to]) => this.#unheard(to).delete(from)));
   }
 

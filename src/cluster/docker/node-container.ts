@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container } from 'dockerode';
-import type { Address } from '../../replica/address.js';
-import type { ClockSetting } from '../cluster.js';
-import { SHUT_DOWN_WITHIN_MS } from '../signal-group.js';
+import type { ClockSetting } from '../../api/cluster.js';
 import { ReplicaStartError } from '../processes/replica-process.js';
+import type { Address } from '../replica/address.js';
+import { SHUT_DOWN_WITHIN_MS } from '../signal-group.js';
 import { AgentChannel } from './agent-channel.js';
 import type { Drops, LateSources } from './agent/protocol.js';
-import { type ContainerPlan, containerSettings } from './container-settings.js';
 import type { ServerContainer } from './contained-servers.js';
+import { type ContainerPlan, containerSettings } from './container-settings.js';
 import { DockerError } from './docker-error.js';
 import type { Engine } from './engine.js';
 import { NodeDisk } from './node-disk.js';
@@ -235,13 +235,13 @@ export class NodeContainer implements ServerContainer {
   }
 
   /** The node's disk. Mend it with `mendDisk`. */
-  get disk(): Omit<NodeDisk, 'mend'> {
+  get disk(): Omit<NodeDisk, 'heal'> {
     return this.#disk;
   }
 
   /** Mends the disk, and restarts the server if it ended because the disk failed. */
-  async mendDisk(): Promise<void> {
-    if ((await this.#disk.mend()) && this.#lacksDisk) await this.start();
+  async healDisk(): Promise<void> {
+    if ((await this.#disk.heal()) && this.#lacksDisk) await this.start();
   }
 
   async setClock(setting: ClockSetting): Promise<void> {

@@ -1,4 +1,4 @@
-import type { DiskFailure } from '../cluster.js';
+import type { DiskFailure } from '../../api/cluster.js';
 import type { AgentChannel } from './agent-channel.js';
 import type { NodeLog } from './node-log.js';
 
@@ -25,7 +25,7 @@ export class NodeDisk {
   /** Number of times that the disk began to fail. */
   #failures = 0;
   /** Time at which a failure ended that a server may have noticed, by `performance.now()`. */
-  #mendedAt = -Infinity;
+  #healedAt = -Infinity;
 
   /**
    * @param isFaulty true if the disk can have all faults
@@ -45,7 +45,7 @@ export class NodeDisk {
 
   /** True if a server that ends now may do so because the disk failed until lately. */
   get endedServers(): boolean {
-    return performance.now() < this.#mendedAt + BLAMED_FOR_MS;
+    return performance.now() < this.#healedAt + BLAMED_FOR_MS;
   }
 
   /**
@@ -65,13 +65,13 @@ export class NodeDisk {
   }
 
   /** Mends the disk. Resolves with false if it had not failed, or fails again. */
-  async mend(): Promise<boolean> {
+  async heal(): Promise<boolean> {
     if (!this.#failure) return false;
     const failures = this.#failures;
     await this.#agent.ask({ do: 'mend-disk' });
     // The next fault may have begun meanwhile.
     if (failures !== this.#failures) return false;
-    if (this.endsServers) this.#mendedAt = performance.now();
+    if (this.endsServers) this.#healedAt = performance.now();
     this.#failure = undefined;
     this.#log.note('disk works again');
     return true;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shippedFolder } from '../compiled-file.js';
+import { shippedFolder } from '../../base/compiled-file.js';
 import { BASE_IMAGE, ensureBaseImage, type EnsureImageOptions } from './base-image.js';
 import { buildImage, contextOf, withImageLock } from './build-image.js';
 import type { Engine } from './engine.js';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatAddress } from '../../replica/address.js';
-import { CLIENTS, type ClockSetting, type FaultPort, type Link } from '../cluster.js';
+import { CLIENTS, type ClockSetting, type FaultPort, type Link } from '../../api/cluster.js';
+import type { Command, ExistingNode, FaultCommands } from '../../api/existing.js';
 import type { RealTime } from '../real-time.js';
+import { formatAddress } from '../replica/address.js';
 import { whyNoConnection } from '../tcp/connection.js';
-import type { Command, ExistingNode, FaultCommands } from './existing.js';
 import { ExistingClusterError } from './existing-error.js';
 import type { InjectedFaults, NodeCommand } from './injected-faults.js';
 
@@ -38,13 +38,13 @@ export class CommandFaults {
     const { nodes, injected, time } = options;
     this.port = {
       nodes,
-      cut: (links) =>
+      partition: (links) =>
         this.#ofLinks(
           links,
           (link) => this.#silent.add(link),
-          (id, place) => injected.inject(id, this.#command('cut', place), this.#command('mend', place)),
+          (id, place) => injected.inject(id, this.#command('cut', place), this.#command('heal', place)),
         ),
-      mend: (links) =>
+      heal: (links) =>
         this.#ofLinks(
           links,
           (link) => this.#silent.delete(link),
@@ -64,7 +64,7 @@ export class CommandFaults {
       setClock: (one, setting) => this.#each([one], (node) => this.#setClock(node, setting)),
       failDisk: (some) =>
         this.#each(some, (node) => this.#inject(`fill ${node}`, 'fillDisk', 'freeDisk', node)),
-      mendDisk: (some) => this.#each(some, (node) => injected.undo(`fill ${node}`)),
+      healDisk: (some) => this.#each(some, (node) => injected.undo(`fill ${node}`)),
       after: (delayMs, action) => time.after(delayMs, action),
     };
   }
@@ -147,7 +147,7 @@ export class CommandFaults {
     action: (id: string, place: ExistingNode & { readonly from: ExistingNode }) => Promise<void>,
   ): Promise<void> {
     const { at } = this.#options;
-    for (const link of links.filter((one) => one.includes(CLIENTS))) ofClients(link.join(' '));
+    for (const link of links.filter((link) => link.includes(CLIENTS))) ofClients(link.join(' '));
     await this.#each(
       links.filter((link) => !link.includes(CLIENTS)),
       ([from, to]) => action(`cut ${from} ${to}`, { ...at(to), from: at(from) }),

@@ -1,20 +1,20 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { logFileOf } from '../log-file.js';
-import type { Completion } from '../../../targets/target.js';
+import type { OpenClient } from '../../api/client-functions.js';
+import { CLIENTS, type Cluster } from '../../api/cluster.js';
+import type { ExistingDefinition, ExistingNode } from '../../api/existing.js';
+import type { Completion } from '../../api/target.js';
 import type { Value } from '../../history/event.js';
-import { formatAddress, parseAddress } from '../../replica/address.js';
-import { type Cluster, CLIENTS } from '../cluster.js';
 import { withFileLock } from '../docker/file-lock.js';
+import { logFileOf } from '../log-file.js';
 import { logNote } from '../log-note.js';
 import { OPERATIONS_BEGIN, RealTime } from '../real-time.js';
-import type { OpenClient } from '../servers/client-functions.js';
+import { formatAddress, parseAddress } from '../replica/address.js';
 import { ServerClients } from '../servers/server-clients.js';
-import { CommandFaults } from './command-faults.js';
 import { whyNoConnection } from '../tcp/connection.js';
 import { measureRoundTrip } from '../tcp/measure-round-trip.js';
-import type { ExistingDefinition, ExistingNode } from './existing.js';
+import { CommandFaults } from './command-faults.js';
 import { ExistingClusterError } from './existing-error.js';
 import { FaultJournal } from './fault-journal.js';
 import { InjectedFaults, type NodeCommand } from './injected-faults.js';
@@ -47,9 +47,9 @@ export function createExistingCluster(request: ExistingClusterOptions): Cluster 
   const { startTimeoutMs = START_TIMEOUT_MS } = definition;
   const time = new RealTime();
   const keys = new OwnKeys(request.keys, randomBytes(4).toString('hex'));
-  const places = new Map(nodes.map((node) => [node, placeOf(node, definition)]));
+  const regions = new Map(nodes.map((node) => [node, placeOf(node, definition)]));
   const at = (node: string): ExistingNode => {
-    const place = places.get(node);
+    const place = regions.get(node);
     if (place) return place;
     throw new Error(`There is no node ${node}. Nodes: ${nodes.join(', ')}.`);
   };
@@ -174,7 +174,7 @@ export function createExistingCluster(request: ExistingClusterOptions): Cluster 
         unlock();
         if (failures.length === 0) return;
         const words = [...failures.map(({ message }) => message), injected.remaining()];
-        throw new ExistingClusterError(words.filter((one) => one !== undefined).join('\n'));
+        throw new ExistingClusterError(words.filter((word) => word !== undefined).join('\n'));
       })();
       return stopping;
     },

@@ -6,8 +6,8 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { parseAddress } from '../../replica/address.js';
-import type { ExistingDefinition, ExistingNode } from './existing.js';
+import type { ExistingDefinition, ExistingNode } from '../../api/existing.js';
+import { parseAddress } from '../replica/address.js';
 import type { NodeCommand } from './injected-faults.js';
 import { typed } from './run-command.js';
 
@@ -15,7 +15,7 @@ import { typed } from './run-command.js';
 const states = {
   restart: 'killed',
   resume: 'paused',
-  mend: 'partitioned',
+  heal: 'partitioned',
   resetClock: 'running with a wrong clock',
   freeDisk: 'running with a full disk',
 } as const;
@@ -99,7 +99,7 @@ export class FaultJournal {
       const state = `${node.node} (${at.address}) may still be ${states[healedBy]}${peer ? ` from ${peer.node}` : ''}`;
       const { commands = {} } = this.#definition;
       const command =
-        healedBy === 'mend' ? peer && commands.mend?.({ ...node, from: peer }) : commands[healedBy]?.(node);
+        healedBy === 'heal' ? peer && commands.heal?.({ ...node, from: peer }) : commands[healedBy]?.(node);
       return [{ state, command }];
     });
     if (found.length === 0) return undefined;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from './existing.js';
+import type { Command } from '../../api/existing.js';
 import { ExistingClusterError } from './existing-error.js';
 import { typed } from './run-command.js';
 

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
-import { shellWord } from '../../../reports/words/shell-word.js';
+import type { Command } from '../../api/existing.js';
+import { shellWord } from '../../base/shell-word.js';
 import { signalGroup } from '../signal-group.js';
-import type { Command } from './existing.js';
 
 /** Maximum number of characters of a command's output in an error's message. */
 const SHOWN = 2_000;

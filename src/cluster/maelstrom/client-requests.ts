@@ -1,5 +1,5 @@
-import type { Body } from '../../replica/message.js';
-import type { RequestResult } from '../cluster.js';
+import type { RequestResult } from '../../api/cluster.js';
+import type { Body } from '../../api/message.js';
 import type { RealTime } from '../real-time.js';
 
 interface Pending {

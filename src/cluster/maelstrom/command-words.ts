@@ -11,9 +11,9 @@ export function commandWords(command: string): string[] {
   const words: string[] = [];
   let word: string | undefined;
   let quote = '';
-  for (let at = 0; at < command.length; at++) {
-    const character = command.charAt(at);
-    const next = command.charAt(at + 1);
+  for (let i = 0; i < command.length; i++) {
+    const character = command.charAt(i);
+    const next = command.charAt(i + 1);
     if (quote === '' && /\s/.test(character)) {
       if (word !== undefined) words.push(word);
       word = undefined;
@@ -26,7 +26,7 @@ export function commandWords(command: string): string[] {
       (quote === '' ? next !== '' : quote === '"' && escapedInQuotes.includes(next))
     ) {
       word = (word ?? '') + next;
-      at++;
+      i++;
     } else if (character === '~' && quote === '' && word === undefined && next === '/') word = homedir();
     else word = (word ?? '') + character;
   }

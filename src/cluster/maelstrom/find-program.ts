@@ -29,10 +29,10 @@ export function findProgram(command: string): Program {
   if (isFile(command) && isExecutable(command)) return { file: resolve(command), arguments: [] };
   const [name = '', ...rest] = commandWords(command);
   const folders = /[\\/]/.test(name) ? [] : (process.env['PATH'] ?? '').split(delimiter).filter(Boolean);
-  const places = [...folders.map((folder) => join(folder, name)), resolve(name)].filter(isFile);
-  const file = places.find(isExecutable);
+  const regions = [...folders.map((folder) => join(folder, name)), resolve(name)].filter(isFile);
+  const file = regions.find(isExecutable);
   if (file !== undefined) return { file, arguments: rest };
-  if (places.length > 0) {
+  if (regions.length > 0) {
     throw new Error(
       `${name} is not executable. Allow it (chmod +x ${name}), or name the program that runs it, such as --bin "python3 ${name}".`,
     );

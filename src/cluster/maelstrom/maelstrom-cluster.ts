@@ -1,18 +1,18 @@
-import { logFileOf } from '../log-file.js';
+import type { Cluster, FaultPort } from '../../api/cluster.js';
+import type { Body } from '../../api/message.js';
+import type { NetworkPlan } from '../../api/plan.js';
 import { formatJson } from '../../history/format-json.js';
-import type { NetworkPlan } from '../../plan/plan.js';
-import type { Body } from '../../replica/message.js';
-import type { Cluster, FaultPort } from '../cluster.js';
-import { Guardian } from '../processes/guardian.js';
+import { logFileOf } from '../log-file.js';
+import { Reaper } from '../processes/guardian.js';
 import { OPERATIONS_BEGIN, RealTime } from '../real-time.js';
 import { ClientRequests } from './client-requests.js';
 import type { Program } from './find-program.js';
 import { lastWordsIn } from './last-words.js';
-import { exactBody, isClient, type NodeMessage, numberedLine, shortened } from './node-message.js';
 import { MaelstromNode } from './maelstrom-node.js';
 import { type Carried, MessageNetwork } from './message-network.js';
-import { allServices } from './services/all-services.js';
+import { exactBody, isClient, type NodeMessage, numberedLine, shortened } from './node-message.js';
 import { NodeStartError } from './node-start-error.js';
+import { allServices } from './services/all-services.js';
 import type { Topology } from './topologies.js';
 
 /** Options of a cluster of Maelstrom nodes. */
@@ -43,7 +43,7 @@ const TOLD_BREACHES = 3;
 export function createMaelstromCluster(options: MaelstromClusterOptions): Cluster {
   const { program, nodes, seed, network: plan, topology, dir, onCarried } = options;
   const time = new RealTime();
-  const guardian = new Guardian();
+  const reaper = new Reaper();
   const requests = new ClientRequests(time);
   const services = allServices(seed, () => time.now() / 1e6);
   const crashListeners: ((node: string, why: string) => void)[] = [];
@@ -94,11 +94,11 @@ export function createMaelstromCluster(options: MaelstromClusterOptions): Cluste
         program,
         topology,
         logFile: logFile(id),
-        guardian,
+        reaper,
         time,
         nextMessageId: () => ++messageId,
         onMessage: (message) => time.guard(post)(message),
-        onBreach: (what) => time.guard(breach)(id, what),
+        onProtocolViolation: (what) => time.guard(breach)(id, what),
         onEnd: (how) =>
           time.guard(() => {
             requests.breakAll(id);
@@ -162,12 +162,12 @@ export function createMaelstromCluster(options: MaelstromClusterOptions): Cluste
 
   const faults: FaultPort = {
     nodes,
-    cut: (links) => carrier.change(links, { cut: true }),
-    mend: (links) => carrier.change(links, { cut: false }),
+    partition: (links) => carrier.change(links, { cut: true }),
+    heal: (links) => carrier.change(links, { cut: false }),
     impair: (links, impairment) => carrier.change(links, impairment),
     setClock: () => Promise.reject(new Error('Local processes share the clock of this machine.')),
     failDisk: () => Promise.reject(new Error('The disk of local processes is that of this machine.')),
-    mendDisk: () => {},
+    healDisk: () => {},
     kill: (ids) => each(ids, (node) => node.kill()),
     shutDown: (ids) => each(ids, (node) => node.kill()),
     restart: (ids) =>
@@ -228,7 +228,7 @@ export function createMaelstromCluster(options: MaelstromClusterOptions): Cluste
     onCrash: (listener) => {
       crashListeners.push(listener);
     },
-    onBreach: (listener) => {
+    onProtocolViolation: (listener) => {
       breachListeners.push(listener);
       for (const [node, what] of early.splice(0)) listener(node, what);
     },

@@ -1,6 +1,6 @@
-import type { Body } from '../../replica/message.js';
+import type { Body } from '../../api/message.js';
 import { logTail } from '../log-tail.js';
-import type { Guardian } from '../processes/guardian.js';
+import type { Reaper } from '../processes/guardian.js';
 import type { RealTime } from '../real-time.js';
 import type { Program } from './find-program.js';
 import { exactBody, type NodeMessage, readMessage } from './node-message.js';
@@ -16,7 +16,7 @@ const ANSWER_TIMEOUT_MS = 30_000;
  * Maximum milliseconds during which other messages wait for a node's answer to `init`. Before that the node may not
  * know its own name.
  */
-const MOST_HELD_MS = 1_000;
+const MAX_HELD_MS = 1_000;
 /** Name of the client that sends `init` and `topology`. */
 const GREETER = 'c0';
 
@@ -27,13 +27,13 @@ export interface MaelstromNodeOptions {
   readonly program: Program;
   readonly topology: Topology | undefined;
   readonly logFile: string;
-  readonly guardian: Guardian;
+  readonly reaper: Reaper;
   readonly time: RealTime;
   readonly nextMessageId: () => number;
   /** Called with each message that the node writes. */
   readonly onMessage: (message: NodeMessage) => void;
   /** Called with each violation of the protocol, as a sentence without its subject, the node. */
-  readonly onBreach: (what: string) => void;
+  readonly onProtocolViolation: (what: string) => void;
   /** Called when the node has ended. `how` is undefined if the cluster ended it, or if it ended before it was ready. */
   readonly onEnd: (how: string | undefined) => void;
 }
@@ -72,16 +72,17 @@ export class MaelstromNode {
    */
   async start(): Promise<void> {
     if (this.#process) return;
-    const { id, nodes, program, logFile, guardian, time, onMessage, onBreach, onEnd } = this.#options;
+    const { id, nodes, program, logFile, reaper, time, onMessage, onProtocolViolation, onEnd } =
+      this.#options;
     this.#held = [];
     const process = new NodeProcess({
       program,
       logFile,
-      guardian,
+      reaper,
       nowMs: () => time.now() / 1e6,
       onLine: (line) => {
         const message = readMessage(id, line);
-        if (typeof message === 'string') onBreach(message);
+        if (typeof message === 'string') onProtocolViolation(message);
         else if (!this.#takesAnswer(message)) onMessage(message);
       },
       onEnd: (how) => {
@@ -94,7 +95,7 @@ export class MaelstromNode {
     });
     this.#process = process;
     this.#isPaused = false;
-    const release = setTimeout(() => this.#release(), MOST_HELD_MS);
+    const release = setTimeout(() => this.#release(), MAX_HELD_MS);
     try {
       await this.#ask({ type: 'init', node_id: id, node_ids: nodes });
     } finally {

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { appendFileSync, closeSync, mkdirSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { logNote } from '../log-note.js';
-import type { Guardian } from '../processes/guardian.js';
+import type { Reaper } from '../processes/guardian.js';
 import { signalGroup } from '../signal-group.js';
 import type { Program } from './find-program.js';
 import { LineSplitter } from './line-splitter.js';
@@ -15,7 +15,7 @@ export interface NodeProcessOptions {
   readonly program: Program;
   /** File for the node's standard error. */
   readonly logFile: string;
-  readonly guardian: Guardian;
+  readonly reaper: Reaper;
   /** Returns the time in the run in milliseconds, for the controller's notes in the log. */
   readonly nowMs: () => number;
   /** Called with each line of the node's standard output. */
@@ -39,7 +39,7 @@ export class NodeProcess {
 
   constructor(options: NodeProcessOptions) {
     this.#options = options;
-    const { program, logFile, guardian, onLine, onEnd } = options;
+    const { program, logFile, reaper, onLine, onEnd } = options;
     mkdirSync(dirname(logFile), { recursive: true });
     this.note('launched');
     // The node writes its log directly to the file, so that a long log delays no other node.
@@ -50,7 +50,7 @@ export class NodeProcess {
       closeSync(log);
     }
     const { pid, stdin, stdout } = this.#child;
-    if (pid !== undefined) guardian.guard(-pid);
+    if (pid !== undefined) reaper.guard(-pid);
     const lines = new LineSplitter(onLine);
     stdout?.on('data', (chunk: Buffer) => lines.add(chunk));
     // A process that has ended reads no more.
@@ -64,7 +64,7 @@ export class NodeProcess {
     });
     this.#ended = new Promise((resolve) => {
       this.#child.on('close', (code, signal) => {
-        if (pid !== undefined) guardian.release(-pid);
+        if (pid !== undefined) reaper.release(-pid);
         // After a kill the last line may be cut off, and is no message.
         if (!this.#isKilled) lines.end();
         const how = failure?.message ?? (signal === null ? `with exit code ${code}` : `by ${signal}`);

@@ -1,14 +1,14 @@
 /** Neighbours of each node. */
 export type Topology = Readonly<Record<string, readonly string[]>>;
 
-type Neighbours = (at: number, count: number) => readonly number[];
+type Neighbors = (at: number, count: number) => readonly number[];
 
 /**
  * Returns the neighbours in a tree whose nodes have `width` children each. The children of node `i` begin at
  * `i * width + 1`.
  */
 const tree =
-  (width: number): Neighbours =>
+  (width: number): Neighbors =>
   (at) => [
     ...(at === 0 ? [] : [Math.floor((at - 1) / width)]),
     ...Array.from({ length: width }, (_, child) => at * width + 1 + child),
@@ -27,7 +27,7 @@ const topologies = {
   tree2: tree(2),
   tree3: tree(3),
   tree4: tree(4),
-} as const satisfies Readonly<Record<string, Neighbours>>;
+} as const satisfies Readonly<Record<string, Neighbors>>;
 
 /** Name of an arrangement of nodes, as in Maelstrom's option `--topology`. */
 export type TopologyName = keyof typeof topologies;
@@ -37,8 +37,8 @@ export const topologyNames = Object.keys(topologies) as [TopologyName, ...Topolo
 
 /** Returns the neighbours of each node, arranged as in Maelstrom's workload `broadcast`. */
 export function topologyOf(name: TopologyName, nodes: readonly string[]): Topology {
-  const neighbours: Neighbours = topologies[name];
+  const neighbors: Neighbors = topologies[name];
   return Object.fromEntries(
-    nodes.map((node, at) => [node, neighbours(at, nodes.length).flatMap((other) => nodes[other] ?? [])]),
+    nodes.map((node, index) => [node, neighbors(index, nodes.length).flatMap((other) => nodes[other] ?? [])]),
   );
 }

@@ -7,7 +7,7 @@ const script = `while read -r line; do servers=$line; done; [ -z "$servers" ] ||
  * Kills a cluster's servers when the controller has ended for any reason. A server notices that by itself, but not
  * while it is stopped (SIGSTOP) or caught in a loop. Such servers would stay for ever.
  */
-export class Guardian {
+export class Reaper {
   readonly #servers = new Set<number>();
   #shell: ChildProcess | undefined;
 

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { CLIENTS, type Cluster, type FaultPort } from '../../api/cluster.js';
 import { dataDirOf, logFileOf } from '../log-file.js';
-import { type Cluster, CLIENTS, type FaultPort } from '../cluster.js';
 import { OPERATIONS_BEGIN, RealTime } from '../real-time.js';
 import type { Addresses } from '../relay/relay-network.js';
 import { Relays } from '../relay/relays.js';
-import { Guardian } from './guardian.js';
+import { Reaper } from './guardian.js';
 
 /** A node that runs as a local process. */
 export interface LocalNode {
@@ -36,7 +36,7 @@ export interface Place {
   /** Folder of the node, which is removed when the cluster stops. */
   readonly dir: string;
   readonly logFile: string;
-  readonly guardian: Guardian;
+  readonly reaper: Reaper;
   /** Lets others reach the server. Resolves as soon as it listens. */
   readonly connect: () => Promise<void>;
   /** Refuses connections to the server. Resolves when that is in effect. */
@@ -93,7 +93,7 @@ const PORT_TRIES = 3;
 export function createLocalCluster(options: LocalClusterOptions): LocalCluster {
   const { nodes, ports, dir, makeNode, isPortTaken = () => false } = options;
   const time = new RealTime();
-  const guardian = new Guardian();
+  const reaper = new Reaper();
   let network: Relays | undefined;
   let processes = new Map<string, LocalNode>();
   let stopping: Promise<void> | undefined;
@@ -157,7 +157,7 @@ export function createLocalCluster(options: LocalClusterOptions): LocalCluster {
           addresses: new Map(nodes.map((node) => [node, relays.addresses(id, node)])),
           dir: folderOf(id),
           logFile: logFileOf(dir, id),
-          guardian,
+          reaper,
           connect: () => relays.up(id),
           disconnect: () => relays.down(id),
           nowMs: () => time.now() / 1e6,
@@ -197,10 +197,10 @@ export function createLocalCluster(options: LocalClusterOptions): LocalCluster {
 
   const faults: FaultPort = {
     nodes,
-    cut: async (some) => links().cut(some),
-    mend: async (some) => links().mend(some),
+    partition: async (some) => links().cut(some),
+    heal: async (some) => links().heal(some),
     impair: async (some, impairment) => links().impair(some, impairment),
-    stretch: async (link, distanceMs) => links().impair([link], { distanceMs }),
+    addLatency: async (link, distanceMs) => links().impair([link], { distanceMs }),
     setClock: () =>
       Promise.reject(
         new Error(
@@ -208,11 +208,11 @@ export function createLocalCluster(options: LocalClusterOptions): LocalCluster {
         ),
       ),
     failDisk: () => Promise.reject(new Error('The disk of local processes is that of this machine.')),
-    mendDisk: () => {},
+    healDisk: () => {},
     disks: {
       wipe: (ids) => eachFolder(ids, (folder) => rm(join(folder, DATA), { recursive: true, force: true })),
       copy: (ids) => eachFolder(ids, (folder) => replaceFolder(join(folder, DATA), join(folder, COPY))),
-      putBack: (ids) => eachFolder(ids, (folder) => replaceFolder(join(folder, COPY), join(folder, DATA))),
+      restore: (ids) => eachFolder(ids, (folder) => replaceFolder(join(folder, COPY), join(folder, DATA))),
     },
     kill: (ids) => each(ids, (process) => process.kill()),
     shutDown: (ids) => each(ids, (process) => process.shutDown()),

@@ -1,9 +1,9 @@
-import type { Target } from '../../../targets/target.js';
-import { type Address, formatAddress } from '../../replica/address.js';
-import { serverExit } from '../../replica/server-exit.js';
-import type { Cluster } from '../cluster.js';
-import { compiledFile, serverFile } from '../compiled-file.js';
+import type { Cluster } from '../../api/cluster.js';
+import type { Target } from '../../api/target.js';
+import { compiledFile, serverFile } from '../../base/compiled-file.js';
 import type { Addresses } from '../relay/relay-network.js';
+import { type Address, formatAddress } from '../replica/address.js';
+import { serverExit } from '../replica/server-exit.js';
 import { measureRoundTrip } from '../tcp/measure-round-trip.js';
 import { TcpClients } from '../tcp/tcp-clients.js';
 import { createLocalCluster } from './local-cluster.js';

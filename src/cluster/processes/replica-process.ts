@@ -2,10 +2,10 @@ import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'n
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import type { Address } from '../../replica/address.js';
-import { crashReason, serverExit } from '../../replica/server-exit.js';
 import { logNote } from '../log-note.js';
 import { logTail } from '../log-tail.js';
+import type { Address } from '../replica/address.js';
+import { crashReason, serverExit } from '../replica/server-exit.js';
 import { SHUT_DOWN_WITHIN_MS } from '../signal-group.js';
 import { awaitServer } from '../tcp/await-server.js';
 import { DATA, type LocalNode, type Place } from './local-cluster.js';
@@ -152,11 +152,11 @@ export class ReplicaProcess implements LocalNode {
   }
 
   #spawn(): ServerProcess {
-    const { server, logFile, guardian } = this.#options;
+    const { server, logFile, reaper } = this.#options;
     this.note('started');
     const subprocess = spawnServer(server, this.#configFile, logFile);
     const { pid } = subprocess;
-    if (pid !== undefined) guardian.guard(pid);
+    if (pid !== undefined) reaper.guard(pid);
     this.#process = subprocess;
     this.#connected = this.#options.connect();
     // Only callers that wait for the promise need its error.
@@ -164,7 +164,7 @@ export class ReplicaProcess implements LocalNode {
     this.#exit = subprocess.then(({ exitCode, signal }) => {
       this.#process = undefined;
       void this.#options.disconnect();
-      if (pid !== undefined) guardian.release(pid);
+      if (pid !== undefined) reaper.release(pid);
       this.note(signal === undefined ? `ended with exit code ${exitCode}` : `ended by ${signal}`);
       if (exitCode === serverExit.crash) this.#options.onCrash(crashReason(this.#tail()));
       if (exitCode === serverExit.machine) {

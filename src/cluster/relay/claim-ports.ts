@@ -32,7 +32,7 @@ export async function claimPorts(count: number): Promise<ClaimedPorts> {
     const claim = await listen(begin);
     if (!claim) continue;
     claims.push(claim);
-    const others = Array.from({ length: BLOCK - 1 }, (_, at) => begin + 1 + at);
+    const others = Array.from({ length: BLOCK - 1 }, (_, index) => begin + 1 + index);
     for (const port of others) {
       if (ports.length === count) break;
       const probe = await listen(port);

@@ -1,4 +1,4 @@
-import type { LinkImpairment } from '../cluster.js';
+import type { LinkImpairment } from '../../api/cluster.js';
 import { linkLatency } from '../link-latency.js';
 
 /** Maximum extra delay of messages from a clogged link that are released in the mode `spread`, in milliseconds. */
@@ -23,7 +23,7 @@ export class LinkCondition {
     this.#cuts++;
   }
 
-  mend(): void {
+  heal(): void {
     this.#cuts = Math.max(0, this.#cuts - 1);
   }
 

@@ -6,7 +6,7 @@ import { Transmission } from './transmission.js';
  * Maximum number of bytes under way. Beyond it the source is not read, so that its sender must wait, as when TCP's
  * buffers are full.
  */
-const MOST_HELD = 1024 * 1024;
+const MAX_HELD = 1024 * 1024;
 
 /** Data under way: bytes, or the end of the stream, by a normal close or a reset. */
 interface Item {
@@ -58,7 +58,7 @@ export class OneWay {
       if (typeof what !== 'string') this.#held += what.length;
       this.#sendNext();
     }
-    if (this.#held > MOST_HELD || this.#sink.writableNeedDrain) this.#source.pause();
+    if (this.#held > MAX_HELD || this.#sink.writableNeedDrain) this.#source.pause();
   }
 
   #sendNext(): void {
@@ -87,7 +87,7 @@ export class OneWay {
   }
 
   #readOn(): void {
-    if (this.#held <= MOST_HELD && !this.#sink.writableNeedDrain) this.#source.resume();
+    if (this.#held <= MAX_HELD && !this.#sink.writableNeedDrain) this.#source.resume();
   }
 
   /** Resets the sender's side of the connection. The receiver learns of it when it can be reached again. */

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../replica/address.js';
-import { CLIENTS, type Link } from '../cluster.js';
+import { CLIENTS, type Link } from '../../api/cluster.js';
+import type { Address } from '../replica/address.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
 import { type LinkChange, LinkCondition } from './link-condition.js';
 import { Relay } from './relay.js';
@@ -27,7 +27,7 @@ interface Place {
  * its link.
  */
 export class RelayNetwork {
-  readonly #places: ReadonlyMap<string, Place>;
+  readonly #regions: ReadonlyMap<string, Place>;
   /** Addresses by viewer, a node or `CLIENTS`, then by node. */
   readonly views: ReadonlyMap<string, ReadonlyMap<string, Addresses>>;
   readonly #links: ReadonlyMap<string, ReadonlyMap<string, LinkCondition>>;
@@ -53,7 +53,7 @@ export class RelayNetwork {
         new Map(nodes.map((node) => [node, node === viewer ? (own.get(node) as Addresses) : addresses()])),
       ]),
     );
-    this.#places = new Map(
+    this.#regions = new Map(
       [...own].map(([node, targets]) => {
         const relays = ends
           .filter((viewer) => viewer !== node)
@@ -104,7 +104,9 @@ export class RelayNetwork {
       Object.entries(place.own).map(async ([port, address]) => {
         while (!signal.aborted && !(await listens(address))) await sleep(POLL_MS);
         if (signal.aborted) return;
-        await Promise.all(place.relays.filter((one) => one.port === port).map(({ relay }) => relay.open()));
+        await Promise.all(
+          place.relays.filter((relay) => relay.port === port).map(({ relay }) => relay.open()),
+        );
       }),
     );
   }
@@ -117,12 +119,12 @@ export class RelayNetwork {
     for (const { relay } of place.relays) relay.shut();
   }
 
-  cut(links: readonly Link[]): void {
+  partition(links: readonly Link[]): void {
     for (const link of links) this.#link(...link).cut();
   }
 
-  mend(links: readonly Link[]): void {
-    for (const link of links) this.#link(...link).mend();
+  heal(links: readonly Link[]): void {
+    for (const link of links) this.#link(...link).heal();
   }
 
   impair(links: readonly Link[], impairment: LinkChange): void {
@@ -131,7 +133,7 @@ export class RelayNetwork {
 
   /** Closes all connections, and releases the ports. */
   stop(): void {
-    for (const [node, { relays }] of this.#places) {
+    for (const [node, { relays }] of this.#regions) {
       this.down(node);
       for (const { relay } of relays) relay.stop();
     }
@@ -139,7 +141,7 @@ export class RelayNetwork {
   }
 
   #place(node: string): Place {
-    const place = this.#places.get(node);
+    const place = this.#regions.get(node);
     if (!place) throw this.#unknown(node);
     return place;
   }
@@ -153,7 +155,7 @@ export class RelayNetwork {
   }
 
   #unknown(node: string): Error {
-    return new Error(`There is no node ${node}. Nodes: ${[...this.#places.keys()].join(', ')}.`);
+    return new Error(`There is no node ${node}. Nodes: ${[...this.#regions.keys()].join(', ')}.`);
   }
 }
 

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import type { Link } from '../cluster.js';
-import { compiledFile } from '../compiled-file.js';
+import type { Link } from '../../api/cluster.js';
+import { compiledFile } from '../../base/compiled-file.js';
 import type { LinkChange } from './link-condition.js';
 import type { Addresses, RelayNetwork } from './relay-network.js';
 
@@ -14,7 +14,7 @@ export interface RelayPlan {
 /** A call of a method of `RelayNetwork`, sent to the process of the relays. */
 export interface Order {
   readonly id: number;
-  readonly call: 'up' | 'down' | 'cut' | 'mend' | 'impair';
+  readonly call: 'up' | 'down' | 'partition' | 'heal' | 'impair';
   readonly given: readonly unknown[];
 }
 
@@ -110,8 +110,8 @@ export class Relays {
 
   up = (node: string): Promise<void> => this.#order('up', node);
   down = (node: string): Promise<void> => this.#order('down', node);
-  cut = (links: readonly Link[]): Promise<void> => this.#order('cut', links);
-  mend = (links: readonly Link[]): Promise<void> => this.#order('mend', links);
+  cut = (links: readonly Link[]): Promise<void> => this.#order('partition', links);
+  heal = (links: readonly Link[]): Promise<void> => this.#order('heal', links);
   impair = (links: readonly Link[], impairment: LinkChange): Promise<void> =>
     this.#order('impair', links, impairment);
 

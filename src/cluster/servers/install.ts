@@ -1,6 +1,6 @@
 import { execa } from 'execa';
+import { type ServerDefinition, wordsOf } from '../../api/server.js';
 import { ReplicaStartError } from '../processes/replica-process.js';
-import { type ServerDefinition, wordsOf } from './server.js';
 
 /** Installations that this process has begun, by definition. */
 const installed = new WeakMap<ServerDefinition, Promise<void>>();

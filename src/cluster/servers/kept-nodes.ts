@@ -1,4 +1,4 @@
-import type { FaultPort } from '../cluster.js';
+import type { FaultPort } from '../../api/cluster.js';
 
 /** Names of the nodes that each node joins, if an operator has changed that; see `ServerPlace.joins`. */
 export type Joins = Map<string, readonly string[]>;

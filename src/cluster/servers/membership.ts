@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { MemberCommands, ServerContext, ServerDefinition } from '../../api/server.js';
 import { NeverHappened } from '../never-happened.js';
 import type { KeptNodes } from './kept-nodes.js';
-import type { MemberCommands, ServerDefinition, ServerPlace } from './server.js';
 import { JOIN_TIMEOUT_MS, untilJoined } from './until-joined.js';
 import { within } from './within.js';
 
@@ -17,7 +17,7 @@ export interface MembershipOptions {
   readonly commands: MemberCommands;
   readonly nodes: readonly string[];
   /** Returns a node's description, with the addresses at which this machine reaches it. */
-  readonly placeOf: (node: string) => ServerPlace;
+  readonly placeOf: (node: string) => ServerContext;
   readonly kept: KeptNodes;
   /** Aborted when the cluster is stopped. */
   readonly signal: AbortSignal;

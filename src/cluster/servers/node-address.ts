@@ -1,7 +1,7 @@
+import type { NodeAddress, ServerContext } from '../../api/server.js';
 import type { Value } from '../../history/event.js';
-import { formatAddress } from '../../replica/address.js';
 import type { Addresses } from '../relay/relay-network.js';
-import type { NodeAddress, ServerPlace } from './server.js';
+import { formatAddress } from '../replica/address.js';
 
 /**
  * Returns a node's address.
@@ -32,7 +32,7 @@ export function placeOf(
     /** Names of the nodes that it joins; see `ServerPlace.joins`. */
     readonly joins: readonly string[] | undefined;
   },
-): ServerPlace {
+): ServerContext {
   const own = nodes.find((node) => node.id === id) as NodeAddress;
   const peers = nodes.filter((node) => node !== own).map(({ address }) => address);
   const joined = joins && { joins: nodes.filter((node) => joins.includes(node.id)) };

@@ -1,15 +1,15 @@
-import type { FaultPort } from '../cluster.js';
+import type { FaultPort } from '../../api/cluster.js';
+import type { ServerContext, ServerDefinition } from '../../api/server.js';
 import { type Joins, KeptNodes } from './kept-nodes.js';
 import { Membership } from './membership.js';
 import { promotion } from './promotion.js';
-import type { ServerDefinition, ServerPlace } from './server.js';
 
 /** Servers, and the commands with which an operator changes their parts. */
 export interface Operated {
   readonly definition: Pick<ServerDefinition, 'promote' | 'members' | 'joined' | 'joinTimeoutMs'>;
   readonly faults: FaultPort;
   /** Returns a node's description, with the addresses at which this machine reaches it. */
-  readonly placeOf: (node: string) => ServerPlace;
+  readonly placeOf: (node: string) => ServerContext;
   /** Changed by the operator, so that servers are told of it when they are started. */
   readonly joins: Joins;
   /** Aborted when the cluster is stopped. */

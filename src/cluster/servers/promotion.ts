@@ -1,6 +1,6 @@
-import type { FaultPort } from '../cluster.js';
+import type { FaultPort } from '../../api/cluster.js';
+import type { Failover, ServerContext, ServerDefinition } from '../../api/server.js';
 import type { KeptNodes } from './kept-nodes.js';
-import type { Failover, ServerDefinition, ServerPlace } from './server.js';
 import { JOIN_TIMEOUT_MS, type Joining, untilJoined } from './until-joined.js';
 import { within } from './within.js';
 
@@ -13,7 +13,7 @@ export interface Promotion {
   readonly promote: NonNullable<ServerDefinition['promote']>;
   readonly nodes: readonly string[];
   /** Returns a node's description, with the addresses at which this machine reaches it. */
-  readonly placeOf: (node: string) => ServerPlace;
+  readonly placeOf: (node: string) => ServerContext;
   readonly kept: KeptNodes;
   /** Aborted when the cluster is stopped. */
   readonly signal: AbortSignal;
@@ -50,7 +50,7 @@ export function promotion({
     const mayGoOn = (): void => {
       if (hasGivenUp) throw new Error(`The operator has given up to make ${leader} the leader`);
     };
-    const ending = (how: 'stop' | 'kill') => async (some: readonly ServerPlace[]) => {
+    const ending = (how: 'stop' | 'kill') => async (some: readonly ServerContext[]) => {
       mayGoOn();
       const ids = some.map(({ id }) => id);
       for (const id of ids) stopped.add(id);

@@ -1,9 +1,14 @@
-import type { Completion } from '../../../targets/target.js';
+import {
+  type ClientContext,
+  ClientError,
+  type ClientFunctions,
+  type OpenClient,
+} from '../../api/client-functions.js';
+import type { RequestResult } from '../../api/cluster.js';
+import type { Body } from '../../api/message.js';
+import type { Completion } from '../../api/target.js';
 import type { OperationError, Value } from '../../history/event.js';
-import type { Body } from '../../replica/message.js';
-import type { RequestResult } from '../cluster.js';
 import type { RealTime } from '../real-time.js';
-import { ClientError, type ClientFunctions, type ClientPlace, type OpenClient } from './client-functions.js';
 
 /** Operations that change nothing. If one of them has no answer, its outcome is `fail` and not `info`. */
 const reads: ReadonlySet<string> = new Set(['read', 'multi-read', 'look-up', 'inspect']);
@@ -18,7 +23,7 @@ interface Opened {
 export interface ServerClientsOptions {
   readonly open: OpenClient;
   readonly time: RealTime;
-  readonly placeOf: (node: string, process: number) => ClientPlace;
+  readonly placeOf: (node: string, process: number) => ClientContext;
   /** Returns the time since which a node has had no process; see `ServerProcess`. */
   readonly goneSince: (node: string) => number | undefined;
 }
@@ -118,7 +123,7 @@ export class ServerClients {
           isElsewhere = true;
           return nodes;
         },
-      }) as ClientPlace;
+      }) as ClientContext;
       opened = { functions: (async () => this.#options.open(told))(), isElsewhere: () => isElsewhere };
       clients.set(node, opened);
     }

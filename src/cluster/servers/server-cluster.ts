@@ -1,12 +1,12 @@
 import { join } from 'node:path';
+import type { OpenClient } from '../../api/client-functions.js';
+import type { Cluster } from '../../api/cluster.js';
+import type { ServerContext, ServerDefinition } from '../../api/server.js';
 import type { Value } from '../../history/event.js';
-import type { Cluster } from '../cluster.js';
 import { createLocalCluster, DATA } from '../processes/local-cluster.js';
-import type { OpenClient } from './client-functions.js';
 import { installOnce } from './install.js';
-import { addressOf, placeOf } from './node-address.js';
 import type { Joins } from './kept-nodes.js';
-import type { ServerDefinition, ServerPlace } from './server.js';
+import { addressOf, placeOf } from './node-address.js';
 import { ServerProcess } from './server-process.js';
 import { withClients } from './with-clients.js';
 
@@ -33,7 +33,7 @@ export function createServerCluster(request: ServerClusterOptions): Cluster {
   const { definition, client, nodes, options, bugs, keys = [], dir } = request;
   const cwd = definition.cwd ?? request.cwd;
   const servers = new Map<string, ServerProcess>();
-  const places = new Map<string, () => ServerPlace>();
+  const regions = new Map<string, () => ServerContext>();
   const joins: Joins = new Map();
   const { cluster, time, addresses } = createLocalCluster({
     nodes,
@@ -42,10 +42,10 @@ export function createServerCluster(request: ServerClusterOptions): Cluster {
     makeNode(place) {
       const all = [...place.addresses].map(([id, its]) => addressOf(id, its));
       const more = { dir: join(place.dir, DATA), options, bugs, keys };
-      const tell = (): ServerPlace => placeOf(place.id, all, { ...more, joins: joins.get(place.id) });
+      const tell = (): ServerContext => placeOf(place.id, all, { ...more, joins: joins.get(place.id) });
       const server = new ServerProcess(place, tell, definition, cwd);
       servers.set(place.id, server);
-      places.set(place.id, tell);
+      regions.set(place.id, tell);
       return server;
     },
     isPortTaken: (error) => /EADDRINUSE|address already in use/i.test((error as Error).message),
@@ -57,6 +57,6 @@ export function createServerCluster(request: ServerClusterOptions): Cluster {
   const goneSince = (node: string): number | undefined => servers.get(node)?.goneSince;
   return withClients({
     ...{ cluster: { ...cluster, start }, time, addresses, goneSince, dir, client, options },
-    joining: { definition, nodes, joins, placeOf: (node) => (places.get(node) as () => ServerPlace)() },
+    joining: { definition, nodes, joins, placeOf: (node) => (regions.get(node) as () => ServerContext)() },
   });
 }

@@ -1,18 +1,18 @@
 import { relative, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import type { Address } from '../../replica/address.js';
-import type { Cluster } from '../cluster.js';
+import type { Cluster } from '../../api/cluster.js';
+import { type ServerContext, wordsOf } from '../../api/server.js';
 import { packAgent } from '../docker/agent-code.js';
 import type { ServerContainer } from '../docker/contained-servers.js';
 import { type ContainerClusterOptions, createContainerCluster } from '../docker/container-cluster.js';
-import { DockerError } from '../docker/docker-error.js';
 import { DATA_FOLDER } from '../docker/container-settings.js';
+import { DockerError } from '../docker/docker-error.js';
 import type { Addresses } from '../relay/relay-network.js';
+import type { Address } from '../replica/address.js';
 import { installOnce } from './install.js';
-import { addressOf, placeOf } from './node-address.js';
 import type { Joins } from './kept-nodes.js';
-import { type ServerPlace, wordsOf } from './server.js';
+import { addressOf, placeOf } from './node-address.js';
 import type { ServerClusterOptions } from './server-cluster.js';
 import { ensureServerImage, WORK_FOLDER } from './server-image.js';
 import { START_TIMEOUT_MS } from './server-process.js';
@@ -57,8 +57,8 @@ export function createServerContainers(
   const joins: Joins = new Map();
 
   const named = (addresses: readonly Address[]): Addresses =>
-    Object.fromEntries(names.map((name, at) => [name, addresses[at] as Address]));
-  const toldTo = (id: string): ServerPlace => {
+    Object.fromEntries(names.map((name, index) => [name, addresses[index] as Address]));
+  const toldTo = (id: string): ServerContext => {
     const all = nodes.map((node) => {
       const { peerHost: host, ports } = containerOf(node);
       return addressOf(node, named(ports.map((port) => ({ host, port }))));
@@ -67,7 +67,7 @@ export function createServerContainers(
   };
 
   /** Returns a node's description, but with the addresses at which this machine reaches it. */
-  const reachedAt = (id: string): ServerPlace => ({
+  const reachedAt = (id: string): ServerContext => ({
     ...toldTo(id),
     ...addressOf(id, named(containerOf(id).addresses)),
   });

@@ -1,13 +1,12 @@
 import { createHash } from 'node:crypto';
 import { relative, resolve, sep } from 'node:path';
-import { ensureBaseImage } from '../docker/base-image.js';
+import type { ServerDefinition } from '../../api/server.js';
+import { ensureBaseImage, type EnsureImageOptions } from '../docker/base-image.js';
 import { buildImage, withImageLock } from '../docker/build-image.js';
 import { DockerError } from '../docker/docker-error.js';
 import type { Engine } from '../docker/engine.js';
 import { hasImage } from '../docker/has-image.js';
 import { ensureReplicaImage, replicaContext, replicaDockerfileOn } from '../docker/replica-image.js';
-import type { EnsureImageOptions } from '../docker/base-image.js';
-import type { ServerDefinition } from './server.js';
 
 /** Folder in a container for the files of the working folder. */
 export const WORK_FOLDER = '/splitbrain/work';
@@ -85,7 +84,7 @@ export async function ensureServerImage(
   const base = own ?? tools;
   const { Id, RootFS } = await engine.getImage(base).inspect();
   const { RootFS: withTools } = await engine.getImage(tools).inspect();
-  const hasTools = withTools.Layers?.every((layer, at) => layer === RootFS.Layers?.[at]) ?? false;
+  const hasTools = withTools.Layers?.every((layer, index) => layer === RootFS.Layers?.[index]) ?? false;
   const text = [
     hasTools ? `FROM ${base}\nUSER root` : replicaDockerfileOn(base),
     // The label changes the tag when the base image changes.

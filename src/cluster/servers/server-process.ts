@@ -3,12 +3,12 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type ServerContext, type ServerDefinition, wordsOf } from '../../api/server.js';
 import { logNote } from '../log-note.js';
 import { logTail } from '../log-tail.js';
 import type { LocalNode, Place } from '../processes/local-cluster.js';
 import { ReplicaStartError } from '../processes/replica-process.js';
 import { groupEnded, signalGroup } from '../signal-group.js';
-import { type ServerDefinition, type ServerPlace, wordsOf } from './server.js';
 
 /** Default for the maximum milliseconds until a node is ready. */
 export const START_TIMEOUT_MS = 30_000;
@@ -29,7 +29,7 @@ function adviceFor(program: string): string {
 /** A server in any language as a local process, with all of its child processes. */
 export class ServerProcess implements LocalNode {
   readonly #place: Place;
-  readonly #tell: () => ServerPlace;
+  readonly #tell: () => ServerContext;
   readonly #definition: ServerDefinition;
   readonly #cwd: string;
   #child: ChildProcess | undefined;
@@ -43,7 +43,7 @@ export class ServerProcess implements LocalNode {
   #goneSince: number | undefined = -Infinity;
 
   /** @param tell returns the node's description, which may have changed when it is started again */
-  constructor(place: Place, tell: () => ServerPlace, definition: ServerDefinition, cwd: string) {
+  constructor(place: Place, tell: () => ServerContext, definition: ServerDefinition, cwd: string) {
     this.#place = place;
     this.#tell = tell;
     this.#definition = definition;
@@ -137,7 +137,7 @@ export class ServerProcess implements LocalNode {
     [program = '', ...words]: readonly string[],
     env: Readonly<Record<string, string | number>>,
   ): Promise<string> {
-    const { guardian, logFile, disconnect, onCrash } = this.#place;
+    const { reaper, logFile, disconnect, onCrash } = this.#place;
     this.note('started');
     const beganAt = performance.now();
     this.#killed = false;
@@ -157,7 +157,7 @@ export class ServerProcess implements LocalNode {
     });
     this.#child = child;
     const { pid } = child;
-    if (pid !== undefined) guardian.guard(-pid);
+    if (pid !== undefined) reaper.guard(-pid);
     for (const input of [child.stdout, child.stderr]) {
       createInterface({ input }).on('line', (line) =>
         appendFileSync(logFile, `${(performance.now() - beganAt).toFixed(3)} ${line}\n`),
@@ -175,7 +175,7 @@ export class ServerProcess implements LocalNode {
       this.#child = undefined;
       this.#goneSince = performance.now();
       void disconnect();
-      if (pid !== undefined) guardian.release(-pid);
+      if (pid !== undefined) reaper.release(-pid);
       this.note(how.replace('it ', ''));
       if (!this.#killed && this.#served) onCrash(how);
     });

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LateNode } from '../cluster.js';
-import type { ServerDefinition, ServerPlace } from './server.js';
+import type { LateNode } from '../../api/cluster.js';
+import type { ServerContext, ServerDefinition } from '../../api/server.js';
 
 /** Maximum milliseconds until all nodes have joined, where a server's definition names none. */
 export const JOIN_TIMEOUT_MS = 60_000;
@@ -16,7 +16,7 @@ export interface Joining {
   readonly definition: Pick<ServerDefinition, 'joined' | 'joinTimeoutMs'>;
   readonly nodes: readonly string[];
   /** Returns a node's description, with the addresses at which this machine reaches it. */
-  readonly placeOf: (node: string) => ServerPlace;
+  readonly placeOf: (node: string) => ServerContext;
 }
 
 /**
@@ -50,8 +50,8 @@ export async function untilJoined(
     signal.throwIfAborted();
     // All are asked again: one that had joined may be alone once more when the others have chosen another leader.
     const answers = await Promise.all(nodes.map(whyNot));
-    const late = nodes.flatMap((node, at) => {
-      const error = answers[at];
+    const late = nodes.flatMap((node, index) => {
+      const error = answers[index];
       if (error === undefined) return [];
       return { node, why: `did not work together with the others within ${joinTimeoutMs / 1000} s${error}` };
     });

@@ -1,16 +1,16 @@
-import { logFileOf } from '../log-file.js';
+import type { OpenClient } from '../../api/client-functions.js';
+import type { Cluster } from '../../api/cluster.js';
+import type { NodeAddress } from '../../api/server.js';
 import type { Value } from '../../history/event.js';
-import type { Cluster } from '../cluster.js';
+import { logFileOf } from '../log-file.js';
 import { logTail } from '../log-tail.js';
 import { ReplicaStartError } from '../processes/replica-process.js';
 import type { RealTime } from '../real-time.js';
 import type { Addresses } from '../relay/relay-network.js';
 import { whyNoConnection } from '../tcp/connection.js';
 import { measureRoundTrip } from '../tcp/measure-round-trip.js';
-import type { OpenClient } from './client-functions.js';
 import { addressOf } from './node-address.js';
 import { type Operated, operatorOf } from './operator.js';
-import type { NodeAddress } from './server.js';
 import { ServerClients } from './server-clients.js';
 import { type Joining, untilJoined } from './until-joined.js';
 
@@ -38,13 +38,13 @@ export function withClients(served: Served): Cluster {
     ...joining,
     nodes: joining.nodes.filter((node) => !operator.hasTaken(node)),
   });
-  const places = (): readonly NodeAddress[] => cluster.nodes.map((id) => addressOf(id, addresses(id)));
+  const regions = (): readonly NodeAddress[] => cluster.nodes.map((id) => addressOf(id, addresses(id)));
   const clients = new ServerClients({
     open: client,
     time,
     goneSince,
     placeOf(node, process) {
-      const all = places();
+      const all = regions();
       const { id, ...own } = all.find((one) => one.id === node) as NodeAddress;
       return { ...own, url: `http://${own.address}`, node: id, nodes: all, process, options };
     },
@@ -66,7 +66,7 @@ export function withClients(served: Served): Cluster {
       throw new ReplicaStartError(`Node ${late.node} ${late.why}.\n${log}`, undefined);
     },
     ...(joining.definition.joined && { untilJoined: () => untilJoined(present(), stopped.signal) }),
-    roundTripMs: () => measureRoundTrip(places(), whyNoConnection),
+    roundTripMs: () => measureRoundTrip(regions(), whyNoConnection),
     request: (_, node, body, timeoutMs, done) => clients.request(node, body, timeoutMs, done),
     stop() {
       stopped.abort(new Error('The cluster was stopped.'));

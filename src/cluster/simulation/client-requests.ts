@@ -1,11 +1,11 @@
-import type { RequestResult } from '../cluster.js';
-import type { Body } from '../../replica/message.js';
+import type { RequestResult } from '../../api/cluster.js';
+import type { Body } from '../../api/message.js';
+import { Numbered } from '../replica/numbered.js';
 import type { MessageTrace } from './message-trace.js';
-import { EventGroup, type EventNode, type SimulatedEvent } from './simulated-event.js';
 import type { Network } from './network.js';
+import { EventGroup, type EventNode, type SimulatedEvent } from './simulated-event.js';
 import type { RequestGroups, SimulatedNode } from './simulated-node.js';
 import type { Timeline } from './timeline.js';
-import { Numbered } from '../../replica/numbered.js';
 
 const NS_PER_MS = 1_000_000;
 

@@ -1,4 +1,4 @@
-import type { Body } from '../../replica/message.js';
+import type { Body } from '../../api/message.js';
 
 /**
  * Flips one bit of a message. Returns the message as a receiver without checksums reads it, or undefined if it can no

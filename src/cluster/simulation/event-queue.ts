@@ -16,7 +16,7 @@ export const STRETCHES = 1024;
 const MASK = STRETCHES - 1;
 
 /** Maximum number of events that a new one passes in the sorted list, so that crowded slots do not take quadratic time. */
-export const MOST_PASSED = 24;
+export const MAX_PASSED = 24;
 
 /**
  * A priority queue by time, then by order of scheduling. The events of the present slot are in a sorted list. Those of each
@@ -96,7 +96,7 @@ export class EventQueue<E extends Scheduled<E>> {
     let earlier: E | undefined;
     let later = this.#first;
     for (let passed = 0; later !== undefined && before(later, event); passed++) {
-      if (passed === MOST_PASSED) {
+      if (passed === MAX_PASSED) {
         this.#others.push(event);
         return;
       }

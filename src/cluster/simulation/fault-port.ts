@@ -1,4 +1,4 @@
-import type { FaultPort, Link, MachinePort, UnsyncedFate } from '../cluster.js';
+import type { FaultPort, Link, MachinePort, UnsyncedFate } from '../../api/cluster.js';
 import type { Troubles } from './link-trouble.js';
 import type { Network } from './network.js';
 import type { SimulatedEvent } from './simulated-event.js';
@@ -39,8 +39,8 @@ export function faultPort(world: FaultyWorld): FaultPort {
   return {
     nodes: world.nodes,
     machines: machinePort(world, each),
-    cut: (links) => trouble(links, { cut: true }),
-    mend: (links) => trouble(links, { cut: false }),
+    partition: (links) => trouble(links, { cut: true }),
+    heal: (links) => trouble(links, { cut: false }),
     impair: trouble,
     kill: (ids, unsynced) => each(ids, (node) => world.end(node, unsynced)),
     losePower: (ids) => each(ids, (node) => world.end(node, 'lost')),
@@ -57,7 +57,7 @@ export function faultPort(world: FaultyWorld): FaultPort {
       }),
     setClock: (id, setting) => world.node(id).clock.set(setting),
     failDisk: (ids, how) => each(ids, (node) => (node.disk.failing = how)),
-    mendDisk: (ids) =>
+    healDisk: (ids) =>
       each(ids, (node) => {
         node.disk.failing = undefined;
         if (node.lostDisk) world.live(node, () => node.start());
@@ -66,7 +66,7 @@ export function faultPort(world: FaultyWorld): FaultPort {
     disks: {
       wipe: (ids) => each(ids, ({ disk }) => disk.wipe()),
       copy: (ids) => each(ids, ({ id, disk }) => copies.set(id, disk.copy())),
-      putBack: (ids) => each(ids, ({ id }) => copies.get(id)?.()),
+      restore: (ids) => each(ids, ({ id }) => copies.get(id)?.()),
     },
     after: (delayMs, action) => world.after(delayMs, action),
   };

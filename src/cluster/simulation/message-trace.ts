@@ -1,4 +1,4 @@
-import type { Body } from '../../replica/message.js';
+import type { Body } from '../../api/message.js';
 import type { SimulatedEvent } from './simulated-event.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { NetworkPlan } from '../../plan/plan.js';
+import type { NetworkPlan } from '../../api/plan.js';
 import type { Draws } from '../../plan/stream.js';
 import type { LinkTrouble } from './link-trouble.js';
 

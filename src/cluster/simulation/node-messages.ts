@@ -1,4 +1,4 @@
-import type { Body } from '../../replica/message.js';
+import type { Body } from '../../api/message.js';
 import type { ClientRequests } from './client-requests.js';
 import { damaged } from './damage.js';
 import type { MessageTrace } from './message-trace.js';

@@ -1,4 +1,4 @@
-import { hexDigits } from '../../replica/hex-digits.js';
+import { hexDigits } from '../replica/hex-digits.js';
 
 /** Mixes two 32-bit integers (the finaliser of MurmurHash3, as a combiner). */
 function mix(hash: number, word: number): number {
@@ -11,7 +11,7 @@ function mix(hash: number, word: number): number {
 /** Returns a hash of a text. */
 export function wordOf(text: string): number {
   let word = text.length;
-  for (let at = 0; at < text.length; at++) word = mix(word, text.charCodeAt(at));
+  for (let i = 0; i < text.length; i++) word = mix(word, text.charCodeAt(i));
   return word;
 }
 

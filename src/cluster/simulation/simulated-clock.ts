@@ -1,6 +1,6 @@
-import type { ClockPlan } from '../../plan/plan.js';
-import type { Clock } from '../../replica/host.js';
-import type { ClockSetting } from '../cluster.js';
+import type { ClockSetting } from '../../api/cluster.js';
+import type { Clock } from '../../api/host.js';
+import type { ClockPlan } from '../../api/plan.js';
 
 /** Wall time at which every simulation begins, in milliseconds since 1970: 2026-01-01T00:00:00Z. */
 const EPOCH_MS = 1_767_225_600_000;

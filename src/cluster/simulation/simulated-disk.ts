@@ -1,6 +1,6 @@
-import { DiskError } from '../../replica/disk-error.js';
-import type { Disk, RecordLine } from '../../replica/host.js';
-import type { DiskFailure, UnsyncedFate } from '../cluster.js';
+import type { DiskFailure, UnsyncedFate } from '../../api/cluster.js';
+import type { Disk, RecordLine } from '../../api/host.js';
+import { DiskError } from '../replica/disk-error.js';
 import { freezeDeep } from './freeze-deep.js';
 
 interface File {
@@ -119,11 +119,11 @@ export class SimulatedDisk implements Disk {
     const total = files.reduce((sum, { pieces }) => sum + pieces.join('').length, 0);
     let place = Math.floor(unit() * total);
     for (const { pieces } of files) {
-      for (const [at, piece] of pieces.entries()) {
+      for (const [index, piece] of pieces.entries()) {
         const text = String(piece);
         if (place < text.length) {
           const flipped = String.fromCharCode(text.charCodeAt(place) ^ (1 << Math.floor(unit() * 7)));
-          pieces[at] = text.slice(0, place) + flipped + text.slice(place + 1);
+          pieces[index] = text.slice(0, place) + flipped + text.slice(place + 1);
           return;
         }
         place -= text.length;
@@ -148,12 +148,12 @@ export class SimulatedDisk implements Disk {
 /** Cuts a file after the first `length` characters from a piece on. */
 function cut(file: File, from: number, length: number): void {
   const { pieces } = file;
-  let at = from;
-  for (let left = length; left > 0 && at < pieces.length; at++) {
-    const text = String(pieces[at]);
-    if (text.length > left) pieces[at] = text.slice(0, left);
+  let index = from;
+  for (let left = length; left > 0 && index < pieces.length; index++) {
+    const text = String(pieces[index]);
+    if (text.length > left) pieces[index] = text.slice(0, left);
     left -= text.length;
   }
-  pieces.length = at;
-  file.synced = Math.min(file.synced, at);
+  pieces.length = index;
+  file.synced = Math.min(file.synced, index);
 }

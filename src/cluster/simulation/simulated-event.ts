@@ -1,4 +1,4 @@
-import type { Body } from '../../replica/message.js';
+import type { Body } from '../../api/message.js';
 import type { Scheduled } from './event-queue.js';
 import type { NetworkLink } from './network-link.js';
 import { wordOf } from './rolling-hash.js';

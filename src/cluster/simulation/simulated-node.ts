@@ -1,14 +1,14 @@
+import type { UnsyncedFate } from '../../api/cluster.js';
+import type { AppliedWrite, Host, Replica, StartReplica, Timer } from '../../api/host.js';
+import type { Body } from '../../api/message.js';
+import { metricsLog } from '../../api/metrics.js';
 import type { Draws, DrawsOf } from '../../plan/stream.js';
-import type { Arrival, Host, Replica, StartReplica, Timer } from '../../replica/host.js';
-import type { Body } from '../../replica/message.js';
-import { probeLog } from '../../replica/probe-log.js';
-import { metricsLog } from '../../replica/metrics.js';
-import type { UnsyncedFate } from '../cluster.js';
-import { EventGroup, type EventNode } from './simulated-event.js';
+import { probeLog } from '../replica/probe-log.js';
+import { freezeDeep } from './freeze-deep.js';
 import type { SimulatedClock } from './simulated-clock.js';
 import { SimulatedDisk } from './simulated-disk.js';
+import { EventGroup, type EventNode } from './simulated-event.js';
 import type { Timeline } from './timeline.js';
-import { freezeDeep } from './freeze-deep.js';
 
 /** The parts of a simulation that a node uses. */
 export interface NodeWorld {
@@ -26,7 +26,7 @@ export interface NodeWorld {
   readonly freezes: boolean;
   /** True if the nodes' logs are read. */
   readonly isRead: boolean;
-  reveal(node: SimulatedNode, arrival: Arrival): void;
+  reveal(node: SimulatedNode, arrival: AppliedWrite): void;
   readonly probe: (name: string) => void;
 }
 
@@ -185,7 +185,7 @@ export class SimulatedNode implements EventNode {
   }
 
   /** Returns functions that write probes and metrics into the node's log, as a node of a real cluster does. */
-  #noted(): Pick<Host, 'probe' | 'tell'> {
+  #noted(): Pick<Host, 'probe' | 'metrics'> {
     const log = (text: string): void => this.#world.log(this.id, text);
     const note = probeLog(log);
     return {
@@ -193,7 +193,7 @@ export class SimulatedNode implements EventNode {
         note(name);
         this.#world.probe(name);
       },
-      tell: metricsLog(log),
+      metrics: metricsLog(log),
     };
   }
 
@@ -209,7 +209,7 @@ export class SimulatedNode implements EventNode {
       send: (to, body) => world.messages.send(this, to, world.freezes ? freezeDeep(body) : body),
       random: random.unit,
       log: (text) => world.log(this.id, text),
-      reveal: (arrival) => world.reveal(this, arrival),
+      record: (arrival) => world.reveal(this, arrival),
       probe: world.probe,
       ...(world.isRead && this.#noted()),
     };

@@ -1,13 +1,13 @@
-import { distanceBetween } from '../../plan/places.js';
-import type { Plan } from '../../plan/plan.js';
+import type { Cluster, FaultPort, RequestResult, RunOptions, UnsyncedFate } from '../../api/cluster.js';
+import type { AppliedWrite, StartReplica } from '../../api/host.js';
+import type { Body } from '../../api/message.js';
+import type { Plan } from '../../api/plan.js';
+import { distanceBetween } from '../../api/regions.js';
 import { type DrawsOf, stream } from '../../plan/stream.js';
-import { DiskError } from '../../replica/disk-error.js';
-import { checkedStart } from '../../replica/checked-start.js';
-import type { Arrival, StartReplica } from '../../replica/host.js';
-import type { Body } from '../../replica/message.js';
-import type { Cluster, FaultPort, RequestResult, RunOptions, UnsyncedFate } from '../cluster.js';
-import { ReplicaError } from '../../replica/replica-error.js';
 import { realNowMs, realPause } from '../real-pace.js';
+import { checkedStart } from '../replica/checked-start.js';
+import { DiskError } from '../replica/disk-error.js';
+import { ReplicaError } from '../replica/replica-error.js';
 import { ClientRequests, numbered } from './client-requests.js';
 import { faultPort } from './fault-port.js';
 import { withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
@@ -16,8 +16,8 @@ import type { MessageTrace } from './message-trace.js';
 import type { NetworkLink } from './network-link.js';
 import { Network } from './network.js';
 import { NodeMessages } from './node-messages.js';
-import { type Action, EventGroup, type EventNode, type SimulatedEvent } from './simulated-event.js';
 import { SimulatedClock } from './simulated-clock.js';
+import { type Action, EventGroup, type EventNode, type SimulatedEvent } from './simulated-event.js';
 import { SimulatedNode } from './simulated-node.js';
 import { type Checkpoint, Timeline } from './timeline.js';
 import type { Trace } from './trace.js';
@@ -30,7 +30,7 @@ const EVENTS_PER_LOOK = 1_000;
 const SLICE_MS = 40;
 
 /** An arrival that a replica revealed, with its node and time. */
-export interface Revealed extends Arrival {
+export interface Revealed extends AppliedWrite {
   /** Virtual time in nanoseconds. */
   readonly at: number;
   readonly node: string;
@@ -43,14 +43,14 @@ export type SimulationPlan = Pick<
   Plan,
   'seed' | 'nodes' | 'options' | 'bugs' | 'network' | 'clocks' | 'disk'
 > &
-  Partial<Pick<Plan, 'target' | 'places' | 'capacity' | 'failOnLog'>>;
+  Partial<Pick<Plan, 'target' | 'regions' | 'capacity' | 'failOnLog'>>;
 
 /** Callbacks and recorders of a simulation. They do not change the run. */
 export interface SimulationOptions {
   /** Called with every line that a node logs, and the virtual time in milliseconds. */
   readonly onLog?: (node: string, atMs: number, text: string) => void;
   /** Called with everything that replicas reveal. */
-  readonly onReveal?: (revealed: Revealed) => void;
+  readonly onGroundTruth?: (revealed: Revealed) => void;
   /** Called with the name of every probe that a replica reaches. */
   readonly onProbe?: (name: string) => void;
   /**
@@ -67,8 +67,8 @@ export interface SimulationOptions {
 }
 
 /** Returns the function that tells the latency because of a distance, between nodes and clients at their places. */
-function distancesIn({ places }: SimulationPlan): ((from: string, to: string) => number) | undefined {
-  return places && ((from, to) => distanceBetween(places, from, to));
+function distancesIn({ regions }: SimulationPlan): ((from: string, to: string) => number) | undefined {
+  return regions && ((from, to) => distanceBetween(regions, from, to));
 }
 
 /**
@@ -120,9 +120,17 @@ export class Simulation implements Cluster {
       isRead: options.onLog !== undefined,
       putOff: this.#putOff.bind(this),
       probe: options.onProbe ?? (() => {}),
-      reveal: ({ id, incarnation }: SimulatedNode, { key, version, value, holds }: Arrival) => {
+      reveal: ({ id, incarnation }: SimulatedNode, { key, version, value, holds }: AppliedWrite) => {
         options.messages?.noteWrite(id, timeline.now);
-        options.onReveal?.({ at: timeline.now, node: id, life: incarnation, key, version, value, holds });
+        options.onGroundTruth?.({
+          at: timeline.now,
+          node: id,
+          life: incarnation,
+          key,
+          version,
+          value,
+          holds,
+        });
       },
     };
     const replicaOptions = { ...plan.options, bugs: plan.bugs };

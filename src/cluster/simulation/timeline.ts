@@ -1,4 +1,4 @@
-import type { Body } from '../../replica/message.js';
+import type { Body } from '../../api/message.js';
 import { EventQueue } from './event-queue.js';
 import type { MessageTrace } from './message-trace.js';
 import { RollingHash } from './rolling-hash.js';

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Address, formatAddress } from '../../replica/address.js';
-import { isPong, type Ping, type Pong } from '../../replica/control-line.js';
-import { LineConnection } from '../../replica/line-connection.js';
+import { type Address, formatAddress } from '../replica/address.js';
+import { isPong, type Ping, type Pong } from '../replica/control-line.js';
+import { LineConnection } from '../replica/line-connection.js';
 
 const PAUSE_MS = 20;
 const PATIENCE_MS = 1_000;

@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net';
-import type { Address } from '../../replica/address.js';
-import { LineConnection } from '../../replica/line-connection.js';
-import { parseMessage } from '../../replica/parse-message.js';
-import type { RequestResult } from '../cluster.js';
+import type { RequestResult } from '../../api/cluster.js';
+import type { Address } from '../replica/address.js';
+import { LineConnection } from '../replica/line-connection.js';
+import { parseMessage } from '../replica/parse-message.js';
 
 /**
  * Milliseconds after which an attempt to connect is given up and repeated, because the network may have been healed

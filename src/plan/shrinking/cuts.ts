@@ -1,6 +1,6 @@
+import type { KnownFaults } from '../../api/fault.js';
+import type { Plan, PlannedOperation } from '../../api/plan.js';
 import type { Value } from '../../history/event.js';
-import type { KnownFaults } from '../../nemesis/fault.js';
-import type { Plan, PlannedOperation } from '../plan.js';
 import type { Edit } from './edit.js';
 import { keysOf } from './keys-of.js';
 import { mapOperations } from './map-operations.js';
@@ -67,9 +67,9 @@ function optionCuts(simplerOptions: SimplerOptions): CutStep {
   return function* (plan) {
     const { length } = simplerOptions(plan);
     // Each successful cut leaves fewer options to simplify.
-    for (let at = 0; at < length; at++) {
+    for (let i = 0; i < length; i++) {
       yield (now) => {
-        const options = simplerOptions(now)[at];
+        const options = simplerOptions(now)[i];
         return options && { ...now, options };
       };
     }
@@ -130,8 +130,8 @@ const FEW = 16;
 function* pairCuts({ clients }: Plan): Iterable<Edit> {
   const operations = clients.flatMap((client) => client.operations);
   if (operations.length > FEW) return;
-  for (const [at, one] of operations.entries()) {
-    for (const other of operations.slice(at + 1)) {
+  for (const [index, one] of operations.entries()) {
+    for (const other of operations.slice(index + 1)) {
       yield (plan) =>
         mapOperations(plan, (operation) =>
           operation === one || operation === other ? undefined : operation,
@@ -145,7 +145,7 @@ function nodeCuts(optionsFor: OptionsFor, known?: KnownFaults) {
   return function* ({ nodes }: Plan): Iterable<Edit> {
     for (const node of [...nodes].reverse()) {
       // The number of options to choose from is known only when the cut is made.
-      for (let choice = 0; choice < MOST_OPTIONS; choice++) {
+      for (let choice = 0; choice < MAX_OPTIONS; choice++) {
         yield (plan) => {
           if (plan.nodes.length < 2 || !plan.nodes.includes(node)) return undefined;
           const options = optionsFor(plan, plan.nodes.length - 1)[choice];
@@ -156,7 +156,7 @@ function nodeCuts(optionsFor: OptionsFor, known?: KnownFaults) {
   };
 }
 
-const MOST_OPTIONS = 3;
+const MAX_OPTIONS = 3;
 
 /** Moves all operations of one client to another. */
 function* clientMerges({ clients }: Plan): Iterable<Edit> {
@@ -193,8 +193,8 @@ export function* gapCuts(plan: Plan): Iterable<Edit> {
   for (const { operations } of plan.clients) for (const { atMs } of operations) moments.add(atMs);
   for (const { atMs, durationMs } of plan.faults) moments.add(atMs).add(atMs + durationMs);
   const sorted = [...moments].sort((a, b) => a - b);
-  for (let at = sorted.length - 1; at > 0; at--) {
-    const [before, after] = [sorted[at - 1] as number, sorted[at] as number];
+  for (let i = sorted.length - 1; i > 0; i--) {
+    const [before, after] = [sorted[i - 1] as number, sorted[i] as number];
     for (const share of [0, 0.5, 0.75]) {
       // The window begins just after the operation or fault at its beginning.
       const fromMs = before + Math.max(before === 0 ? 0 : 0.001, (after - before) * share);

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../../api/plan.js';
 
 /**
  * A way to make a plan simpler. The plan may have changed since the edit was made; it returns undefined when nothing is

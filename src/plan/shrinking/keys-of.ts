@@ -1,5 +1,5 @@
+import type { PlannedOperation } from '../../api/plan.js';
 import type { Value } from '../../history/event.js';
-import type { PlannedOperation } from '../plan.js';
 
 /** Returns the keys that an operation names: its own, and those that it reads or writes together. */
 export function keysOf({ key, value }: PlannedOperation, keys: readonly string[]): readonly string[] {

@@ -1,4 +1,4 @@
-import type { Plan, PlannedOperation } from '../plan.js';
+import type { Plan, PlannedOperation } from '../../api/plan.js';
 
 /**
  * Returns a plan with each operation changed, or removed where `change` returns undefined. A conditional operation

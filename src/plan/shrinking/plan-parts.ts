@@ -1,6 +1,6 @@
 import fc, { type Arbitrary } from 'fast-check';
-import type { KnownFaults } from '../../nemesis/fault.js';
-import type { Plan, PlannedFault } from '../plan.js';
+import type { KnownFaults } from '../../api/fault.js';
+import type { Plan, PlannedFault } from '../../api/plan.js';
 import { mapOperations } from './map-operations.js';
 
 /** A part of a plan with an arbitrary that could have drawn it, so that fast-check can shrink it. */
@@ -47,7 +47,7 @@ export function planParts(plan: Plan, known: KnownFaults): PlanPart[] {
 
 const withClient = (plan: Plan, client: number, operations: Plan['clients'][number]['operations']): Plan => ({
   ...plan,
-  clients: plan.clients.map((one, at) => (at === client ? { ...one, operations } : one)),
+  clients: plan.clients.map((one, index) => (index === client ? { ...one, operations } : one)),
 });
 
 function withFault(plan: Plan, id: string, change: object, known: KnownFaults): Plan | undefined {
@@ -90,7 +90,7 @@ function operationTimes({ clients }: Plan, client: number): PlanPart[] {
         return withClient(
           plan,
           client,
-          now.map((operation, at) => (at === position ? { ...operation, atMs: next } : operation)),
+          now.map((operation, index) => (index === position ? { ...operation, atMs: next } : operation)),
         );
       },
     });

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../../api/plan.js';
 
 /** The size of a plan: how much a person has to keep in mind to understand it. */
 export interface PlanSize {

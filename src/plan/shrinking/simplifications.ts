@@ -1,4 +1,4 @@
-import type { Plan, PlannedOperation } from '../plan.js';
+import type { Plan, PlannedOperation } from '../../api/plan.js';
 import type { Edit } from './edit.js';
 import { mapOperations } from './map-operations.js';
 
@@ -38,7 +38,7 @@ function smallValues(plan: Plan): Plan | undefined {
     if (typeof operation.value === 'number') numbers.add(operation.value);
     return operation;
   });
-  const small = new Map([...numbers].sort((a, b) => a - b).map((number, at) => [number, at + 1]));
+  const small = new Map([...numbers].sort((a, b) => a - b).map((number, index) => [number, index + 1]));
   return mapOperations(plan, (operation) =>
     typeof operation.value === 'number'
       ? { ...operation, value: small.get(operation.value) as number }

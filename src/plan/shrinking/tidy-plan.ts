@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../../api/plan.js';
 import { keysOf } from './keys-of.js';
 
 /** Removes what a plan no longer needs: clients without operations, and keys that no operation names. */

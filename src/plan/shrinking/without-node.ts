@@ -1,7 +1,7 @@
+import type { KnownFaults } from '../../api/fault.js';
+import type { Plan, PlannedFault } from '../../api/plan.js';
 import type { Value } from '../../history/event.js';
-import type { KnownFaults } from '../../nemesis/fault.js';
 import { builtInFaults } from '../../nemesis/registry.js';
-import type { Plan, PlannedFault } from '../plan.js';
 import { mapOperations } from './map-operations.js';
 
 /**
@@ -10,11 +10,11 @@ import { mapOperations } from './map-operations.js';
  * they are.
  */
 export function withoutNode(plan: Plan, node: string, known: KnownFaults = builtInFaults): Plan {
-  const at = plan.nodes.indexOf(node);
+  const index = plan.nodes.indexOf(node);
   const left = plan.nodes.filter((name) => name !== node);
   // The remaining nodes get the first names, in their order.
   const names = new Map(left.map((name, position) => [name, plan.nodes[position] as string]));
-  const heir = names.get(left[Math.max(0, at - 1)] as string) as string;
+  const heir = names.get(left[Math.max(0, index - 1)] as string) as string;
   return {
     ...mapOperations(plan, (operation) => ({ ...operation, node: names.get(operation.node) ?? heir })),
     nodes: plan.nodes.slice(0, left.length),

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.js';
+import type { Plan } from '../../api/plan.js';
 import { mapOperations } from './map-operations.js';
 
 /**

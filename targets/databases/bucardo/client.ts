@@ -1,6 +1,5 @@
 import type { Client as Driver } from 'pg';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { NodeAddress, ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress, OpenClient, ServerContext } from 'splitbrain';
 import { connect } from '../postgres/connect.js';
 import { readAll, statements } from '../postgres/statements.js';
 import { transactionClient } from '../sql/client.js';
@@ -20,7 +19,7 @@ async function contentsOf(node: NodeAddress): Promise<string | undefined> {
 }
 
 /** Returns whether all nodes are copied to each other, and hold the same. The first node answers for all. */
-export async function areTogether({ id, nodes }: ServerPlace): Promise<boolean> {
+export async function areTogether({ id, nodes }: ServerContext): Promise<boolean> {
   if (id !== nodes[0]?.id) return true;
   const [first, ...others] = await Promise.all(nodes.map(contentsOf));
   return first !== undefined && others.every((contents) => contents === first);

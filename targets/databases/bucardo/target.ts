@@ -1,10 +1,7 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { areTogether, openClient } from './client.js';
 import { type BucardoOptions, options } from './options.js';
-import { promises } from './promises.js';
 
 /** PostgreSQL from Debian's packages on each node, and on the first one Bucardo, which copies changed rows among them. */
 export const bucardo = defineTarget<BucardoOptions>({
@@ -13,8 +10,8 @@ export const bucardo = defineTarget<BucardoOptions>({
     'PostgreSQL 17 with Bucardo 5.6: all nodes take writes, and changed rows are copied a little later',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  promises: perWorkload(promises),
-  usual: { workload: 'register', nodes: 3, faults: [] },
+  claims: perWorkload(claims),
+  defaults: { workload: 'register', nodes: 3, faults: [] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/bucardo/image'),

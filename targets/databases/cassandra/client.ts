@@ -1,6 +1,4 @@
-import { type OpenClient, Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
-import type { Value } from '../../../src/history/event.js';
+import { type OpenClient, Refused, type ServerContext, type Value } from 'splitbrain';
 import { connect } from './connect.js';
 import { LEVELS, OWN } from './levels.js';
 import { change, createTable, read, readAll, replace, setReadRepair, settingTo } from './objects.js';
@@ -13,7 +11,7 @@ const FIRST_OPEN_WITHIN_MS = 5_000;
  * Returns whether a node reaches all others and has what they have. It reads all objects from all nodes, and so repairs those
  * that missed something. The first node creates the table.
  */
-export async function isJoined({ id, nodes, options: given, ...at }: ServerPlace): Promise<boolean> {
+export async function isJoined({ id, nodes, options: given, ...at }: ServerContext): Promise<boolean> {
   const options = given as CassandraOptions;
   const isFirst = id === nodes[0]?.id;
   const connection = connect(at, FIRST_OPEN_WITHIN_MS);

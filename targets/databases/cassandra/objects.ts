@@ -1,7 +1,6 @@
 import type { Client as Driver } from 'cassandra-driver';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { Value } from '../../../src/history/event.js';
-import { dataCentreName, dataCentreSizes } from './data-centres.js';
+import { Refused, type Value } from 'splitbrain';
+import { dataCenterName, dataCenterSizes } from './data-centres.js';
 import { LEVELS, transactionAt } from './levels.js';
 import { now } from './now.js';
 import type { CassandraOptions } from './options.js';
@@ -23,7 +22,9 @@ export async function createTable(
   nodeCount: number,
   options: CassandraOptions,
 ): Promise<void> {
-  const replicas = dataCentreSizes(nodeCount, options).map((size, at) => `'${dataCentreName(at)}': ${size}`);
+  const replicas = dataCenterSizes(nodeCount, options).map(
+    (size, index) => `'${dataCenterName(index)}': ${size}`,
+  );
   await driver.execute(
     `CREATE KEYSPACE IF NOT EXISTS splitbrain WITH replication = {'class': 'NetworkTopologyStrategy', ${replicas.join()}}`,
   );

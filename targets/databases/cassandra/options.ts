@@ -28,7 +28,7 @@ export const options = z.strictObject({
     .boolean()
     .default(true)
     .describe('whether a read that finds an old value at a replica replaces it before it answers'),
-  dataCentres: z
+  dataCenters: z
     .literal([1, 2])
     .default(1)
     .describe('number of data centres; the first half of the nodes is in the first one'),

@@ -1,4 +1,4 @@
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused } from 'splitbrain';
 import { LEVELS } from './levels.js';
 
 /** Numbers of errors in Cassandra's protocol. */

@@ -1,12 +1,9 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
 import { slowStart } from '../slow-start.js';
-import { perWorkload } from '../../per-workload.js';
+import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
-import { dataCentreName, dataCentreSizes } from './data-centres.js';
+import { dataCenterName, dataCenterSizes } from './data-centres.js';
 import { type CassandraOptions, options } from './options.js';
-import { promises } from './promises.js';
 
 /** Number of tokens in the ring, which begins with the least one. */
 const RING = 2n ** 64n;
@@ -17,8 +14,8 @@ export const cassandra = defineTarget<CassandraOptions>({
   summary:
     'Cassandra 5 at its consistency levels, with the latest timestamp winning or lightweight transactions',
   options,
-  promises: perWorkload(promises),
-  usual: slowStart,
+  claims: perWorkload(claims),
+  defaults: slowStart,
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/cassandra/image'),
@@ -27,10 +24,10 @@ export const cassandra = defineTarget<CassandraOptions>({
     command: ({ id, dir, host, ports, nodes, options }) => {
       const { sync, hints } = options as CassandraOptions;
       const place = nodes.findIndex((node) => node.id === id);
-      const [inFirst = 0] = dataCentreSizes(nodes.length, options as CassandraOptions);
+      const [inFirst = 0] = dataCenterSizes(nodes.length, options as CassandraOptions);
       return [
         ...['sh', 'start-node', dir, nodes.map((node) => `${node.host}:${node.ports['peer']}`).join()],
-        dataCentreName(place < inFirst ? 0 : 1),
+        dataCenterName(place < inFirst ? 0 : 1),
         `initial_token: ${(RING * BigInt(place)) / BigInt(nodes.length) - RING / 2n}`,
         `listen_address: ${host}`,
         `storage_port: ${ports['peer']}`,

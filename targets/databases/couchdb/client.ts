@@ -1,4 +1,4 @@
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
+import type { OpenClient } from 'splitbrain';
 import { all, inspect, picked, replace } from './documents.js';
 import type { CouchOptions } from './options.js';
 

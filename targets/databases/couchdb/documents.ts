@@ -1,5 +1,4 @@
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { Value } from '../../../src/history/event.js';
+import { Refused, type Value } from 'splitbrain';
 import { ask, type Place } from '../http.js';
 
 /** Path of the database that has all documents. */

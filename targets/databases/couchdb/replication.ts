@@ -1,4 +1,4 @@
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { ServerContext } from 'splitbrain';
 import { ask, type Place, type Question } from '../http.js';
 import { DATABASE } from './documents.js';
 
@@ -28,7 +28,7 @@ async function order(
 }
 
 /** Returns whether a node serves, and has the databases for documents and for links, which it makes if they are missing. */
-export async function serves(place: ServerPlace): Promise<boolean> {
+export async function serves(place: ServerContext): Promise<boolean> {
   try {
     // The node alone has them, each in one piece.
     for (const database of [DATABASE, LINKS]) await order(place, 'PUT', `${database}?n=1&q=1`);
@@ -42,7 +42,7 @@ export async function serves(place: ServerPlace): Promise<boolean> {
  * Returns whether a node has all that the others have. It gets a link from each of them by which it copies from then on. A link that broke is
  * made again by CouchDB, but that may take its time, so the node is also told to copy at once.
  */
-export async function hasJoined({ id, nodes, ...place }: ServerPlace): Promise<boolean> {
+export async function hasJoined({ id, nodes, ...place }: ServerContext): Promise<boolean> {
   const urls = new Map(nodes.map((node) => [node.id, `http://${node.address}${DATABASE}`]));
   const target = urls.get(id);
   urls.delete(id);

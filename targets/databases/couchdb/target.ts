@@ -1,10 +1,7 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { type CouchOptions, options } from './options.js';
-import { promises } from './promises.js';
 import { hasJoined, serves } from './replication.js';
 
 /** CouchDB from conda-forge. Each node in a container takes writes, and copies those of all others. */
@@ -13,8 +10,8 @@ export const couchdb = defineTarget<CouchOptions>({
   summary:
     'CouchDB 3.3: every node takes writes and copies those of the others; conflicts stay until a client merges them',
   options,
-  promises: perWorkload(promises),
-  usual: { workload: 'wiki', nodes: 3 },
+  claims: perWorkload(claims),
+  defaults: { workload: 'wiki', nodes: 3 },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/conda-forge/image'),

@@ -1,6 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { OpenClient, ServerContext, Value } from 'splitbrain';
 import { call } from './call.js';
 import { Locks } from './locks.js';
 import { putting, read } from './objects.js';
@@ -10,7 +8,7 @@ import type { EtcdOptions } from './options.js';
 const ANSWERS_WITHIN_MS = 1_000;
 
 /** Returns whether a node answers reads of this kind. */
-async function answers(place: ServerPlace, serializable: boolean): Promise<boolean> {
+async function answers(place: ServerContext, serializable: boolean): Promise<boolean> {
   try {
     await read(place, '', serializable, AbortSignal.timeout(ANSWERS_WITHIN_MS));
     return true;
@@ -20,10 +18,10 @@ async function answers(place: ServerPlace, serializable: boolean): Promise<boole
 }
 
 /** Returns whether a node serves. Alone it answers only serializable reads. */
-export const serves = (place: ServerPlace): Promise<boolean> => answers(place, true);
+export const serves = (place: ServerContext): Promise<boolean> => answers(place, true);
 
 /** Returns whether a node has all that was written, which only a majority can tell it. */
-export const isJoined = (place: ServerPlace): Promise<boolean> => answers(place, false);
+export const isJoined = (place: ServerContext): Promise<boolean> => answers(place, false);
 
 /** Opens the client of a process. It calls only its own node, and repeats nothing. */
 export const openClient: OpenClient = ({ host, port, options }) => {

@@ -1,5 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused, type Value } from 'splitbrain';
 import type { Place } from '../http.js';
 import { call } from './call.js';
 import { encode, putting } from './objects.js';

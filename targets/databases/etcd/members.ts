@@ -1,4 +1,4 @@
-import type { MemberCommands, NodeAddress, ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { MemberCommands, NodeAddress, ServerContext } from 'splitbrain';
 import { call } from './call.js';
 
 /** Maximum milliseconds until a member has answered a request for a change. */
@@ -12,14 +12,14 @@ interface Member {
 /** Returns the URL at which the other nodes reach one. */
 export const peerUrl = ({ host, ports }: NodeAddress): string => `http://${host}:${ports['peer']}`;
 
-const urlOf = ({ id, nodes }: ServerPlace): string =>
+const urlOf = ({ id, nodes }: ServerContext): string =>
   peerUrl(nodes.find((node) => node.id === id) as NodeAddress);
 
-const ask = <Answer>(member: ServerPlace, path: string, body: object): Promise<Answer> =>
+const ask = <Answer>(member: ServerContext, path: string, body: object): Promise<Answer> =>
   call<Answer>(member, `cluster/member/${path}`, body, AbortSignal.timeout(ANSWERS_WITHIN_MS));
 
 /** Returns a node as the members know it; undefined if it is none. */
-async function find(node: ServerPlace, member: ServerPlace): Promise<Member | undefined> {
+async function find(node: ServerContext, member: ServerContext): Promise<Member | undefined> {
   const { members } = await ask<{ readonly members: readonly Member[] }>(member, 'list', {
     linearizable: true,
   });

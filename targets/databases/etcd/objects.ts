@@ -1,4 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
+import type { Value } from 'splitbrain';
 import type { Place } from '../http.js';
 import { call } from './call.js';
 
@@ -36,6 +36,6 @@ export async function read(
       : { key: encode(FOLDER + key) };
   const { kvs = [] } = await call<Found>(place, 'kv/range', { ...range, serializable }, signal);
   return new Map(
-    kvs.map((one) => [decode(one.key).slice(FOLDER.length), JSON.parse(decode(one.value)) as Value]),
+    kvs.map((kv) => [decode(kv.key).slice(FOLDER.length), JSON.parse(decode(kv.value)) as Value]),
   );
 }

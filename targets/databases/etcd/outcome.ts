@@ -1,4 +1,4 @@
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused } from 'splitbrain';
 
 /** An error as etcd's JSON gateway reports it. */
 export interface Report {

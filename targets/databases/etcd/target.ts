@@ -1,19 +1,16 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { isJoined, openClient, serves } from './client.js';
 import { members, peerUrl } from './members.js';
-import { options, type EtcdOptions } from './options.js';
-import { promises } from './promises.js';
+import { type EtcdOptions, options } from './options.js';
 
 /** etcd from Debian's packages, with each node in a container. */
 export const etcd = defineTarget<EtcdOptions>({
   name: 'etcd',
   summary: 'etcd 3.5: registers with linearizable or serializable reads, and locks whose leases end',
   options,
-  promises: perWorkload(promises),
-  usual: { nodes: 3, faults: ['partition', 'kill', 'pause'] },
+  claims: perWorkload(claims),
+  defaults: { nodes: 3, faults: ['partition', 'kill', 'pause'] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/etcd/image'),

@@ -1,6 +1,4 @@
-import { type OpenClient, Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
-import type { Value } from '../../../src/history/event.js';
+import { type OpenClient, Refused, type ServerContext, type Value } from 'splitbrain';
 import { ask, type Place, type Question } from '../http.js';
 
 /** Maximum milliseconds until all pages of a browser have heard from the server. */
@@ -13,7 +11,7 @@ async function request<Answer>(place: Place, question: Question): Promise<Answer
 }
 
 /** Returns whether all pages of a node's browser are connected. */
-export const isConnected = (place: ServerPlace): Promise<boolean> =>
+export const isConnected = (place: ServerContext): Promise<boolean> =>
   request(place, { method: 'POST', path: '/', body: {}, signal: AbortSignal.timeout(HEARD_WITHIN_MS) });
 
 /** Opens the client of a process: a user of the node's browser. */

@@ -1,10 +1,7 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { isConnected, openClient } from './client.js';
 import { type EtherpadOptions, options } from './options.js';
-import { promises } from './promises.js';
 
 /** Etherpad from the npm registry: its server on the first node, and a browser with pads on each. */
 export const etherpad = defineTarget<EtherpadOptions>({
@@ -12,9 +9,9 @@ export const etherpad = defineTarget<EtherpadOptions>({
   summary:
     'Etherpad 1.8: pads that several users edit in their browsers at once, with a server that puts edits in order',
   options,
-  promises: perWorkload(promises),
+  claims: perWorkload(claims),
   // Kills would mostly show how long the server takes to start.
-  usual: {
+  defaults: {
     workload: 'text',
     nodes: 3,
     operationTimeoutMs: 5_000,

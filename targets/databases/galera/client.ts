@@ -1,13 +1,12 @@
 import type { Connection as Driver } from 'mysql2/promise';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { OpenClient, ServerContext } from 'splitbrain';
 import { ask } from '../mariadb/ask.js';
 import { connect } from '../mariadb/connect.js';
 import { readAll, statements } from '../mariadb/statements.js';
 import { transactionClient } from '../sql/client.js';
 
 /** Returns whether a node has all that the others have, and is connected to all of them. */
-export async function isJoined(node: ServerPlace): Promise<boolean> {
+export async function isJoined(node: ServerContext): Promise<boolean> {
   const status = await ask(
     node,
     `SELECT SUM(variable_name = 'wsrep_cluster_size' AND variable_value = ?) AS together,

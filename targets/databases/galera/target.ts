@@ -1,11 +1,8 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
 import { serves } from '../mariadb/ask.js';
-import { perWorkload } from '../../per-workload.js';
+import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
 import { type GaleraOptions, options } from './options.js';
-import { promises } from './promises.js';
 
 /** MariaDB with Galera, from Debian's packages: each node in a container, and each takes all transactions. */
 export const galera = defineTarget<GaleraOptions>({
@@ -14,8 +11,8 @@ export const galera = defineTarget<GaleraOptions>({
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
   // Nodes that forget the commits of the last second may forget different ones.
-  promises: perWorkload(({ flush }) => (flush === 'commit' ? promises : [])),
-  usual: { workload: 'txn-list-append', nodes: 3, faults: [] },
+  claims: perWorkload(({ flush }) => (flush === 'commit' ? claims : [])),
+  defaults: { workload: 'txn-list-append', nodes: 3, faults: [] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/mariadb/image'),

@@ -1,6 +1,4 @@
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
-import type { Value } from '../../../src/history/event.js';
+import type { OpenClient, ServerContext, Value } from 'splitbrain';
 import { ask, type Place, type Question } from '../http.js';
 
 /** Maximum milliseconds until a clone says what it has. */
@@ -22,7 +20,7 @@ const contentsOf = (place: Place, signal: AbortSignal): Promise<Contents> =>
   request(place, { method: 'GET', path: '/', signal });
 
 /** Returns whether all clones have committed the same files. */
-export async function agree({ nodes }: ServerPlace): Promise<boolean> {
+export async function agree({ nodes }: ServerContext): Promise<boolean> {
   const signal = AbortSignal.timeout(ANSWER_WITHIN_MS);
   const contents = await Promise.all(nodes.map((node) => contentsOf(node, signal)));
   return new Set(contents.map(({ tree }) => tree)).size === 1;

@@ -1,10 +1,7 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { agree, openClient } from './client.js';
 import { type GitOptions, options } from './options.js';
-import { promises } from './promises.js';
 
 /** Path of the repositories that a node serves: its clone, and the one that is the hub on the first node. */
 const paths = { anywhere: 'clone/.git', hub: 'hub' };
@@ -15,8 +12,8 @@ export const git = defineTarget<GitOptions>({
   summary:
     'Git: logs in files, to which users append in clones of their own, which are merged again and again',
   options,
-  promises: perWorkload(promises),
-  usual: { workload: 'append-log', nodes: 3, operationTimeoutMs: 5_000 },
+  claims: perWorkload(claims),
+  defaults: { workload: 'append-log', nodes: 3, operationTimeoutMs: 5_000 },
   nodes: server({
     cwd: shippedFolder('targets/databases/git/image'),
     packages: ['git'],

@@ -1,5 +1,4 @@
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import { type NodeAddress, Refused } from 'splitbrain';
 import { Connection } from '../connection.js';
 import { Broker } from './protocol/broker.js';
 import { metadata } from './protocol/requests.js';

@@ -1,7 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import { type OpenClient, Refused, type ServerContext, type Value } from 'splitbrain';
 import { Brokers, connect } from './brokers.js';
 import type { KafkaOptions } from './options.js';
 import { createProducer } from './producers.js';
@@ -16,7 +13,7 @@ interface Polled {
 }
 
 /** Returns whether a node knows that all nodes are alive, and that all topics have a leader. It creates those that are missing. */
-export async function isJoined({ nodes, keys, options, ...at }: ServerPlace): Promise<boolean> {
+export async function isJoined({ nodes, keys, options, ...at }: ServerContext): Promise<boolean> {
   const connection = connect(at);
   try {
     const broker = await connection.open();

@@ -1,4 +1,4 @@
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused } from 'splitbrain';
 import { retrying } from '../retrying.js';
 import type { Brokers } from './brokers.js';
 import type { KafkaOptions } from './options.js';

@@ -1,11 +1,8 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
 import { slowStart } from '../slow-start.js';
-import { perWorkload } from '../../per-workload.js';
+import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
 import { type KafkaOptions, options } from './options.js';
-import { promises } from './promises.js';
 
 /** Kafka as Apache publishes it, without ZooKeeper, with each node in a container. */
 export const kafka = defineTarget<KafkaOptions>({
@@ -20,8 +17,8 @@ export const kafka = defineTarget<KafkaOptions>({
       return `Kafka allows producer=${producer} only with acks=all.`;
     return undefined;
   },
-  promises: perWorkload(promises),
-  usual: { workload: 'kafka', ...slowStart },
+  claims: perWorkload(claims),
+  defaults: { workload: 'kafka', ...slowStart },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/kafka/image'),
@@ -33,7 +30,7 @@ export const kafka = defineTarget<KafkaOptions>({
       const [copies, inSync] = [Math.min(replicas, nodes.length), Math.min(minInSync, nodes.length)];
       return [
         ...['sh', 'start-node', dir, nodes.findIndex((node) => node.id === id) + 1],
-        nodes.map((node, at) => `${at + 1}@${node.host}:${node.ports['controller']}`).join(','),
+        nodes.map((node, index) => `${index + 1}@${node.host}:${node.ports['controller']}`).join(','),
         `listeners=CLIENT://${host}:${ports['client']},CONTROLLER://${host}:${ports['controller']}`,
         `default.replication.factor=${copies}`,
         `min.insync.replicas=${inSync}`,

@@ -1,5 +1,5 @@
 import type { RowDataPacket } from 'mysql2/promise';
-import type { NodeAddress, ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress, ServerContext } from 'splitbrain';
 import { connect } from './connect.js';
 
 /**
@@ -22,7 +22,7 @@ export async function ask(
 }
 
 /** Returns whether a node answers. */
-export const serves = (node: ServerPlace): Promise<boolean> =>
+export const serves = (node: ServerContext): Promise<boolean> =>
   ask(node, 'SELECT 1').then(
     () => true,
     () => false,

@@ -1,6 +1,5 @@
 import type { Connection as Driver, RowDataPacket } from 'mysql2/promise';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { OpenClient, ServerContext } from 'splitbrain';
 import { type Dialect, transactionClient } from '../sql/client.js';
 import { leaderClient, ownFirst } from '../sql/leader-client.js';
 import { ask } from './ask.js';
@@ -10,7 +9,7 @@ import type { MariadbOptions } from './options.js';
 import { readAll, statements } from './statements.js';
 
 /** Returns whether a node is the primary, or a replica that is connected to it and has all that it has. */
-export async function isJoined(node: ServerPlace): Promise<boolean> {
+export async function isJoined(node: ServerContext): Promise<boolean> {
   const [primary] = node.joins ?? node.nodes;
   if (!primary || primary.id === node.id) return true;
   const status = await ask(node, 'SHOW REPLICA STATUS');

@@ -1,6 +1,5 @@
 import type { Connection as Driver } from 'mysql2/promise';
-import type { ClientFunctions, OperationFunction } from '../../../src/cluster/servers/client-functions.js';
-import type { Value } from '../../../src/history/event.js';
+import type { ClientFunctions, OperationFunction, Value } from 'splitbrain';
 import type { Connection } from '../connection.js';
 
 /** Returns an operation's statement, followed by its parameters. */

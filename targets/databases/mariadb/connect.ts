@@ -1,6 +1,6 @@
 import { connect as dial } from 'node:net';
 import type { Connection as Driver } from 'mysql2/promise';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress } from 'splitbrain';
 import { Connection, OPEN_WITHIN_MS } from '../connection.js';
 
 /** Makes a connection to a node of MariaDB or Galera. */

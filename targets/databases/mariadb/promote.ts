@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServerDefinition, ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { ServerContext, ServerDefinition } from 'splitbrain';
 import { ask } from './ask.js';
 import { connect } from './connect.js';
 
@@ -12,14 +12,18 @@ const CARRIED_OUT_WITHIN_MS = 10_000;
 /** Milliseconds between two questions whether it has. */
 const POLL_MS = 50;
 
-const isReplica = async (node: ServerPlace): Promise<boolean> =>
+const isReplica = async (node: ServerContext): Promise<boolean> =>
   (await ask(node, 'SELECT @@read_only AS answer'))?.['answer'] === 1;
 
 /**
  * Ends a primary when the replica has all that it had, or cannot get it.
  * @param end ends the primary at once: told to end, it would acknowledge the commits that still wait for a replica
  */
-async function handOver(primary: ServerPlace, replica: ServerPlace, end: () => Promise<void>): Promise<void> {
+async function handOver(
+  primary: ServerContext,
+  replica: ServerContext,
+  end: () => Promise<void>,
+): Promise<void> {
   const connection = connect(primary);
   try {
     const driver = await connection.open();
@@ -43,7 +47,7 @@ async function handOver(primary: ServerPlace, replica: ServerPlace, end: () => P
  * Lets a replica receive nothing more, and waits until it has carried out what it has received.
  * @throws Error if that takes too long
  */
-async function carryOutAll(replica: ServerPlace): Promise<void> {
+async function carryOutAll(replica: ServerContext): Promise<void> {
   await ask(replica, 'STOP REPLICA IO_THREAD');
   const deadline = performance.now() + CARRIED_OUT_WITHIN_MS;
   for (;;) {

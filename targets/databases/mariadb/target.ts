@@ -1,13 +1,10 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
 import { failoverRefusal } from '../sql/failover.js';
-import { perWorkload } from '../../per-workload.js';
 import { serves } from './ask.js';
+import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
 import { computedWrites } from './computed-writes.js';
 import { type MariadbOptions, options } from './options.js';
-import { promises } from './promises.js';
 import { promote } from './promote.js';
 
 /** Settings of a node that an operator may make the primary, or replace. */
@@ -31,9 +28,9 @@ export const mariadb = defineTarget<MariadbOptions>({
       return 'This workload runs on the first node only: use failover=none, or --workload append-log.';
     return failoverRefusal(given, orders);
   },
-  promises: perWorkload(promises),
+  claims: perWorkload(claims),
   // Any fault would stop the only server, and fewer transactions would run at the same time.
-  usual: { workload: 'txn-list-append', nodes: 1, faults: [] },
+  defaults: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/mariadb/image'),

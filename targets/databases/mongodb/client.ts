@@ -1,8 +1,7 @@
 import type { MongoClient } from 'mongodb';
-import { type OpenClient, Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { Value } from '../../../src/history/event.js';
-import { type Step, transact } from '../sql/transaction.js';
+import { type OpenClient, Refused, type Value } from 'splitbrain';
 import type { Connection } from '../connection.js';
+import { type Step, transact } from '../sql/transaction.js';
 import { connect } from './connect.js';
 import { objectsOf } from './objects.js';
 import type { MongoOptions } from './options.js';

@@ -1,5 +1,5 @@
 import type { MongoClient } from 'mongodb';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress } from 'splitbrain';
 import { Connection, OPEN_WITHIN_MS } from '../connection.js';
 
 /** Maximum milliseconds until a node answers. Without an end an operation would keep this process alive when the node is gone. */

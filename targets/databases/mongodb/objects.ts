@@ -1,5 +1,5 @@
 import type { Collection, MongoClient } from 'mongodb';
-import type { Value } from '../../../src/history/event.js';
+import type { Value } from 'splitbrain';
 import type { MongoOptions } from './options.js';
 
 /** Name of the collection that has all objects. */

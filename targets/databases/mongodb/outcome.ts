@@ -1,5 +1,5 @@
 import type { MongoError } from 'mongodb';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused } from 'splitbrain';
 
 /**
  * Codes of the errors with which a node refuses a change before it has made it: it is not the primary, it is neither that nor a secondary, or

@@ -1,5 +1,5 @@
 import type { Db, Document } from 'mongodb';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { ServerContext } from 'splitbrain';
 import { connect } from './connect.js';
 import { OBJECTS } from './objects.js';
 
@@ -13,11 +13,15 @@ const NOT_YET_INITIALIZED = 94;
  * Makes a replica set of all nodes. When the others have not heard of the primary for two seconds, they elect another one, and not after ten as
  * by default, because faults are short. The first node takes over again as soon as it can.
  */
-const initiate = (admin: Db, nodes: ServerPlace['nodes']): Promise<Document> =>
+const initiate = (admin: Db, nodes: ServerContext['nodes']): Promise<Document> =>
   admin.command({
     replSetInitiate: {
       _id: REPLICA_SET,
-      members: nodes.map(({ address }, at) => ({ _id: at, host: address, priority: at === 0 ? 2 : 1 })),
+      members: nodes.map(({ address }, index) => ({
+        _id: index,
+        host: address,
+        priority: index === 0 ? 2 : 1,
+      })),
       settings: { electionTimeoutMillis: 2_000, heartbeatIntervalMillis: 500 },
     },
   });
@@ -33,7 +37,7 @@ interface Member {
  * Returns whether a node sees the first one as the primary, and all others with all that it has. The first node makes the replica set and the
  * collection, unless they are there.
  */
-export async function hasJoined({ id, nodes, ...at }: ServerPlace): Promise<boolean> {
+export async function hasJoined({ id, nodes, ...at }: ServerContext): Promise<boolean> {
   const isFirst = id === nodes[0]?.id;
   const connection = connect(at);
   try {
@@ -47,7 +51,8 @@ export async function hasJoined({ id, nodes, ...at }: ServerPlace): Promise<bool
       if (isFirst && isNew) await initiate(admin, nodes);
       return false;
     }
-    if (!members.every(({ stateStr }, at) => stateStr === (at === 0 ? 'PRIMARY' : 'SECONDARY'))) return false;
+    if (!members.every(({ stateStr }, index) => stateStr === (index === 0 ? 'PRIMARY' : 'SECONDARY')))
+      return false;
     if (new Set(members.map(({ optime }) => String(optime.ts))).size > 1) return false;
     // Before version 7 it is an error to create a collection that exists.
     if (isFirst && (await driver.db().collections()).length === 0)

@@ -1,5 +1,5 @@
 import type { ClientSession, Collection } from 'mongodb';
-import type { Value } from '../../../src/history/event.js';
+import type { Value } from 'splitbrain';
 import type { Statements } from '../sql/transaction.js';
 import type { StoredObject } from './objects.js';
 import { errorForCommit } from './outcome.js';

@@ -1,10 +1,7 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { type MongoOptions, options } from './options.js';
-import { promises } from './promises.js';
 import { hasJoined, REPLICA_SET } from './replica-set.js';
 
 /** MongoDB from conda-forge, as a replica set with each node in a container. */
@@ -13,8 +10,8 @@ export const mongodb = defineTarget<MongoOptions>({
   summary: 'MongoDB 8: a replica set, with its write concerns, read concerns and transactions',
   options,
   operations: ['read', 'write', 'append', 'add', 'remove', 'txn', 'inspect'],
-  promises: perWorkload(promises),
-  usual: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill', 'pause'] },
+  claims: perWorkload(claims),
+  defaults: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill', 'pause'] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/conda-forge/image'),

@@ -1,6 +1,5 @@
 import type { Msg, NatsConnection } from '@nats-io/transport-node';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { Value } from '../../../src/history/event.js';
+import { Refused, type Value } from 'splitbrain';
 
 /** The stream behind the bucket that has all objects, and the beginning of its subjects. */
 const STREAM = 'KV_objects';

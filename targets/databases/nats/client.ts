@@ -1,5 +1,4 @@
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { OpenClient, ServerContext } from 'splitbrain';
 import { getDirectly, getFromLeader, isReplicated, put } from './bucket.js';
 import { connect } from './connect.js';
 import type { NatsOptions } from './options.js';
@@ -8,7 +7,7 @@ import type { NatsOptions } from './options.js';
 const REPLICAS = 3;
 
 /** Returns whether a node reaches a leader whose replicas all have what it has. */
-export async function hasJoined({ nodes, options, ...at }: ServerPlace): Promise<boolean> {
+export async function hasJoined({ nodes, options, ...at }: ServerContext): Promise<boolean> {
   const connection = connect(at);
   try {
     const { reads } = options as NatsOptions;

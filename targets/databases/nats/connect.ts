@@ -1,5 +1,5 @@
 import type { NatsConnection } from '@nats-io/transport-node';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress } from 'splitbrain';
 import { Connection, OPEN_WITHIN_MS } from '../connection.js';
 
 /** Makes a connection to one node, which the driver does not replace by one to another node. */

@@ -1,10 +1,7 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { hasJoined, openClient } from './client.js';
-import { options, type NatsOptions } from './options.js';
-import { promises } from './promises.js';
+import { type NatsOptions, options } from './options.js';
 
 /** Seconds between the starts of two nodes. */
 const APART_S = 0.25;
@@ -15,8 +12,8 @@ export const nats = defineTarget<NatsOptions>({
   summary: 'NATS 2.10: a key-value bucket of JetStream, which all replicas answer for, or only the leader',
   options,
   operations: ['read', 'write'],
-  promises: perWorkload(promises),
-  usual: { nodes: 3 },
+  claims: perWorkload(claims),
+  defaults: { nodes: 3 },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/nats/image'),

@@ -1,5 +1,5 @@
 import type { Client as Driver } from 'pg';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
+import type { OpenClient } from 'splitbrain';
 import { connect } from '../postgres/connect.js';
 import { canceller, leads } from '../postgres/leader.js';
 import { readAll, statements } from '../postgres/statements.js';

@@ -1,4 +1,4 @@
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { ServerContext } from 'splitbrain';
 import type { PatroniOptions } from './options.js';
 
 /** Settings that all nodes share, and that Patroni keeps in etcd. */
@@ -19,7 +19,7 @@ const shared = ({ replication }: PatroniOptions) => ({
 });
 
 /** Returns the configuration with which Patroni runs a node. The first node is the leader in the beginning. */
-export function configurationOf({ id, host, ports, dir, nodes, options }: ServerPlace) {
+export function configurationOf({ id, host, ports, dir, nodes, options }: ServerContext) {
   const at = (port: string): string => `${host}:${ports[port]}`;
   const copy = { command: `cp -a /opt/empty ${dir}/postgres`, no_params: true };
   return {

@@ -1,11 +1,8 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { configurationOf } from './configuration.js';
 import { options, type PatroniOptions } from './options.js';
-import { promises } from './promises.js';
 import { areTogether } from './together.js';
 
 /** PostgreSQL from Debian's packages, with a Patroni and a member of etcd on each node, which replace a lost leader. */
@@ -14,8 +11,8 @@ export const patroni = defineTarget<PatroniOptions>({
   summary: 'PostgreSQL 17 with Patroni 4, which makes a standby the leader when that is gone',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  promises: perWorkload(promises),
-  usual: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill'] },
+  claims: perWorkload(claims),
+  defaults: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/patroni/image'),

@@ -1,4 +1,4 @@
-import type { NodeAddress, ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress, ServerContext } from 'splitbrain';
 import { connect } from '../postgres/connect.js';
 
 /** A node's part in replication. */
@@ -32,7 +32,7 @@ async function isAwaited({ host, ports }: NodeAddress): Promise<boolean> {
  * Returns whether all nodes work together: one leads, the others copy it, and with synchronous replication one of them
  * could take over. The first node answers for all.
  */
-export async function areTogether({ id, nodes, options }: ServerPlace): Promise<boolean> {
+export async function areTogether({ id, nodes, options }: ServerContext): Promise<boolean> {
   if (id !== nodes[0]?.id) return true;
   const parts = await Promise.all(nodes.map(partOf));
   const [leader, ...others] = parts.filter(({ leads }) => leads);

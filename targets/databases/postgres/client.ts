@@ -1,6 +1,5 @@
 import type { Client as Driver } from 'pg';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { OpenClient, ServerContext } from 'splitbrain';
 import { type Dialect, transactionClient } from '../sql/client.js';
 import { leaderClient, ownFirst } from '../sql/leader-client.js';
 import { connect } from './connect.js';
@@ -13,7 +12,7 @@ import { replicateLogically } from './subscribe.js';
  * Returns whether a node serves. The first one is the primary, where the table of all objects is created; standbys serve
  * when they have it, and so does a primary that has become one. With logical replication each node creates its own.
  */
-export async function serves({ id, nodes, options, joins, ...at }: ServerPlace): Promise<boolean> {
+export async function serves({ id, nodes, options, joins, ...at }: ServerContext): Promise<boolean> {
   const isLogical = options['replication'] === 'logical';
   const connection = connect(at);
   try {

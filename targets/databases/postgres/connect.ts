@@ -1,5 +1,5 @@
 import type { Client as Driver } from 'pg';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress } from 'splitbrain';
 import { Connection, OPEN_WITHIN_MS } from '../connection.js';
 
 /**

@@ -1,6 +1,5 @@
 import type { Client as Driver } from 'pg';
-import type { Value } from '../../../src/history/event.js';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused, type Value } from 'splitbrain';
 import type { Statements } from '../sql/transaction.js';
 import { isRolledBack } from './outcome.js';
 

@@ -1,11 +1,8 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
 import { failoverRefusal } from '../sql/failover.js';
-import { perWorkload } from '../../per-workload.js';
+import { claims } from './claims.js';
 import { openClient, serves } from './client.js';
 import { options, type PostgresOptions } from './options.js';
-import { promises } from './promises.js';
 import { promote } from './promote.js';
 import { SOURCE } from './subscribe.js';
 
@@ -23,9 +20,9 @@ export const postgres = defineTarget<PostgresOptions>({
       return 'Only a standby can replace the primary: failover needs another replication than logical.';
     return failoverRefusal(options, orders);
   },
-  promises: perWorkload(promises),
+  claims: perWorkload(claims),
   // Any fault would stop the only server, and fewer transactions would run at the same time.
-  usual: { workload: 'txn-list-append', nodes: 1, faults: [] },
+  defaults: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/postgres/image'),

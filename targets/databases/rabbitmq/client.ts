@@ -1,6 +1,4 @@
-import type { OpenClient, OperationFunction } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
-import { within } from '../../../src/cluster/servers/within.js';
+import { type OpenClient, type OperationFunction, type ServerContext, within } from 'splitbrain';
 import { retrying } from '../retrying.js';
 import { connect } from './connect.js';
 import { publish, take, takeAll } from './messages.js';
@@ -15,7 +13,7 @@ const CONFIRMED_WITHIN_MS = 1_000;
 const DRAINS = 4;
 
 /** Returns whether a node accepts clients. */
-export async function serves(place: ServerPlace): Promise<boolean> {
+export async function serves(place: ServerContext): Promise<boolean> {
   const connection = connect(place);
   try {
     await connection.open();
@@ -28,7 +26,7 @@ export async function serves(place: ServerPlace): Promise<boolean> {
 }
 
 /** Returns whether a node reaches all queues. */
-export async function isJoined(place: ServerPlace): Promise<boolean> {
+export async function isJoined(place: ServerContext): Promise<boolean> {
   const connection = connect(place);
   try {
     const channel = await connection.open();
@@ -69,10 +67,10 @@ export const openClient: OpenClient = ({ options, host, port }) => {
     async drain(queue) {
       const connections = Array.from({ length: DRAINS }, () => connect({ host, port }));
       try {
-        const channels = await Promise.all(connections.map((one) => one.open()));
+        const channels = await Promise.all(connections.map((connection) => connection.open()));
         return await takeAll(channels, queue);
       } finally {
-        for (const one of connections) await one.close();
+        for (const connection of connections) await connection.close();
       }
     },
     close: () => connection.end(),

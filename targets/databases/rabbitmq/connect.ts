@@ -1,5 +1,5 @@
 import type { ConfirmChannel } from 'amqplib';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress } from 'splitbrain';
 import { Connection, OPEN_WITHIN_MS } from '../connection.js';
 
 /** Seconds without a word from a node after which its connection is given up, at the latest. */

@@ -1,6 +1,5 @@
 import type { ConfirmChannel } from 'amqplib';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { Value } from '../../../src/history/event.js';
+import { Refused, type Value } from 'splitbrain';
 
 /**
  * Publishes a message, and resolves when the node has confirmed it. After a negative confirmation the message may still be

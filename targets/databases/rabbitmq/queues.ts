@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConfirmChannel } from 'amqplib';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { ServerContext } from 'splitbrain';
 import type { RabbitmqOptions } from './options.js';
 
 /**
@@ -28,7 +28,7 @@ const declare = (
  */
 export async function prepareQueues(
   channel: ConfirmChannel,
-  { id, nodes, keys, options }: Pick<ServerPlace, 'id' | 'nodes' | 'keys' | 'options'>,
+  { id, nodes, keys, options }: Pick<ServerContext, 'id' | 'nodes' | 'keys' | 'options'>,
 ): Promise<void> {
   const { queues } = options as RabbitmqOptions;
   const queueOn = (node: string): string => `on-${node}`;

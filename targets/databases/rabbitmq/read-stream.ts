@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ConfirmChannel, ConsumeMessage } from 'amqplib';
-import type { Value } from '../../../src/history/event.js';
+import type { Value } from 'splitbrain';
 
 /** Maximum number of messages that the node sends ahead of the acknowledgements. */
 const PREFETCH = 1_000;

@@ -1,11 +1,8 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
 import { slowStart } from '../slow-start.js';
-import { perWorkload } from '../../per-workload.js';
+import { claims } from './claims.js';
 import { isJoined, openClient, serves } from './client.js';
 import { options, type RabbitmqOptions } from './options.js';
-import { promises } from './promises.js';
 
 /** RabbitMQ from Debian's packages, as a cluster with each node in a container. */
 export const rabbitmq = defineTarget<RabbitmqOptions>({
@@ -20,9 +17,9 @@ export const rabbitmq = defineTarget<RabbitmqOptions>({
       return 'Only a stream keeps what is read: add -o queues=stream, or use --workload queue.';
     return undefined;
   },
-  promises: perWorkload(promises),
+  claims: perWorkload(claims),
   // A queue without a leader answers when it has one again.
-  usual: { workload: 'queue', ...slowStart, operationTimeoutMs: 5_000 },
+  defaults: { workload: 'queue', ...slowStart, operationTimeoutMs: 5_000 },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/rabbitmq/image'),

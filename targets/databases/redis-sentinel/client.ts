@@ -1,4 +1,4 @@
-import { type OpenClient, Refused } from '../../../src/cluster/servers/client-functions.js';
+import { type OpenClient, Refused } from 'splitbrain';
 import { change } from './change.js';
 import { connect, type Driver } from './connect.js';
 import { contentOf, valueOf } from './objects.js';

@@ -1,5 +1,5 @@
 import type { RedisClient } from '@redis/client';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress } from 'splitbrain';
 import { Connection, OPEN_WITHIN_MS } from '../connection.js';
 
 /** A driver that speaks to one server or Sentinel. */

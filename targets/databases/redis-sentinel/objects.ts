@@ -1,4 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
+import type { Value } from 'splitbrain';
 import type { Driver } from './connect.js';
 
 const texts = (values: unknown): readonly Value[] =>

@@ -1,5 +1,5 @@
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
-import { type Driver, connect } from './connect.js';
+import type { ServerContext } from 'splitbrain';
+import { connect, type Driver } from './connect.js';
 
 /** Name by which Sentinels know the master and its replicas. */
 const GROUP = 'main';
@@ -12,13 +12,13 @@ export async function masterOf(sentinel: Driver): Promise<string> {
 
 /** Returns the fields of an answer that is a list of names and values. */
 const fieldsOf = (list: readonly string[]): ReadonlyMap<string, string> =>
-  new Map(list.flatMap((name, at) => (at % 2 === 0 ? [[name, list[at + 1] as string]] : [])));
+  new Map(list.flatMap((name, index) => (index % 2 === 0 ? [[name, list[index + 1] as string]] : [])));
 
 /**
  * Returns whether a node works together with the others: its Sentinel knows theirs and the replicas, and its server
  * copies the master that the Sentinel names, or is it.
  */
-export async function hasJoined({ id, host, port, ports, nodes }: ServerPlace): Promise<boolean> {
+export async function hasJoined({ id, host, port, ports, nodes }: ServerContext): Promise<boolean> {
   const connections = [
     connect({ host, port: ports['sentinel'] as number }),
     connect({ host, port }),

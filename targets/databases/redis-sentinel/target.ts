@@ -1,11 +1,8 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { majorityOf } from '../../parts/majority.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { majorityOf } from '../../reference/parts/majority.js';
+import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { optionsFor, type RedisOptions } from './options.js';
-import { promises } from './promises.js';
 import { hasJoined } from './sentinel.js';
 
 /** Redis from Debian's packages, with replicas, and a Sentinel on each node that lets one of them take over. */
@@ -14,8 +11,8 @@ export const redisSentinel = defineTarget<RedisOptions>({
   summary: 'Redis 8 or Valkey 8 with replicas, and Sentinels that choose another master when it fails',
   options: optionsFor,
   operations: ['read', 'write', 'append', 'add', 'remove', 'increment', 'inspect'],
-  promises: perWorkload(promises),
-  usual: { workload: 'append-log', nodes: 3 },
+  claims: perWorkload(claims),
+  defaults: { workload: 'append-log', nodes: 3 },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/redis-sentinel/image'),

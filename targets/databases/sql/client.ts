@@ -1,6 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
-import type { Call, ClientFunctions, ClientPlace } from '../../../src/cluster/servers/client-functions.js';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { Call, ClientContext, ClientFunctions, NodeAddress, Value } from 'splitbrain';
 import type { Connection } from '../connection.js';
 import { onlyReads, type Statements, type Step, transact } from './transaction.js';
 
@@ -44,7 +42,7 @@ export const singleSteps = (
  * @param reads where transactions run that only read: on the primary, or each on the node of its client
  */
 export function transactionClient<Driver>(
-  { node, nodes, ...at }: ClientPlace,
+  { node, nodes, ...at }: ClientContext,
   reads: 'primary' | 'anywhere',
   { connect, statements, readAll }: Dialect<Driver>,
 ): ClientFunctions {

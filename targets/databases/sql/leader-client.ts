@@ -1,5 +1,4 @@
-import type { Call, ClientFunctions, ClientPlace } from '../../../src/cluster/servers/client-functions.js';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { Call, ClientContext, ClientFunctions, NodeAddress } from 'splitbrain';
 import { type Dialect, inspected, singleSteps } from './client.js';
 import { type LeaderSearch, Nodes } from './leader.js';
 import { type Step, transact } from './transaction.js';
@@ -16,7 +15,7 @@ export interface LeaderDialect<Driver>
  * @param nodes all nodes, in the order in which they are tried at first
  */
 export function leaderClient<Driver>(
-  place: Pick<ClientPlace, 'host' | 'port'>,
+  place: Pick<ClientContext, 'host' | 'port'>,
   nodes: readonly NodeAddress[],
   { connect, statements, readAll, canceller, ...search }: LeaderDialect<Driver>,
 ): ClientFunctions {
@@ -48,6 +47,6 @@ export function leaderClient<Driver>(
 }
 
 /** Returns all nodes, that of a client first. */
-export function ownFirst({ node, nodes }: ClientPlace): readonly NodeAddress[] {
+export function ownFirst({ node, nodes }: ClientContext): readonly NodeAddress[] {
   return [...nodes.filter(({ id }) => id === node), ...nodes.filter(({ id }) => id !== node)];
 }

@@ -1,5 +1,4 @@
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import { type NodeAddress, Refused } from 'splitbrain';
 import type { Connection } from '../connection.js';
 
 /** A client's connection to a node. */

@@ -1,5 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused, type Value } from 'splitbrain';
 
 /** A step of a transaction. What is read takes the place of its third part. */
 export type Step = readonly [kind: 'r' | 'w' | 'append', key: string | number, value: Value];

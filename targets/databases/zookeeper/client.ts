@@ -1,6 +1,4 @@
-import type { Value } from '../../../src/history/event.js';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { OpenClient, ServerContext, Value } from 'splitbrain';
 import type { ZookeeperOptions } from './options.js';
 import { Znodes } from './znodes.js';
 
@@ -8,7 +6,7 @@ import { Znodes } from './znodes.js';
 const ANSWERS_WITHIN_MS = 1_000;
 
 /** Returns whether a node follows a leader, or leads. Alone it begins no session. */
-export async function isJoined(place: ServerPlace): Promise<boolean> {
+export async function isJoined(place: ServerContext): Promise<boolean> {
   const znodes = new Znodes(place);
   const patience = setTimeout(() => void znodes.close(), ANSWERS_WITHIN_MS);
   try {

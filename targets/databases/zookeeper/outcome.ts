@@ -1,4 +1,4 @@
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused } from 'splitbrain';
 
 /** Codes with which ZooKeeper answers, apart from those that leave open whether the request was carried out. */
 export const Code = {

@@ -1,10 +1,7 @@
-import { shippedFolder } from '../../../src/cluster/compiled-file.js';
-import { server } from '../../../src/cluster/servers/server.js';
-import { defineTarget } from '../../define-target.js';
-import { perWorkload } from '../../per-workload.js';
+import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
 import { options, type ZookeeperOptions } from './options.js';
-import { promises } from './promises.js';
 
 /** ZooKeeper from Debian's packages, with each node in a container. */
 export const zookeeper = defineTarget<ZookeeperOptions>({
@@ -12,9 +9,9 @@ export const zookeeper = defineTarget<ZookeeperOptions>({
   summary:
     'ZooKeeper 3.9: registers that are read at any node, with sync or a write before it if that is wanted',
   options,
-  promises: perWorkload(promises),
+  claims: perWorkload(claims),
   // It takes seconds to find a leader. With all kinds of faults it would hardly ever have one.
-  usual: { nodes: 3, faults: ['partition', 'kill'] },
+  defaults: { nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/zookeeper/image'),

@@ -1,6 +1,5 @@
 import { connect as dial } from 'node:net';
-import type { Value } from '../../../src/history/event.js';
-import type { NodeAddress } from '../../../src/cluster/servers/server.js';
+import type { NodeAddress, Value } from 'splitbrain';
 import { Connection, OPEN_WITHIN_MS } from '../connection.js';
 import { Code, expectOk } from './outcome.js';
 import { int, sized } from './records.js';

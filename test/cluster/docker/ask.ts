@@ -1,12 +1,12 @@
-import type { Cluster, RequestResult } from '../../../src/cluster/cluster.js';
-import type { Body } from '../../../src/replica/message.js';
+import type { Cluster, RequestResult } from '../../../src/api/cluster.js';
+import type { Body } from '../../../src/api/message.js';
 
 /**
  * A small replica that answers requests, writes to its disk, returns its clocks, and sends questions to other nodes.
  */
 export const scribe = {
   name: 'scribe',
-  module: new URL('../../replica/fixtures/scribe.mjs', import.meta.url),
+  module: new URL('../replica/fixtures/scribe.mjs', import.meta.url),
 };
 
 /** Sends a client's request, and resolves with its result. */

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { dist, serverFile } from '../../../src/cluster/compiled-file.js';
+import { dist, serverFile } from '../../../src/base/compiled-file.js';
 import { packCode } from '../../../src/cluster/docker/code-archive.js';
 
 let dir: string;
@@ -72,7 +72,7 @@ test('packCode refuses a module that imports a package, which a container does n
 });
 
 test('the server and the replicas of this project import no packages', async () => {
-  const replica = join(dist, 'targets', 'leaderless', 'replica.js');
+  const replica = join(dist, 'targets', 'reference', 'leaderless', 'replica.js');
   const { tar, pathOf } = await packCode([serverFile(), replica], '/code');
   expect(pathOf(replica)).toBe('/code/targets/leaderless/replica.js');
   const files = Object.keys(await unpack(tar));

@@ -97,13 +97,13 @@ describeWithDocker('a cluster of containers', () => {
       const { faults } = cluster;
       await faults.pause(['n1']);
       await faults.pause(['n1']);
-      await faults.cut([['n2', 'n1']]);
+      await faults.partition([['n2', 'n1']]);
       await faults.setClock('n1', { offsetMs: 1_000, driftPpm: 0 });
       await faults.kill(['n1'], 'kept');
       await faults.kill(['n1'], 'kept');
       await faults.pause(['n1']);
       await faults.resume(['n1']);
-      await faults.mend([['n2', 'n1']]);
+      await faults.heal([['n2', 'n1']]);
       await faults.restart(['n1']);
       await faults.restart(['n1']);
       expect(await bodyOf(cluster, 'n1', { type: 'echo' })).toBeDefined();

@@ -94,7 +94,7 @@ describeWithDocker('a start in containers that fails leaves nothing behind', () 
     await cluster.stop();
     // Faults that are injected or healed after the stop have no effect.
     await cluster.faults.restart(['n1']);
-    await cluster.faults.cut([['n1', 'n2']]);
+    await cluster.faults.partition([['n1', 'n2']]);
   });
 
   test('stop waits for faults that are being healed', async () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Link } from '../../../src/cluster/cluster.js';
+import type { Link } from '../../../src/api/cluster.js';
 import { LinkFaults } from '../../../src/cluster/docker/link-faults.js';
 
 test('cut affects only the given direction', () => {
@@ -21,7 +21,7 @@ test('cut and mend change a set of links, and return the nodes whose packet filt
         [...reference].map((link) => link.split(' ')).flatMap(([a, b]) => (b === to ? [a as string] : []));
       for (const { cut, links: which } of steps) {
         const before = new Map(['n1', 'n2', 'n3', 'n4'].map((to) => [to, unheard(to)]));
-        const changed = cut ? links.cut(which) : links.mend(which);
+        const changed = cut ? links.cut(which) : links.heal(which);
         for (const [a, b] of which satisfies readonly Link[]) {
           if (cut) reference.add(`${a} ${b}`);
           else reference.delete(`${a} ${b}`);
@@ -47,7 +47,7 @@ test('a link to or from clients belongs to its node', () => {
   const sound = { unheard: [], missed: [], unheardClients: false, unheardByClients: false, late: [] };
   expect(links.at('n1')).toEqual({ ...sound, unheardClients: true });
   expect(links.at('n2')).toEqual({ ...sound, unheardByClients: true });
-  expect(links.mend([['n2', 'clients']])).toEqual(['n2']);
+  expect(links.heal([['n2', 'clients']])).toEqual(['n2']);
   expect(links.at('n2')).toEqual(sound);
 });
 

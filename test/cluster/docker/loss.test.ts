@@ -22,7 +22,7 @@ describeWithDocker('lossy and slow links in containers', () => {
     await untilHeard(cluster, 'n1', 'n2');
     const sound = await mean();
     const heal = await loss.inject(
-      { ...cluster.faults, order: () => {}, number: () => 0 },
+      { ...cluster.faults, adminCommand: () => {}, number: () => 0 },
       {
         links: [
           ['n1', 'n2'],
@@ -54,10 +54,10 @@ describeWithDocker('lossy and slow links in containers', () => {
     ['requests', ['clients', 'n2']],
     ['answers', ['n2', 'clients']],
   ] as const)('a cut from clients loses %s, and other nodes still reach the node', async (_, link) => {
-    await cluster.faults.cut([link]);
+    await cluster.faults.partition([link]);
     expect(await ask(cluster, 'n2', { type: 'echo' }, 300)).toEqual({ kind: 'timeout' });
     for (const other of nodes.filter((node) => node !== 'n2')) await untilHeard(cluster, other, 'n2');
-    await cluster.faults.mend([link]);
+    await cluster.faults.heal([link]);
     const deadline = performance.now() + 5_000;
     for (;;) {
       const { kind } = await ask(cluster, 'n2', { type: 'echo' }, 1_000);
@@ -79,9 +79,9 @@ describeWithDocker('lossy and slow links in containers', () => {
     for (let round = 0; round < 5; round++) trips.push(await tripMs());
     // Each answer takes 50 to 150 ms.
     expect(Math.min(...trips)).toBeGreaterThanOrEqual(50);
-    await faults.stretch?.(['n1', 'n2'], 200);
+    await faults.addLatency?.(['n1', 'n2'], 200);
     expect(await tripMs()).toBeGreaterThanOrEqual(250);
-    await timed('heal a link', () => faults.stretch?.(['n1', 'n2'], 0));
+    await timed('heal a link', () => faults.addLatency?.(['n1', 'n2'], 0));
     await faults.impair([['n2', 'n1']], { slowness: 1, clogged: 'at-once' });
     const held = tripMs();
     await sleep(400);

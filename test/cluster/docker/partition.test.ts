@@ -1,7 +1,7 @@
-import fc from 'fast-check';
 import { setTimeout as sleep } from 'node:timers/promises';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Link } from '../../../src/cluster/cluster.js';
+import type { Link } from '../../../src/api/cluster.js';
 import { partition } from '../../../src/nemesis/partition.js';
 import { ask, bodyOf, untilHeard } from './ask.js';
 import { clusterForTests, nodes } from './cluster-for-tests.js';
@@ -24,22 +24,22 @@ describeWithDocker('cut and mend in containers', () => {
 
   test('cut affects one direction of one link and nothing else', async () => {
     expect(await whoHearsWhom(runId)).toEqual(expected([]));
-    await cluster.faults.cut([['n1', 'n2']]);
+    await cluster.faults.partition([['n1', 'n2']]);
     expect(await whoHearsWhom(runId)).toEqual(expected([['n1', 'n2']]));
-    await cluster.faults.mend([['n1', 'n2']]);
+    await cluster.faults.heal([['n1', 'n2']]);
   });
 
   test('cut and mend work for any set of links, in any order', async () => {
     const fields = fc.sample(partition.draw(nodes), { numRuns: 2, seed: 7 });
     const [first = [], second = []] = fields.map(({ links }) => links);
-    await cluster.faults.cut(first);
-    await cluster.faults.cut(second);
+    await cluster.faults.partition(first);
+    await cluster.faults.partition(second);
     expect(await whoHearsWhom(runId)).toEqual(expected([...first, ...second]));
-    await cluster.faults.mend(first);
+    await cluster.faults.heal(first);
     const left = second.filter(([a, b]) => !first.some(([from, to]) => from === a && to === b));
     expect(left).not.toEqual([]);
     expect(await whoHearsWhom(runId)).toEqual(expected(left));
-    await cluster.faults.mend(second);
+    await cluster.faults.heal(second);
     expect(await whoHearsWhom(runId)).toEqual(expected([]));
   });
 
@@ -49,27 +49,27 @@ describeWithDocker('cut and mend in containers', () => {
       [other, 'n1'],
     ]);
     await bodyOf(cluster, 'n1', { type: 'ask', node: 'n2' });
-    await timed('cut ten links of five nodes', () => cluster.faults.cut(apart));
+    await timed('cut ten links of five nodes', () => cluster.faults.partition(apart));
     expect(await ask(cluster, 'n1', { type: 'ask', node: 'n2' }, 300)).toEqual({ kind: 'timeout' });
     expect(await ask(cluster, 'n3', { type: 'ask', node: 'n1' }, 300)).toEqual({ kind: 'timeout' });
     expect(await bodyOf(cluster, 'n1', { type: 'echo' })).toBeDefined();
     expect(await bodyOf(cluster, 'n2', { type: 'ask', node: 'n5' })).toBeDefined();
     // Within this time the nodes give up their connections.
     await sleep(2_500);
-    await timed('mend ten links of five nodes', () => cluster.faults.mend(apart));
+    await timed('mend ten links of five nodes', () => cluster.faults.heal(apart));
     for (const node of nodes) for (const other of nodes) await untilHeard(cluster, node, other);
   });
 
   test('a cut outlasts a kill of the server, because the container has the packet filter', async () => {
-    await cluster.faults.cut([['n2', 'n1']]);
+    await cluster.faults.partition([['n2', 'n1']]);
     await cluster.faults.kill(['n1'], 'kept');
     await cluster.faults.restart(['n1']);
     expect(await whoHearsWhom(runId)).toEqual(expected([['n2', 'n1']]));
-    await cluster.faults.mend([['n2', 'n1']]);
+    await cluster.faults.heal([['n2', 'n1']]);
   });
 
   test('cut rejects an unknown node', async () => {
-    await expect(cluster.faults.cut([['n1', 'n9']])).rejects.toThrow(
+    await expect(cluster.faults.partition([['n1', 'n9']])).rejects.toThrow(
       'There is no node n9. Nodes: n1, n2, n3, n4, n5.',
     );
   });

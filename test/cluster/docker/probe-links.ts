@@ -50,5 +50,5 @@ export async function whoHearsWhom(runId: string): Promise<Record<string, string
   for (const { tell } of probers) tell('go\n');
   const printed = await Promise.all(probers.map((prober) => prober.printed));
   const heard = printed.map((text) => JSON.parse(text.replace('listening\n', '')) as string[]);
-  return Object.fromEntries(nodes.map((node, at) => [node, heard[at] ?? []]));
+  return Object.fromEntries(nodes.map((node, index) => [node, heard[index] ?? []]));
 }

@@ -1,8 +1,8 @@
-import { execaSync } from 'execa';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { execaSync } from 'execa';
 import { expect, test } from 'vitest';
-import { dist } from '../../../src/cluster/compiled-file.js';
+import { dist } from '../../../src/base/compiled-file.js';
 import { openEngine } from '../../../src/cluster/docker/engine.js';
 import { ensureReplicaImage, replicaImageTag } from '../../../src/cluster/docker/replica-image.js';
 import { describeWithDocker } from './with-docker.js';

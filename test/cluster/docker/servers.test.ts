@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import type { Completion } from '../../../targets/target.js';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
-import { server, type ServerDefinition } from '../../../src/cluster/servers/server.js';
+import type { OpenClient } from '../../../src/api/client-functions.js';
+import { server, type ServerDefinition } from '../../../src/api/server.js';
+import type { Completion } from '../../../src/api/target.js';
 import { createServerContainers } from '../../../src/cluster/servers/server-containers.js';
 import { docker, execIn, inDocker } from './inspect-docker.js';
 import { timed } from './timed.js';
@@ -87,16 +87,16 @@ describeWithDocker('servers in any language, in containers', () => {
     await cluster.start();
     await spread(cluster, 1, 'n3');
 
-    await faults.cut([['n1', 'n3']]);
+    await faults.partition([['n1', 'n3']]);
     await spread(cluster, 2, 'n2');
     expect(await read(cluster, 'n3')).toBe(1);
-    await faults.mend([['n1', 'n3']]);
+    await faults.heal([['n1', 'n3']]);
     await spread(cluster, 3, 'n3');
 
-    await faults.cut([['clients', 'n2']]);
+    await faults.partition([['clients', 'n2']]);
     // A read is used here, because a write would still arrive when the link is healed.
     expect((await invoke(cluster, 'n2', 'read', null, 300)).error).toEqual({ kind: 'timeout' });
-    await faults.mend([['clients', 'n2']]);
+    await faults.heal([['clients', 'n2']]);
     await faults.pause(['n2']);
     expect((await invoke(cluster, 'n2', 'read', null, 300)).error).toEqual({ kind: 'timeout' });
     await faults.resume(['n2']);
@@ -193,8 +193,8 @@ describeWithDocker('servers in any language, in containers', () => {
     await cluster.faults.restart(['n1']);
     expect((await invoke(cluster, 'n1', 'write', 1)).type).not.toBe('ok');
     // Faults follow each other closely where the machine is slow.
-    await Promise.all([cluster.faults.mendDisk(['n1']), cluster.faults.failDisk(['n1'], 'full')]);
-    await cluster.faults.mendDisk(['n1']);
+    await Promise.all([cluster.faults.healDisk(['n1']), cluster.faults.failDisk(['n1'], 'full')]);
+    await cluster.faults.healDisk(['n1']);
     expect((await invoke(cluster, 'n1', 'write', 1)).type).toBe('ok');
     expect(await read(cluster, 'n1')).toBeGreaterThanOrEqual(20_000);
     expect(crashes).toEqual([]);
@@ -254,13 +254,13 @@ describeWithDocker('servers in any language, in containers', () => {
     await cluster.faults.failDisk(['n1'], 'error');
     expect((await invoke(cluster, 'n1', 'write', 0)).type).toBe('ok');
     expect((await invoke(cluster, 'n1', 'write', 2)).type).toBe('info');
-    await cluster.faults.mendDisk(['n1']);
+    await cluster.faults.healDisk(['n1']);
     expect(await read(cluster, 'n1')).toBe('s01s1s');
     expect(crashes).toEqual([]);
     await cluster.faults.failDisk(['n1'], 'lying');
     expect((await invoke(cluster, 'n1', 'write', 3)).type).toBe('ok');
     await cluster.faults.losePower?.(['n1']);
-    await cluster.faults.mendDisk(['n1']);
+    await cluster.faults.healDisk(['n1']);
     await cluster.faults.restart(['n1']);
     expect(await read(cluster, 'n1')).toBe('s01s1s');
     // A server that is told to end may first finish what it does.

@@ -1,16 +1,16 @@
-import { execa, type Subprocess } from 'execa';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { execa, type Subprocess } from 'execa';
 import { afterAll, expect, test } from 'vitest';
+import { dist } from '../../../src/base/compiled-file.js';
 import { createDockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
 import { OWNER_LABEL } from '../../../src/cluster/docker/labels.js';
 import { thisOwner } from '../../../src/cluster/docker/owner.js';
 import { replicaImageTag } from '../../../src/cluster/docker/replica-image.js';
 import { sweepLeftovers } from '../../../src/cluster/docker/sweep.js';
-import { dist } from '../../../src/cluster/compiled-file.js';
 import { bodyOf, scribe } from './ask.js';
 import { docker, inDocker } from './inspect-docker.js';
 import { describeWithDocker } from './with-docker.js';

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Completion } from '../../../targets/target.js';
-import { type Cluster, CLIENTS } from '../../../src/cluster/cluster.js';
-import { existing, type FaultCommands } from '../../../src/cluster/existing/existing.js';
+import type { OpenClient } from '../../../src/api/client-functions.js';
+import { CLIENTS, type Cluster } from '../../../src/api/cluster.js';
+import { existing, type FaultCommands } from '../../../src/api/existing.js';
+import type { Completion } from '../../../src/api/target.js';
 import { createExistingCluster } from '../../../src/cluster/existing/existing-cluster.js';
-import type { OpenClient } from '../../../src/cluster/servers/client-functions.js';
 
 let dir: string;
 let server: Server;
@@ -37,7 +37,7 @@ const say = (name: string) => (place: { node: string; from?: { node: string } })
 
 const commands: FaultCommands = {
   ...{ kill: say('kill'), restart: say('restart'), pause: say('pause'), resume: say('resume') },
-  ...{ cut: say('cut'), mend: say('mend') },
+  ...{ cut: say('cut'), heal: say('heal') },
   setClock: ({ node, offsetMs }) => `echo clock ${node} ${offsetMs} >> deeds`,
   resetClock: say('right'),
 };
@@ -73,10 +73,10 @@ test('each command runs once and is undone once, however faults overlap', async 
   const cluster = create();
   await cluster.start();
   const { faults } = cluster;
-  await faults.cut([['a', 'b']]);
-  await faults.cut([['a', 'b']]);
-  await faults.mend([['a', 'b']]);
-  await faults.mend([['a', 'b']]);
+  await faults.partition([['a', 'b']]);
+  await faults.partition([['a', 'b']]);
+  await faults.heal([['a', 'b']]);
+  await faults.heal([['a', 'b']]);
   await faults.pause(['a']);
   await faults.kill(['a'], 'kept');
   await faults.pause(['a']);
@@ -95,7 +95,7 @@ test('each command runs once and is undone once, however faults overlap', async 
 test('stop undoes all faults, the latest first, even one whose command still runs', async () => {
   const cluster = create({ kill: ({ node }) => `sleep 0.3; echo kill ${node} >> deeds` });
   await cluster.start();
-  await cluster.faults.cut([['b', 'a']]);
+  await cluster.faults.partition([['b', 'a']]);
   await cluster.faults.pause(['a']);
   const killed = cluster.faults.kill(['a'], 'kept');
   await new Promise((resolve) => setTimeout(resolve, 100));
@@ -146,19 +146,19 @@ test.each([[undefined], [[]], [''], [['ssh', undefined]], [{ run: 'ssh' }]])(
 
 test('a command that undoes a fault is repeated, and stop rejects with the command to type if it keeps failing', async () => {
   const flaky = 'test -e tried || { touch tried; exit 1; }; echo resumed >> deeds';
-  const cluster = create({ resume: () => flaky, mend: ({ from }) => ['false', `it's ${from.node}`] });
+  const cluster = create({ resume: () => flaky, heal: ({ from }) => ['false', `it's ${from.node}`] });
   await cluster.start();
   await cluster.faults.pause(['a']);
   await cluster.faults.resume(['a']);
   expect(deeds()).toEqual(['pause a', 'resumed']);
-  await cluster.faults.cut([['b', 'a']]);
+  await cluster.faults.partition([['b', 'a']]);
   await expect(cluster.stop()).rejects.toThrow(/not healed\. [^]*type:\n {2}false "it's b"$/);
 });
 
 test("undo.sh in the run's folder heals the cluster if splitbrain was killed", async () => {
-  const cluster = create({ mend: () => 'echo "mended"  >> deeds; exit 0' });
+  const cluster = create({ heal: () => 'echo "mended"  >> deeds; exit 0' });
   await cluster.start();
-  await cluster.faults.cut([['b', 'a']]);
+  await cluster.faults.partition([['b', 'a']]);
   await cluster.faults.kill(['a'], 'kept');
   await execa('sh', [join(dir, 'undo.sh')], { cwd: '/' });
   expect(deeds()).toEqual(['cut b a', 'kill a', 'restart a', 'mended']);
@@ -186,14 +186,14 @@ test('links to clients are cut without a command: requests or answers are lost',
   const heard: string[] = [];
   const cluster = create({}, () => ({ write: (key) => heard.push(key), read: () => 1 }));
   await cluster.start();
-  await cluster.faults.cut([[CLIENTS, 'a']]);
+  await cluster.faults.partition([[CLIENTS, 'a']]);
   expect(await invoke(cluster, 'write')).toBe('timeout');
   expect(heard).toEqual([]);
-  await cluster.faults.mend([[CLIENTS, 'a']]);
-  await cluster.faults.cut([['a', CLIENTS]]);
+  await cluster.faults.heal([[CLIENTS, 'a']]);
+  await cluster.faults.partition([['a', CLIENTS]]);
   expect(await invoke(cluster, 'write')).toBe('timeout');
   expect(heard).toHaveLength(1);
-  await cluster.faults.mend([['a', CLIENTS]]);
+  await cluster.faults.heal([['a', CLIENTS]]);
   expect(await invoke(cluster, 'read')).toMatchObject({ type: 'ok', value: 1 });
   expect(deeds()).toEqual([]);
 });
@@ -245,7 +245,7 @@ test.each<[string, unknown, RegExp]>([
     /address of n1: "db1" is no address\. Expected host:port/,
   ],
   ['a deed without its undoing', { commands: { kill: say('') } }, /has kill but not restart/],
-  ['an undoing without its deed', { commands: { mend: say('') } }, /has mend but not cut/],
+  ['an undoing without its deed', { commands: { heal: say('') } }, /has mend but not cut/],
   [
     'an unknown command',
     { commands: { freeze: say('') } },

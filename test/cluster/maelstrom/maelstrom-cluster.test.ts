@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import type { RequestResult } from '../../../src/cluster/cluster.js';
+import type { RequestResult } from '../../../src/api/cluster.js';
+import type { Body } from '../../../src/api/message.js';
 import { createMaelstromCluster } from '../../../src/cluster/maelstrom/maelstrom-cluster.js';
 import type { Carried } from '../../../src/cluster/maelstrom/message-network.js';
-import type { Body } from '../../../src/replica/message.js';
 
 const network = {
   minLatencyMs: 0.1,
@@ -53,7 +53,7 @@ async function started(code = obedient) {
   const breaches: string[] = [];
   const crashes: string[] = [];
   await cluster.start();
-  cluster.onBreach?.((node, what) => breaches.push(`${node} ${what}`));
+  cluster.onProtocolViolation?.((node, what) => breaches.push(`${node} ${what}`));
   cluster.onCrash((node, why) => crashes.push(`${node}: ${why}`));
   const ask = (node: string, body: Body, timeoutMs = 5_000): Promise<RequestResult> =>
     new Promise((resolve) => cluster.request('c1', node, body, timeoutMs, resolve));
@@ -88,9 +88,9 @@ test('links can be cut in one direction, clogged and healed, and pass on every d
     await ask('n0', { type: 'x', tell: 'n1', number });
     await new Promise((resolve) => setTimeout(resolve, 100));
   };
-  await cluster.faults.cut([['n0', 'n1']]);
+  await cluster.faults.partition([['n0', 'n1']]);
   await tell(101);
-  await cluster.faults.mend([['n0', 'n1']]);
+  await cluster.faults.heal([['n0', 'n1']]);
   await tell(102);
   await cluster.faults.impair([['n0', 'n1']], { clogged: 'at-once' });
   await tell(103);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Body } from '../../../src/api/message.js';
 import { allServices } from '../../../src/cluster/maelstrom/services/all-services.js';
-import type { Body } from '../../../src/replica/message.js';
 
 function services(seed = 'services') {
   let nowMs = 0;
@@ -76,5 +76,5 @@ test('lww-kv loses acknowledged writes, the same ones for the same seed', () => 
   };
   expect(seenBy('a')).toEqual(seenBy('a'));
   expect(seenBy('a')).not.toEqual(seenBy('b'));
-  expect(seenBy('a').filter((value, at) => value !== at).length).toBeGreaterThan(20);
+  expect(seenBy('a').filter((value, index) => value !== index).length).toBeGreaterThan(20);
 });

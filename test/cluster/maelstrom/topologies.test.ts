@@ -18,13 +18,13 @@ test('topologyOf arranges nodes as Maelstrom does', () => {
 
 test.each(topologyNames)('%s connects all nodes in both directions', (name) => {
   for (let count = 1; count <= 25; count++) {
-    const all = Array.from({ length: count }, (_, at) => `n${at}`);
+    const all = Array.from({ length: count }, (_, index) => `n${index}`);
     const topology = topologyOf(name, all);
     const reached = new Set(['n0']);
     for (const node of reached) {
-      for (const neighbour of topology[node] ?? []) {
-        expect(topology[neighbour]).toContain(node);
-        reached.add(neighbour);
+      for (const neighbor of topology[node] ?? []) {
+        expect(topology[neighbor]).toContain(node);
+        reached.add(neighbor);
       }
     }
     expect(reached.size).toBe(count);

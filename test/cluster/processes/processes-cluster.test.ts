@@ -1,17 +1,17 @@
-import { execa } from 'execa';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Cluster, RequestResult } from '../../../src/cluster/cluster.js';
-import { dist } from '../../../src/cluster/compiled-file.js';
+import type { Cluster, RequestResult } from '../../../src/api/cluster.js';
+import type { Body } from '../../../src/api/message.js';
+import { dist } from '../../../src/base/compiled-file.js';
 import { createProcessesCluster } from '../../../src/cluster/processes/processes-cluster.js';
-import type { Body } from '../../../src/replica/message.js';
 import { processTable } from './process-table.js';
 
-const scribe = new URL('../../replica/fixtures/scribe.mjs', import.meta.url);
+const scribe = new URL('../replica/fixtures/scribe.mjs', import.meta.url);
 const target = { name: 'scribe', module: scribe };
 const nodes = ['n1', 'n2', 'n3'];
 
@@ -193,20 +193,20 @@ describe('a cluster of processes', () => {
     const hears = async (node: string, other: string): Promise<string> =>
       (await ask(cluster, node, { type: 'ask', node: other }, 400)).kind;
     expect(await hears('n1', 'n2')).toBe('reply');
-    await faults.cut([['n1', 'n2']]);
+    await faults.partition([['n1', 'n2']]);
     // Neither the questions of n1 nor its answers reach n2.
     expect(await hears('n1', 'n2')).toBe('timeout');
     expect(await hears('n2', 'n1')).toBe('timeout');
     expect(await hears('n1', 'n3')).toBe('reply');
     expect(await hears('n2', 'n3')).toBe('reply');
-    await faults.mend([['n1', 'n2']]);
+    await faults.heal([['n1', 'n2']]);
     await expect.poll(() => hears('n1', 'n2'), { timeout: 3_000 }).toBe('reply');
-    await faults.cut([['clients', 'n3']]);
+    await faults.partition([['clients', 'n3']]);
     expect(await ask(cluster, 'n3', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
     expect(await hears('n1', 'n3')).toBe('reply');
-    await faults.mend([['clients', 'n3']]);
+    await faults.heal([['clients', 'n3']]);
     await expect.poll(() => hears('n3', 'n1'), { timeout: 3_000 }).toBe('reply');
-    await expect(faults.cut([['n1', 'n9']])).rejects.toThrow('There is no node n9. Nodes: n1, n2, n3.');
+    await expect(faults.partition([['n1', 'n9']])).rejects.toThrow('There is no node n9. Nodes: n1, n2, n3.');
   });
 
   test('run rejects if the relays end, because the history would say nothing about the target', async () => {

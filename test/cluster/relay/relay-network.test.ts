@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
-import { CLIENTS, type Link, type LinkImpairment } from '../../../src/cluster/cluster.js';
+import { CLIENTS, type Link, type LinkImpairment } from '../../../src/api/cluster.js';
 import { RelayNetwork } from '../../../src/cluster/relay/relay-network.js';
-import type { Address } from '../../../src/replica/address.js';
+import type { Address } from '../../../src/cluster/replica/address.js';
 
 const undo: (() => void)[] = [];
 afterEach(() => undo.splice(0).forEach((end) => end()));
@@ -89,10 +89,10 @@ test('every byte arrives once and in order whatever faults links have, and then 
     socket.write(sent.subarray(at, at + size));
     at += size;
     const links = [there, back].filter(() => Math.random() < 0.7);
-    if (round % 5 === 0) network.cut(links);
+    if (round % 5 === 0) network.partition(links);
     else network.impair(links, troubles[round % troubles.length] as LinkImpairment);
     await sleep(20);
-    if (round % 5 === 0) network.mend(links);
+    if (round % 5 === 0) network.heal(links);
   }
   network.impair([there, back], { clogged: false, slowness: 1, loss: 0 });
   socket.end();
@@ -107,28 +107,28 @@ test('a cut holds back one direction, whose data arrive after it is healed', asy
   socket.write('a');
   expect(await heard(socket)).toBe('a');
   const [far] = accepted as [Socket];
-  network.cut([back]);
+  network.partition([back]);
   const atServer = heard(far);
   socket.write('b');
   expect(await atServer).toBe('b');
   expect(await heard(socket, 300)).toBeUndefined();
-  network.mend([back]);
+  network.heal([back]);
   expect(await heard(socket)).toBe('b');
-  network.cut([there]);
+  network.partition([there]);
   socket.write('c');
   expect(await heard(far, 300)).toBeUndefined();
-  network.mend([there]);
+  network.heal([there]);
   expect(await heard(far)).toBe('c');
 });
 
 test('a connection over a cut link gets no answer and no refusal until the link is healed', async () => {
   const { network, address, accepted } = await served(echo);
-  network.cut([back]);
+  network.partition([back]);
   const socket = dial(address);
   socket.write('hello');
   expect(await Promise.race([ending(socket), sleep(400, 'hangs')])).toBe('hangs');
   expect(accepted).toEqual([]);
-  network.mend([back]);
+  network.heal([back]);
   expect(await heard(socket)).toBe('hello');
 });
 
@@ -139,12 +139,12 @@ test('a close or reset by one side reaches the other when the link is healed', a
     socket.write('x');
     await heard(socket);
     const far = accepted.at(-1) as Socket;
-    network.cut([back]);
+    network.partition([back]);
     if (end === 'end') far.end();
     else far.resetAndDestroy();
     const ended = ending(socket);
     expect(await Promise.race([ended, sleep(250, 'hangs')])).toBe('hangs');
-    network.mend([back]);
+    network.heal([back]);
     expect(await ended).toBe(end);
   }
 });
@@ -183,12 +183,12 @@ test("a long cut resets the sender's connection at once, and the receiver's when
   const socket = dial(address);
   socket.write('x');
   await heard(socket);
-  network.cut([there, back]);
+  network.partition([there, back]);
   socket.write('lost');
   const far = ending(accepted[0] as Socket);
   expect(await ending(socket)).toBe('ECONNRESET');
   expect(await Promise.race([far, sleep(100, 'hangs')])).toBe('hangs');
-  network.mend([there, back]);
+  network.heal([there, back]);
   expect(await far).toBe('ECONNRESET');
 });
 

@@ -28,10 +28,10 @@ test('data arrive within a second after the last of several cuts is healed', () 
   link.cut();
   const seen = sent(link);
   vi.advanceTimersByTime(3_000);
-  link.mend();
+  link.heal();
   vi.advanceTimersByTime(2_000);
   expect(seen).toEqual({});
-  link.mend();
+  link.heal();
   vi.advanceTimersByTime(1_000);
   expect(seen.arrivedAt).toBeGreaterThanOrEqual(5_000);
 });
@@ -43,7 +43,7 @@ test('a sender gives up its data after a long cut, but they still arrive when it
   vi.advanceTimersByTime(GIVEN_UP_AFTER_MS + 2_000);
   expect(seen.givenUpAt).toBeGreaterThan(GIVEN_UP_AFTER_MS);
   expect(seen.arrivedAt).toBeUndefined();
-  link.mend();
+  link.heal();
   vi.advanceTimersByTime(1_000);
   expect(seen.arrivedAt).toBeDefined();
 });

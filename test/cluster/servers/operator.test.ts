@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import type { FaultPort } from '../../../src/cluster/cluster.js';
-import type { Joins } from '../../../src/cluster/servers/kept-nodes.js';
+import type { FaultPort } from '../../../src/api/cluster.js';
+import type { ServerContext, ServerDefinition } from '../../../src/api/server.js';
 import { NeverHappened } from '../../../src/cluster/never-happened.js';
+import type { Joins } from '../../../src/cluster/servers/kept-nodes.js';
 import { operatorOf } from '../../../src/cluster/servers/operator.js';
-import type { ServerDefinition, ServerPlace } from '../../../src/cluster/servers/server.js';
 
 /** Returns the faults of three servers with these commands, and a list that grows by all that is done to them. */
 function operated(definition: Pick<ServerDefinition, 'promote' | 'members' | 'joined' | 'joinTimeoutMs'>) {
@@ -19,7 +19,7 @@ function operated(definition: Pick<ServerDefinition, 'promote' | 'members' | 'jo
     restart: note('start'),
     disks: { wipe: note('wipe') },
   } as unknown as FaultPort;
-  const placeOf = (id: string) => ({ id }) as ServerPlace;
+  const placeOf = (id: string) => ({ id }) as ServerContext;
   const { signal } = new AbortController();
   const operator = operatorOf({ definition, faults, placeOf, joins, signal });
   const port = operator.faults as FaultPort & Required<Pick<FaultPort, 'promote' | 'changeMembers'>>;
@@ -109,7 +109,7 @@ test('an operator who has given up ends no nodes any more, and waits no longer f
 function memberCommands(done: string[]) {
   const change =
     (what: string) =>
-    async ({ id }: ServerPlace, member: ServerPlace): Promise<void> => {
+    async ({ id }: ServerContext, member: ServerContext): Promise<void> => {
       if (member.id === 'n1') throw new Error('n1 is silent');
       done.push(`${member.id}: ${what} ${id}`);
     };

@@ -1,15 +1,15 @@
-import { execa } from 'execa';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Completion } from '../../../targets/target.js';
-import type { Cluster } from '../../../src/cluster/cluster.js';
-import { dist } from '../../../src/cluster/compiled-file.js';
-import { type OpenClient, Refused } from '../../../src/cluster/servers/client-functions.js';
-import type { ServerDefinition, ServerPlace } from '../../../src/cluster/servers/server.js';
+import { type OpenClient, Refused } from '../../../src/api/client-functions.js';
+import type { Cluster } from '../../../src/api/cluster.js';
+import type { ServerContext, ServerDefinition } from '../../../src/api/server.js';
+import type { Completion } from '../../../src/api/target.js';
+import { dist } from '../../../src/base/compiled-file.js';
 import { createServerCluster } from '../../../src/cluster/servers/server-cluster.js';
 import { processTable } from '../processes/process-table.js';
 
@@ -272,7 +272,7 @@ describe('a server that does not start', () => {
 
     const definition = {
       joinTimeoutMs: 300,
-      joined({ id }: ServerPlace) {
+      joined({ id }: ServerContext) {
         asked.push(id);
         if (asked.length === 3) joined.add('n2');
         return joined.has(id) || Promise.reject(new Error('It cannot be asked.'));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ServerPlace } from '../../../src/cluster/servers/server.js';
+import type { ServerContext } from '../../../src/api/server.js';
 import { untilJoined } from '../../../src/cluster/servers/until-joined.js';
 
 const running = new AbortController().signal;
@@ -7,7 +7,7 @@ const running = new AbortController().signal;
 /** Returns nodes that answer in each round as a text says: `+` yes, `-` no, `!` an error. The last answer stays. */
 function answering(answers: Readonly<Record<string, string>>, joinTimeoutMs = 60_000) {
   const rounds = new Map<string, number>();
-  const joined = ({ id }: ServerPlace): boolean => {
+  const joined = ({ id }: ServerContext): boolean => {
     const round = rounds.get(id) ?? 0;
     rounds.set(id, round + 1);
     const answer = answers[id]?.at(round) ?? answers[id]?.at(-1);
@@ -15,7 +15,7 @@ function answering(answers: Readonly<Record<string, string>>, joinTimeoutMs = 60
     return answer === '+';
   };
   const nodes = Object.keys(answers);
-  const placeOf = (id: string) => ({ id }) as ServerPlace;
+  const placeOf = (id: string) => ({ id }) as ServerContext;
   return { joining: { definition: { joined, joinTimeoutMs }, nodes, placeOf }, rounds };
 }
 

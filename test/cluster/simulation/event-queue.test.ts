@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   EventQueue,
-  MOST_PASSED,
+  MAX_PASSED,
   type Scheduled,
   STRETCH_NS,
   STRETCHES,
@@ -26,7 +26,7 @@ const step = fc.oneof(
   fc.record({ push: delay.map((one) => [one]) }),
   fc.record({
     push: fc
-      .tuple(delay, fc.array(fc.nat({ max: 50 }), { minLength: MOST_PASSED, maxLength: 2 * MOST_PASSED }))
+      .tuple(delay, fc.array(fc.nat({ max: 50 }), { minLength: MAX_PASSED, maxLength: 2 * MAX_PASSED }))
       .map(([first, more]) => more.map((one) => first + one)),
   }),
   fc.record({ callOff: fc.nat({ max: 20 }) }),
@@ -47,13 +47,13 @@ test('the queue returns events by time, then by order of scheduling, and may lea
         now = event?.at ?? now;
       };
       let sequence = 0;
-      for (const one of steps) {
-        if ('pop' in one) for (let left = one.pop; left > 0; left--) pop();
-        else if ('callOff' in one) {
-          const [event] = waiting.splice(one.callOff, 1);
+      for (const step of steps) {
+        if ('pop' in step) for (let left = step.pop; left > 0; left--) pop();
+        else if ('callOff' in step) {
+          const [event] = waiting.splice(step.callOff, 1);
           if (event) event.action = undefined;
         } else {
-          for (const after of one.push) {
+          for (const after of step.push) {
             const event: Event = { at: now + after, sequence: sequence++, action: true };
             waiting.push(event);
             queue.push(event);

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { forkedDraws } from '../../../src/cluster/simulation/forked-draws.js';
 import { Trace } from '../../../src/cluster/simulation/trace.js';
-import { simulate } from '../../../src/controller/simulate.js';
 import { type DrawsOf, stream } from '../../../src/plan/stream.js';
+import { builtIn } from '../../../src/run/catalog.js';
+import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { builtIn } from '../../../src/run/catalogue.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 
 const plan = drawPlan({
   ...defaultSettings,
   ...{ target: 'leaderless', workload: 'register', seed: 'forks' },
-  ...{ faults: ['partition', 'kill'], timeLimitMs: 2_000, quietMs: 500 },
+  ...{ faults: ['partition', 'kill'], timeLimitMs: 2_000, quiescenceMs: 500 },
 });
 
 async function traced(drawsOf?: DrawsOf) {

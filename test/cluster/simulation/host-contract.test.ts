@@ -1,6 +1,6 @@
+import type { StartReplica } from '../../../src/api/host.js';
 import { Simulation } from '../../../src/cluster/simulation/simulation.js';
-import type { StartReplica } from '../../../src/replica/host.js';
-import { hostContract, type HostLab } from '../../replica/host-contract.js';
+import { hostContract, type HostLab } from '../replica/host-contract.js';
 
 const UNREASONABLE_MS = 10_000;
 

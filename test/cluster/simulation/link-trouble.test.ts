@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultPort, Link, OperatorPort } from '../../../src/cluster/cluster.js';
+import type { AdminPort, FaultPort, Link } from '../../../src/api/cluster.js';
+import type { StartReplica } from '../../../src/api/host.js';
 import { Simulation, type SimulationPlan } from '../../../src/cluster/simulation/simulation.js';
 import { clog } from '../../../src/nemesis/clog.js';
 import { loss } from '../../../src/nemesis/loss.js';
 import { slowLink } from '../../../src/nemesis/slow-link.js';
-import type { StartReplica } from '../../../src/replica/host.js';
 import { calmPlan } from './calm-plan.js';
 
 const plan: SimulationPlan = { ...calmPlan, network: { ...calmPlan.network, reordering: false } };
@@ -63,13 +63,13 @@ async function listen(
 const link: readonly Link[] = [['n1', 'n2']];
 const numbers = (heard: readonly Heard[], at: string): number[] =>
   heard.filter((one) => one.at === at).map(({ number }) => number);
-const upTo100 = Array.from({ length: 100 }, (_, at) => at + 1);
+const upTo100 = Array.from({ length: 100 }, (_, index) => index + 1);
 
 /** Injects a fault at 300 ms and heals it at 700 ms. */
-function during(inject: (port: OperatorPort) => unknown): Parameters<typeof listen>[0] {
+function during(inject: (port: AdminPort) => unknown): Parameters<typeof listen>[0] {
   return (faults, after) => {
     after(300, () => {
-      const heal = inject({ ...faults, order: () => {}, number: () => 0 }) as () => void;
+      const heal = inject({ ...faults, adminCommand: () => {}, number: () => 0 }) as () => void;
       after(400, heal);
     });
   };
@@ -102,13 +102,13 @@ describe('a clogged link', () => {
   test('loses the messages that it holds if it is cut before its release', async () => {
     const { heard } = await listen((faults, after) => {
       after(300, () => void faults.impair(link, { clogged: 'at-once' }));
-      after(600, () => void faults.cut(link));
+      after(600, () => void faults.partition(link));
       after(700, () => void faults.impair(link, { clogged: false }));
-      after(800, () => void faults.mend(link));
+      after(800, () => void faults.heal(link));
     });
     const lost = upTo100.filter((number) => !numbers(heard, 'n2').includes(number));
     expect(lost.length).toBeGreaterThan(45);
-    expect(lost).toEqual(Array.from({ length: lost.length }, (_, at) => (lost[0] as number) + at));
+    expect(lost).toEqual(Array.from({ length: lost.length }, (_, index) => (lost[0] as number) + index));
   });
 });
 
@@ -139,7 +139,7 @@ test('a lossy link loses about its share of messages, and other links lose none'
 
 test('faults cut clients from a node in either direction while other nodes still reach it', async () => {
   const { answered, heard } = await listen((faults) => {
-    void faults.cut([
+    void faults.partition([
       ['clients', 'n2'],
       ['n3', 'clients'],
     ]);

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { MachinePort, RequestResult } from '../../../src/cluster/cluster.js';
+import type { MachinePort, RequestResult } from '../../../src/api/cluster.js';
+import type { StartReplica } from '../../../src/api/host.js';
+import { RecordLog } from '../../../src/cluster/replica/record-log.js';
 import { Simulation, type SimulationPlan } from '../../../src/cluster/simulation/simulation.js';
-import { RecordLog } from '../../../src/replica/record-log.js';
-import type { StartReplica } from '../../../src/replica/host.js';
 
 const plan: SimulationPlan = {
   seed: 'a seed',
@@ -105,7 +105,7 @@ describe('disk faults', () => {
     expect(await world.keep('b')).toBe('reset');
     expect(await world.what()).toBe('refused');
     expect(world.logs).toContain('n1: ended: ENOSPC: log: no space left on the disk');
-    void world.simulation.faults.mendDisk(['n1']);
+    void world.simulation.faults.healDisk(['n1']);
     expect(await world.what()).toEqual(['a']);
     expect(world.crashes).toEqual([]);
   });
@@ -116,7 +116,7 @@ describe('disk faults', () => {
     // The request arrives after 1 ms, and its text is synced after 2 ms.
     world.simulation.after(1.5, () => void world.simulation.faults.failDisk(['n1'], 'error'));
     expect(await world.keep('b')).toBe('reset');
-    void world.simulation.faults.mendDisk(['n1']);
+    void world.simulation.faults.healDisk(['n1']);
     expect(await world.what()).toEqual(['a']);
   });
 
@@ -127,7 +127,7 @@ describe('disk faults', () => {
     expect(await world.keep('b')).toBe('keep_ok');
     expect(await world.what()).toEqual(['a', 'b']);
     void world.simulation.faults.kill(['n1'], 'lost');
-    void world.simulation.faults.mendDisk(['n1']);
+    void world.simulation.faults.healDisk(['n1']);
     void world.simulation.faults.restart(['n1']);
     expect(await world.what()).toEqual(['a']);
     expect(await world.keep('c')).toBe('keep_ok');
@@ -157,7 +157,7 @@ describe('disk faults', () => {
     void faults.disks?.copy(['n1']);
     await world.keep('b');
     expect(await world.meanwhile(() => {})).toEqual(['a', 'b']);
-    expect(await world.meanwhile(() => void faults.disks?.putBack(['n1']))).toEqual(['a']);
+    expect(await world.meanwhile(() => void faults.disks?.restore(['n1']))).toEqual(['a']);
     expect(await world.meanwhile(() => void faults.disks?.wipe(['n1']))).toEqual([]);
   });
 
@@ -211,12 +211,12 @@ test('a link that two faults cut works again when both are healed', async () => 
     void world.ask('n1', { type: 'ping all' });
     await world.pass(50);
   };
-  void faults.cut(cut);
-  void faults.cut(cut);
-  void faults.mend(cut);
+  void faults.partition(cut);
+  void faults.partition(cut);
+  void faults.heal(cut);
   await pingAll();
   expect(await world.pings()).toBe(0);
-  void faults.mend(cut);
+  void faults.heal(cut);
   await pingAll();
   expect(await world.pings()).toBe(100);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import type { StartReplica } from '../../../src/api/host.js';
 import { MessageTrace, type WantedMessages } from '../../../src/cluster/simulation/message-trace.js';
 import { Simulation, type SimulationPlan } from '../../../src/cluster/simulation/simulation.js';
-import type { StartReplica } from '../../../src/replica/host.js';
 import { calmPlan } from './calm-plan.js';
 
 const plan: SimulationPlan = { ...calmPlan, seed: 'messages' };
@@ -18,12 +18,12 @@ const store: StartReplica = (host) => ({
       });
     } else if (body.type === 'later') {
       host.after(5, () => {
-        host.reveal?.({ key: 'x', version: [1], value: 1, holds: 1 });
+        host.record?.({ key: 'x', version: [1], value: 1, holds: 1 });
         host.send('n3', { type: 'copy', key: 'x' });
         host.send(from, { type: 'later_ok', in_reply_to: body.msg_id });
       });
     } else if (body.type === 'copy') {
-      host.reveal?.({ key: 'x', version: [1], value: 1, holds: 1 });
+      host.record?.({ key: 'x', version: [1], value: 1, holds: 1 });
       host.send(from, { type: 'copied' });
     }
   },
@@ -124,7 +124,9 @@ describe('messages that bring a write to a replica', () => {
 
 describe('the reason of a lost message', () => {
   test('is a cut link', async () => {
-    const { lines, messages } = await trace({ before: ({ faults }) => void faults.cut([['n1', 'n3']]) });
+    const { lines, messages } = await trace({
+      before: ({ faults }) => void faults.partition([['n1', 'n3']]),
+    });
     expect(lines).toContain('message n1→n3 copy cut');
     expect(lines).toContain('message n1→n2 copy');
     expect(messages.find(({ lost }) => lost)?.arrivedAt).toBeDefined();

@@ -68,18 +68,18 @@ test('a disk that keeps records holds the same text as one that keeps text, what
     fc.property(fc.array(step), (steps) => {
       const both = [true, false].map((keepsRecords) => {
         const under = new SimulatedDisk((done) => done());
-        let putBack = (): void => {};
-        for (const one of steps) {
-          const line = { record: 0, toString: () => ('text' in one ? `${one.text}\n` : '') };
-          if (one.kind === 'append' && keepsRecords) under.appendLine('log', line);
-          else if (one.kind === 'append') under.append('log', line.toString());
-          else if (one.kind === 'sync') under.sync('log', () => {});
-          else if (one.kind === 'truncate') under.truncate('log', one.length);
-          else if (one.kind === 'flip') under.flipBit(() => one.unit);
-          else if (one.kind === 'copy') {
-            putBack();
-            putBack = under.copy();
-          } else under.crash(one.kind, () => one.unit);
+        let restore = (): void => {};
+        for (const step of steps) {
+          const line = { record: 0, toString: () => ('text' in step ? `${step.text}\n` : '') };
+          if (step.kind === 'append' && keepsRecords) under.appendLine('log', line);
+          else if (step.kind === 'append') under.append('log', line.toString());
+          else if (step.kind === 'sync') under.sync('log', () => {});
+          else if (step.kind === 'truncate') under.truncate('log', step.length);
+          else if (step.kind === 'flip') under.flipBit(() => step.unit);
+          else if (step.kind === 'copy') {
+            restore();
+            restore = under.copy();
+          } else under.crash(step.kind, () => step.unit);
         }
         return under.read('log');
       });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import type { RequestResult } from '../../../src/api/cluster.js';
+import type { StartReplica } from '../../../src/api/host.js';
 import { Simulation, type SimulationPlan } from '../../../src/cluster/simulation/simulation.js';
-import type { RequestResult } from '../../../src/cluster/cluster.js';
-import type { StartReplica } from '../../../src/replica/host.js';
 import { calmPlan } from './calm-plan.js';
 
 const plan = calmPlan;
@@ -106,7 +106,7 @@ describe('requests', () => {
 describe('partitions', () => {
   test('a partition cuts exactly the directed links that it names', async () => {
     const simulation = started();
-    void simulation.faults.cut([['n1', 'n2']]);
+    void simulation.faults.partition([['n1', 'n2']]);
     await tell(simulation, 'n1', 'from 1');
     await tell(simulation, 'n2', 'from 2');
     await wait(simulation, 100);
@@ -115,7 +115,7 @@ describe('partitions', () => {
     expect(new Set((await heardBy(simulation, 'n3')) as string[])).toEqual(
       new Set(['n1:from 1', 'n2:from 2']),
     );
-    void simulation.faults.mend([['n1', 'n2']]);
+    void simulation.faults.heal([['n1', 'n2']]);
     await tell(simulation, 'n1', 'again');
     await wait(simulation, 100);
     expect(await heardBy(simulation, 'n2')).toEqual(['n1:again']);
@@ -162,7 +162,7 @@ describe('an unreliable network', () => {
   });
 
   test('a link keeps the order of messages unless the network may reorder them', async () => {
-    const texts = Array.from({ length: 40 }, (_, at) => `${at}`);
+    const texts = Array.from({ length: 40 }, (_, index) => `${index}`);
     const orderWith = async (reordering: boolean) => {
       const chatter: StartReplica = (host) => {
         const replica = gossip(host, {});

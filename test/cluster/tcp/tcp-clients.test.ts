@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { RequestResult } from '../../../src/cluster/cluster.js';
+import type { RequestResult } from '../../../src/api/cluster.js';
+import type { Message } from '../../../src/api/message.js';
 import { claimPorts } from '../../../src/cluster/relay/claim-ports.js';
 import { TcpClients } from '../../../src/cluster/tcp/tcp-clients.js';
-import type { Message } from '../../../src/replica/message.js';
 
 let port: number;
 let server: Server | undefined;
@@ -151,7 +151,7 @@ test('a client that connects to a free port thousands of times never connects to
   const kinds = new Set<string>();
   for (let round = 0; round < 20; round++) {
     const results = await Promise.all(
-      Array.from({ length: 200 }, (_, at) => ask('x', 2_000, `c${round}-${at}`)),
+      Array.from({ length: 200 }, (_, index) => ask('x', 2_000, `c${round}-${index}`)),
     );
     for (const { kind } of results) kinds.add(kind);
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Plan, PlannedOperation } from '../../../src/plan/plan.js';
+import type { Plan, PlannedOperation } from '../../../src/api/plan.js';
 import { allCuts } from '../../../src/plan/shrinking/cuts.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';

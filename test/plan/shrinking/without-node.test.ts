@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Plan, PlannedFault } from '../../../src/api/plan.js';
 import { parsePlan } from '../../../src/plan/parse-plan.js';
-import type { Plan, PlannedFault } from '../../../src/plan/plan.js';
 import { withoutNode } from '../../../src/plan/shrinking/without-node.js';
 import { withoutWindow } from '../../../src/plan/shrinking/without-window.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
@@ -68,9 +68,9 @@ test('withoutWindow removes everything in the window, and keeps order and durati
       const plan = planOf(seed);
       const shorter = withoutWindow(plan, fromMs, toMs);
       expect(shorter.timeLimitMs).toBe(plan.timeLimitMs - (toMs - fromMs));
-      for (const [at, { operations }] of plan.clients.entries()) {
+      for (const [index, { operations }] of plan.clients.entries()) {
         const kept = operations.filter(({ atMs }) => atMs < fromMs || atMs >= toMs);
-        const moved = shorter.clients[at]?.operations ?? [];
+        const moved = shorter.clients[index]?.operations ?? [];
         expect(moved.map(({ value }) => value)).toEqual(kept.map(({ value }) => value));
         for (const [position, { atMs }] of moved.entries()) {
           const before = kept[position]?.atMs as number;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { evidenceRows, faultRows, faultWords } from '../../../reports/campaign/evidence-rows.js';
-import { emptyTally, type Tally } from '../../../src/campaign/tally.js';
+import { emptyTally, type Tally } from '../../../src/search/campaign/tally.js';
 
 const cell = (durability: number, pram: number, underKill: number) => ({
   valid: 1,

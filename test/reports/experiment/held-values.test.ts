@@ -1,22 +1,22 @@
 import { describe, expect, test } from 'vitest';
-import { plainText } from '../../../reports/words/sentence.js';
 import { heldSentence, heldValues } from '../../../reports/experiment/held-values.js';
+import { plainText } from '../../../src/base/sentence.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
 
 const historyOf = (...looks: readonly Readonly<Record<string, Value>>[]): History => ({
-  operations: looks.map((look, at): Operation => ({
-    index: at,
-    process: at,
+  operations: looks.map((look, index): Operation => ({
+    index,
+    process: index,
     f: 'inspect',
     input: null,
     output: Object.fromEntries(Object.entries(look).map(([key, value]) => [key, { value }])),
     type: 'ok',
-    invokedAt: at,
-    completedAt: at,
-    completedIndex: at,
-    endedAt: at,
-    node: `n${at + 1}`,
+    invokedAt: index,
+    completedAt: index,
+    completedIndex: index,
+    endedAt: index,
+    node: `n${index + 1}`,
     final: true,
   })),
   faults: [],
@@ -37,7 +37,9 @@ describe('heldValues and heldSentence', () => {
   });
 
   test('limit the length of the text', () => {
-    const many = Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`k${at}`, 'v'.repeat(10_000)]));
+    const many = Object.fromEntries(
+      Array.from({ length: 500 }, (_, index) => [`k${index}`, 'v'.repeat(10_000)]),
+    );
     const { keys, more } = heldValues(historyOf(many, {}));
     expect(keys.length + more).toBe(500);
     expect(JSON.stringify(keys).length).toBeLessThan(1_000);

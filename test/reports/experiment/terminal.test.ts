@@ -5,11 +5,11 @@ import { widthOf } from '../../../reports/terminal/text.js';
 
 describe('the list of experiments', () => {
   test.each([80, 100, 120])('keeps within %i columns, with each name beside its design', (width) => {
-    for (const colour of [false, true]) {
-      const lines = experimentList(experimentGroups, { colour, width }).split('\n');
+    for (const color of [false, true]) {
+      const lines = experimentList(experimentGroups, { color, width }).split('\n');
       expect(lines.filter((line) => widthOf(line) > width)).toEqual([]);
     }
-    const lines = experimentList(experimentGroups, { colour: false, width }).split('\n');
+    const lines = experimentList(experimentGroups, { color: false, width }).split('\n');
     for (const { id, design } of experiments) {
       const [word] = design.split(' ');
       expect(

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { explanationSection } from '../../../reports/explanation/section.js';
 import { renderExplanation } from '../../../reports/explanation/terminal.js';
 import { explanationWords } from '../../../reports/explanation/words.js';
-import { renderReport } from '../../../reports/run/page.js';
 import { readRunData } from '../../../reports/run/app/run-data.js';
-import { plainText } from '../../../reports/words/sentence.js';
-import type { Decision } from '../../../src/explain/decision.js';
-import { type Explanation, explanationSchema } from '../../../src/explain/explanation.js';
+import { renderReport } from '../../../reports/run/page.js';
+import { plainText } from '../../../src/base/sentence.js';
+import type { Decision } from '../../../src/search/causality/decision.js';
+import { type Explanation, explanationSchema } from '../../../src/search/causality/explanation.js';
 import { hostileStrings } from '../hostile-strings.js';
 import { sampleRun } from '../sample-run.js';
 
@@ -55,7 +55,7 @@ test.each<[Decision, string]>([
 });
 
 test('the terminal shows the curve, with a mark below the moment', () => {
-  const lines = renderExplanation(explained(message), history, { colour: false }).split('\n');
+  const lines = renderExplanation(explained(message), history, { color: false }).split('\n');
   const [top = '', mark = ''] = [lines.at(-5), lines.at(-1)];
   expect(mark.trim()).toBe('▲ 1.000 s');
   expect(top).toMatch(/^ 100 % +[▁-█]+$/);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { logsDuring } from '../../../reports/logs/logs-during.js';
-import { makeHistory, r, w } from '../../checkers/make-history.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
 
 const MS = 1e6;
 const { operations } = makeHistory(w(1, 'x', 1, 100 * MS, 200 * MS), r(2, 'x', 1, 300 * MS, 310 * MS));

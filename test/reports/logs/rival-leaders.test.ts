@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rivalLeaders } from '../../../reports/logs/rival-leaders.js';
 import type { ReplicaMetric } from '../../../reports/logs/replica-metrics.js';
+import { rivalLeaders } from '../../../reports/logs/rival-leaders.js';
 import type { FaultWindow } from '../../../src/history/operation.js';
-import { makeHistory, r, w } from '../../checkers/make-history.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
 
 const leads = (at: number, node: string, value: number | null): ReplicaMetric => ({
   at,
@@ -56,7 +56,7 @@ describe('rivalLeaders', () => {
           .map(({ at, node, value }) => leads(at, node, value));
         const faults = turns.filter(({ dies }) => dies).map(({ at, node }) => kill(at, node));
         const isLeading = (node: string, ns: number): boolean => {
-          const last = turns.findLast((one) => one.node === node && one.at < ns);
+          const last = turns.findLast((turn) => turn.node === node && turn.at < ns);
           return last !== undefined && !last.dies && last.value !== null;
         };
         let everTwo = false;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Markup } from '../../../reports/html/markup.js';
-import { logsSection } from '../../../reports/run/page/logs-section.js';
 import { takenBackAmong, takenBackByNode, takenBackIn } from '../../../reports/logs/taken-back.js';
-import { makeHistory, r, w } from '../../checkers/make-history.js';
+import { logsSection } from '../../../reports/run/page/logs-section.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
 
 const line = (ms: number, key: string, value: number, at: number): string =>
   `${ms} takes back "${key}" = ${value}, place ${at} of term 1`;
@@ -29,7 +29,7 @@ test('takenBackAmong names only writes of the anomaly that a node took back', ()
 
 test('a write that a node took back repeatedly is named once', () => {
   const { operations } = makeHistory(w(1, 'x', 2, 0, 5));
-  const text = Array.from({ length: 1200 }, (_, at) => line(3010 + at, 'x', 2, 5)).join('\n');
+  const text = Array.from({ length: 1200 }, (_, index) => line(3010 + index, 'x', 2, 5)).join('\n');
   expect(takenBackAmong(operations, takenBackIn([{ node: 'n1', text }]), moment)).toBe(
     'n1 took x=2 back 1,200 times, first at 3.01 s: place 5 of term 1 of its log then had something else.',
   );
@@ -43,7 +43,7 @@ test('takenBackByNode lists the writes that each node took back', () => {
 });
 
 test('only the first ten of many writes are named', () => {
-  const text = Array.from({ length: 12 }, (_, at) => line(at, 'x', at, at + 1)).join('\n');
+  const text = Array.from({ length: 12 }, (_, index) => line(index, 'x', index, index + 1)).join('\n');
   expect(takenBackByNode(takenBackIn([{ node: 'n1', text }]))[0]).toMatch(
     /x=9 \(place 10 of term 1\) and 2 more\.$/,
   );

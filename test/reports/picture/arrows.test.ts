@@ -21,12 +21,12 @@ describe('placeBadges', () => {
 
   it('keeps numbers of arrows between the same two bars apart', () => {
     const [a, b] = [row(0, 0), row(300, 1)];
-    const arrows = (['reads from', 'real time', 'older version'] as const).map((reason, at) =>
-      drawArrow(at, reason === 'older version' ? b : a, reason === 'older version' ? a : b, reason),
+    const arrows = (['reads from', 'real time', 'older version'] as const).map((reason, index) =>
+      drawArrow(index, reason === 'older version' ? b : a, reason === 'older version' ? a : b, reason),
     );
     const badges = placeBadges(arrows, [a, b]).map(({ badge }) => badge);
-    for (const [at, one] of badges.entries()) {
-      for (const other of badges.slice(at + 1)) {
+    for (const [index, one] of badges.entries()) {
+      for (const other of badges.slice(index + 1)) {
         expect(Math.hypot(one.x - other.x, one.y - other.y)).toBeGreaterThan(16);
       }
     }

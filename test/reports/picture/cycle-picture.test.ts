@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cyclePicture, shortestCircle } from '../../../reports/picture/cycle-picture.js';
-import type { Anomaly, Relation } from '../../../src/checkers/checker.js';
-import { makeHistory, r, w } from '../../checkers/make-history.js';
+import { cycleDiagram, shortestCircle } from '../../../reports/picture/cycle-picture.js';
+import type { Anomaly, Relation } from '../../../src/api/checker.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
 
 const relation = (from: number, to: number): Relation => ({ from, to, reason: 'real time' });
 
@@ -28,7 +28,7 @@ describe('shortestCircle', () => {
         const relations = pairs.filter(([a, b]) => a !== b).map(([a, b]) => relation(a, b));
         const circle = shortestCircle(relations);
         expect(circle?.length).toBe(slowLength(relations));
-        circle?.forEach(({ to }, at) => expect(circle[(at + 1) % circle.length]?.from).toBe(to));
+        circle?.forEach(({ to }, index) => expect(circle[(index + 1) % circle.length]?.from).toBe(to));
       }),
     );
   });
@@ -50,10 +50,10 @@ describe('cyclePicture', () => {
   };
 
   it('names every operation, and the reason on every edge', () => {
-    const picture = cyclePicture(anomaly, history);
-    expect(picture).not.toBe(false);
+    const diagram = cycleDiagram(anomaly, history);
+    expect(diagram).not.toBe(false);
     for (const words of ['write x=9', 'read x=null', '>real time<', '>older version<'])
-      expect((picture as { text: string }).text.replace(/\s*\n\s*/g, '')).toContain(words);
+      expect((diagram as { text: string }).text.replace(/\s*\n\s*/g, '')).toContain(words);
   });
 
   it('gives each step of a transaction a line, in a box that is large enough', () => {
@@ -61,14 +61,19 @@ describe('cyclePicture', () => {
       ['append', 'x', 3530],
       ['r', 'a-key-with-a-long-name', [91, 92]],
     ];
-    const operations = history.operations.map((one) => ({ ...one, f: 'txn', input: steps, output: steps }));
-    const { text } = cyclePicture(anomaly, { ...history, operations }) as { text: string };
+    const operations = history.operations.map((operation) => ({
+      ...operation,
+      f: 'txn',
+      input: steps,
+      output: steps,
+    }));
+    const { text } = cycleDiagram(anomaly, { ...history, operations }) as { text: string };
     const longest = 'read a-key-with-a-long-name=[91, 92]';
     for (const line of ['append 3530 to x', longest]) expect(text).toContain(`>${line}</text`);
     expect(Number(/<rect[^>]* width="(\d+)"/.exec(text)?.[1])).toBeGreaterThan(longest.length * 7.2);
   });
 
   it('returns false where the relations contain no cycle', () => {
-    expect(cyclePicture({ ...anomaly, relations: anomaly.relations.slice(1) }, history)).toBe(false);
+    expect(cycleDiagram({ ...anomaly, relations: anomaly.relations.slice(1) }, history)).toBe(false);
   });
 });

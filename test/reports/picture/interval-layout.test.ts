@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { layoutIntervals, placeOf, spreadMoments } from '../../../reports/picture/interval-layout.js';
-import { makeHistory, w } from '../../checkers/make-history.js';
+import { makeHistory, w } from '../../check/make-history.js';
 
 const intervals = fc.array(fc.record({ at: fc.nat(1000), length: fc.nat(500), open: fc.boolean() }), {
   minLength: 1,
@@ -23,8 +23,8 @@ describe('layoutIntervals', () => {
           ...(open ? [] : [{ order: operation.completedIndex, x: end }]),
         ]);
         moments.sort((a, b) => a.order - b.order);
-        for (const [at, { x }] of moments.entries()) {
-          if (at > 0) expect(x).toBeGreaterThanOrEqual((moments[at - 1]?.x ?? 0) + 2);
+        for (const [index, { x }] of moments.entries()) {
+          if (index > 0) expect(x).toBeGreaterThanOrEqual((moments[index - 1]?.x ?? 0) + 2);
         }
         for (const { start, end } of layout.intervals) {
           expect(end - start).toBeGreaterThanOrEqual(room);
@@ -55,18 +55,18 @@ describe('spreadMoments', () => {
       fc.property(points, fc.array(fc.nat(1100), { maxLength: 30 }), (drafts, moments) => {
         let at = 0;
         const scale = drafts.sort((a, b) => a.ns - b.ns).map(({ ns, gap }) => ({ ns, at: (at += gap) }));
-        const places = spreadMoments({ scale }, moments);
+        const regions = spreadMoments({ scale }, moments);
         const inside = [...new Set(moments)].filter(
           (ns) =>
             ns > (scale[0]?.ns ?? 0) && ns < (scale.at(-1)?.ns ?? 0) && scale.every((one) => one.ns !== ns),
         );
-        expect([...places.keys()].sort((a, b) => a - b)).toEqual(inside.sort((a, b) => a - b));
+        expect([...regions.keys()].sort((a, b) => a - b)).toEqual(inside.sort((a, b) => a - b));
         for (const [right, to] of scale.entries()) {
           const from = scale[right - 1];
           if (!from) continue;
           const between = inside.filter((ns) => ns > from.ns && ns < to.ns);
           const gap = Math.min(7, (to.at - from.at) / (between.length + 1));
-          const row = [from.at, ...between.map((ns) => places.get(ns) ?? NaN), to.at];
+          const row = [from.at, ...between.map((ns) => regions.get(ns) ?? NaN), to.at];
           for (let one = 1; one < row.length; one++) {
             expect((row[one] ?? NaN) - (row[one - 1] ?? NaN)).toBeGreaterThanOrEqual(gap - 1e-9);
           }

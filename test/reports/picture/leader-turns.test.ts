@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { leaderTurns } from '../../../reports/picture/leader-turns.js';
 import type { ReplicaMetric } from '../../../reports/logs/replica-metrics.js';
-import { makeHistory, r, w } from '../../checkers/make-history.js';
+import { leaderTurns } from '../../../reports/picture/leader-turns.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
 
 const leads = (at: number, node: string, value: number | null): ReplicaMetric => ({
   at,

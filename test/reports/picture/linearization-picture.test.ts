@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { linearizationDiagram } from '../../../reports/picture/linearization-picture.js';
 import { longestOrder } from '../../../reports/picture/longest-order.js';
-import { linearizationPicture } from '../../../reports/picture/linearization-picture.js';
-import { timeFormat } from '../../../reports/words/quantity.js';
-import { type Draft, makeHistory, r, w } from '../../checkers/make-history.js';
+import { timeFormat } from '../../../src/base/quantity.js';
+import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
 /** Reads the bars of a picture by operation, and the positions of its numbers and crosses. */
 function read(text: string) {
@@ -38,19 +38,19 @@ describe('linearizationPicture', () => {
     fc.assert(
       fc.property(drafts, (all) => {
         const history = makeHistory(
-          ...all.map(({ write, value, from, length }, at): Draft =>
-            write ? w(at, 'x', value, from, from + length) : r(at, 'x', value, from, from + length),
+          ...all.map(({ write, value, from, length }, index): Draft =>
+            write ? w(index, 'x', value, from, from + length) : r(index, 'x', value, from, from + length),
           ),
         );
         const longest = longestOrder(history.operations);
         if (!longest) return;
-        const { bars, points, crosses } = read(linearizationPicture(longest, timeFormat([40])).text);
+        const { bars, points, crosses } = read(linearizationDiagram(longest, timeFormat([40])).text);
         expect(bars.size).toBe(longest.order.length + longest.stuck.length);
         expect(crosses).toHaveLength(longest.stuck.length);
         expect(points).toHaveLength(longest.order.length);
         let before = -Infinity;
-        for (const [at, { index }] of longest.order.entries()) {
-          const [x = NaN, y] = points[at] ?? [];
+        for (const [position, { index }] of longest.order.entries()) {
+          const [x = NaN, y] = points[position] ?? [];
           const bar = bars.get(index);
           expect(x).toBeGreaterThan(before);
           expect(x).toBeGreaterThanOrEqual(bar?.left ?? NaN);
@@ -66,7 +66,7 @@ describe('linearizationPicture', () => {
     const { operations } = makeHistory(r(1, 'x', 7, 0, 10));
     const longest = longestOrder(operations);
     if (!longest) throw new Error('It fits.');
-    const { text } = linearizationPicture(longest, timeFormat([40]));
+    const { text } = linearizationDiagram(longest, timeFormat([40]));
     expect(text).toContain('class="cross"');
     expect(text).not.toContain('class="way"');
   });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { longestOrder } from '../../../reports/picture/longest-order.js';
 import type { Operation } from '../../../src/history/operation.js';
-import { type Draft, makeHistory, r, w } from '../../checkers/make-history.js';
+import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
 const words = (operations: readonly Operation[]): string[] =>
   operations.map(({ f, input, output }) => `${f[0]}${JSON.stringify(f === 'write' ? input : output)}`);
@@ -53,9 +53,9 @@ describe('longestOrder', () => {
     });
     fc.assert(
       fc.property(fc.array(operation, { minLength: 1, maxLength: 6 }), (all) => {
-        const drafts = all.map(({ write, value, from, length, unknown }, at): Draft => {
-          if (!write) return r(at, 'x', value, from, from + length);
-          return unknown ? w(at, 'x', value, from) : w(at, 'x', value, from, from + length);
+        const drafts = all.map(({ write, value, from, length, unknown }, index): Draft => {
+          if (!write) return r(index, 'x', value, from, from + length);
+          return unknown ? w(index, 'x', value, from) : w(index, 'x', value, from, from + length);
         });
         const { operations } = makeHistory(...drafts);
         const needed = operations.filter(({ type }) => type === 'ok').length;

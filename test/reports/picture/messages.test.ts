@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { Anomaly } from '../../../src/checkers/checker.js';
-import type { TracedMessage } from '../../../src/cluster/simulation/message-trace.js';
 import { drawAnomaly } from '../../../reports/picture/anomaly-picture.js';
 import { shownMessages } from '../../../reports/picture/messages.js';
 import { truthByKey } from '../../../reports/picture/replica-steps.js';
-import { makeHistory, r, w } from '../../checkers/make-history.js';
+import type { Anomaly } from '../../../src/api/checker.js';
+import type { TracedMessage } from '../../../src/cluster/simulation/message-trace.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
 import { hostileStrings } from '../hostile-strings.js';
 
 const history = makeHistory(w(1, 'x', 9, 100, 200), r(2, 'x', null, 300, 400));
@@ -72,7 +72,7 @@ describe('shownMessages', () => {
 
   test('prefers requests, replies and messages that brought writes, then lost ones, where there are too many', () => {
     const many = (count: number, over: Partial<TracedMessage>) =>
-      Array.from({ length: count }, (_, at) => message({ sentAt: 120 + at / 10, ...over }));
+      Array.from({ length: count }, (_, index) => message({ sentAt: 120 + index / 10, ...over }));
     const bringing = message({ to: 'n3', brought: [350], sentAt: 190 });
     const { sent, unsaid } = shownMessages(
       operations,
@@ -91,8 +91,10 @@ describe('shownMessages', () => {
 });
 
 const drawn = (messages: readonly TracedMessage[]) => {
-  const truth = truthByKey([{ at: 350, node: 'n3', life: 1, key: 'x', version: [1], value: 9, holds: 9 }]);
-  return drawAnomaly(anomaly, history, { truth, messages });
+  const groundTruth = truthByKey([
+    { at: 350, node: 'n3', life: 1, key: 'x', version: [1], value: 9, holds: 9 },
+  ]);
+  return drawAnomaly(anomaly, history, { groundTruth, messages });
 };
 
 describe('a picture', () => {
@@ -128,11 +130,11 @@ describe('a picture', () => {
   });
 
   test('ends arrows at their dots, also when two replicas receive writes at the same time', () => {
-    const truth = truthByKey(
+    const groundTruth = truthByKey(
       ['n2', 'n3'].map((node) => ({ at: 350, node, life: 1, key: 'x', version: [1], value: 9, holds: 9 })),
     );
     const messages = ['n2', 'n3'].map((to) => message({ to, sentAt: 320, arrivedAt: 350, brought: [350] }));
-    const { text = '' } = drawAnomaly(anomaly, history, { truth, messages })?.svg ?? {};
+    const { text = '' } = drawAnomaly(anomaly, history, { groundTruth, messages })?.svg ?? {};
     const dots = [...text.matchAll(/<circle\s+cx="([\d.]+)"\s+cy="([\d.]+)"/g)].map(([, x, y]) => [
       Number(x),
       Number(y),
@@ -142,15 +144,17 @@ describe('a picture', () => {
       Number(y),
     ]);
     expect(dots).toHaveLength(2);
-    for (const [at, [x = NaN, y = NaN]] of dots.entries()) {
-      const [tipX = NaN, tipY = NaN] = tips[at] ?? [];
+    for (const [index, [x = NaN, y = NaN]] of dots.entries()) {
+      const [tipX = NaN, tipY = NaN] = tips[index] ?? [];
       expect(Math.hypot(tipX - x, tipY - y)).toBeCloseTo(6, 0);
     }
     expect(text).not.toContain('class="wait"');
   });
 
   test('leaves out messages of replicas without a row, and does not count them', () => {
-    const many = makeHistory(...Array.from({ length: 12 }, (_, at) => w(at, 'x', at, 10 * at, 10 * at + 5)));
+    const many = makeHistory(
+      ...Array.from({ length: 12 }, (_, index) => w(index, 'x', index, 10 * index, 10 * index + 5)),
+    );
     const crowd: Anomaly = { ...anomaly, operations: many.operations.map(({ index }) => index) };
     const lost = ['n1', 'n2', 'n3'].map((from) =>
       message({ from, to: 'n4', operation: 0, sentAt: 1, lost: 'cut' }),

@@ -3,7 +3,7 @@ import { drawAnomaly } from '../../../reports/picture/anomaly-picture.js';
 import { sampleRun } from '../sample-run.js';
 
 const { verdict, history } = sampleRun();
-const anomalies = verdict.judgements.flatMap((judgement) => judgement.anomalies);
+const anomalies = verdict.results.flatMap((result) => result.anomalies);
 
 test('the narrow picture has each operation once, one below the other, and stays within its width', () => {
   expect(anomalies.length).toBeGreaterThan(3);
@@ -14,7 +14,8 @@ test('the narrow picture has each operation once, one below the other, and stays
     const words = numbers(/<text x="[\d.]+" y="([\d.]+)"/g);
     expect(new Set(numbers(/data-operation="(\d+)"/g))).toEqual(new Set(anomaly.operations));
     expect(words).toHaveLength(anomaly.operations.length);
-    for (const [at, y] of words.slice(1).entries()) expect(y - (words[at] as number)).toBeGreaterThan(30);
+    for (const [index, y] of words.slice(1).entries())
+      expect(y - (words[index] as number)).toBeGreaterThan(30);
     expect(Math.max(...numbers(/<circle cx="([\d.]+)"/g), 0)).toBeLessThanOrEqual(Number(width) - 9);
   }
 });

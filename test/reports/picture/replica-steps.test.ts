@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { replicaSteps, truthByKey } from '../../../reports/picture/replica-steps.js';
-import type { Revelation } from '../../../src/history/revelation.js';
-import { makeHistory, r, w } from '../../checkers/make-history.js';
+import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
 
-const shows = (node: string, at: number, holds: number): Revelation => ({
+const shows = (node: string, at: number, holds: number): GroundTruthEvent => ({
   at,
   node,
   life: 1,
@@ -18,7 +18,7 @@ describe('replicaSteps', () => {
   const [first, second] = operations.map(({ index }) => index);
 
   it('returns the times at which a replica received a write and lost it again', () => {
-    const truth = truthByKey([
+    const groundTruth = truthByKey([
       shows('n1', 50, 3),
       shows('n1', 150, 9),
       shows('n2', 160, 9),
@@ -27,7 +27,7 @@ describe('replicaSteps', () => {
       shows('n1', 700, 9),
       shows('n1', 5000, 17),
     ]);
-    expect(replicaSteps(operations, truth)).toEqual([
+    expect(replicaSteps(operations, groundTruth)).toEqual([
       { node: 'n1', at: 150, text: 'x=9', write: first, back: false },
       { node: 'n1', at: 350, text: 'x=17', write: second, back: false },
       { node: 'n1', at: 700, text: 'x=9', write: first, back: true },
@@ -36,14 +36,14 @@ describe('replicaSteps', () => {
   });
 
   it('leaves out unrelated values, but includes those that replaced related ones', () => {
-    const truth = truthByKey([
+    const groundTruth = truthByKey([
       shows('n1', 110, 1),
       shows('n1', 120, 2),
       shows('n1', 350, 17),
       shows('n1', 500, 18),
       shows('n1', 600, 19),
     ]);
-    expect(replicaSteps(operations, truth).map(({ text }) => text)).toEqual(['x=17', 'x=18']);
+    expect(replicaSteps(operations, groundTruth).map(({ text }) => text)).toEqual(['x=17', 'x=18']);
   });
 
   it('returns nothing where replicas revealed nothing', () => {

@@ -10,7 +10,7 @@ import { summarizeVerdict } from '../../../reports/run/terminal/summary.js';
 import { sampleRun } from '../sample-run.js';
 
 const kindsShownBy = (id: string | undefined): readonly string[] => {
-  const shows = experiments.find((one) => one.id === id)?.shows;
+  const shows = experiments.find((experiment) => experiment.id === id)?.shows;
   return shows && 'kinds' in shows ? shows.kinds : [];
 };
 
@@ -25,16 +25,18 @@ test('anomalies of queues, logs of messages and write skew name an experiment th
   for (const kind of ['lost-item', 'duplicate-item', 'inconsistent-offsets', 'write-skew'])
     expect(similarExperiment(real, kind), kind).toBeDefined();
   for (const id of Object.values(relatedExperiments))
-    expect(experiments.find((one) => one.id === id)?.shows, id).toBeDefined();
+    expect(experiments.find((experiment) => experiment.id === id)?.shows, id).toBeDefined();
 });
 
 test('a run of a real system names one, and a simulation does not', () => {
   const run = sampleRun();
-  const [kind = ''] = run.verdict.judgements.flatMap(({ anomalies }) => anomalies.map((one) => one.kind));
+  const [kind = ''] = run.verdict.results.flatMap(({ anomalies }) =>
+    anomalies.map((anomaly) => anomaly.kind),
+  );
   const real = { ...run, clusterKind: 'docker' as const };
   const command = similarExperiment(real, kind);
   expect(command).toMatch(/^npx splitbrain experiment [A-Z]+\d/);
-  expect(summarizeVerdict(real, { colour: false }, '')).toContain(`Example    ${command}`);
+  expect(summarizeVerdict(real, { color: false }, '')).toContain(`Example    ${command}`);
   expect(renderReport(real)).toContain(`<code>${command}</code>`);
   expect(similarExperiment({ ...run, clusterKind: 'simulation' }, kind)).toBeUndefined();
 });

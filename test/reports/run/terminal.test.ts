@@ -10,8 +10,8 @@ const control = /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;
 
 describe('renderVerdict', () => {
   it('prints the answer first, then the proof, then the next steps', () => {
-    const text = renderVerdict(sampleRun(), { colour: false });
-    const places = [
+    const text = renderVerdict(sampleRun(), { color: false });
+    const regions = [
       'A promise was broken.',
       'seed 42',
       'Promised',
@@ -24,12 +24,12 @@ describe('renderVerdict', () => {
       'Reproduce  npx splitbrain replay store/latest',
       'Report     store/sample/register/20261123-031200-42/index.html',
     ].map((words) => text.indexOf(words));
-    expect(places).not.toContain(-1);
-    expect(places).toEqual([...places].sort((a, b) => a - b));
+    expect(regions).not.toContain(-1);
+    expect(regions).toEqual([...regions].sort((a, b) => a - b));
   });
 
   it.each([80, 100, 110])('keeps within %i columns, except for tables of wide values', (width) => {
-    const lines = renderVerdict(sampleRun(), { colour: false, width }).split('\n');
+    const lines = renderVerdict(sampleRun(), { color: false, width }).split('\n');
     const wide = lines.filter(
       (line) => [...line].length > width && !/^ {4}\d|^(Report|Reproduce)/.test(line),
     );
@@ -37,7 +37,7 @@ describe('renderVerdict', () => {
   });
 
   it('aligns the operations and draws them in order', () => {
-    const text = renderVerdict(sampleRun({ staleEvery: 9 }), { colour: false });
+    const text = renderVerdict(sampleRun({ staleEvery: 9 }), { color: false });
     const bars = text.split('\n').filter((line) => line.includes('├─'));
     expect(bars.length).toBeGreaterThan(3);
     for (const bar of bars) expect(bar).toMatch(/^ {4}(client|final|replica) \S+.* ├─ .* ─+[┤?]/);
@@ -45,21 +45,21 @@ describe('renderVerdict', () => {
 
   it('says when every promise held', () => {
     const calm = sampleRun({ staleEvery: 0 });
-    const text = renderVerdict(calm, { colour: false });
+    const text = renderVerdict(calm, { color: false });
     expect(calm.verdict.valid).toBe(true);
     expect(text).toContain(' TRUE   Every promise held, with enough chances to fail.');
     expect(text).toMatch(/✓ {2}Read your writes +kept +\d+ reads after/);
   });
 
   it('prints the same words with colours', () => {
-    const [plain, coloured] = [false, true].map((colour) => renderVerdict(sampleRun(), { colour }));
-    expect(stripVTControlCharacters(coloured as string)).toBe(plain);
-    expect(coloured).not.toBe(plain);
+    const [plain, colored] = [false, true].map((color) => renderVerdict(sampleRun(), { color }));
+    expect(stripVTControlCharacters(colored as string)).toBe(plain);
+    expect(colored).not.toBe(plain);
   });
 
   it('escapes control characters from the system under test', () => {
     for (const text of hostileStrings) {
-      const rendered = renderVerdict(hostileRun(text), { colour: false });
+      const rendered = renderVerdict(hostileRun(text), { color: false });
       expect(rendered).not.toMatch(control);
       expect(rendered.length).toBeLessThan(36_000);
     }

@@ -66,10 +66,10 @@ const endOf = ({ ts, dur }: Slice): number => ns(ts) + ns(dur);
 
 function slicesByThread(events: readonly ReadEvent[]): Map<string, Slice[]> {
   const threads = new Map<string, Slice[]>();
-  for (const one of events) {
-    if (one.ph !== 'X') continue;
-    const thread = `${one.pid}/${one.tid}`;
-    threads.set(thread, [...(threads.get(thread) ?? []), one]);
+  for (const event of events) {
+    if (event.ph !== 'X') continue;
+    const thread = `${event.pid}/${event.tid}`;
+    threads.set(thread, [...(threads.get(thread) ?? []), event]);
   }
   return threads;
 }
@@ -92,15 +92,15 @@ function slicesNest(events: readonly ReadEvent[]): void {
 function endsMeet(events: readonly ReadEvent[], first: 'b' | 's', last: 'e' | 'f'): void {
   const begun = new Map<string, number>();
   let ended = 0;
-  for (const one of events) {
-    if (one.ph !== first && one.ph !== last) continue;
-    if (!('id' in one)) throw new Error('It has no id.');
-    const name = JSON.stringify([one.cat, one.name, one.id, first === 'b' ? one.pid : 0]);
-    if (one.ph === first) {
+  for (const event of events) {
+    if (event.ph !== first && event.ph !== last) continue;
+    if (!('id' in event)) throw new Error('It has no id.');
+    const name = JSON.stringify([event.cat, event.name, event.id, first === 'b' ? event.pid : 0]);
+    if (event.ph === first) {
       expect(begun.has(name), `${name} begins twice`).toBe(false);
-      begun.set(name, one.ts);
+      begun.set(name, event.ts);
     } else {
-      expect(begun.get(name), `${name} ends`).toBeLessThanOrEqual(one.ts);
+      expect(begun.get(name), `${name} ends`).toBeLessThanOrEqual(event.ts);
       ended++;
     }
   }
@@ -110,10 +110,10 @@ function endsMeet(events: readonly ReadEvent[], first: 'b' | 's', last: 'e' | 'f
 /** Checks that both ends of an arrow lie within slices of their threads. */
 function arrowsBind(events: readonly ReadEvent[]): void {
   const threads = slicesByThread(events);
-  for (const one of events) {
-    if (one.ph !== 's' && one.ph !== 'f') continue;
-    const slices = threads.get(`${one.pid}/${one.tid}`) ?? [];
-    const around = slices.some((slice) => startOf(slice) <= startOf(one) && startOf(one) < endOf(slice));
-    expect(around, `a slice around ${JSON.stringify(one)}`).toBe(true);
+  for (const event of events) {
+    if (event.ph !== 's' && event.ph !== 'f') continue;
+    const slices = threads.get(`${event.pid}/${event.tid}`) ?? [];
+    const around = slices.some((slice) => startOf(slice) <= startOf(event) && startOf(event) < endOf(slice));
+    expect(around, `a slice around ${JSON.stringify(event)}`).toBe(true);
   }
 }

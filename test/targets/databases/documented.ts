@@ -31,7 +31,7 @@ export function testDocumentedCommands(database: string): void {
 
   test(`the page of ${database} has a setting that prevents each anomaly`, () => {
     expect(all.length).toBeGreaterThan(0);
-    expect(all.map(([code]) => code)).toEqual(all.map((_, at) => (at % 2 === 0 ? 1 : 0)));
+    expect(all.map(([code]) => code)).toEqual(all.map((_, index) => (index % 2 === 0 ? 1 : 0)));
   });
 
   if (commands.length === 0) return;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Refused } from '../../../src/cluster/servers/client-functions.js';
+import { Refused } from '../../../src/api/client-functions.js';
 import { retrying } from '../../../targets/databases/retrying.js';
 
 /** Returns an attempt that fails with these errors, one after the other, and then succeeds. */

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { connect } from '../../../targets/maelstrom/client.js';
-import type { Completion } from '../../../targets/target.js';
-import type { RequestResult } from '../../../src/cluster/cluster.js';
+import type { RequestResult } from '../../../src/api/cluster.js';
+import type { Body } from '../../../src/api/message.js';
+import type { Completion } from '../../../src/api/target.js';
 import type { Value } from '../../../src/history/event.js';
-import type { Body } from '../../../src/replica/message.js';
+import { connect } from '../../../targets/maelstrom/client.js';
 
 interface Asked {
   readonly f: string;

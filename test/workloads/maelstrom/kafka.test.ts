@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { defineTarget } from '../../../src/define.js';
-import { builtIn, catalogueOf } from '../../../src/run/catalogue.js';
+import { defineTarget } from '../../../src/index.js';
+import { builtIn, catalogOf } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { judgeSimulated } from '../../../src/run/judge-simulated.js';
+import { checkSimulated } from '../../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
 import { kafkaClient } from '../../../targets/maelstrom/kafka-client.js';
 
@@ -17,7 +17,7 @@ interface Server {
 async function run({ keeps = Infinity, lagMs = 0 }: Server, settings: Partial<RunSettings> = {}) {
   const target = defineTarget({
     name: 'log',
-    promises: ['offset-log'],
+    claims: ['offset-log'],
     operations: ['send', 'poll'],
     connect: kafkaClient,
     start(host) {
@@ -51,7 +51,7 @@ async function run({ keeps = Infinity, lagMs = 0 }: Server, settings: Partial<Ru
       };
     },
   });
-  const catalogue = catalogueOf({ ...builtIn, targets: [...builtIn.targets, target] });
+  const catalog = catalogOf({ ...builtIn, targets: [...builtIn.targets, target] });
   const plan = drawPlan(
     {
       ...defaultSettings,
@@ -63,13 +63,13 @@ async function run({ keeps = Infinity, lagMs = 0 }: Server, settings: Partial<Ru
       rate: 200,
       ...settings,
     },
-    catalogue,
+    catalog,
   );
   // The server does not deduplicate requests, and timeouts would give it time to catch up.
   const network = { ...plan.network, loss: 0, duplication: 0 };
-  const quietMs = settings.quietMs ?? plan.quietMs;
-  const { verdict } = await judgeSimulated({ ...plan, network, quietMs }, { catalogue });
-  const kinds = new Set(verdict.judgements.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)));
+  const quiescenceMs = settings.quiescenceMs ?? plan.quiescenceMs;
+  const { verdict } = await checkSimulated({ ...plan, network, quiescenceMs }, { catalog });
+  const kinds = new Set(verdict.results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)));
   return { valid: verdict.valid, kinds: [...kinds] };
 }
 
@@ -90,5 +90,5 @@ test('a log that acknowledges every message and keeps only two fails', async () 
 
 test('a lagging log passes after the quiescence period, and is unknown without one', async () => {
   expect(await run({ lagMs: 1_500 })).toEqual({ valid: true, kinds: [] });
-  expect(await run({ lagMs: 1_500 }, { quietMs: 0, rate: 30 })).toEqual({ valid: 'unknown', kinds: [] });
+  expect(await run({ lagMs: 1_500 }, { quiescenceMs: 0, rate: 30 })).toEqual({ valid: 'unknown', kinds: [] });
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { resolveSettings } from '../../../src/cli/resolve-settings.js';
-import { builtIn } from '../../../src/run/catalogue.js';
-import { drawPlan } from '../../../src/run/draw-plan.js';
 import type { Step } from '../../../src/history/steps.js';
+import { builtIn } from '../../../src/run/catalog.js';
+import { drawPlan } from '../../../src/run/draw-plan.js';
 
 test('lists do not grow with the length of a run, because whoever reads one reads all of it', () => {
   const given = { target: 'transactional', workload: 'txn-list-append', rate: 2_000, timeLimitMs: 5_000 };

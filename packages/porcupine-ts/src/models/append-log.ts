@@ -25,7 +25,7 @@ export function appendLog<Value extends Scalar>(): Model<
       const from = input.from ?? 0;
       const read = output as readonly Value[];
       const fits = read.length === Math.max(0, state.length - from);
-      return fits && read.every((value, at) => value === state[from + at]) ? [state] : [];
+      return fits && read.every((value, index) => value === state[from + index]) ? [state] : [];
     },
     readOnly: ({ f }) => f === 'read',
     decide: decideLogOrder,
@@ -60,8 +60,8 @@ function unseen<Value extends Scalar>(
     if (input.f === 'read') for (const value of output as readonly Value[]) seen.add(value);
   }
   const positions: number[] = [];
-  for (const [at, { input, outcome }] of operations.entries()) {
-    if (outcome === 'info' && input.f === 'append' && !seen.has(input.value)) positions.push(at);
+  for (const [index, { input, outcome }] of operations.entries()) {
+    if (outcome === 'info' && input.f === 'append' && !seen.has(input.value)) positions.push(index);
   }
   return positions;
 }

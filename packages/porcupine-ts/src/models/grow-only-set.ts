@@ -45,8 +45,8 @@ function unseen<Value extends Scalar>(
   for (const { output, outcome } of operations)
     if (outcome === 'ok') for (const value of output ?? []) seen.add(value);
   const positions: number[] = [];
-  for (const [at, { input, outcome }] of operations.entries()) {
-    if (outcome === 'info' && input.f === 'add' && !seen.has(input.value)) positions.push(at);
+  for (const [index, { input, outcome }] of operations.entries()) {
+    if (outcome === 'info' && input.f === 'add' && !seen.has(input.value)) positions.push(index);
   }
   return positions;
 }

@@ -21,9 +21,9 @@ export const multiCounter: Model<Sums, MultiCounterInput, readonly (Whole | null
   init: () => new Map(),
   step(before, { steps }, output) {
     const state = new Map(before);
-    for (const [at, [kind, key, amount = 0]] of steps.entries()) {
+    for (const [index, [kind, key, amount = 0]] of steps.entries()) {
       const sum = plus(state.get(key) ?? 0, amount);
-      if (kind === 'r' && output !== UNKNOWN && output[at] !== sum) return [];
+      if (kind === 'r' && output !== UNKNOWN && output[index] !== sum) return [];
       if (sum === 0) state.delete(key);
       else state.set(key, sum);
     }

@@ -100,9 +100,9 @@ function run<Value extends Scalar>(
   initial: Value,
 ): Registers<Value>[] {
   let state = before;
-  for (const [at, step] of steps.entries()) {
+  for (const [index, step] of steps.entries()) {
     if (step[0] === 'w') state = written(state, [[step[1], step[2]]], initial);
-    else if (answers && answers[at] !== valueOf(state, step[1], initial)) return [];
+    else if (answers && answers[index] !== valueOf(state, step[1], initial)) return [];
   }
   return [state];
 }
@@ -122,8 +122,8 @@ function unseen<Value extends Scalar>(
     if (input.f === 'read')
       for (const key of input.keys) see(key, (output as Readonly<Record<string, Value>>)[key]);
     else
-      for (const [at, [kind, key]] of input.steps.entries())
-        if (kind === 'r') see(key, (output as readonly Value[])[at]);
+      for (const [index, [kind, key]] of input.steps.entries())
+        if (kind === 'r') see(key, (output as readonly Value[])[index]);
   }
   return [...operations.keys()].filter((position) => {
     const { input, outcome } = operations[position] as (typeof operations)[number];
@@ -149,13 +149,13 @@ function impossible<Value extends Scalar>(
   operations: readonly TimedOperation<MultiRegisterInput<Value>, MultiRegisterOutput<Value>>[],
 ): readonly number[] | undefined {
   const byKey = new Map<string, Touch<Value>[]>();
-  for (const [at, { input, output, outcome, call, return: end }] of operations.entries()) {
+  for (const [index, { input, output, outcome, call, return: end }] of operations.entries()) {
     const touch = (key: string): Touch<Value> => {
       const touches = byKey.get(key) ?? [];
       byKey.set(key, touches);
       const last = touches.at(-1);
-      if (last?.at === at) return last;
-      touches.push({ at, input, call, return: end, outcome });
+      if (last?.at === index) return last;
+      touches.push({ at: index, input, call, return: end, outcome });
       return touches.at(-1) as Touch<Value>;
     };
     const isKnown = outcome === 'ok';

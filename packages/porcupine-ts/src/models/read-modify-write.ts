@@ -62,8 +62,8 @@ function unseen<Value extends Scalar>(
   const seen = new Set<unknown>();
   for (const { output, outcome } of operations) if (outcome === 'ok') seen.add(output);
   const positions: number[] = [];
-  for (const [at, { input, outcome }] of operations.entries()) {
-    if (outcome === 'info' && input.f === 'swap' && !seen.has(input.value)) positions.push(at);
+  for (const [index, { input, outcome }] of operations.entries()) {
+    if (outcome === 'info' && input.f === 'swap' && !seen.has(input.value)) positions.push(index);
   }
   return positions;
 }
@@ -77,8 +77,8 @@ function asRegister<Value extends Scalar>(
 ): TimedOperation<RegisterInput<Value>, RegisterOutput<Value>>[] | undefined {
   const free = new Set(unseen(operations));
   const onRegister: TimedOperation<RegisterInput<Value>, RegisterOutput<Value>>[] = [];
-  for (const [at, { input, output, call, return: end, outcome }] of operations.entries()) {
-    if (input.f === 'swap' && outcome !== 'ok' && !free.has(at)) return undefined;
+  for (const [index, { input, output, call, return: end, outcome }] of operations.entries()) {
+    if (input.f === 'swap' && outcome !== 'ok' && !free.has(index)) return undefined;
     const same: RegisterInput<Value> =
       input.f === 'read'
         ? input

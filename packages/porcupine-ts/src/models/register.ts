@@ -87,8 +87,8 @@ function unseen<Value>(
     seen.add(input.expected);
   }
   const positions: number[] = [];
-  for (const [at, { input, outcome }] of operations.entries()) {
-    if (outcome === 'info' && input.f !== 'read' && !seen.has(input.value)) positions.push(at);
+  for (const [index, { input, outcome }] of operations.entries()) {
+    if (outcome === 'info' && input.f !== 'read' && !seen.has(input.value)) positions.push(index);
   }
   return positions;
 }

@@ -37,8 +37,8 @@ export function unorderedQueue<Value extends string | number | bigint>(): Model<
 }
 
 function insert<Value extends string | number | bigint>(state: readonly Value[], value: Value): Value[] {
-  const at = state.findIndex((other) => value < other);
-  return at < 0 ? [...state, value] : state.toSpliced(at, 0, value);
+  const index = state.findIndex((other) => value < other);
+  return index < 0 ? [...state, value] : state.toSpliced(index, 0, value);
 }
 
 const without = <Value>(state: readonly Value[], value: Value): readonly Value[] =>

@@ -15,7 +15,7 @@ import {
 } from '../random-histories.js';
 
 /** A model with a real object of its kind, and its operations. */
-export interface Subject<State, Real, Input, Output> {
+export interface DataType<State, Real, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly first: Real;
   readonly perform: Perform<Real, Input, Output>;
@@ -80,7 +80,7 @@ export function testRandom<State, Real, Input, Output>({
   input,
   output,
   longInput = input,
-}: Subject<State, Real, Input, Output>): void {
+}: DataType<State, Real, Input, Output>): void {
   test('agrees with brute force on random answers', () => {
     const seen = agrees(model, histories(input, output));
     expect(Math.min(seen.true, seen.false)).toBeGreaterThan(RUNS / 100);
@@ -109,7 +109,7 @@ export function testRandom<State, Real, Input, Output>({
  * method must be used.
  */
 export function testUnique<State, Real, Input extends { readonly value?: unknown } | object, Output>(
-  { model, first, perform, input, output }: Subject<State, Real, Input, Output>,
+  { model, first, perform, input, output }: DataType<State, Real, Input, Output>,
   method: string,
 ): void {
   describe('with unique values', () => {

@@ -1,4 +1,4 @@
-import type { DiskFailure } from '../../cluster.js';
+import type { DiskFailure } from '../../../api/cluster.js';
 import { ImageTool } from './image-tool.js';
 
 /** A folder with the faults of a disk. It also loses what was not synced when its machine loses power. */

@@ -1,4 +1,4 @@
-import type { ClockSetting, DiskFailure } from '../../cluster.js';
+import type { ClockSetting, DiskFailure } from '../../../api/cluster.js';
 import type { LinkLatency } from '../../link-latency.js';
 
 /** The packets that a container drops. Addresses are IPv4. */

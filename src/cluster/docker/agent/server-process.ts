@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClockSetting } from '../../cluster.js';
+import type { ClockSetting } from '../../../api/cluster.js';
 import { groupEnded, signalGroup } from '../../signal-group.js';
 import { haveEnded, signalTree } from './process-tree.js';
 import type { Program } from './protocol.js';

@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
-import type { ClockSetting } from '../../cluster.js';
+import type { ClockSetting } from '../../../api/cluster.js';
 
 /** Sizes in the file that `wrong-clock.c` reads: the number of the setting that holds, and two settings. */
 const NUMBER = 8;

@@ -7,7 +7,7 @@ const REPLICAS = 5;
 /** Milliseconds between two exchanges of the replicas' entries while no request comes. */
 const EXCHANGE_MS = 100;
 /** Maximum number of exchanges after a pause. After so many, all replicas are almost certainly equal. */
-const MOST_EXCHANGES = 200;
+const MAX_EXCHANGES = 200;
 
 interface Entry {
   readonly value: Value;
@@ -39,7 +39,7 @@ export function lastWriteWinsStore(random: Stream, nowMs: () => number): Service
   let exchangedAt = nowMs();
   return {
     answer(_from, request) {
-      const due = Math.min(MOST_EXCHANGES, Math.floor((nowMs() - exchangedAt) / EXCHANGE_MS));
+      const due = Math.min(MAX_EXCHANGES, Math.floor((nowMs() - exchangedAt) / EXCHANGE_MS));
       for (let exchange = 0; exchange <= due; exchange++) merge(any(), any());
       exchangedAt = nowMs();
       const replica = any();

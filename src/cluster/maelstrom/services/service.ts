@@ -1,4 +1,4 @@
-import type { Body } from '../../../replica/message.js';
+import type { Body } from '../../../api/message.js';
 
 /** A service that the harness provides to nodes, such as a key-value store. */
 export interface Service {

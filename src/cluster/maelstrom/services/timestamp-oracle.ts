@@ -1,4 +1,4 @@
-import { ErrorCode } from '../../../replica/message.js';
+import { ErrorCode } from '../../../api/message.js';
 import type { Service } from './service.js';
 
 /** `lin-tso`: a timestamp oracle. It returns whole numbers from 0, each greater than all before. */

@@ -73,9 +73,9 @@ async function edit(pad, { text, at }) {
 async function answer({ method, url }, content) {
   const pad = decodeURIComponent(url.slice(1));
   if (pad !== '') return method === 'GET' ? textOf(pad) : edit(pad, content);
-  if (method === 'GET') return Object.fromEntries(pads.map((one) => [one, { value: textOf(one) }]));
+  if (method === 'GET') return Object.fromEntries(pads.map((pad) => [pad, { value: textOf(pad) }]));
   // Whoever asks so wants to know whether all pages are connected.
-  const open = pads.map((one) => pages.get(one)).filter((page) => page?.isOpen);
+  const open = pads.map((pad) => pages.get(pad)).filter((page) => page?.isOpen);
   await Promise.all(open.map((page) => page.hear()));
   return open.length === pads.length;
 }

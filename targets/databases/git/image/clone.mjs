@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 const [folder, host, port, gitPort, merging, ...urls] = process.argv.slice(2);
 const isWithHub = merging === 'hub';
 const clone = `${folder}/clone`;
-const remotes = urls.map((_, at) => `remote${at}`);
+const remotes = urls.map((_, index) => `remote${index}`);
 /** Commit that users see. A clone of the hub shows only what the hub has. */
 const shown = isWithHub ? `${remotes[0]}/main` : 'main';
 /** Maximum milliseconds for an exchange with another repository, which would wait without end where the network is cut. */
@@ -35,7 +35,7 @@ const git = (...words) => gitWithin(0, ...words);
 
 async function make() {
   await git('config', 'gc.auto', '0');
-  for (const [at, remote] of remotes.entries()) await git('remote', 'add', remote, urls[at]);
+  for (const [index, remote] of remotes.entries()) await git('remote', 'add', remote, urls[index]);
   // Git’s own way to merge files to which everybody appends, such as lists of changes: the lines of both sides stay.
   writeFileSync(`${clone}/.gitattributes`, '*.log merge=union\n');
   await git('add', '.');

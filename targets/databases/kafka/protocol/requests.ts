@@ -7,7 +7,7 @@ import { batchOf, type Stamp, unpack, type Unpacked } from './records.js';
 const REPLICATED_WITHIN_MS = 900;
 
 /** Most bytes in the answer of a poll. */
-const MOST_BYTES = 10_000_000;
+const MAX_BYTES = 10_000_000;
 
 /** An error that a node reports, by its number in Kafka's protocol. */
 export class KafkaError extends Error {
@@ -125,10 +125,10 @@ export async function fetch(
   from: number,
   onlyCommitted: boolean,
 ): Promise<Fetched> {
-  const partition = Buffer.concat([int32(0), int64(from), int32(MOST_BYTES)]);
+  const partition = Buffer.concat([int32(0), int64(from), int32(MAX_BYTES)]);
   const content = Buffer.concat([
     // As a consumer, without waiting for more.
-    ...[int32(-1), int32(0), int32(0), int32(MOST_BYTES), int8(onlyCommitted ? 1 : 0)],
+    ...[int32(-1), int32(0), int32(0), int32(MAX_BYTES), int8(onlyCommitted ? 1 : 0)],
     list(Buffer.concat([text(topic), list(partition)])),
   ]);
   const answer = await broker.ask({ kind: 1, version: 4, content });

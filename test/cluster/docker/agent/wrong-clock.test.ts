@@ -9,7 +9,7 @@ afterAll(() => rmSync(dir, { recursive: true }));
 
 /** Returns whole numbers of eight bytes each. */
 const numbersIn = (bytes: Buffer): number[] =>
-  Array.from({ length: bytes.length / 8 }, (_, at) => Number(bytes.readBigInt64LE(8 * at)));
+  Array.from({ length: bytes.length / 8 }, (_, index) => Number(bytes.readBigInt64LE(8 * index)));
 
 test('a setting has nanoseconds, and parts per million', () => {
   expect(numbersIn(settingBytes({ offsetMs: -1.5, driftPpm: 200_000 }, 7n))).toEqual([

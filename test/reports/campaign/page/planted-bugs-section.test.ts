@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { plantedBugRows } from '../../../../reports/campaign/page/planted-bugs-section.js';
-import { cellsOf } from '../../../../src/campaign/matrix.js';
-import type { SeedReport } from '../../../../src/campaign/seed-task.js';
-import { tallied } from '../../../../src/campaign/tally.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
+import { cellsOf } from '../../../../src/search/campaign/matrix.js';
+import type { SeedReport } from '../../../../src/search/campaign/seed-task.js';
+import { tallied } from '../../../../src/search/campaign/tally.js';
 
 test('plantedBugRows counts the seeds of a bug’s own cell until the first one that failed', () => {
   const cells = cellsOf(

@@ -33,7 +33,7 @@ describe('ClusterOverTime', () => {
           metrics: {
             names: metricNames,
             at: metrics.map(({ at }) => at),
-            node: metrics.map((one) => one.node),
+            node: metrics.map((metric) => metric.node),
             name: metrics.map(({ name }) => name),
             value: metrics.map(({ value }) => value),
           },

@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
 
   const lanes = (page: Page) => page.locator('#explorer canvas').nth(1);
 
-  const picture = (page: Page): Promise<string> =>
+  const diagram = (page: Page): Promise<string> =>
     lanes(page).evaluate(
       (canvas) =>
         new Promise<string>((done) =>
@@ -174,11 +174,11 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
       page.evaluate(() => getComputedStyle(document.body).backgroundColor);
     const dark = await ground();
     await lanes(page).scrollIntoViewIfNeeded();
-    const screen = await picture(page);
+    const screen = await diagram(page);
     await page.emulateMedia({ media: 'print', colorScheme: 'dark' });
     expect(dark).toBe('rgb(13, 15, 19)');
     expect(await ground()).toBe('rgb(250, 250, 251)');
-    expect(await picture(page)).not.toBe(screen);
+    expect(await diagram(page)).not.toBe(screen);
     expect(await page.locator('.controls:visible, nav:visible, .steps:visible, .hint:visible').count()).toBe(
       0,
     );
@@ -197,9 +197,9 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     const { x, y } = await findOperation(page);
     const words = await page.locator('.tooltip').innerText();
     expect(words).toMatch(/^(read|write) .*\nclient \d+ at n\d\n(ok|failed|unknown)/);
-    const before = await picture(page);
+    const before = await diagram(page);
     await page.mouse.click(x, y);
-    expect(await picture(page)).not.toBe(before);
+    expect(await diagram(page)).not.toBe(before);
     expect(await page.locator('.details').innerText()).toContain(words.split('\n')[0]);
     await page.screenshot({ path: join(artefacts, 'report-selected.png') });
     await page.getByRole('button', { name: 'Clear selection' }).click();
@@ -211,12 +211,12 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
   it('zooms and pans with wheel, pointer and keys', async () => {
     const { page, complaints, close } = await open(small);
     await lanes(page).scrollIntoViewIfNeeded();
-    const whole = await picture(page);
+    const whole = await diagram(page);
     const box = await lanes(page).boundingBox();
     if (!box) throw new Error('The timeline has no place on the page.');
     const seen = new Set([whole]);
     const expectNew = async (): Promise<void> => {
-      const now = await picture(page);
+      const now = await diagram(page);
       expect(seen.has(now)).toBe(false);
       seen.add(now);
     };
@@ -236,7 +236,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
       await expectNew();
     }
     await page.keyboard.press('0');
-    await expect.poll(() => picture(page)).toBe(whole);
+    await expect.poll(() => diagram(page)).toBe(whole);
     expect(complaints).toEqual([]);
     await close();
   });
@@ -244,25 +244,25 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
   it('scrolls instead of zooming when the wheel is turned without a key', async () => {
     const { page, close } = await open(small);
     await lanes(page).scrollIntoViewIfNeeded();
-    const before = await picture(page);
+    const before = await diagram(page);
     const top = await page.evaluate(() => scrollY);
     const box = await lanes(page).boundingBox();
     await page.mouse.move((box?.x ?? 0) + 500, (box?.y ?? 0) + 150);
     await page.mouse.wheel(0, 120);
     await expect.poll(() => page.evaluate(() => scrollY)).toBe(top + 120);
     await page.mouse.move(5, 5);
-    expect(await picture(page)).toBe(before);
+    expect(await diagram(page)).toBe(before);
     await close();
   });
 
   it('shows the operations of an anomaly in the timeline', async () => {
     const { page, complaints, close } = await open(file);
     await lanes(page).scrollIntoViewIfNeeded();
-    const before = await picture(page);
+    const before = await diagram(page);
     await page.getByRole('link', { name: 'Show in timeline' }).first().click();
     await expect.poll(() => page.locator('.details').innerText()).toMatch(/^3 operations of one anomaly/);
     // It is drawn when it becomes visible.
-    await expect.poll(() => picture(page)).not.toBe(before);
+    await expect.poll(() => diagram(page)).not.toBe(before);
     await page.locator('.story a.value').first().click();
     await expect.poll(() => page.locator('.details').innerText()).toMatch(/^write /);
     expect(complaints).toEqual([]);
@@ -302,13 +302,13 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     await page.mouse.move(5, 5);
     await expect.poll(() => page.url()).toMatch(/#timeline\?from=\d+&to=\d+&rows=key&find=kind%3Awrite$/);
     expect(await page.locator('.found').innerText()).toMatch(/^\d+ found$/);
-    const there = await picture(page);
+    const there = await diagram(page);
     const link = page.url();
     await page.screenshot({ path: join(artefacts, 'report-search.png') });
     const other = await page.context().newPage();
     await other.goto(link);
     await other.waitForSelector('html[data-ready]');
-    await expect.poll(() => picture(other)).toBe(there);
+    await expect.poll(() => diagram(other)).toBe(there);
     expect(await other.getByLabel('Search', { exact: true }).inputValue()).toBe('kind:write');
     await other.getByRole('button', { name: 'Clear selection' }).click();
     await other.getByRole('button', { name: 'Whole run' }).click();
@@ -381,19 +381,19 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     ];
     const { page, complaints, close } = await open(write('logs', renderReport({ ...sampleRun(), logs })));
     await lanes(page).scrollIntoViewIfNeeded();
-    const whole = await picture(page);
+    const whole = await diagram(page);
     await page.getByLabel('Search the logs').fill('STEPS');
     expect(await page.locator('#logs li:visible').allInnerTexts()).toEqual(['0.900 s steps down']);
     expect(await page.locator('#log-count').innerText()).toBe('1 of 3 lines');
     await page.locator('#logs a').last().click();
-    await expect.poll(() => picture(page)).not.toBe(whole);
+    await expect.poll(() => diagram(page)).not.toBe(whole);
     expect(complaints).toEqual([]);
     await close();
   });
 
   it('marks the log lines of the visible time, in one list or one for each node', async () => {
     const lines = (name: string): string =>
-      Array.from({ length: 60 }, (_, at) => `${at * 20 + 1}.000 ${name} says ${at}`).join('\n');
+      Array.from({ length: 60 }, (_, index) => `${index * 20 + 1}.000 ${name} says ${index}`).join('\n');
     const logs = ['n1', 'n2'].map((node) => ({ node, text: lines(node) }));
     const { page, complaints, close } = await open(write('aligned', renderReport({ ...sampleRun(), logs })));
     const marked = (): Promise<string[]> =>
@@ -415,7 +415,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     );
     expect(offset).toBeLessThan(4);
     await page.getByLabel('all nodes in one list').check();
-    expect(await marked()).toEqual(both[0]?.flatMap((line, at) => [line, both[1]?.[at]]));
+    expect(await marked()).toEqual(both[0]?.flatMap((line, index) => [line, both[1]?.[index]]));
     expect(await page.locator('#logs li:visible').count()).toBe(120);
     await page.getByLabel('all nodes in one list').uncheck();
     expect(await marked()).toEqual(both.flat());
@@ -493,7 +493,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
           return 0.2126 * r + 0.7152 * g + 0.0722 * b;
         };
         const contrast = (a: string, b: string): number => {
-          const [high = 0, low = 0] = [luminance(a), luminance(b)].sort((one, other) => other - one);
+          const [high = 0, low = 0] = [luminance(a), luminance(b)].sort((a, b) => b - a);
           return (high + 0.05) / (low + 0.05);
         };
         const pairs = [

@@ -14,7 +14,7 @@ test('a quantile is the smallest duration that the given share of a window does 
         const inside = all.filter(([end]) => Math.floor(end / (1_000 / windows)) === window);
         const durations = inside.map(([, ns]) => ns);
         const isEnough = (ns: number, share: number): boolean =>
-          durations.filter((one) => one <= ns).length >= share * durations.length;
+          durations.filter((duration) => duration <= ns).length >= share * durations.length;
         return {
           from: (window * 1_000) / windows,
           count: durations.length,
@@ -22,7 +22,8 @@ test('a quantile is the smallest duration that the given share of a window does 
         };
       }).filter(({ count }) => count >= 5);
       expect(found.map(({ ns }) => ns)).toEqual(expected.map(({ ns }) => ns));
-      for (const [at, one] of found.entries()) expect(one.from).toBeCloseTo(expected[at]?.from as number);
+      for (const [index, one] of found.entries())
+        expect(one.from).toBeCloseTo(expected[index]?.from as number);
     }),
   );
 });

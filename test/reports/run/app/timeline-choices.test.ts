@@ -14,11 +14,11 @@ const { operations } = run.history;
 
 const found = (words: string): number[] => {
   const marks = search(words, data);
-  return [...(marks ?? [])].flatMap((mark, at) => (mark ? [at] : []));
+  return [...(marks ?? [])].flatMap((mark, index) => (mark ? [index] : []));
 };
 
 const positions = (fits: (operation: (typeof operations)[number]) => boolean): number[] =>
-  operations.flatMap((operation, at) => (fits(operation) ? [at] : []));
+  operations.flatMap((operation, index) => (fits(operation) ? [index] : []));
 
 describe('search', () => {
   it('finds operations by key, value, process, node, kind and outcome, and by several of them', () => {
@@ -49,22 +49,24 @@ describe('rowsBy', () => {
     expect(lanes).toHaveLength(byLane.length);
     expect(byLane.flatMap((row) => [...row]).sort((a, b) => a - b)).toEqual([...operations.keys()]);
     for (const row of byLane) {
-      for (const [at, position] of [...row].entries()) {
-        const next = row[at + 1];
+      for (const [index, position] of [...row].entries()) {
+        const next = row[index + 1];
         if (next !== undefined) expect(data.start[next]).toBeGreaterThanOrEqual(data.end[position] as number);
       }
     }
     const notable = notableByLane.flatMap((row) => [...row]).sort((a, b) => a - b);
-    expect(notable).toEqual([...operations.keys()].filter((at) => data.type[at] !== 0 || data.marked[at]));
+    expect(notable).toEqual(
+      [...operations.keys()].filter((index) => data.type[index] !== 0 || data.marked[index]),
+    );
   });
 });
 
 describe('nearbyOperations', () => {
   it('returns the operations on the same key before and after', () => {
-    const at = operations.findIndex(({ key, f }, number) => number > 60 && key === 'x' && f === 'read');
+    const index = operations.findIndex(({ key, f }, number) => number > 60 && key === 'x' && f === 'read');
     const about = positions(({ key, f }) => key === 'x' || f === 'multi-read' || f === 'inspect');
-    const place = about.indexOf(at);
-    expect(nearbyOperations(at, data)).toEqual(about.slice(place - 8, place + 9));
+    const place = about.indexOf(index);
+    expect(nearbyOperations(index, data)).toEqual(about.slice(place - 8, place + 9));
   });
 });
 

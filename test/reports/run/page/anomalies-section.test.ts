@@ -15,8 +15,8 @@ test('a report folds what was not promised when a promise was broken', () => {
 
 test('a report opens the first anomaly when no promise was broken', () => {
   const run = sampleRun();
-  const judgements = run.verdict.judgements.map(({ promise: _promise, ...judgement }) => judgement);
-  const tags = folded(renderReport({ ...run, verdict: { ...run.verdict, valid: true, judgements } }));
+  const results = run.verdict.results.map(({ claim: _claim, ...result }) => result);
+  const tags = folded(renderReport({ ...run, verdict: { ...run.verdict, valid: true, results } }));
   // The guarantees come first, since nothing is promised.
   expect(tags.slice(0, 2).every((tag) => tag.includes('open'))).toBe(true);
   expect(tags.slice(2).some((tag) => tag.includes('open'))).toBe(false);

@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { evidenceSection } from '../../../../reports/run/page/evidence-section.js';
-import { NOT_LOOKED_FOR } from '../../../../src/checkers/checker.js';
-import type { Judgement } from '../../../../src/checkers/verdict.js';
+import { NOT_LOOKED_FOR } from '../../../../src/api/checker.js';
+import type { GuaranteeResult } from '../../../../src/api/verdict.js';
 import { sampleRun } from '../../sample-run.js';
 
 /** Returns the report's texts about the chances that promises had to fail. */
-function said(promised: readonly (readonly [Judgement['guarantee'], number, string?])[]): string[] {
+function said(claimed: readonly (readonly [GuaranteeResult['guarantee'], number, string?])[]): string[] {
   const run = sampleRun({ staleEvery: 0 });
-  const judgements = promised.map(([guarantee, chances, what = 'reads of a key']) => ({
-    ...(run.verdict.judgements[0] as Judgement),
+  const results = claimed.map(([guarantee, checked, what = 'reads of a key']) => ({
+    ...(run.verdict.results[0] as GuaranteeResult),
     guarantee,
-    promise: { guarantee, because: 'the test says so' },
-    evidence: { chances, what },
+    claim: { guarantee, because: 'the test says so' },
+    evidence: { checked, what },
   }));
-  const { text } = evidenceSection({ ...run, verdict: { ...run.verdict, judgements } });
+  const { text } = evidenceSection({ ...run, verdict: { ...run.verdict, results } });
   const [, row = ''] = /Chances to fail<\/dt>([\s\S]*?)<\/dd>/.exec(text) ?? [];
   return [...row.matchAll(/<span>([^<]*)<\/span>/g)].map(([, words = '']) => words);
 }

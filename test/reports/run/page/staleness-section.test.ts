@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { stalenessSection } from '../../../../reports/run/page/staleness-section.js';
-import { measureStaleness, type Staleness } from '../../../../src/checkers/staleness/measure-staleness.js';
+import { measureStaleness, type Staleness } from '../../../../src/check/staleness/measure-staleness.js';
 import { stream } from '../../../../src/plan/stream.js';
 import { sampleRun } from '../../sample-run.js';
 

@@ -69,8 +69,8 @@ describe.skipIf(chromiumPath === undefined)('the reports of five failures', { ti
             if (text.length < 300) expect(words, selector).toContain(text);
           }
           expect(tops).toEqual([...tops].sort((a, b) => a - b));
-          const picture = await first.locator('.picture').boundingBox();
-          expect(picture?.y).toBeLessThan(900);
+          const diagram = await first.locator('.picture').boundingBox();
+          expect(diagram?.y).toBeLessThan(900);
           expect(await first.locator('.bar').count()).toBeGreaterThan(1);
           // A partition stopped the message that would have prevented the anomaly.
           expect(await first.locator('.message.lost').count()).toBeGreaterThan(0);

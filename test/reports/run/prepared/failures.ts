@@ -1,20 +1,20 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Experiment } from '../../../../src/experiment/experiment.js';
 import { experiments } from '../../../../experiments/registry.js';
-import { judgeExperiment, type Recorded } from '../../../../src/experiment/run-experiment.js';
-import { scriptedPlan } from '../../../../src/experiment/scripted-plan.js';
-import { apart, read, write } from '../../../../src/experiment/script.js';
-import type { RunRecord } from '../../../../reports/run/record.js';
 import { picturedMoments } from '../../../../reports/picture/pictured-moments.js';
-import { messagesAround, recordOf, withFindings } from '../../../../src/run/stages.js';
+import type { RunRecord } from '../../../../reports/run/record.js';
+import type { Experiment } from '../../../../src/api/experiment.js';
+import type { Plan } from '../../../../src/api/plan.js';
+import { apart, read, write } from '../../../../src/api/script.js';
+import { readTruth } from '../../../../src/history/ground-truth.js';
 import { readHistory } from '../../../../src/history/jsonl.js';
-import { readTruth } from '../../../../src/history/revelation.js';
-import type { Plan } from '../../../../src/plan/plan.js';
 import { executeRun } from '../../../../src/run/execute-run.js';
-import { judgeRun } from '../../../../src/run/judge-run.js';
+import { checkRun } from '../../../../src/run/judge-run.js';
 import { readNodeLogs } from '../../../../src/run/read-node-logs.js';
 import { RunFolder } from '../../../../src/run/run-folder.js';
+import { messagesAround, recordOf, withFindings } from '../../../../src/run/stages.js';
+import { checkExperiment, type Recorded } from '../../../../src/search/experiment/run-experiment.js';
+import { scriptedPlan } from '../../../../src/search/experiment/scripted-plan.js';
 
 /** A failure that a person who has never seen the tool should understand from its report alone. */
 export interface PreparedFailure {
@@ -27,7 +27,7 @@ export interface PreparedFailure {
 const staleRead: Experiment = {
   id: 'stale-read',
   design: 'quorums that need not meet: w = 1, r = 1 of 3 replicas',
-  story: 'A write is acknowledged by a replica that is cut off; a read asks another.',
+  description: 'A write is acknowledged by a replica that is cut off; a read asks another.',
   target: 'leaderless',
   workload: 'register',
   nodes: 3,
@@ -46,7 +46,7 @@ const staleRead: Experiment = {
 const effectWithoutCause: Experiment = {
   id: 'effect-without-cause',
   design: 'replicas that take in writes as they come: w = 1, r = 1 of 3 replicas',
-  story: 'Who answers has read the question; who reads the answer does not find it.',
+  description: 'Who answers has read the question; who reads the answer does not find it.',
   target: 'leaderless',
   workload: 'register',
   nodes: 3,
@@ -72,7 +72,7 @@ const effectWithoutCause: Experiment = {
 const forgottenRepair: Experiment = {
   id: 'forgotten-repair',
   design: 'a read answers without repairing the replicas that are behind',
-  story: 'A write reaches one replica and is cut off. One read sees it, the next does not.',
+  description: 'A write reaches one replica and is cut off. One read sees it, the next does not.',
   target: 'leaderless',
   workload: 'register',
   nodes: 3,
@@ -113,7 +113,7 @@ function experimentNamed(id: string): Experiment {
 async function runScript(experiment: Experiment, path: string): Promise<RunRecord> {
   const plan = scriptedPlan(experiment);
   if (!plan) throw new Error(`${experiment.id} has no script.`);
-  const record = await run(plan, path, (recorded) => judgeExperiment(experiment, plan, recorded).verdict);
+  const record = await run(plan, path, (recorded) => checkExperiment(experiment, plan, recorded).verdict);
   return { ...record, title: experiment.design };
 }
 
@@ -121,23 +121,23 @@ async function runScript(experiment: Experiment, path: string): Promise<RunRecor
 async function plantedBug(path: string): Promise<RunRecord> {
   const plan = scriptedPlan(forgottenRepair);
   if (!plan) throw new Error('It has no script.');
-  return run(plan, path, ({ history, truth }) => judgeRun(history, plan, truth));
+  return run(plan, path, ({ history, groundTruth }) => checkRun(history, plan, groundTruth));
 }
 
 async function run(
   plan: Plan,
   path: string,
-  judge: (recorded: Recorded) => RunRecord['verdict'],
+  check: (recorded: Recorded) => RunRecord['verdict'],
 ): Promise<RunRecord> {
   mkdirSync(path, { recursive: true });
   const folder = new RunFolder(path);
   const environment = await executeRun({ plan, cluster: 'simulation', folder });
   const history = await readHistory(folder.historyFile);
-  const truth = readTruth(folder.truthFile);
+  const groundTruth = readTruth(folder.truthFile);
   const logs = readNodeLogs(folder.logs);
   const runPath = join('store', plan.target, plan.workload, 'prepared');
   const record = withFindings(folder, {
-    ...recordOf(folder, plan, history, judge({ history, truth, logs }), environment),
+    ...recordOf(folder, plan, history, check({ history, groundTruth, logs }), environment),
     runPath,
     replay: `npx splitbrain replay ${runPath}`,
   });

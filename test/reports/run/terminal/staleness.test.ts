@@ -3,7 +3,7 @@ import { renderVerdict } from '../../../../reports/run/terminal.js';
 import { sampleRun } from '../../sample-run.js';
 
 function section(staleEvery: number): string {
-  const text = renderVerdict(sampleRun({ staleEvery }), { colour: false });
+  const text = renderVerdict(sampleRun({ staleEvery }), { color: false });
   return text.split('\n\n').find((part) => part.startsWith('Staleness')) ?? '';
 }
 

@@ -5,11 +5,11 @@ import { hostileStrings } from '../../hostile-strings.js';
 import { sampleRun } from '../../sample-run.js';
 
 const details = 'npx splitbrain check store/latest --verbose';
-const summary = (run = sampleRun()): string => summarizeVerdict(run, { colour: false }, details);
+const summary = (run = sampleRun()): string => summarizeVerdict(run, { color: false }, details);
 
 describe('the summary of a verdict', () => {
   test('gives the answer, the most telling anomaly with its picture, and the next steps', () => {
-    const places = [
+    const regions = [
       'A promise was broken.',
       'seed 42',
       'faults: ',
@@ -20,8 +20,8 @@ describe('the summary of a verdict', () => {
       'Report     store/sample/',
       `Details    ${details}`,
     ].map((words) => summary().indexOf(words));
-    expect(places).not.toContain(-1);
-    expect(places).toEqual([...places].sort((a, b) => a - b));
+    expect(regions).not.toContain(-1);
+    expect(regions).toEqual([...regions].sort((a, b) => a - b));
   });
 
   test('takes less than a screen, however much was found', () => {

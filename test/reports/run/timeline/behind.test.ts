@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { behindByPositions, behindByTruth, type Behind } from '../../../../reports/run/timeline/behind.js';
+import { type Behind, behindByPositions, behindByTruth } from '../../../../reports/run/timeline/behind.js';
 import { lagOfPositions } from '../../../../reports/run/timeline/replication-lag.js';
-import { compareVersions, type Revelation } from '../../../../src/history/revelation.js';
+import { compareVersions, type GroundTruthEvent } from '../../../../src/history/ground-truth.js';
 
 const nodes = ['n1', 'n2', 'n3'];
-const reveal = (at: number, node: string, key: string, version: number): Revelation => ({
+const reveal = (at: number, node: string, key: string, version: number): GroundTruthEvent => ({
   ...{ at, node, key, version: [version], life: 1, value: version, holds: version },
 });
 const position = (at: number, node: string, value: number) => ({ at, node, name: 'position', value });
@@ -45,19 +45,19 @@ describe('behindByPositions and behindByTruth', () => {
     );
     fc.assert(
       fc.property(arrivals, (drawn) => {
-        const truth = drawn.map(([node, key, version], at) => reveal(at, node, key, version));
-        const found = last(behindByTruth(truth));
-        for (const node of new Set(truth.map((one) => one.node))) {
-          expect(found[node] ?? 0, `${node} of ${JSON.stringify(drawn)}`).toBe(slowly(truth, node));
+        const groundTruth = drawn.map(([node, key, version], index) => reveal(index, node, key, version));
+        const found = last(behindByTruth(groundTruth));
+        for (const node of new Set(groundTruth.map((one) => one.node))) {
+          expect(found[node] ?? 0, `${node} of ${JSON.stringify(drawn)}`).toBe(slowly(groundTruth, node));
         }
       }),
     );
   });
 });
 
-function slowly(truth: readonly Revelation[], node: string): string | 0 {
+function slowly(groundTruth: readonly GroundTruthEvent[], node: string): string | 0 {
   const lacks = ['x', 'y'].flatMap((key) => {
-    const ofKey = truth.filter((one) => one.key === key);
+    const ofKey = groundTruth.filter((one) => one.key === key);
     const own = ofKey.filter((one) => one.node === node).map(({ version }) => version);
     const missed = ofKey.filter(({ version }) => own.every((held) => compareVersions(version, held) > 0));
     return missed.length > 0 ? [missed[0]?.at ?? 0] : [];

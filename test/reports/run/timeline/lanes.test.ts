@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { builtIn } from '../../../../src/run/catalogue.js';
-import { actorOf } from '../../../../reports/words/describe-operation.js';
-import { theActor } from '../../../../reports/words/telling.js';
 import { lanesOf } from '../../../../reports/run/timeline/lanes.js';
-import { simulate } from '../../../../src/controller/simulate.js';
+import { theActor } from '../../../../src/api/explainer.js';
+import { actorOf } from '../../../../src/history/describe-operation.js';
 import { QUORUM_READERS } from '../../../../src/history/event.js';
 import { pair } from '../../../../src/history/pair.js';
+import { builtIn } from '../../../../src/run/catalog.js';
+import { simulate } from '../../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
-import { type Draft, makeHistory, w } from '../../../checkers/make-history.js';
+import { type Draft, makeHistory, w } from '../../../check/make-history.js';
 import { sampleRun } from '../../sample-run.js';
 
 describe('lanesOf', () => {
@@ -18,8 +18,8 @@ describe('lanesOf', () => {
     const { laneOf, lanes } = lanesOf(history, plan);
     expect(new Set(history.operations.map(({ process }) => process)).size).toBeGreaterThan(7);
     expect(lanes.filter(({ final }) => !final)).toHaveLength(4);
-    for (const [at, { process, final }] of history.operations.entries()) {
-      if (!final) expect(laneOf[at]).toBe(process % 4);
+    for (const [index, { process, final }] of history.operations.entries()) {
+      if (!final) expect(laneOf[index]).toBe(process % 4);
     }
   });
 
@@ -37,8 +37,8 @@ describe('lanesOf', () => {
         const { laneOf, lanes } = lanesOf(history);
         expect(lanes.length).toBeLessThanOrEqual(list.length);
         const free: number[] = [];
-        for (const [at, { invokedAt, endedAt }] of history.operations.entries()) {
-          const lane = laneOf[at] as number;
+        for (const [index, { invokedAt, endedAt }] of history.operations.entries()) {
+          const lane = laneOf[index] as number;
           expect(invokedAt).toBeGreaterThanOrEqual(free[lane] ?? 0);
           free[lane] = endedAt;
         }
@@ -57,8 +57,8 @@ describe('lanesOf', () => {
     const { events } = await simulate(plan, builtIn.target(plan.target));
     const history = pair(events);
     const { lanes, laneOf } = lanesOf(history, plan);
-    const ofQuorum = history.operations.flatMap((operation, at) =>
-      operation.process >= QUORUM_READERS ? [{ operation, lane: lanes[laneOf[at] as number] }] : [],
+    const ofQuorum = history.operations.flatMap((operation, index) =>
+      operation.process >= QUORUM_READERS ? [{ operation, lane: lanes[laneOf[index] as number] }] : [],
     );
     expect(ofQuorum.length).toBeGreaterThan(0);
     for (const { operation, lane } of ofQuorum) {

@@ -9,17 +9,17 @@ describe('Packer', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(natural, fc.string({ unit: 'grapheme' }), column)), (items) => {
         const packer = new Packer();
-        for (const one of items) {
-          if (typeof one === 'number') packer.natural(one);
-          else if (typeof one === 'string') packer.text(one);
-          else packer.column(one);
+        for (const item of items) {
+          if (typeof item === 'number') packer.natural(item);
+          else if (typeof item === 'string') packer.text(item);
+          else packer.column(item);
         }
         const unpacker = new Unpacker(packer.bytes);
-        const read = items.map((one) => {
-          if (typeof one === 'number') return unpacker.natural();
-          return typeof one === 'string'
+        const read = items.map((item) => {
+          if (typeof item === 'number') return unpacker.natural();
+          return typeof item === 'string'
             ? unpacker.text()
-            : [...unpacker.column(new Float64Array(one.length))];
+            : [...unpacker.column(new Float64Array(item.length))];
         });
         expect(read).toEqual(items);
       }),

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { lagOfPositions, replicationLag } from '../../../../reports/run/timeline/replication-lag.js';
 import type { ReplicaMetric } from '../../../../reports/logs/replica-metrics.js';
-import type { Revelation } from '../../../../src/history/revelation.js';
+import { lagOfPositions, replicationLag } from '../../../../reports/run/timeline/replication-lag.js';
+import type { GroundTruthEvent } from '../../../../src/history/ground-truth.js';
 
 it('replicationLag measures the time from the first replica that received a write to each other one', () => {
-  const reveal = (at: number, node: string, version: number, life = 1): Revelation => ({
+  const reveal = (at: number, node: string, version: number, life = 1): GroundTruthEvent => ({
     at,
     node,
     life,
@@ -14,7 +14,7 @@ it('replicationLag measures the time from the first replica that received a writ
     value: version,
     holds: version,
   });
-  const truth = [
+  const groundTruth = [
     reveal(10, 'n1', 1),
     reveal(15, 'n2', 1),
     reveal(30, 'n2', 2),
@@ -24,7 +24,7 @@ it('replicationLag measures the time from the first replica that received a writ
     reveal(80, 'n1', 2),
   ];
   const names = ['n1', 'n2', 'n3'];
-  const lag = replicationLag(truth, (name) => (names.includes(name) ? names.indexOf(name) : undefined));
+  const lag = replicationLag(groundTruth, (name) => (names.includes(name) ? names.indexOf(name) : undefined));
   expect(lag).toEqual({ at: [15, 70, 80], ns: [5, 60, 50], of: [1, 2, 0], every: 1 });
 });
 
@@ -72,7 +72,7 @@ it('lagOfPositions agrees with a slow search for logs that only grow', () => {
         return { ...position((now += gap), node, value), value, more };
       });
       const expected = metrics.flatMap(({ at, node, value, more }) => {
-        const first = metrics.find((one) => one.value >= value) as (typeof metrics)[number];
+        const first = metrics.find((metric) => metric.value >= value) as (typeof metrics)[number];
         return more > 0 && first.at < at ? [[at, at - first.at, nodes.indexOf(node)]] : [];
       });
       const { at, ns, of } = lagOfPositions(metrics, numberOf);

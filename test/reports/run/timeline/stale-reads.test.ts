@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { staleReads } from '../../../../reports/run/timeline/stale-reads.js';
 import type { Operation } from '../../../../src/history/operation.js';
-import { type Draft, makeHistory, r, w } from '../../../checkers/make-history.js';
+import { type Draft, makeHistory, r, w } from '../../../check/make-history.js';
 
 /** Returns how long the value of each stale read had been overwritten, found by comparing every pair of writes. */
 function slowly(operations: readonly Operation[]): number[] {
@@ -56,15 +56,15 @@ describe('staleReads', () => {
     fc.assert(
       fc.property(fc.array(write, { maxLength: 6 }), fc.array(read, { maxLength: 6 }), (writes, reads) => {
         const drafts: Draft[] = [
-          ...writes.map(([{ from, length }, type], at) =>
+          ...writes.map(([{ from, length }, type], index) =>
             type === 'ok'
-              ? w(at, 'x', at + 1, from, from + length)
+              ? w(index, 'x', index + 1, from, from + length)
               : type === 'fail'
-                ? { ...w(at, 'x', at + 1, from, from + length), type: 'fail' as const }
-                : w(at, 'x', at + 1, from),
+                ? { ...w(index, 'x', index + 1, from, from + length), type: 'fail' as const }
+                : w(index, 'x', index + 1, from),
           ),
-          ...reads.map(([{ from, length }, value], at) =>
-            r(100 + at, 'x', value === 0 ? null : value, from, from + length),
+          ...reads.map(([{ from, length }, value], index) =>
+            r(100 + index, 'x', value === 0 ? null : value, from, from + length),
           ),
         ];
         const { operations } = makeHistory(...drafts);

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { answer } from '../../../../reports/run/words/answer.js';
-import type { Judgement, Verdict } from '../../../../src/checkers/verdict.js';
+import type { GuaranteeResult, Verdict } from '../../../../src/api/verdict.js';
 
 test('answer speaks of a required level of isolation although a weaker one is violated, too', () => {
   const guarantee = 'strong-session-snapshot-isolation';
-  const promise = { guarantee, because: 'this run requires it', required: true } as const;
-  const judged = (name: string, more: object): Judgement =>
-    ({ guarantee: name, holds: false, anomalies: [], ...more }) as unknown as Judgement;
+  const claim = { guarantee, because: 'this run requires it', required: true } as const;
+  const checked = (name: string, more: object): GuaranteeResult =>
+    ({ guarantee: name, holds: false, anomalies: [], ...more }) as unknown as GuaranteeResult;
   const verdict = {
     valid: false,
-    judgements: [judged('strong-session-read-atomic', {}), judged(guarantee, { promise })],
+    results: [checked('strong-session-read-atomic', {}), checked(guarantee, { claim })],
     lattice: { strongestHeld: [], weakestBroken: ['strong-session-read-atomic'] },
     faults: [],
   } as unknown as Verdict;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { chancesWords } from '../../../../reports/run/words/chances.js';
-import { NOT_LOOKED_FOR } from '../../../../src/checkers/checker.js';
+import { NOT_LOOKED_FOR } from '../../../../src/api/checker.js';
 
 describe('chancesWords', () => {
   it('counts the chances, or says that the guarantee was not checked', () => {
-    expect(chancesWords({ chances: 1204, what: 'reads of the key' })).toBe('1,204 reads of the key');
-    expect(chancesWords({ chances: 0, what: 'reads of the key' })).toBe('0 reads of the key');
-    expect(chancesWords({ chances: 0, what: NOT_LOOKED_FOR })).toBe('not looked for');
+    expect(chancesWords({ checked: 1204, what: 'reads of the key' })).toBe('1,204 reads of the key');
+    expect(chancesWords({ checked: 0, what: 'reads of the key' })).toBe('0 reads of the key');
+    expect(chancesWords({ checked: 0, what: NOT_LOOKED_FOR })).toBe('not looked for');
   });
 });

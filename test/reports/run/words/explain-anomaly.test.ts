@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { plainText } from '../../../../reports/words/sentence.js';
 import { explainAnomaly } from '../../../../reports/run/words/explain-anomaly.js';
-import type { Anomaly, AnomalyKind, Guarantee } from '../../../../src/checkers/checker.js';
-import { checkerOf } from '../../../../src/checkers/registry.js';
+import type { Anomaly, AnomalyKind, Guarantee } from '../../../../src/api/checker.js';
+import { plainText } from '../../../../src/base/sentence.js';
+import { checkerOf } from '../../../../src/check/pipeline/registry.js';
 import type { History } from '../../../../src/history/operation.js';
-import { type Draft, inspect, m, makeHistory, r, w } from '../../../checkers/make-history.js';
+import { type Draft, inspect, m, makeHistory, r, w } from '../../../check/make-history.js';
 
 /** Returns a history whose times are in milliseconds after the first second. */
 function history(...drafts: readonly Draft[]): History {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { meanwhile } from '../../../../reports/run/words/faults-during.js';
 import type { FaultWindow } from '../../../../src/history/operation.js';
-import { makeHistory, r, w } from '../../../checkers/make-history.js';
+import { makeHistory, r, w } from '../../../check/make-history.js';
 
 const pause = (node: string, from: number, to: number): FaultWindow => ({
   id: `${node}-${from}`,

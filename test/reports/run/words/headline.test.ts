@@ -1,26 +1,26 @@
 import { describe, expect, test } from 'vitest';
-import { headline } from '../../../../reports/run/words/headline.js';
-import { renderReport } from '../../../../reports/run/page.js';
 import { renderRunJunit } from '../../../../reports/run/junit.js';
 import { renderRunMarkdown } from '../../../../reports/run/markdown.js';
+import { renderReport } from '../../../../reports/run/page.js';
 import type { RunRecord } from '../../../../reports/run/record.js';
 import { renderVerdict } from '../../../../reports/run/terminal.js';
-import { violatedBeside } from '../../../../src/checkers/violated-beside.js';
+import { headline } from '../../../../reports/run/words/headline.js';
+import { checkClaims } from '../../../../src/check/pipeline/judge.js';
+import { violatedBeside } from '../../../../src/check/pipeline/violated-beside.js';
 import type { Operation } from '../../../../src/history/operation.js';
 import { sampleRun } from '../../sample-run.js';
-import { judgePromises } from '../../../../src/checkers/judge.js';
 
 const plain = (text: string): string => text.replace(/\s+/g, ' ');
 /** All reports of a run. */
 const shown: readonly (readonly [string, (run: RunRecord) => string])[] = [
-  ['the terminal', (run) => renderVerdict(run, { colour: false })],
+  ['the terminal', (run) => renderVerdict(run, { color: false })],
   ['HTML', renderReport],
   ['Markdown', renderRunMarkdown],
   ['JUnit', renderRunJunit],
 ];
 
 describe('where nothing promised was broken, but other guarantees were violated', () => {
-  const run = sampleRun({ promises: [{ guarantee: 'integrity', because: 'nobody invents values' }] });
+  const run = sampleRun({ claims: [{ guarantee: 'integrity', because: 'nobody invents values' }] });
 
   test.each(shown)('%s says both first, and does not say that every promise held', (_where, render) => {
     expect(run.verdict.valid).toBe(true);
@@ -39,17 +39,17 @@ describe('where nothing promised was broken, but other guarantees were violated'
 });
 
 test.each(shown)('%s says that nothing was promised', (_where, render) => {
-  const text = render(sampleRun({ promises: [] }));
+  const text = render(sampleRun({ claims: [] }));
   expect(text).toContain('Nothing was promised under these options');
 });
 
 test.each(shown)('%s says why no promise counts, if all were suspended', (_where, render) => {
-  const run = sampleRun({ promises: [] });
+  const run = sampleRun({ claims: [] });
   const suspended = [
     { fault: 'standstill', guarantees: ['convergence'], because: 'the machine was too busy' },
   ];
-  const verdict = judgePromises(run.history, {
-    promises: [],
+  const verdict = checkClaims(run.history, {
+    claims: [],
     suspended,
     guarantees: [],
     minEvidence: 1,
@@ -67,7 +67,7 @@ test.each(shown)('%s distinguishes required guarantees from promises', (_where, 
     because: 'this run requires it',
     required: true,
   } as const;
-  const text = plain(render(sampleRun({ promises: [required] })));
+  const text = plain(render(sampleRun({ claims: [required] })));
   expect(text).toContain('A required guarantee is violated');
   expect(text).not.toMatch(/promise was broken|Promised because/);
 });
@@ -103,18 +103,15 @@ describe('where most operations were not served', () => {
       at % 25 === 0 ? operation : { ...operation, type: 'fail', error: { kind: 'refused' } };
     const few = { ...history, operations: sample.history.operations.map(refuseMost) };
     expect(headline({ ...tested, history: few })).toContain('Most operations were not served');
-    const standstills = { controller: { longestMs: 1_500, totalMs: 1_500 } };
-    const busy: RunRecord = { ...tested, clusterKind: 'processes', environment: { standstills } };
+    const stalls = { controller: { longestMs: 1_500, totalMs: 1_500 } };
+    const busy: RunRecord = { ...tested, clusterKind: 'processes', environment: { stalls } };
     expect(headline(busy)).toContain('Most operations were not served');
   });
 
   test('the reasons include a busy machine, if that was measured', () => {
     const stood = (longestMs: number) => ({ longestMs, totalMs: longestMs });
-    const standstills = { controller: stood(1_500), nodes: { n2: stood(3_200), n3: stood(4) } };
-    const real = renderVerdict(
-      { ...run, clusterKind: 'docker', environment: { standstills } },
-      { colour: false },
-    );
+    const stalls = { controller: stood(1_500), nodes: { n2: stood(3_200), n3: stood(4) } };
+    const real = renderVerdict({ ...run, clusterKind: 'docker', environment: { stalls } }, { color: false });
     expect(plain(real)).toContain(
       'The machine was too busy: n2 for 3.2 s, the controller for 1.5 s stood still.',
     );
@@ -123,10 +120,10 @@ describe('where most operations were not served', () => {
 
   test.each(shown)('%s says that no operation of one name succeeded', (where, render) => {
     const { operations } = sample.history;
-    const broken = operations.map((one): Operation =>
-      one.f !== 'write' || one.final
-        ? one
-        : { ...one, type: 'fail', error: { kind: 'ReferenceError', text: 'url is not defined' } },
+    const broken = operations.map((operation): Operation =>
+      operation.f !== 'write' || operation.final
+        ? operation
+        : { ...operation, type: 'fail', error: { kind: 'ReferenceError', text: 'url is not defined' } },
     );
     const text = plain(render({ ...run, history: { ...sample.history, operations: broken } }));
     expect(text).toMatch(/None of the \d+ write operations succeeded\./);

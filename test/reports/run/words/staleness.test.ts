@@ -10,11 +10,11 @@ import {
   staleShares,
 } from '../../../../reports/run/words/staleness.js';
 import {
+  measureStaleness,
   type Staleness,
   type StalenessOptions,
-  measureStaleness,
-} from '../../../../src/checkers/staleness/measure-staleness.js';
-import { type Draft, makeHistory, r, w } from '../../../checkers/make-history.js';
+} from '../../../../src/check/staleness/measure-staleness.js';
+import { type Draft, makeHistory, r, w } from '../../../check/make-history.js';
 
 function measured(drafts: readonly Draft[], quorum?: StalenessOptions['quorum']): Staleness {
   const scaled = drafts.map((draft) => ({
@@ -102,7 +102,7 @@ describe('freshFrom', () => {
   const from = (shares: readonly number[]): number | undefined =>
     freshFrom({
       prediction: { staleShares: shares } as unknown as NonNullable<Staleness['prediction']>,
-      visibility: shares.map((_, at) => ({ fromMs: at * 10 })) as unknown as NonNullable<
+      visibility: shares.map((_, index) => ({ fromMs: index * 10 })) as unknown as NonNullable<
         Staleness['visibility']
       >,
     });
@@ -124,7 +124,7 @@ describe('freshFrom', () => {
     fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 0.03, noNaN: true }), { minLength: 1 }), (shares) => {
         const found = from(shares);
-        const first = shares.findIndex((_, at) => shares.slice(at).every((share) => share < 0.01));
+        const first = shares.findIndex((_, index) => shares.slice(index).every((share) => share < 0.01));
         expect(found).toBe(first === -1 ? undefined : first * 10 * 1e6);
       }),
     );

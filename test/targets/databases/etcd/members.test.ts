@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import type { ServerPlace } from '../../../../src/cluster/servers/server.js';
+import type { ServerContext } from '../../../../src/api/server.js';
 import { members } from '../../../../targets/databases/etcd/members.js';
 
 const servers: Server[] = [];
@@ -37,7 +37,7 @@ async function cluster() {
       nodes,
       host: '127.0.0.1',
       port: (server.address() as AddressInfo).port,
-    }) as unknown as ServerPlace;
+    }) as unknown as ServerContext;
   return { member: place('n1'), other: place('n2'), changes };
 }
 

@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import type { ServerPlace } from '../../../../src/cluster/servers/server.js';
+import type { ServerContext } from '../../../../src/api/server.js';
 import { promote } from '../../../../targets/databases/mariadb/promote.js';
 import { scriptedServer } from './scripted-server.js';
 
@@ -13,7 +13,7 @@ afterEach(() => {
 async function cluster(options: object) {
   const done: string[] = [];
   let position = 1;
-  const places: ServerPlace[] = [];
+  const regions: ServerContext[] = [];
   for (const id of ['n1', 'n2']) {
     const { server, port } = await scriptedServer('nothing', 'hang-up', (statement) => {
       if (statement.includes('@@read_only')) return { answer: id === 'n1' ? 0 : 1 };
@@ -24,13 +24,13 @@ async function cluster(options: object) {
       return undefined;
     });
     servers.push(server);
-    places.push({ id, host: '127.0.0.1', port, options } as unknown as ServerPlace);
+    regions.push({ id, host: '127.0.0.1', port, options } as unknown as ServerContext);
   }
-  const note = (what: string) => async (some: readonly ServerPlace[]) =>
+  const note = (what: string) => async (some: readonly ServerContext[]) =>
     void done.push(`${what} ${some.map(({ id }) => id).join(' ')}`);
-  const failOver = (at: number) =>
-    promote(places[at] as ServerPlace, {
-      others: places.filter((_, other) => other !== at),
+  const failOver = (index: number) =>
+    promote(regions[index] as ServerContext, {
+      others: regions.filter((_, other) => other !== index),
       ...{ stop: note('stop'), kill: note('kill'), rejoin: note('rejoin') },
     });
   return { done, failOver };

@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import type { ServerPlace } from '../../../../src/cluster/servers/server.js';
+import type { ServerContext } from '../../../../src/api/server.js';
 import { openClient } from '../../../../targets/databases/postgres/client.js';
 import { promote } from '../../../../targets/databases/postgres/promote.js';
 import { scriptedServer } from './scripted-server.js';
@@ -30,12 +30,12 @@ async function cluster(failover: string) {
     nodes.push({ id, host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` });
   }
   const options = { isolation: 'read-committed', failover };
-  const places = nodes.map((node) => ({ ...node, options }) as unknown as ServerPlace);
-  const note = (what: string) => async (some: readonly ServerPlace[]) =>
+  const regions = nodes.map((node) => ({ ...node, options }) as unknown as ServerContext);
+  const note = (what: string) => async (some: readonly ServerContext[]) =>
     void done.push(`${what} ${some.map(({ id }) => id).join(' ')}`);
-  const failOver = (at: number) =>
-    promote(places[at] as ServerPlace, {
-      others: places.filter((_, other) => other !== at),
+  const failOver = (index: number) =>
+    promote(regions[index] as ServerContext, {
+      others: regions.filter((_, other) => other !== index),
       stop: note('stop'),
       kill: note('kill'),
       rejoin: note('rejoin'),

@@ -30,7 +30,7 @@ function serve(socket: Socket, reactTo: (words: readonly string[]) => Reaction):
       const count = 1 + 2 * Number(lines[0]?.slice(1));
       if (!(lines.length > count)) return;
       pending = lines.slice(count).join('\r\n');
-      const reaction = reactTo(lines.slice(1, count).filter((_, at) => at % 2 === 1));
+      const reaction = reactTo(lines.slice(1, count).filter((_, index) => index % 2 === 1));
       if (reaction === HANG_UP) socket.destroy();
       else socket.write(encoded(reaction));
     }

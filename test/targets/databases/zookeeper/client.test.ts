@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import type { ClientFunctions } from '../../../../src/cluster/servers/client-functions.js';
+import type { ClientFunctions } from '../../../../src/api/client-functions.js';
 import { openClient } from '../../../../targets/databases/zookeeper/client.js';
 import { int, sized } from '../../../../targets/databases/zookeeper/records.js';
 import {

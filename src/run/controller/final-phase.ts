@@ -1,0 +1,213 @@
+// The final phase of a run: after healing and the quiescence period, every node is read.
+//
+// Replicas that disagree may only be lagging, so the reads are repeated, with exponential backoff, until they agree or a
+// deadline passes. Only the last poll is marked `final` in the history; earlier ones are ordinary operations. If the first
+// poll finds agreement, polling costs nothing.
+import type { Cluster } from '../../api/cluster.js';
+import type { DefinedChecker } from '../../api/define-checker.js';
+import { defaultFinalRounds, type FinalRound, type Plan, type PlannedOperation } from '../../api/plan.js';
+import { longestRoundTripMs } from '../../api/regions.js';
+import type { Target } from '../../api/target.js';
+import { INSPECT } from '../../check/core/inspection.js';
+import { checkers } from '../../check/pipeline/registry.js';
+import type { Value } from '../../history/event.js';
+import { formatJson } from '../../history/format-json.js';
+import { isReadStep, stepsOf } from '../../history/steps.js';
+import { firstFinalProcess } from './client-name.js';
+import type { Recorder } from './recorder.js';
+import type { Session } from './session.js';
+
+/** Maximum number of times that an unsuccessful final operation is retried, and the pause between two attempts. */
+const MAX_RETRIES = 10;
+const RETRY_PAUSE_MS = 500;
+
+/** Pause after the first poll, in milliseconds. It doubles after each poll, up to the maximum. */
+const FIRST_POLL_PAUSE_MS = 250;
+const MAX_POLL_PAUSE_MS = 4_000;
+
+/** Minimum time, in milliseconds, that replicas get to make progress. Maelstrom allows the same. */
+const MIN_PATIENCE_MS = 10_000;
+
+/** The same in simulation, where waiting is cheap, for a target that declares no bound. It covers slow anti-entropy. */
+const SIMULATED_PATIENCE_MS = 60_000;
+
+/** Time after healing, in milliseconds, at which polling stops even if replicas still change. */
+const MAX_POLLING_MS = 120_000;
+
+/** What the final phase needs to know about a target. Without claims there is nothing to wait for. */
+export type PolledTarget = Partial<Pick<Target, 'claims' | 'settling'>>;
+
+/** Everything that the final phase works with. */
+export interface FinalPhase {
+  readonly plan: Plan;
+  readonly cluster: Pick<Cluster, 'kind' | 'now' | 'after'>;
+  readonly target: PolledTarget;
+  readonly recorder: Recorder;
+  /** Opens a session that starts with this process number. */
+  readonly openSession: (process: number) => Session;
+}
+
+/** A successful final operation and its result. */
+interface Response {
+  readonly operation: PlannedOperation;
+  readonly value: Value;
+}
+
+/** Runs the final phase, and calls back when it is over. The quiescence period must have just ended. */
+export function runFinalPhase(phase: FinalPhase, done: () => void): void {
+  const { plan, cluster, target, recorder } = phase;
+  const rounds = roundsOf(plan, target);
+  const runRounds = roundRunner(phase);
+  const polled = polledRounds(plan, target, rounds);
+  if (polled.length === 0) return runRounds(rounds, done);
+
+  let startedAt = cluster.now();
+  const sinceHealingMs = (): number => plan.quiescenceMs + (cluster.now() - startedAt) / 1e6;
+  const patienceMs = patienceOf(phase);
+  let deadlineMs = patienceMs;
+  const poll = (pauseMs: number, previous?: string): void => {
+    const polledAtMs = sinceHealingMs();
+    recorder.hold();
+    runRounds(polled, (responses) => {
+      const views = viewsOf(responses);
+      const state = formatJson([...views].toSorted(([a], [b]) => (a < b ? -1 : 1)));
+      // Replicas that are still working off a backlog have not diverged.
+      if (previous !== undefined && state !== previous) deadlineMs = polledAtMs + patienceMs;
+      const limitMs = Math.min(deadlineMs, MAX_POLLING_MS);
+      const agree = [...views.values()].every((values) => new Set(values).size <= 1);
+      const isLast = agree || polledAtMs >= limitMs;
+      recorder.release({ final: isLast });
+      if (isLast) return runRounds(rounds.slice(polled.length), done);
+      const waitMs = Math.min(pauseMs, Math.max(1, Math.ceil(limitMs - sinceHealingMs())));
+      cluster.after(waitMs, () => poll(Math.min(2 * pauseMs, MAX_POLL_PAUSE_MS), state));
+    });
+  };
+  poll(FIRST_POLL_PAUSE_MS);
+  // Time counts from the first invocations, as it does in the history. Otherwise the last poll could seem slightly early.
+  startedAt = cluster.now();
+}
+
+/** Returns how long replicas that disagree may go without any change before polling stops, in milliseconds. */
+function patienceOf({ plan: { options, faults, regions }, target, cluster }: FinalPhase): number {
+  if (!target.settling && cluster.kind === 'simulation') return SIMULATED_PATIENCE_MS;
+  const kinds = [...new Set(faults.map(({ kind }) => kind))];
+  const withinMs = target.settling?.(options, kinds, regions && longestRoundTripMs(regions)).withinMs ?? 0;
+  return Math.max(MIN_PATIENCE_MS, Number.isFinite(withinMs) ? 2 * withinMs : 0);
+}
+
+/** Reads each written key in a transaction of its own. */
+const TRANSACTION_ROUND: FinalRound = { f: 'txn', each: 'key' };
+
+/** Returns the rounds of a plan. Workloads of transactions that have none get one if their convergence is requested. */
+function roundsOf(plan: Plan, target: PolledTarget): readonly FinalRound[] {
+  const rounds = plan.final ?? defaultFinalRounds;
+  if (rounds.length > 0) return rounds;
+  const claims = target.claims?.(plan.options, plan.nodes.length, plan.workload) ?? [];
+  const isRequested = [
+    ...claims.filter(({ ifCheckable }) => !ifCheckable).map(({ guarantee }) => guarantee),
+    ...(plan.required ?? []),
+  ].some((guarantee) => guarantee === 'convergence' || guarantee === 'transactional-convergence');
+  return isRequested && keysWrittenInTransactions(plan).length > 0 ? [TRANSACTION_ROUND] : [];
+}
+
+function keysWrittenInTransactions({ clients }: Plan): Value[] {
+  const steps = clients.flatMap(({ operations }) => operations.flatMap(({ value }) => stepsOf(value)));
+  return [...new Set(steps.filter((step) => !isReadStep(step)).map(([, key]) => key))];
+}
+
+/**
+ * Returns the leading rounds that are repeated until the results of the last of them agree; none if no claim depends on
+ * agreement. Rounds that consume what they read, such as draining a queue, are never repeated.
+ */
+function polledRounds(
+  plan: Plan,
+  target: PolledTarget,
+  rounds: readonly FinalRound[],
+): readonly FinalRound[] {
+  if (rounds[0] === TRANSACTION_ROUND) return rounds;
+  const claims = target.claims?.(plan.options, plan.nodes.length, plan.workload) ?? [];
+  const claimed = new Set([...claims.map(({ guarantee }) => guarantee), ...(plan.required ?? [])]);
+  const inspects = rounds[0]?.f === INSPECT;
+  if (inspects && claimed.has('convergence')) return rounds.slice(0, 1);
+  const dependsOnFinalReads = checkers.some(
+    ({ guarantee, needsQuiescence }: DefinedChecker) => needsQuiescence && claimed.has(guarantee),
+  );
+  // A target that declares its bound has had that long already, and its reads need not ever agree.
+  const waitsForReads =
+    claimed.has('eventual-visibility') ||
+    claimed.has('convergence') ||
+    (dependsOnFinalReads && !target.settling);
+  const readRound = inspects ? 1 : 0;
+  return waitsForReads && rounds[readRound]?.f === 'read' ? rounds.slice(0, readRound + 1) : [];
+}
+
+/** Returns, for each key, what each of its replicas showed, as comparable text. */
+function viewsOf(responses: readonly Response[]): Map<string, string[]> {
+  const views = new Map<string, string[]>();
+  if (responses[0]?.operation.f !== INSPECT) {
+    for (const { operation, value } of responses) {
+      const key = operation.key ?? formatJson(operation.value);
+      // Sets are returned in any order.
+      const text = Array.isArray(value) ? value.map(formatJson).toSorted().join() : formatJson(value);
+      views.set(key, [...(views.get(key) ?? []), text]);
+    }
+    return views;
+  }
+  // Malformed results are left for the checkers to report.
+  type Entry = { readonly value?: Value; readonly elsewhere?: boolean } | null;
+  const states = responses.map(({ value }) => new Map<string, Entry>(Object.entries(value ?? {})));
+  for (const key of new Set(states.flatMap((state) => [...state.keys()]))) {
+    const entries = states.map((state) => state.get(key)).filter((entry) => entry?.elsewhere !== true);
+    views.set(
+      key,
+      entries.map((entry) => formatJson(entry?.value ?? null)),
+    );
+  }
+  return views;
+}
+
+/**
+ * Returns a function that runs rounds one after the other, each on all nodes at once, and calls back with the responses of
+ * the last round in the order of the nodes.
+ */
+function roundRunner({ plan, cluster, openSession }: FinalPhase) {
+  const first = firstFinalProcess(plan);
+  const sessions = plan.nodes.map((node, index) => ({ node, session: openSession(first + index) }));
+  const limits = { timeoutMs: plan.operationTimeoutMs, final: true as const };
+  // Every poll but the last two returns a planned message, or a duplicate of one. A node that invents more is cut off.
+  const maxRepeats = 2 * plan.clients.reduce((sum, { operations }) => sum + operations.length, 0) + 2;
+  return function runRounds(
+    [round, ...later]: readonly FinalRound[],
+    done: (responses: readonly Response[]) => void,
+  ): void {
+    if (!round) return done([]);
+    let waiting = sessions.length;
+    const responses = sessions.map((): Response[] => []);
+    for (const [index, { node, session }] of sessions.entries()) {
+      const operations = operationsOf(round, node, plan);
+      const next = (position: number, retriesLeft: number, repeats = 0, previous?: string): void => {
+        const operation = operations[position];
+        if (!operation) {
+          if (--waiting > 0) return;
+          return later.length > 0 ? runRounds(later, done) : done(responses.flat());
+        }
+        session.invoke(operation, limits, ({ type, value }) => {
+          if (type === 'ok') responses[index]?.push({ operation, value });
+          const result = type === 'ok' && round.untilUnchanged ? formatJson(value) : previous;
+          if (result !== previous && repeats < maxRepeats) next(position, retriesLeft, repeats + 1, result);
+          else if (type === 'ok' || retriesLeft === 0) next(position + 1, MAX_RETRIES);
+          else cluster.after(RETRY_PAUSE_MS, () => next(position, retriesLeft - 1, repeats));
+        });
+      };
+      next(0, MAX_RETRIES);
+    }
+  };
+}
+
+/** Returns the operations that one node receives in a round. */
+function operationsOf({ f, each }: FinalRound, node: string, plan: Plan): PlannedOperation[] {
+  if (each === 'node') return [{ atMs: 0, node, f, value: null }];
+  if (f === TRANSACTION_ROUND.f)
+    return keysWrittenInTransactions(plan).map((key) => ({ atMs: 0, node, f, value: [['r', key, null]] }));
+  return plan.keys.map((key) => ({ atMs: 0, node, f, key, value: null }));
+}

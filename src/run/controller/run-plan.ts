@@ -1,0 +1,160 @@
+import type { Cluster } from '../../api/cluster.js';
+import type { KnownFaults } from '../../api/fault.js';
+import type { Plan, PlannedOperation } from '../../api/plan.js';
+import type { Client, Completion, Target } from '../../api/target.js';
+import { type HistoryEvent, QUORUM_READERS } from '../../history/event.js';
+import { builtInFaults } from '../../nemesis/registry.js';
+import { askQuorum, type QuorumQuestions } from './ask-quorum.js';
+import { type PolledTarget, runFinalPhase } from './final-phase.js';
+import { Nemesis } from './nemesis.js';
+import { PlanClock } from './plan-clock.js';
+import { RecoveryProber } from './probe-recovery.js';
+import { Recorder } from './recorder.js';
+import { Session } from './session.js';
+
+/** The phases of a run, in order. */
+export type Phase = 'faults' | 'healing' | 'quiet' | 'final reads';
+
+/** Progress of a run. */
+export interface Progress {
+  readonly phase: Phase;
+  /** Nanoseconds since the operations began, in the cluster's time. */
+  readonly atNs: number;
+  readonly events: number;
+}
+
+export interface RunPlanOptions {
+  readonly plan: Plan;
+  /** The cluster, already started. */
+  readonly cluster: Cluster;
+  readonly target: Pick<Target, 'connect'> & PolledTarget;
+  /** Kinds of faults that the plan may have. Default: those that come with splitbrain. */
+  readonly faults?: KnownFaults;
+  /** Called with each event as it happens, in order. */
+  readonly onEvent: (event: HistoryEvent) => void;
+  readonly onProgress?: (progress: Progress) => void;
+  /**
+   * Milliseconds after which the run ends, whatever is still to come: operations stay without an answer, and the final phase
+   * is left out. Absent for a whole run.
+   */
+  readonly untilMs?: number | undefined;
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Runs a plan on a started cluster: operations under faults, then healing, a quiet period, and final reads through
+ * every node (of each replica's own state and then of every key, for example). Rejects with the signal's reason when it
+ * is aborted.
+ */
+export async function runPlan(options: RunPlanOptions): Promise<void> {
+  const { plan, cluster, target, faults = builtInFaults, onEvent, onProgress, untilMs, signal } = options;
+  const beganAt = cluster.now();
+  const prober = new RecoveryProber(plan);
+  const recorder = new Recorder(
+    () => cluster.now() - beganAt,
+    (event) => {
+      prober.observe(event);
+      onEvent(event);
+    },
+  );
+  const clock = new PlanClock(cluster, plan.inStep ?? false);
+  const nemesis = new Nemesis(cluster, clock, recorder, faults);
+  cluster.onCrash((node, why) => nemesis.crashed(node, why));
+  cluster.onProtocolViolation?.((node, what) => nemesis.broke(node, what));
+  let phase: Phase = 'faults';
+  const openSession = (process: number): Session =>
+    new Session(cluster, connectTo(plan, cluster, target), recorder, process, plan.nodes.length);
+  const questions: QuorumQuestions = {
+    plan,
+    clock,
+    sessionFor: (node) => openSession(QUORUM_READERS + plan.nodes.indexOf(node)),
+  };
+
+  const running = cluster.run(
+    (finish) => {
+      nemesis.start(plan.faults, (fault, heal) => askQuorum(questions, fault, heal));
+      driveClients(plan, cluster, clock, target, recorder, () => {
+        phase = 'healing';
+        prober.stopWatching();
+        nemesis.whenAllHealed(() =>
+          nemesis.whenAllJoined(() => {
+            phase = 'quiet';
+            cluster.after(plan.quiescenceMs, () => {
+              phase = 'final reads';
+              runFinalPhase({ plan, cluster, target, recorder, openSession }, () =>
+                prober.probe(cluster, connectTo(plan, cluster, target), recorder, finish),
+              );
+            });
+          }),
+        );
+      });
+      if (untilMs !== undefined) cluster.after(untilMs, finish);
+    },
+    {
+      ...(signal && { signal }),
+      onSlice: () => onProgress?.({ phase, atNs: cluster.now() - beganAt, events: recorder.count }),
+    },
+  );
+  // A run that is cut off during a poll keeps the events of that poll.
+  await running.finally(() => recorder.release({ final: false }));
+}
+
+/** Lets every client invoke its operations. Calls back when the time limit has passed and all clients have finished. */
+function driveClients(
+  plan: Plan,
+  cluster: Cluster,
+  clock: PlanClock,
+  target: Pick<Target, 'connect'>,
+  recorder: Recorder,
+  done: () => void,
+): void {
+  const limits = { timeoutMs: plan.operationTimeoutMs };
+  let waiting = plan.clients.length + 1;
+  const arrive = (): void => {
+    if (--waiting === 0) done();
+  };
+  // The phase always lasts its whole time, even with few operations, because the faults do.
+  clock.after(plan.timeLimitMs, arrive);
+  for (const [process, { operations, user }] of plan.clients.entries()) {
+    const session = new Session(
+      cluster,
+      connectTo(plan, cluster, target),
+      recorder,
+      process,
+      plan.clients.length,
+      user,
+    );
+    // These functions serve all operations of the client, so that none is made for each.
+    let position = -1;
+    const invoke = (): void => session.invoke(operations[position] as PlannedOperation, limits, ended);
+    const ended = ({ type, value }: Completion): void => next(type === 'ok' && value !== null);
+    const next = (found: boolean): void => {
+      const operation = operations[++position];
+      const { elapsedMs } = clock;
+      if (!operation || elapsedMs >= plan.timeLimitMs) arrive();
+      else if (operation.ifFound && !found) next(false);
+      else if (operation.atMs > elapsedMs) clock.after(operation.atMs - elapsedMs, invoke);
+      else invoke();
+    };
+    next(false);
+  }
+}
+
+/** Returns a function that makes the client of a process. */
+function connectTo(
+  plan: Plan,
+  cluster: Cluster,
+  target: Pick<Target, 'connect'>,
+): (process: number) => Client {
+  const { options, nodes, workload, keys, clients } = plan;
+  return (process) =>
+    target.connect({
+      options,
+      nodes,
+      workload,
+      keys,
+      process,
+      client: process % Math.max(1, clients.length),
+      nowMs: () => cluster.now() / 1e6,
+    });
+}

@@ -1,0 +1,30 @@
+export type { HistoryEvent, Value } from './history/event.js';
+export { type GivenEvent, HistoryError, pair } from './history/pair.js';
+export { readEvents, readHistory } from './history/jsonl.js';
+export {
+  ImportError,
+  importEvents,
+  importHistory,
+  type ImportOptions,
+  parseEvents,
+} from './history/formats/import-history.js';
+export { type FormatName, formats } from './history/formats/format.js';
+export type { Mapping } from './history/formats/mapping.js';
+export { formatEdnEvent } from './history/formats/jepsen-edn.js';
+export { objectHistory, UnfitOperationError } from './check/object/object-history.js';
+export type { Anomaly, CheckResult, Deadline, Guarantee } from './api/checker.js';
+export { guarantees } from './check/pipeline/registry.js';
+export { AmbiguousHistoryError } from './check/pipeline/ambiguous-history.js';
+export type { HistoryOptions } from './check/pipeline/judge-history.js';
+export { check, type CheckOptions } from './check/pipeline/judge-with-own.js';
+export type { Cause } from './api/cause.js';
+export type { Claim, GuaranteeResult, Verdict } from './api/verdict.js';
+export type { Plan } from './api/plan.js';
+export { drawPlan } from './run/draw-plan.js';
+export { SettingsError } from './run/settings-error.js';
+export { defaultSettings, type RunSettings } from './run/settings.js';
+export { simulate, type SimulatedRun } from './run/controller/simulate.js';
+export { deadlineIn } from './run/deadline-in.js';
+export { checkRun } from './run/judge-run.js';
+export { type Catalog, catalogOf, type Source } from './run/catalog.js';
+export { loadCatalog, ModuleError } from './run/load-catalog.js';

@@ -1,0 +1,208 @@
+import {
+  appendFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  truncateSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { fileNameFor } from '../../base/file-name.js';
+import { replaceFile } from '../../base/replace-file.js';
+import { parseJson } from '../../history/parse-json.js';
+import { folderInside } from '../../run/folder-inside.js';
+import { datedName, newFolder } from '../../run/new-folder.js';
+import { type Blob, blobSchema, type CampaignFile, fileSchema } from './campaign-files.js';
+import type { FailureKind } from './reproduce.js';
+import { seedReportSchema } from './seed-report-schema.js';
+import type { SeedReport } from './seed-task.js';
+import { inOrder, tallied } from './tally.js';
+
+/** Thrown when a folder does not belong to a campaign, or its blob is of another version. */
+export class CampaignFolderError extends Error {
+  override readonly name = 'CampaignFolderError';
+}
+
+/**
+ * The folder of a campaign, with these files:
+ *
+ * campaign.json   the settings of the campaign
+ * journal.jsonl   the report of each seed, written as soon as it ends, so that a crash loses none
+ * blob.json       the results
+ * failures/       the runs kept of each failure, before and after shrinking, with their reports
+ * index.html, junit.xml, summary.md
+ */
+export class CampaignFolder {
+  readonly path: string;
+  /** True once the journal is known to end with a line break. */
+  #endsWhole = false;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  /** Creates the folder `<store>/campaigns/<time>-<seed>`. */
+  static create(store: string, file: Omit<CampaignFile, 'version' | 'startedAt'>, at: Date): CampaignFolder {
+    const { campaign, shard } = file;
+    const part = shard.count > 1 ? `-shard-${shard.index}-of-${shard.count}` : '';
+    const base = join(folderInside(store, 'campaigns'), `${datedName(at, campaign.seed)}${part}`);
+    return CampaignFolder.at(newFolder(base), file, at);
+  }
+
+  /** Creates a campaign's folder at this path. */
+  static at(path: string, file: Omit<CampaignFile, 'version' | 'startedAt'>, at: Date): CampaignFolder {
+    mkdirSync(path, { recursive: true });
+    const folder = new CampaignFolder(path);
+    folder.#write('campaign.json', {
+      version: 1,
+      ...file,
+      startedAt: at.toISOString(),
+    } satisfies CampaignFile);
+    return folder;
+  }
+
+  /** Finds the campaigns of a store that have the same settings and are not finished, newest first. */
+  static *unfinished(store: string, isSame: (file: CampaignFile) => boolean): Generator<CampaignFolder> {
+    const root = join(store, 'campaigns');
+    if (!existsSync(root)) return;
+    for (const name of readdirSync(root).sort().reverse()) {
+      const folder = new CampaignFolder(join(root, name));
+      // This folder comes from somebody else: appending to its files would write outside of the store.
+      if (hasLinks(folder.path)) continue;
+      try {
+        const file = folder.read();
+        if (file && isSame(file) && folder.isUnfinished()) yield folder;
+      } catch (error) {
+        // A campaign of another version, or a damaged one, must not keep a new campaign from beginning.
+        if (!(error instanceof CampaignFolderError)) throw error;
+      }
+    }
+  }
+
+  /**
+   * Returns whether seeds are left to run. Never so for merged shards, which have no journal to continue.
+   * @throws CampaignFolderError when the blob is not one of this version
+   */
+  isUnfinished(): boolean {
+    const blob = this.readBlob();
+    return blob === undefined || (!blob.complete && existsSync(this.journal));
+  }
+
+  /**
+   * Reads `campaign.json`; returns undefined where there is none.
+   * @throws CampaignFolderError when it is not one of this version
+   */
+  read(): CampaignFile | undefined {
+    return this.#read('campaign.json', fileSchema) as CampaignFile | undefined;
+  }
+
+  /**
+   * Reads `blob.json`; returns undefined where there is none.
+   * @throws CampaignFolderError when the blob is not one of this version
+   */
+  readBlob(): Blob | undefined {
+    return this.#read('blob.json', blobSchema) as Blob | undefined;
+  }
+
+  /**
+   * Returns the results so far: the blob, or a summary of the journal where the campaign was interrupted.
+   * @throws CampaignFolderError when the folder does not belong to a campaign, or to one of another version
+   */
+  outcome(): Blob {
+    const blob = this.readBlob();
+    if (blob && (blob.complete || !existsSync(this.journal))) return blob;
+    const file = blob ?? this.read();
+    if (!existsSync(this.path)) {
+      throw new CampaignFolderError(
+        `There is no folder ${this.path}: expected that of a campaign or a shard.`,
+      );
+    }
+    if (!file) {
+      throw new CampaignFolderError(
+        `${this.path} holds neither blob.json nor campaign.json, so it is not the folder of a campaign or a shard.`,
+      );
+    }
+    const reports = this.reports();
+    const wallMs = blob?.wallMs ?? reports.reduce((sum, report) => sum + report.wallMs, 0);
+    return { ...file, tally: inOrder(tallied(reports, file)), wallMs, complete: false };
+  }
+
+  writeBlob(blob: Blob): void {
+    this.#write('blob.json', blob);
+  }
+
+  /** Appends a seed's report to the journal. It is in the file when this returns. */
+  note(report: SeedReport): void {
+    if (!this.#endsWhole) cutTornLine(this.journal);
+    this.#endsWhole = true;
+    appendFileSync(this.journal, `${JSON.stringify(report)}\n`);
+  }
+
+  /**
+   * Reads the reports of all seeds that ended, each once. An incomplete last line, left by a machine that crashed, is
+   * skipped.
+   * @throws CampaignFolderError when another line cannot be read
+   */
+  reports(): SeedReport[] {
+    if (!existsSync(this.journal)) return [];
+    const lines = readFileSync(this.journal, 'utf8').split('\n').slice(0, -1);
+    const reports = lines.map((line, index) => {
+      try {
+        return seedReportSchema.parse(parseJson(line)) as SeedReport;
+      } catch (error) {
+        const why = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
+        throw new CampaignFolderError(`${this.journal}, line ${index + 1} is no seed's report: ${why}`);
+      }
+    });
+    return [...new Map(reports.map((report) => [report.number, report])).values()];
+  }
+
+  get journal(): string {
+    return join(this.path, 'journal.jsonl');
+  }
+
+  /**
+   * Returns the folder of a kept seed's run or, given a failure, of the smaller run that shrinking it for that failure
+   * gave.
+   */
+  keptSeed(number: number, failure?: FailureKind): string {
+    const shrunk = failure ? `-${failure.guarantee}-${fileNameFor(failure.kind)}` : '';
+    return join(this.path, 'failures', `seed-${number}${shrunk}`);
+  }
+
+  #write(name: string, value: object): void {
+    replaceFile(join(this.path, name), `${JSON.stringify(value, undefined, 2)}\n`);
+  }
+
+  #read(name: string, schema: z.ZodType): unknown {
+    const file = join(this.path, name);
+    if (!existsSync(file)) return undefined;
+    let json: unknown;
+    try {
+      json = parseJson(readFileSync(file, 'utf8'));
+    } catch (error) {
+      throw new CampaignFolderError(`${file} is not JSON: ${(error as Error).message}`);
+    }
+    const result = schema.safeParse(json);
+    if (result.success) return json;
+    throw new CampaignFolderError(
+      `${file} is not a campaign's ${name} of version 1:\n${z.prettifyError(result.error)}`,
+    );
+  }
+}
+
+/** Removes an incomplete last line, as a machine leaves it that crashed while writing. */
+function cutTornLine(file: string): void {
+  if (!existsSync(file)) return;
+  const bytes = readFileSync(file);
+  const whole = bytes.lastIndexOf('\n') + 1;
+  if (whole < bytes.length) truncateSync(file, whole);
+}
+
+/** Returns whether a path is a symbolic link, or a folder that contains one. */
+function hasLinks(path: string): boolean {
+  if (!lstatSync(path).isDirectory()) return lstatSync(path).isSymbolicLink();
+  return readdirSync(path, { withFileTypes: true }).some((entry) => entry.isSymbolicLink());
+}

@@ -1,0 +1,95 @@
+import type { Plan } from '../../api/plan.js';
+import { type HistoryEvent, NEMESIS, type Value } from '../../history/event.js';
+import { hashFile } from '../../history/hash.js';
+import { HistoryWriter } from '../../history/jsonl.js';
+import { LineWriter } from '../../history/line-writer.js';
+import type { RunEnvironment, RunFolder } from '../../run/run-folder.js';
+import { version } from '../../run/version.js';
+import type { KeptSchedule, ScheduledStep } from './kept-schedule.js';
+import { describeSchedule, STEP_NS } from './schedule.js';
+import type { Taken } from './search.js';
+import type { System } from './system.js';
+
+/**
+ * Writes a schedule as a run, with all files that a report is made from. Its steps are a millisecond apart. Returns the
+ * circumstances of the run.
+ * @param crashes maximum number of crashes in the schedules among which it was found
+ */
+export function keepSchedule(
+  folder: RunFolder,
+  plan: Plan,
+  system: System,
+  taken: readonly Taken[],
+  crashes: number,
+): RunEnvironment {
+  const startedAt = new Date();
+  const steps = describeSchedule(system, taken);
+  folder.writePlan(plan);
+  const writer = new HistoryWriter(folder.historyFile, { batch: true });
+  for (const event of withCrashes(steps)) writer.append(event);
+  writer.close();
+  writeMessages(folder, system, taken);
+  folder.write(folder.scheduleFile, { crashes, steps } satisfies KeptSchedule);
+  const environment: RunEnvironment = {
+    cluster: 'simulation',
+    splitbrain: version,
+    node: process.version,
+    platform: `${process.platform}-${process.arch}`,
+    startedAt: startedAt.toISOString(),
+    wallMs: 0,
+    historyHash: hashFile(folder.historyFile),
+  };
+  folder.write(folder.environmentFile, environment);
+  return environment;
+}
+
+/** Returns the history of a schedule, in which crashes are recorded as faults. */
+function withCrashes(steps: readonly ScheduledStep[]): readonly HistoryEvent[] {
+  const events: Omit<HistoryEvent, 'index'>[] = [];
+  const down = new Map<string, Value>();
+  let crashes = 0;
+  for (const [number, step] of steps.entries()) {
+    const time = (number + 1) * STEP_NS;
+    const record = (f: string, value: Value): void =>
+      void events.push({ process: NEMESIS, type: 'info', f, value, time });
+    const crashed = step.kind === 'crash' ? step.at : step.crashed;
+    events.push(...step.events);
+    if (crashed !== undefined) {
+      const fault = { id: `kill-${++crashes}`, kind: 'kill' };
+      record('inject', { ...fault, nodes: [crashed], unsynced: 'lost' });
+      record('inject', { ...fault, done: true });
+      down.set(crashed, fault);
+    }
+    const fault = step.kind === 'restart' ? down.get(step.at) : undefined;
+    if (fault !== undefined) {
+      record('heal', fault);
+      record('heal', { ...(fault as object), done: true });
+    }
+  }
+  return events.sort((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
+}
+
+/** Writes when each message was sent and received, so that the report can draw it. */
+function writeMessages(folder: RunFolder, system: System, taken: readonly Taken[]): void {
+  const writer = new LineWriter(folder.messagesFile, { batch: true });
+  const sent = new Map<number, number[]>();
+  const write = (message: number, sentNs: number, arrivedNs?: number): void => {
+    const { src: from, dest: to, body } = system.messages.get(message);
+    writer.appendLine(JSON.stringify({ from, to, sentNs, arrivedNs, message: { body } }));
+  };
+  for (const [number, { before, step, state }] of taken.entries()) {
+    const time = (number + 1) * STEP_NS;
+    if (step.kind === 'deliver') {
+      const message = system.messages.original(step.at);
+      write(message, sent.get(message)?.shift() ?? 0, time);
+    }
+    const old = [...system.messagesIn(before)];
+    for (const message of system.messagesIn(state)) {
+      const index = old.indexOf(message);
+      if (index >= 0) old.splice(index, 1);
+      else sent.set(message, [...(sent.get(message) ?? []), time]);
+    }
+  }
+  for (const [message, times] of sent) for (const time of times) write(message, time);
+  writer.close();
+}

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { defineTarget, type TargetDefinition } from '../../src/api/define-target.js';
+import type { Host, Replica } from '../../src/api/host.js';
+import type { Value } from '../../src/history/event.js';
+import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { drawPlan } from '../../src/run/draw-plan.js';
+import { checkSimulated } from '../../src/run/judge-simulated.js';
+import { defaultSettings } from '../../src/run/settings.js';
+
+/** Starts a replica that stores each value that it is sent, and forwards it to the others. */
+function start(host: Host): Replica {
+  const values: Record<string, { value: unknown }> = {};
+  return {
+    receive(from, { type, key, value, msg_id }) {
+      host.probe?.('a message came');
+      const name = key as string;
+      if (type === 'write' || type === 'copy') values[name] = { value };
+      if (type === 'copy') return;
+      if (type === 'write') for (const node of host.nodes) host.send(node, { type: 'copy', key, value });
+      const held = type === 'inspect' ? { ...values } : (values[name]?.value ?? null);
+      host.send(from, { type: 'ok', in_reply_to: msg_id, value: held });
+    },
+  };
+}
+
+async function checked(definition: Partial<TargetDefinition>) {
+  const target = defineTarget({ name: 'own', start, ...definition });
+  const catalog = catalogOf({ ...builtIn, targets: [target] });
+  const settings = {
+    ...defaultSettings,
+    target: 'own',
+    faults: ['partition', 'kill'],
+    seed: 'own',
+    timeLimitMs: 2_000,
+  };
+  const plan = drawPlan(settings, catalog);
+  return { plan, ...(await checkSimulated(plan, { catalog })) };
+}
+
+test('a target needs only a name and a replica', async () => {
+  const { plan, verdict, run } = await checked({});
+  expect(plan.final).toEqual([{ f: 'read', each: 'key' }]);
+  expect(verdict.results.find(({ guarantee }) => guarantee === 'linearizability')?.holds).toBe(false);
+  expect(run.probes['a message came']).toBeGreaterThan(100);
+});
+
+test.each<Partial<TargetDefinition>>([
+  { operations: ['read', 'write', 'inspect'] },
+  { operations: ['read', 'write', 'inspect'], claims: ['convergence', 'strong-eventual-consistency'] },
+])('a replica that reveals nothing is judged by what clients see: %j', async (definition) => {
+  const { history, verdict } = await checked(definition);
+  const inspections = history.operations.filter(({ f, type }) => f === 'inspect' && type === 'ok');
+  expect(inspections.some(({ output }) => Object.keys(output as { [key: string]: Value }).length > 0)).toBe(
+    true,
+  );
+  expect(verdict.results.length).toBeGreaterThan(5);
+});
+
+test('an invalid target is refused when it is made', () => {
+  expect(() => defineTarget({ name: 'own' })).toThrow('A target needs a name');
+});

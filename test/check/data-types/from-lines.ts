@@ -1,0 +1,20 @@
+import { parseEvents } from '../../../src/history/formats/import-history.js';
+import type { History } from '../../../src/history/operation.js';
+import { pair } from '../../../src/history/pair.js';
+
+/**
+ * Returns a history in which one operation follows the other. Each line is `process f argument → answer` in EDN. The
+ * answer is `fail`, `info` or a value; if absent, it equals the argument.
+ */
+export function fromLines(...lines: readonly string[]): History {
+  const text = lines.map((line) => {
+    const [, process, f, input, output = input] = /^(\S+) (\S+) (.*?)(?: → (.*))?$/.exec(
+      line,
+    ) as unknown as string[];
+    const event = (type: string, value: string | undefined): string =>
+      `{:process ${process}, :type :${type}, :f :${f}, :value ${value}}\n`;
+    const end = output === 'fail' || output === 'info' ? event(output, input) : event('ok', output);
+    return event('invoke', input) + end;
+  });
+  return pair(parseEvents(text.join(''), 'edn'));
+}

@@ -1,0 +1,110 @@
+import { describe, expect, test } from 'vitest';
+import { dataTypeNamed, dataTypeOf, whyUnrecognised } from '../../../src/check/data-types/recognise.js';
+import { fromLines } from './from-lines.js';
+
+describe('recognises', () => {
+  test.each<[string, ...string[]]>([
+    ['register', '0 write 1', '1 read nil → 1'],
+    ['register', '0 write 1 → fail', '1 read nil → 0'],
+    ['register', '0 write 1 → fail', '1 read nil → fail'],
+    ['register', '0 write [1 2]', '1 read nil → [1 2]'],
+    ['register', '0 write [7 1]', '1 read [7 nil] → [7 1]'],
+    ['cas-register', '0 write 1', '1 cas [1 2]', '2 read nil → 2'],
+    ['cas-register', '0 cas [4 2] → fail', '1 read nil → 4'],
+    ['cas-register', '0 put 3', '1 get nil → 3'],
+    ['read-modify-write', '0 swap 3 → nil', '1 read nil → 3'],
+    ['counter', '0 add 1', '1 read nil → 1'],
+    ['counter', '0 add 1 → fail', '1 read nil → 0'],
+    ['counter', '0 increment nil', '1 decrement nil', '1 get nil → 0'],
+    ['counter', '0 add [7 1]', '1 read [7 nil] → [7 1]'],
+    ['set', '0 add 1', '1 read nil → [1]'],
+    ['set', '0 add 1 → fail', '1 read nil → #{}'],
+    ['set', '0 add [0 0]', '1 read nil → [[0 0]]'],
+    ['set', '0 add [0 0]', '1 read [0 nil] → [0 1 2]'],
+    ['set', '0 add [7 1]', '1 read [7 nil] → [7 #{1}]'],
+    ['membership', '0 add 1', '1 contains 1 → true'],
+    ['append-log', '0 append 1', '1 read nil → [1]'],
+    ['key-value', '0 append ["x" "a"]', '1 get ["x" nil] → ["x" "a"]'],
+    ['queue', '0 enqueue 1', '1 dequeue nil → 1', '1 drain nil → []'],
+    ['queue', '0 enqueue 1 → fail', '1 dequeue nil → fail'],
+    ['stack', '0 push 1', '1 pop nil → 1'],
+    ['bank', '0 transfer {:from 0 :to 1 :amount 5} → fail', '1 read nil → {0 10, 1 10}'],
+    ['lock', '0 acquire nil', '0 release nil', '1 acquire nil → fail'],
+    ['unique-ids', '0 generate nil → 7'],
+    ['unique-ids', '0 generate nil → fail'],
+    ['rows', '0 insert 70 → 1', '0 look-up 1 → {:id 1 :row 70}'],
+    ['comments', '0 write 1', '1 read nil → #{1}'],
+    ['long-fork', '0 write [[:w 0 1]]', '1 read [[:r 0 nil] [:r 1 nil]] → [[:r 0 1] [:r 1 nil]]'],
+    ['long-fork', '0 txn [[:w 0 1]]', '1 txn [[:r 0 nil] [:r 1 nil]] → [[:r 0 1] [:r 1 nil]]'],
+    ['rw-register', '0 txn [[:w :x 1] [:r :y nil]] → [[:w :x 1] [:r :y nil]]'],
+    ['rw-register', '0 txn [[:w :x 1] [:w :y 1]] → fail'],
+    ['list-append', '0 txn [[:append :x 1] [:r :y nil]] → [[:append :x 1] [:r :y [3]]]'],
+    ['list-append', '0 txn [[:append :x 1]] → fail'],
+    ['counter-totals', '0 txn [[:inc :x 1] [:r :x nil]] → [[:inc :x 1] [:r :x 1]]'],
+    ['txn-counter', '0 txn [[:inc :x 1]]', '1 txn [[:r :x nil]] → [[:r :x 1]]'],
+    ['kafka', '0 send [[:send 4 10]] → [[:send 4 [0 10]]]', '1 poll [[:poll]] → [[:poll {4 [[0 10]]}]]'],
+  ])('%s: %s, %s', (name, ...lines) => {
+    expect(dataTypeOf(fromLines(...lines))?.name).toBe(name);
+  });
+});
+
+describe('does not recognise', () => {
+  test.each<[string, ...string[]]>([
+    ['I do not know operations named frobnicate.', '0 frobnicate 1', '1 read nil → 1'],
+    ['I do not know operations named frobnicate and strong-read.', '0 frobnicate 1', '1 strong-read nil → 1'],
+    [
+      'It has only reads, which do not tell what was read: --as says it, such as --as bank.',
+      '1 read nil → 7',
+    ],
+    [
+      'I know of nothing whose operations are add and read (which answers a list with nulls in it).',
+      '0 add 1',
+      '1 read nil → [nil 1]',
+    ],
+    [
+      'I know of nothing whose operations are write and read (which answers a map).',
+      '0 write 1',
+      '1 read nil → {1 1}',
+    ],
+    [
+      'I know of nothing whose operations are write and read (which answers a map).',
+      '0 write {:x 1}',
+      '0 write {:y 2}',
+      '1 read nil → {:x 1 :y 2}',
+    ],
+    [
+      'I know of nothing whose operations are add and read (which answers a list).',
+      '0 add [1 2 3]',
+      '1 read nil → [1 2 3]',
+    ],
+    [
+      'I know of nothing whose operations are append and read (which answers a list).',
+      '0 append [1 2 3]',
+      '1 read nil → [1 2 3]',
+    ],
+    [
+      'I do not know steps of transactions named push. There are r, read, w, write, append, add, remove, inc, send and poll.',
+      '0 txn [[:push :x 1] [:r :y nil]] → [[:push :x 1] [:r :y 2]]',
+    ],
+    [
+      'Its transactions have the steps append and w, which are judged only apart: in one history they are w, append, inc, or add and remove.',
+      '0 txn [[:append :x 1] [:w :y 1]] → [[:append :x 1] [:w :y 1]]',
+      '1 txn [[:r :y nil]] → [[:r :y 1]]',
+    ],
+    ['No client did anything: there is nothing to judge.'],
+  ])('%s', (why, ...lines) => {
+    const history = fromLines(...lines);
+    expect(dataTypeOf(history)).toBeUndefined();
+    expect(whyUnrecognised(history)).toBe(why);
+  });
+});
+
+test('an unknown subject is an error that lists the known ones', () => {
+  expect(() => dataTypeNamed('banks')).toThrow(/no subject "banks".*register.*bank/);
+});
+
+test('a log whose polls return lists of offsets and messages is not taken for a queue', () => {
+  const history = fromLines('0 send "a" → 0', '1 poll nil → [[0 "a"]]');
+  expect(dataTypeOf(history)).toBeUndefined();
+  expect(whyUnrecognised(history)).toContain('"messages"');
+});

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { ownFailures } from '../../../src/check/pipeline/own-failures.js';
+import { pair } from '../../../src/history/pair.js';
+
+const breach = (id: number, node: string, what: string) => ({
+  process: 'nemesis' as const,
+  type: 'info' as const,
+  f: 'inject',
+  time: id * 1e9,
+  value: { id: `protocol-breach-${id}`, kind: 'protocol-breach', nodes: [node], what },
+});
+
+test('nodes that violated the protocol in the same way are reported together', () => {
+  const error = { kind: 'malformed-answer', text: 'answered nothing.' };
+  const history = pair([
+    breach(1, 'n2', 'wrote “hello”.'),
+    breach(2, 'n0', 'wrote “hello”.'),
+    breach(3, 'n1', 'wrote “bye”.'),
+    { process: 1, type: 'invoke', f: 'read', time: 4e9, node: 'n1' },
+    { process: 1, type: 'info', f: 'read', time: 5e9, node: 'n1', error },
+    { process: 2, type: 'invoke', f: 'read', time: 6e9, node: 'n1' },
+    { process: 2, type: 'info', f: 'read', time: 7e9, node: 'n1', error },
+  ]);
+  expect(ownFailures(history).map(({ text }) => text)).toEqual([
+    'Nodes n0 and n2 broke the protocol, first at 1.000 s: each wrote “hello”.',
+    'Node n1 broke the protocol at 3.000 s: it wrote “bye”.',
+    'Node n1 broke the protocol at 5.000 s: it answered nothing.',
+  ]);
+});
+
+test('nodes that do not work together again after all faults are named', () => {
+  const why = 'did not work together with the others within 60 s';
+  const value = { id: 'not-joined-1', kind: 'not-joined', nodes: ['n1'], why };
+  const history = pair([{ process: 'nemesis', type: 'info', f: 'inject', time: 1e9, value }]);
+  expect(ownFailures(history).map(({ text }) => text)).toEqual([
+    `Node n1 ${why} after all faults had healed`,
+  ]);
+});

@@ -1,0 +1,100 @@
+import { describe, expect, it } from 'vitest';
+import type { Anomaly, Guarantee } from '../../src/api/checker.js';
+import type { LogAnomalyKind } from '../../src/check/log/log-anomaly.js';
+import { checkClaims } from '../../src/check/pipeline/judge.js';
+import { type BuiltInAnomalyKind, checkerOf, checkersFor } from '../../src/check/pipeline/registry.js';
+import { isolationPlantings } from './planting/isolation-plantings.js';
+import {
+  lawfulObject,
+  type ObjectPlanting,
+  objectPlantings,
+  plantedObject,
+} from './planting/object-plantings.js';
+import { type Planting, registerPlantings } from './planting/register-plantings.js';
+import { plantedRegisters } from './planting/registers-history.js';
+
+const ofObjects = { ...objectPlantings, ...isolationPlantings };
+
+/** Kinds that concern a whole run, and are tested in test/run/evidence.large.test.ts. */
+type OfWholeRun = 'low-availability' | 'forbidden-log-line';
+
+// The compiler checks that there is one planting for each kind. Those of logs are in log/anomalies.test.ts.
+const plantings: {
+  readonly [kind in Exclude<BuiltInAnomalyKind, LogAnomalyKind | OfWholeRun>]: Planting | ObjectPlanting;
+} = {
+  ...registerPlantings,
+  ...ofObjects,
+};
+
+/** The largest histories take minutes, so they have their turn at night. */
+const sizes = [100, 1_000, process.env['SPLITBRAIN_NIGHTLY'] ? 100_000 : 10_000];
+const settings = { minEvidence: 1, maxAnomalies: 5, copies: 3, maxStaleVersions: 1 };
+const everything = { claims: [], guarantees: [] as Guarantee[], ...settings };
+
+const kindsOf = (anomalies: readonly Anomaly[]): string[] => [...new Set(anomalies.map(({ kind }) => kind))];
+
+describe.each(sizes)('among %i operations', (operations) => {
+  /** Small histories take little time, so they get more seeds. */
+  const seeds = operations > 1_000 ? ['one'] : ['one', 'two', 'three'];
+
+  it.each(seeds)('no anomaly is found in a correct history of registers (seed %s)', (seed) => {
+    const lawful = plantedRegisters(operations, seed, { drafts: [], holds: {} });
+    if (operations <= 1_000) {
+      const guarantees = checkersFor(lawful.history).map(({ guarantee }) => guarantee);
+      const { results } = checkClaims(lawful.history, {
+        ...everything,
+        guarantees,
+        groundTruth: lawful.groundTruth,
+      });
+      expect(results.filter(({ holds }) => holds === false).map(({ guarantee }) => guarantee)).toEqual([]);
+    }
+    for (const guarantee of new Set(Object.values(registerPlantings).map((one) => one.guarantee))) {
+      const { holds, why } = checkerOf(guarantee).check(lawful.history, {
+        ...settings,
+        groundTruth: lawful.groundTruth,
+      });
+      expect(holds, `${guarantee}: ${why}`).toBe(true);
+    }
+  });
+
+  it.each(Object.entries<Planting>(registerPlantings))(
+    'a planted %s is found and named',
+    (kind, planting) => {
+      for (const seed of seeds) {
+        const { history, planted, groundTruth } = plantedRegisters(operations, seed, planting);
+        const check = (guarantee: Guarantee) =>
+          checkerOf(guarantee).check(history, { ...settings, ...planting.settings, groundTruth });
+        const { holds, anomalies } = check(planting.guarantee);
+        expect({ holds, kinds: kindsOf(anomalies) }, seed).toEqual({ holds: false, kinds: [kind] });
+        const looks = new Set(history.operations.filter(({ final }) => final).map(({ index }) => index));
+        const foreign = anomalies[0]?.operations.filter((index) => !planted.has(index) && !looks.has(index));
+        expect(foreign, seed).toEqual([]);
+        for (const guarantee of planting.kept ?? [])
+          expect(check(guarantee).anomalies, guarantee).toEqual([]);
+      }
+    },
+  );
+
+  // From strict serializability all other levels of isolation follow.
+  const isolation: readonly Guarantee[] = Object.values(isolationPlantings).map((one) => one.guarantee);
+  const objects = new Set(
+    Object.values(ofObjects).map(({ guarantee }) =>
+      isolation.includes(guarantee) ? 'strict-serializability' : guarantee,
+    ),
+  );
+  it.each([...objects])('no anomaly is found in a correct history with %s', (guarantee) => {
+    expect(checkerOf(guarantee).check(lawfulObject(guarantee, operations), settings).holds).toBe(true);
+  });
+
+  it.each(Object.entries<ObjectPlanting>(ofObjects))('a planted %s is found and named', (kind, planting) => {
+    const { holds, anomalies } = checkerOf(planting.guarantee).check(
+      plantedObject(planting, operations),
+      settings,
+    );
+    expect({ holds, kinds: kindsOf(anomalies) }).toEqual({ holds: false, kinds: [kind] });
+  });
+});
+
+it('there is a planting for each kind', () => {
+  expect(Object.values(plantings).every(({ guarantee }) => guarantee)).toBe(true);
+});

@@ -1,0 +1,287 @@
+import { objectHistory } from '../../../bench/histories/object-history.js';
+import type { Guarantee } from '../../../src/api/checker.js';
+import type { BuiltInAnomalyKind } from '../../../src/check/pipeline/registry.js';
+import type { Value } from '../../../src/history/event.js';
+import type { History, Operation } from '../../../src/history/operation.js';
+
+/** An anomaly that is planted into a history of an object, from the middle on. */
+export interface ObjectPlanting {
+  readonly guarantee: Guarantee;
+  /**
+   * Changes operations in place; they are renumbered afterwards. May return operations that go on while others run, each with the
+   * number of these.
+   */
+  readonly spoil: (
+    operations: Operation[],
+    middle: number,
+  ) => ReadonlyMap<Operation, number> | undefined | void;
+}
+
+/** Returns a correct history of the object to which a guarantee applies. */
+export const lawfulObject = (guarantee: Guarantee, operations: number): History =>
+  objectHistory(guarantee, operations) as History;
+
+/** Returns the same history with a planted anomaly. */
+export function plantedObject({ guarantee, spoil }: ObjectPlanting, count: number): History {
+  const history = lawfulObject(guarantee, count);
+  const operations = [...history.operations];
+  const lasting = spoil(operations, Math.floor(count / 2)) ?? new Map<Operation, number>();
+  const numbered = operations.map((operation, index): Operation => ({
+    ...operation,
+    index: 2 * index,
+    completedIndex: 2 * (index + (lasting.get(operation) ?? 0)) + 1,
+    invokedAt: 2000 * index,
+    completedAt: 2000 * index + 1000,
+    endedAt: 2000 * index + 1000,
+  }));
+  return { ...history, operations: numbered, endedAt: 2000 * numbered.length, events: 2 * numbered.length };
+}
+
+/** Returns the first operation of this name from an index on. */
+function find(operations: readonly Operation[], from: number, f: string): number {
+  return operations.findIndex((operation, index) => index >= from && operation.f === f);
+}
+
+/** Changes the answer of the first operation of this name from an index on. */
+function answer(
+  operations: Operation[],
+  from: number,
+  f: string,
+  change: (output: Value) => Value,
+  fits: (operation: Operation) => boolean = () => true,
+): void {
+  const index = operations.findIndex(
+    (operation, place) => place >= from && operation.f === f && fits(operation),
+  );
+  const operation = operations[index] as Operation;
+  operations[index] = { ...operation, output: change(operation.output) };
+}
+
+function answerInTheEnd(operations: Operation[], change: (sum: number) => number): void {
+  answer(
+    operations,
+    0,
+    'read',
+    (sum) => change(sum as number),
+    ({ final }) => final === true,
+  );
+}
+
+/** Inserts an operation that succeeded. */
+export function insert(
+  operations: Operation[],
+  index: number,
+  f: string,
+  input: Value,
+  output: Value,
+  process = 99,
+): void {
+  operations.splice(index, 0, { ...(operations[index] as Operation), process, f, input, output });
+}
+
+const list = (value: Value): Value[] => [...(value as readonly Value[])];
+const balances = (value: Value) => value as { readonly [account: string]: number };
+
+/** Anomalies of objects other than registers. */
+export const objectPlantings = {
+  'two-holders': {
+    guarantee: 'mutual-exclusion',
+    spoil(operations, middle) {
+      const at = find(operations, middle, 'acquire') + 1;
+      const { output } = operations[at - 1] as Operation;
+      insert(operations, at, 'acquire', null, (output as number) + 0.5);
+      insert(operations, at + 1, 'release', null, null);
+    },
+  },
+  'token-not-growing': {
+    guarantee: 'fencing',
+    spoil: (operations, middle) => answer(operations, middle, 'acquire', (token) => (token as number) - 1),
+  },
+  'stale-token-accepted': {
+    guarantee: 'fencing',
+    spoil(operations, middle) {
+      const index = find(operations, middle, 'fenced-write');
+      operations[index] = { ...(operations[index] as Operation), input: 1, output: 1 };
+    },
+  },
+  'counter-out-of-bounds': {
+    guarantee: 'counter-bounds',
+    spoil: (operations, middle) => answer(operations, middle, 'read', (sum) => (sum as number) - 1),
+  },
+  'lost-increment': {
+    guarantee: 'counter-total',
+    spoil: (operations) => answerInTheEnd(operations, (sum) => sum - 1),
+  },
+  'surplus-increment': {
+    guarantee: 'counter-total',
+    spoil: (operations) => answerInTheEnd(operations, (sum) => sum + 1),
+  },
+  'wrong-total': {
+    guarantee: 'bank-totals',
+    spoil: (operations, middle) =>
+      answer(operations, middle, 'read', (all) => ({ ...balances(all), a0: (balances(all)['a0'] ?? 0) - 1 })),
+  },
+  'negative-balance': {
+    guarantee: 'bank-totals',
+    spoil: (operations, middle) =>
+      answer(operations, middle, 'read', (all) => {
+        const { a0 = 0, a1 = 0 } = balances(all);
+        return { ...balances(all), a0: -1, a1: a1 + a0 + 1 };
+      }),
+  },
+  'lost-element': {
+    guarantee: 'set-full',
+    spoil: (operations, middle) => insert(operations, middle, 'add', 'lost', 'lost'),
+  },
+  'duplicate-element': {
+    guarantee: 'set-full',
+    spoil: (operations, middle) =>
+      answer(operations, middle, 'read', (shown) => [...list(shown), list(shown)[0] ?? null]),
+  },
+  'unexpected-element': {
+    guarantee: 'set-full',
+    spoil: (operations, middle) => answer(operations, middle, 'read', (shown) => [...list(shown), 'ghost']),
+  },
+  'stale-element': {
+    guarantee: 'set-recency',
+    spoil(operations, middle) {
+      const first = find(operations, middle, 'read');
+      for (let i = first + 1; i < operations.length; i++) {
+        if (operations[i]?.f === 'read') answer(operations, i, 'read', (shown) => [...list(shown), 'late']);
+      }
+      insert(operations, first, 'add', 'late', 'late');
+    },
+  },
+  'resurrected-element': {
+    guarantee: 'no-resurrection',
+    spoil(operations, middle) {
+      const { input } = operations[find(operations, middle, 'remove')] as Operation;
+      answer(operations, middle + 10, 'read', (shown) => [...list(shown), input]);
+    },
+  },
+  'diverged-log': {
+    guarantee: 'log-prefix',
+    spoil: (operations, middle) =>
+      answer(
+        operations,
+        middle,
+        'read',
+        (shown) => ['other', ...list(shown).slice(1)],
+        ({ output }) => list(output).length > 1 && list(output).length < 10,
+      ),
+  },
+  'lost-item': {
+    guarantee: 'total-queue',
+    spoil: (operations, middle) => insert(operations, middle, 'enqueue', 'lost', 'lost'),
+  },
+  'duplicate-item': {
+    guarantee: 'total-queue',
+    spoil: (operations, middle) =>
+      answer(
+        operations,
+        middle,
+        'dequeue',
+        () => 0,
+        ({ output }) => output === null,
+      ),
+  },
+  'unexpected-item': {
+    guarantee: 'total-queue',
+    spoil: (operations, middle) =>
+      answer(
+        operations,
+        middle,
+        'dequeue',
+        () => 'ghost',
+        ({ output }) => output === null,
+      ),
+  },
+  'duplicate-id': {
+    guarantee: 'unique-ids',
+    spoil: (operations, middle) => answer(operations, middle, 'generate', () => 7),
+  },
+  'foreign-row': {
+    guarantee: 'own-row',
+    spoil: (operations, middle) =>
+      answer(operations, middle, 'look-up', (found) => ({ ...balances(found), row: 0 })),
+  },
+  'returned-record': {
+    guarantee: 'record-total',
+    spoil: (operations) =>
+      answer(
+        operations,
+        0,
+        'read',
+        () => 7,
+        ({ output }) => output === null,
+      ),
+  },
+  'missing-record': {
+    guarantee: 'record-total',
+    spoil: (operations) =>
+      answer(
+        operations,
+        0,
+        'read',
+        () => null,
+        ({ output }) => output !== null,
+      ),
+  },
+  'double-booking': {
+    guarantee: 'no-double-booking',
+    spoil(operations, middle) {
+      const { input } = operations[middle] as Operation;
+      insert(operations, middle, 'book', input, input);
+    },
+  },
+  'uninformed-overwrite': {
+    guarantee: 'informed-overwrites',
+    spoil: (operations, middle) => insert(operations, middle, 'save', 'unseen', 'unseen'),
+  },
+  'broken-word': {
+    guarantee: 'intention-preservation',
+    spoil(operations, middle) {
+      const typed = { text: 'lost ', at: 0 };
+      insert(operations, middle, 'type', typed, typed.text);
+    },
+  },
+  'unexpected-word': {
+    guarantee: 'intention-preservation',
+    spoil(operations) {
+      const isFinal = ({ final }: Operation): boolean => final === true;
+      answer(operations, 0, 'read', (shown) => `${shown as string} garbage`, isFinal);
+    },
+  },
+  'returned-word': {
+    guarantee: 'intention-preservation',
+    spoil(operations, middle) {
+      const { output } = operations[find(operations, middle, 'erase')] as Operation;
+      answer(
+        operations,
+        0,
+        'read',
+        (shown) => `${shown as string} ${output as string}`,
+        ({ final }) => final === true,
+      );
+    },
+  },
+  'missing-element': {
+    guarantee: 'eventual-visibility',
+    spoil: (operations, middle) => insert(operations, middle, 'add', 'lost', 'lost'),
+  },
+  'wrong-sum': {
+    guarantee: 'eventual-visibility',
+    spoil(operations) {
+      const counted = operations.map((operation) =>
+        operation.final
+          ? { ...operation, output: operations.length - 3 }
+          : { ...operation, f: 'add', input: 1, output: 1 },
+      );
+      operations.splice(0, operations.length, ...counted);
+    },
+  },
+  'wrong-echo': {
+    guarantee: 'echo',
+    spoil: (operations, middle) => answer(operations, middle, 'echo', () => 'something else'),
+  },
+} satisfies { readonly [kind in BuiltInAnomalyKind]?: ObjectPlanting };

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { valuesSeenFirst } from '../../../src/check/register/initial-values.js';
+import { makeHistory } from '../make-history.js';
+import { type Step, txn } from '../transaction/random-histories.js';
+
+test('what a transaction reads of its own writes is no initial value, also among many steps', () => {
+  const own = Array.from({ length: 30_000 }, (_, index): readonly Step[] => [
+    ['w', 'x', index],
+    ['r', 'x', index],
+  ]).flat();
+  const history = makeHistory(txn(0, 0, 1, ['r', 'x', 7], ['r', 'y', 8], ...own, ['r', 'z', 9]));
+  expect([...valuesSeenFirst(history, 'begun')]).toEqual([
+    ['x', 7],
+    ['y', 8],
+    ['z', 9],
+  ]);
+});

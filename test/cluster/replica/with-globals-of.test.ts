@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import type { Host } from '../../../src/api/host.js';
+import { withGlobalsOf } from '../../../src/cluster/replica/with-globals-of.js';
+
+const host = {
+  clock: { wall: () => 86_400_000.5, monotonic: () => 7 },
+  random: () => 0.5,
+} as unknown as Host;
+
+test('code of packages gets the time and the random numbers of its host', () => {
+  const seen = withGlobalsOf(host, () => [
+    ...[Date.now(), new Date().toISOString(), new Date(0).getTime(), performance.now(), Math.random()],
+    [...crypto.getRandomValues(new Uint8Array(2))],
+  ]);
+  expect(seen).toEqual([86_400_000, '1970-01-02T00:00:00.000Z', 0, 7, 0.5, [128, 128]]);
+});
+
+test('afterwards everything is as before, also if the code throws', () => {
+  const before = [Date, performance, crypto, Math.random];
+  expect(() =>
+    withGlobalsOf(host, () => {
+      throw new Error('oh');
+    }),
+  ).toThrow('oh');
+  expect([Date, performance, crypto, Math.random]).toEqual(before);
+  expect(Date.now()).toBeGreaterThan(1e12);
+});

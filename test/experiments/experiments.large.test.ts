@@ -1,0 +1,64 @@
+import { describe, expect, test } from 'vitest';
+import { experiments } from '../../experiments/registry.js';
+import type { Experiment } from '../../src/api/experiment.js';
+import type { Plan } from '../../src/api/plan.js';
+import { parsePlan } from '../../src/plan/parse-plan.js';
+import { SettingsError } from '../../src/run/settings-error.js';
+import { runCampaign, runExperiment } from '../../src/search/experiment/run-experiment.js';
+import { scriptedPlan, type Stage } from '../../src/search/experiment/scripted-plan.js';
+import { slowMotion } from '../../src/search/experiment/slow-motion.js';
+
+/** Number of random plans for each experiment; `splitbrain experiment` runs as many as the experiment asks for. */
+const SEEDS = Number(process.env['SEEDS'] ?? 1);
+
+/** Returns whether the experiment has a script that can run on this cluster. */
+function isPossible(experiment: Experiment, stage: Stage): boolean {
+  try {
+    return scriptedPlan(experiment, stage) !== undefined;
+  } catch (error) {
+    expect(error).toBeInstanceOf(SettingsError);
+    return false;
+  }
+}
+
+describe.each(experiments.map((experiment) => [experiment.id, experiment] as const))(
+  '%s',
+  (_, experiment) => {
+    const { shows, script } = experiment;
+
+    async function isSeenIn(plan: Plan, hint?: string): Promise<void> {
+      const { shown, broken, unproven, verdict } = await runExperiment(experiment, plan);
+      expect(broken, hint).toEqual([]);
+      expect(unproven, 'let the script give it a chance to break').toEqual([]);
+      expect(verdict.valid, 'its report must not say unknown').not.toBe('unknown');
+      expect(shown, hint).toBe(shows !== undefined);
+    }
+
+    test.runIf(script)('the script shows the expected anomaly, and breaks nothing else', async () => {
+      const plan = scriptedPlan(experiment);
+      if (!plan) throw new Error('There is no script.');
+      expect(parsePlan(JSON.stringify(plan))).toEqual(JSON.parse(JSON.stringify(plan)));
+      await isSeenIn(plan);
+    });
+
+    test.runIf(isPossible(experiment, { cluster: 'docker' }))(
+      'the script shows the same in slow motion, as it runs on real clusters',
+      async () => {
+        await isSeenIn(
+          slowMotion(scriptedPlan(experiment, { cluster: 'docker' }) as Plan, 2),
+          'mend the script, or say why in `onlySimulated`',
+        );
+      },
+    );
+
+    const more: Stage = { nodes: experiment.nodes + 2 };
+    test.runIf(isPossible(experiment, more))('the script shows the same on more nodes', async () => {
+      await isSeenIn(scriptedPlan(experiment, more) as Plan, 'mend the script, or say why in `onlyNodes`');
+    });
+
+    test('random plans break nothing that must hold', async () => {
+      const { broken } = await runCampaign(experiment, `test ${experiment.id}`, { seeds: SEEDS });
+      expect(broken?.broken ?? [], broken?.plan.seed).toEqual([]);
+    });
+  },
+);

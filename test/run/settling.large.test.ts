@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { drawPlan } from '../../src/run/draw-plan.js';
+import { checkSimulated } from '../../src/run/judge-simulated.js';
+import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
+
+const settings: RunSettings = {
+  ...defaultSettings,
+  target: 'single-leader',
+  nodes: 3,
+  seed: 'a1',
+  faults: ['kill'],
+  timeLimitMs: 6_000,
+  rate: 60,
+};
+
+test.each<[string, Partial<RunSettings>]>([
+  ['a long election timeout', { options: { electionTimeoutMs: 4_000 } }],
+  ['one that a leader outlasts', { options: { electionTimeoutMs: 4_000, demoteMs: 0 } }],
+  ['one that no run waits for', { options: { electionTimeoutMs: 1e6, demoteMs: 0 } }],
+  ['nobody who promotes', { options: { failover: 'manual' }, faults: ['kill', 'promote'] }],
+  ['a leader that steps down at once', { options: { demoteMs: 1 } }],
+  ['no quiet', { quiescenceMs: 0 }],
+])('nobody is accused of what replicas had no time for: %s', async (_, given) => {
+  const { verdict } = await checkSimulated(drawPlan({ ...settings, ...given }), { claimedOnly: true });
+  expect(verdict.valid, verdict.reasons.join(' ')).not.toBe(false);
+});
+
+test('a run waits as long as its options need, and as before where they need no more', () => {
+  const quiet = (options: RunSettings['options']): number => drawPlan({ ...settings, options }).quiescenceMs;
+  expect(quiet({})).toBe(defaultSettings.quiescenceMs);
+  expect(quiet({ electionTimeoutMs: 4_000, demoteMs: 0 })).toBe(24_000);
+});
+
+test('a workload without final reads does not wait for replicas', () => {
+  const given = { target: 'transactional', workload: 'txn-list-append', quiescenceMs: 0 };
+  expect(drawPlan({ ...settings, ...given }).quiescenceMs).toBe(0);
+});

@@ -1,0 +1,79 @@
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { dist } from '../../src/base/compiled-file.js';
+import { builtIn } from '../../src/run/catalog.js';
+import { clientPatience, replicaPatience } from '../../src/run/client-patience.js';
+import { drawPlan } from '../../src/run/draw-plan.js';
+import { defaultSettings } from '../../src/run/settings.js';
+import { stallIn, stallsOf } from '../../src/run/stalls.js';
+
+describe('a node stood still by its log', () => {
+  test('for as long as it says, and not before the operations', () => {
+    const log =
+      '0.000 stood still for 900 ms\n500.000 stood still for 800 ms\n4000.000 stood still for 2000 ms';
+    expect(stallIn(log)).toEqual({ longestMs: 2_000, totalMs: 2_500 });
+  });
+
+  test('but not for what the nemesis did', () => {
+    const paused = ['1000.000 --- paused', '3000.000 --- resumed', '3050.000 stood still for 2050 ms'];
+    expect(stallIn(paused.join('\n'))).toBeUndefined();
+    // Its own line may come before the controller's.
+    expect(stallIn([paused[0], paused[2], paused[1]].join('\n'))).toBeUndefined();
+    expect(stallIn([...paused, '9000.000 stood still for 1500 ms'].join('\n'))).toEqual({
+      longestMs: 1_500,
+      totalMs: 1_500,
+    });
+  });
+
+  test('who kept up is not named', () => {
+    expect(stallsOf(undefined, [{ node: 'n1', text: '1.000 recovered' }])).toEqual({});
+    const text = '900.000 stood still for 400 ms';
+    expect(stallsOf({ longestMs: 1, totalMs: 1 }, [{ node: 'n1', text }])).toEqual({
+      controller: { longestMs: 1, totalMs: 1 },
+      nodes: { n1: { longestMs: 400, totalMs: 400 } },
+    });
+  });
+});
+
+test('a controller that is stopped for a second says so afterwards', async () => {
+  const module = pathToFileURL(join(dist, 'src', 'run', 'stalls.js')).href;
+  const script = `const { watchController } = await import(${JSON.stringify(module)});
+    const end = watchController();
+    setTimeout(() => console.log('ready'), 200);
+    process.stdin.once('data', () => setTimeout(() => { console.log(JSON.stringify(end())); process.exit(); }, 200));`;
+  const controller = execa('node', ['--input-type=module', '-e', script], { stdin: 'pipe', buffer: false });
+  const said = (): Promise<string> =>
+    new Promise((resolve) => controller.stdout.once('data', (text: Buffer) => resolve(text.toString())));
+  await said();
+  controller.kill('SIGSTOP');
+  await new Promise((resolve) => setTimeout(resolve, 1_000));
+  controller.kill('SIGCONT');
+  controller.stdin.write('\n');
+  const { longestMs } = JSON.parse(await said()) as { longestMs: number };
+  expect(longestMs).toBeGreaterThanOrEqual(900);
+  await controller;
+});
+
+test('clients wait in proportion to how slowly nodes answer, never less than planned, and as planned in simulation', async () => {
+  const plan = { operationTimeoutMs: 1_000 };
+  const on = (ms: number) => clientPatience({ roundTripMs: () => Promise.resolve(ms) }, plan);
+  expect(await on(0.3)).toEqual({ roundTripMs: 0.3, operationTimeoutMs: 1_000 });
+  expect(await on(42)).toEqual({ roundTripMs: 42, operationTimeoutMs: 4_200 });
+  expect(await on(900)).toEqual({ roundTripMs: 900, operationTimeoutMs: 10_000 });
+  expect(await clientPatience({}, plan)).toEqual(plan);
+});
+
+test('replicaPatience lengthens timeouts between replicas in proportion, unless one of them was set', () => {
+  const target = builtIn.target('single-leader');
+  const drawn = (options = {}) =>
+    drawPlan({ ...defaultSettings, target: target.name, faults: [], seed: 'a1', options });
+  expect(replicaPatience(target, drawn(), 30)).toBeUndefined();
+  expect(replicaPatience(target, drawn(), 90)).toMatchObject({
+    timeouts: { electionTimeoutMs: 900, demoteMs: 1_800, leaseMs: 600 },
+    quiescenceMs: 3 * drawn().quiescenceMs,
+  });
+  expect(replicaPatience(target, drawn(), 5_000)?.timeouts).toMatchObject({ electionTimeoutMs: 3_000 });
+  expect(replicaPatience(target, drawn({ demoteMs: 700 }), 90)).toBeUndefined();
+});

@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest';
+import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
+import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
+import { seedOutcome, thinEvidence } from '../../../src/search/campaign/evidence.js';
+
+const claim = { guarantee: 'durability', because: 'it is' } as const;
+const result = (checked: number, more: Partial<GuaranteeResult> = {}): GuaranteeResult => ({
+  guarantee: 'durability',
+  holds: 'unknown',
+  anomalies: [],
+  anomalyCount: 0,
+  evidence: { checked, what: 'looks' },
+  claim,
+  ...more,
+});
+const verdict = (valid: Verdict['valid'], ...results: readonly GuaranteeResult[]): Verdict => ({
+  version: 1,
+  valid,
+  reasons: [],
+  causes: [],
+  results,
+  operations: { ok: 1, fail: 0, info: 0 },
+  faults: [{ kind: 'kill', injected: 1, operations: 0 }],
+});
+
+test('thin evidence alone does not make a seed unknown, but is reported', () => {
+  const { valid, evidence } = seedOutcome(verdict('unknown', result(3)), 10);
+  expect(valid).toBe(true);
+  expect(evidence).toEqual({
+    durability: { met: 3, needed: 10 },
+    'operations under kill': { met: 0, needed: 1 },
+  });
+  expect(thinEvidence(evidence)).toEqual(['durability', 'operations under kill']);
+});
+
+test('a seed is unknown if a promise with enough evidence could not be judged, and false if one was broken', () => {
+  expect(seedOutcome(verdict('unknown', result(30)), 10).valid).toBe('unknown');
+  expect(seedOutcome(verdict(false, result(30, { holds: false })), 10).valid).toBe(false);
+});
+
+test('guarantees that the workload cannot test, or that were not promised, give no evidence', () => {
+  const blind = result(0, { evidence: { checked: 0, what: NOT_LOOKED_FOR } });
+  const { claim: _, ...unpromised } = result(3, { guarantee: 'integrity' });
+  const { evidence, valid } = seedOutcome(verdict('unknown', blind, unpromised), 10);
+  expect(Object.keys(evidence)).toEqual(['operations under kill']);
+  expect(valid).toBe('unknown');
+});
+
+test('evidence that two promises share is counted once', () => {
+  const safe = result(40, {
+    guarantee: 'safe-register',
+    holds: true,
+    impliedBy: 'regular-register',
+  });
+  const regular = result(40, { guarantee: 'regular-register', holds: true });
+  const { evidence } = seedOutcome(verdict(true, safe, regular), 10);
+  expect(evidence).toMatchObject({ 'safe-register': { met: 0 }, 'regular-register': { met: 40 } });
+  expect(thinEvidence(evidence)).toEqual(['operations under kill']);
+  expect(seedOutcome(verdict(true, safe), 10).evidence).toMatchObject({ 'safe-register': { met: 40 } });
+});
+
+test('a guarantee needs no evidence of its own if a promise with enough evidence implies it', () => {
+  const evidence = {
+    'regular-register': { met: 40, needed: 10 },
+    'safe-register': { met: 0, needed: 10 },
+    'monotonic-reads': { met: 0, needed: 10 },
+  };
+  expect(thinEvidence(evidence)).toEqual(['monotonic-reads']);
+  expect(thinEvidence({ ...evidence, 'regular-register': { met: 9, needed: 10 } })).toHaveLength(3);
+});

@@ -1,0 +1,101 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { CampaignFolder } from '../../../src/search/campaign/campaign-folder.js';
+import type { Campaign } from '../../../src/search/campaign/campaign.js';
+import { mergeCampaigns } from '../../../src/search/campaign/merge-campaigns.js';
+import type { SeedReport } from '../../../src/search/campaign/seed-task.js';
+import { inOrder, tallied } from '../../../src/search/campaign/tally.js';
+
+let root: string;
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'splitbrain-merge-'));
+});
+afterEach(() => {
+  rmSync(root, { recursive: true });
+});
+
+const campaign: Campaign = { seed: 's', cells: [], swarm: true, seeds: 6 };
+const report = (number: number): SeedReport => ({
+  number,
+  cell: number % 2 === 0 ? 'even' : 'odd',
+  seed: `s-${number}`,
+  valid: number !== 3,
+  failures: number === 3 ? [{ guarantee: 'durability', kind: 'lost-write', shape: '1 write by 1' }] : [],
+  evidence: { durability: { met: number, needed: 1 } },
+  operations: 10 * number,
+  simulatedMs: 100,
+  wallMs: 5,
+  faults: { kill: number },
+  probes: {},
+});
+
+interface ShardOptions {
+  readonly numbers: readonly number[];
+  readonly of?: Campaign;
+  readonly commit?: string;
+  /** False if the shard was killed before it wrote its blob. */
+  readonly ended?: boolean;
+}
+
+function shard(
+  index: number,
+  count: number,
+  { numbers, of = campaign, commit = 'c1', ended = true }: ShardOptions,
+): CampaignFolder {
+  const about = { campaign: of, shard: { index, count }, commit };
+  const folder = CampaignFolder.create(root, about, new Date(index * 1000));
+  const reports = numbers.map(report);
+  for (const report of reports) folder.note(report);
+  const file = folder.read();
+  if (ended && file) folder.writeBlob({ ...file, tally: tallied(reports), wallMs: 10, complete: true });
+  return folder;
+}
+
+test('merged shards give the same bytes as one campaign with all of their seeds', () => {
+  const folders = [shard(2, 3, { numbers: [4, 1] }), shard(1, 3, { numbers: [0, 3] })];
+  const all = mergeCampaigns([...folders, shard(3, 3, { numbers: [5, 2] })]);
+  expect(JSON.stringify(all.tally)).toBe(JSON.stringify(inOrder(tallied([0, 1, 2, 3, 4, 5].map(report)))));
+  expect(all).toMatchObject({ complete: true, wallMs: 30 });
+  expect(all).not.toHaveProperty('lacking');
+  const lacking = { count: 3, missing: [3], cutOff: [] };
+  expect(mergeCampaigns(folders)).toMatchObject({ complete: false, lacking });
+});
+
+test('a killed shard counts with the seeds that it finished', () => {
+  const killed = shard(2, 2, { numbers: [1, 3], ended: false });
+  const journal = join(killed.path, 'journal.jsonl');
+  writeFileSync(journal, `${readFileSync(journal, 'utf8')}{"number":5,"ce`);
+  const blob = mergeCampaigns([shard(1, 2, { numbers: [0, 2] }), killed]);
+  expect(blob).toMatchObject({ complete: false, lacking: { count: 2, missing: [], cutOff: [2] } });
+  expect(blob.tally).toEqual(tallied([0, 1, 2, 3].map(report)));
+});
+
+test('a shard that was interrupted, continued and killed counts with all seeds in its journal', () => {
+  const folder = shard(1, 1, { numbers: [0, 1] });
+  folder.writeBlob({ ...folder.outcome(), complete: false });
+  folder.note(report(2));
+  expect(folder.outcome()).toMatchObject({ complete: false, tally: { seeds: 3 } });
+});
+
+test.each([
+  ['belong to different campaigns', { of: { ...campaign, seed: 'other' } }],
+  ['ran different code: commits c1 and c2', { commit: 'c2' }],
+])('mergeCampaigns refuses shards that do not belong together: one %s', (why, more) => {
+  const one = shard(1, 2, { numbers: [0] });
+  expect(() => mergeCampaigns([one, shard(2, 2, { numbers: [1], ...more })])).toThrow(why);
+});
+
+test('mergeCampaigns refuses the same shard twice, a folder that is no shard, and shards of another version', () => {
+  const one = shard(1, 2, { numbers: [0] });
+  expect(() => mergeCampaigns([one, one])).toThrow('are both shard 1 of 2');
+  expect(() => mergeCampaigns([new CampaignFolder(root)])).toThrow('is not the folder of a campaign');
+  expect(() => mergeCampaigns([])).toThrow('nothing to merge');
+  expect(() => mergeCampaigns([new CampaignFolder(join(root, 'shard-*'))])).toThrow('There is no folder');
+  const blob = join(one.path, 'blob.json');
+  writeFileSync(blob, readFileSync(blob, 'utf8').replace('"version": 1', '"version": 2'));
+  expect(() => mergeCampaigns([one])).toThrow(
+    /blob\.json is not a campaign's blob\.json of version 1[^]*version/,
+  );
+});

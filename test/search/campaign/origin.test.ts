@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { withoutNode } from '../../../src/plan/shrinking/without-node.js';
+import { drawPlan } from '../../../src/run/draw-plan.js';
+import { defaultSettings } from '../../../src/run/settings.js';
+import { freshPlan, originOf } from '../../../src/search/campaign/origin.js';
+import { drawSwarm } from '../../../src/search/campaign/swarm.js';
+
+const settings = {
+  ...defaultSettings,
+  seed: 'a seed',
+  workload: 'session',
+  options: { w: 2 },
+  bugs: ['amnesia'],
+  faults: ['partition', 'kill', 'clock'],
+  timeLimitMs: 1_000,
+};
+
+test('originOf recovers the settings from an unchanged plan, also when a swarm drew them', () => {
+  for (const own of [
+    settings,
+    drawSwarm(settings),
+    { ...settings, regions: { eu: 3, us: 2 }, capacity: 900 },
+  ]) {
+    const plan = drawPlan(own);
+    const origin = originOf(plan);
+    expect(freshPlan(origin, plan.seed)).toEqual(plan);
+    const other = freshPlan(origin, 'another');
+    expect(other).toMatchObject({ target: 'leaderless', workload: 'session', bugs: ['amnesia'] });
+    expect(other.clients).not.toEqual(plan.clients);
+  }
+});
+
+test('originOf gives a plan that was shrunk the default length', () => {
+  const plan = drawPlan(settings);
+  const { timeLimitMs } = defaultSettings;
+  expect(originOf({ ...plan, timeLimitMs: 500 }).settings).toMatchObject({ timeLimitMs, nodes: 5 });
+  expect(originOf(withoutNode(plan, 'n5')).settings).toMatchObject({ timeLimitMs, nodes: 4 });
+});
+
+test('freshPlan draws new faults and rates for a swarm, and always plans a simulation', () => {
+  const { seed: _, ...origin } = { ...settings, cluster: 'docker' as const };
+  const plans = ['a', 'b', 'c', 'd'].map((seed) => freshPlan({ settings: origin, swarm: true }, seed));
+  expect(new Set(plans.map((plan) => plan.settings.rate)).size).toBeGreaterThan(1);
+  expect(plans[0]).toEqual(drawPlan(drawSwarm({ ...settings, seed: 'a' })));
+});

@@ -1,0 +1,58 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, expect, it, test } from 'vitest';
+import { defaultSettings } from '../../../src/run/settings.js';
+import { runAlone } from '../../../src/search/campaign/run-alone.js';
+
+let folder: string;
+let worker: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'splitbrain-alone-'));
+  const file = join(folder, 'worker.mjs');
+  worker = pathToFileURL(file).href;
+  writeFileSync(
+    file,
+    `import { existsSync, writeFileSync } from 'node:fs';
+     const mark = ${JSON.stringify(join(folder, 'ended'))};
+     const end = (signal) => { process.kill(process.pid, signal); return new Promise(() => {}); };
+     export default async ({ number, settings: { seed } }) => {
+       if (seed === 'sound') return { number, valid: true };
+       if (seed !== 'once') return end(seed);
+       if (existsSync(mark)) return { number, valid: true };
+       writeFileSync(mark, '');
+       return end('SIGKILL');
+     };`,
+  );
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const lone = (seed: string) => ({
+  task: { number: 3, cell: 'one', settings: { ...defaultSettings, faults: [], seed } },
+  folder,
+  pool: { workers: 1, timeoutMs: 30_000, memoryMb: 200, worker },
+});
+
+test.each(['SIGSEGV', 'SIGKILL', 'SIGABRT'])(
+  'a seed that ends its process each time by %s',
+  async (signal) => {
+    expect(await runAlone(lone(signal))).toMatchObject({
+      number: 3,
+      valid: false,
+      crash: `This seed crashes the process that runs it: 2 separate processes ended by ${signal}.`,
+    });
+  },
+);
+
+test('a seed whose process was ended once, perhaps from outside, is not accused', async () => {
+  expect(await runAlone(lone('once'))).toEqual({ number: 3, valid: true });
+});
+
+it('ends with the campaign', async () => {
+  const ctrlC = new AbortController();
+  setTimeout(() => ctrlC.abort(), 1_500);
+  const began = performance.now();
+  await runAlone({ ...lone('SIGCONT'), pool: { ...lone('').pool, timeoutMs: 100_000 } }, ctrlC.signal);
+  expect(performance.now() - began).toBeLessThan(30_000);
+});

@@ -1,0 +1,229 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { defaultSettings } from '../../../src/run/settings.js';
+import { CampaignFolder } from '../../../src/search/campaign/campaign-folder.js';
+import type { Campaign } from '../../../src/search/campaign/campaign.js';
+import { cellsOf } from '../../../src/search/campaign/matrix.js';
+import { runCampaign } from '../../../src/search/campaign/run-campaign.js';
+import { runSeed } from '../../../src/search/campaign/run-seed.js';
+import { SeedPool } from '../../../src/search/campaign/seed-pool.js';
+import type { SeedTask } from '../../../src/search/campaign/seed-task.js';
+import { emptyTally, merged, type Tally, verdictOf } from '../../../src/search/campaign/tally.js';
+
+let store: string;
+beforeEach(() => {
+  store = mkdtempSync(join(tmpdir(), 'splitbrain-campaign-'));
+});
+afterEach(() => {
+  rmSync(store, { recursive: true });
+});
+
+const settings = {
+  ...defaultSettings,
+  seed: '',
+  nodes: 3,
+  timeLimitMs: 500,
+  quiescenceMs: 200,
+  faults: ['partition', 'kill'],
+  minEvidence: 0,
+};
+const campaign: Campaign = {
+  seed: 'test',
+  cells: cellsOf(settings, {
+    bugs: [[], ['skip-write-back']],
+    options: [
+      { w: 1, r: 1 },
+      { w: 2, r: 2 },
+    ],
+  }),
+  seeds: 16,
+  swarm: true,
+};
+const whole = { index: 1, count: 1 };
+const inline = { run: (task: SeedTask) => runSeed(task), workers: 2 };
+
+const folderOf = (shard = whole): CampaignFolder =>
+  CampaignFolder.create(store, { campaign, shard }, new Date(0));
+
+describe('a campaign', () => {
+  it('stops when enough was found, and counts as complete', async () => {
+    const isEnough = ({ seeds }: Tally): boolean => seeds >= 3;
+    const common = { campaign, shard: whole, isEnough, runner: { ...inline, workers: 1 } };
+    const folder = folderOf();
+    const result = await runCampaign({ ...common, folder });
+    expect(result).toMatchObject({ complete: true, stopped: true, tally: { seeds: 3 } });
+    const all = await runCampaign({ ...common, folder, isEnough: () => false });
+    expect(all).toMatchObject({ complete: true, stopped: false, tally: { seeds: 16 } });
+  });
+
+  it('gives the same results as a whole and in four shards', async () => {
+    const one = await runCampaign({ campaign, shard: whole, folder: folderOf(), runner: inline });
+    expect(one.complete).toBe(true);
+    expect(one.tally.seeds).toBe(16);
+    let sum = emptyTally;
+    for (const index of [3, 1, 4, 2]) {
+      const shard = { index, count: 4 };
+      const { tally } = await runCampaign({ campaign, shard, folder: folderOf(shard), runner: inline });
+      sum = merged(sum, tally);
+    }
+    expect(sum).toEqual(one.tally);
+  });
+
+  it('continues after an interruption without losing a seed', async () => {
+    const folder = folderOf();
+    const seen: number[] = [];
+    const ends = new AbortController();
+    const begun = await runCampaign({
+      campaign,
+      shard: whole,
+      folder,
+      runner: inline,
+      signal: ends.signal,
+      onReport: ({ number }) => {
+        seen.push(number);
+        if (seen.length === 7) ends.abort();
+      },
+    });
+    expect(begun.complete).toBe(false);
+    expect(folder.reports().map(({ number }) => number)).toEqual(seen);
+    // An incomplete line, as a machine leaves it that crashes while writing.
+    appendFileSync(folder.journal, '{"number":23,"ce');
+    expect(folder.reports()).toHaveLength(7);
+  });
+
+  it('skips seeds whose reports are in its folder', async () => {
+    const folder = folderOf();
+    const first = await runCampaign({ campaign, shard: whole, folder, runner: inline });
+    const again: SeedTask[] = [];
+    const pool = {
+      workers: 1,
+      run: (task: SeedTask) => {
+        again.push(task);
+        return runSeed(task);
+      },
+    };
+    const second = await runCampaign({ campaign, shard: whole, folder, runner: pool });
+    expect(again).toEqual([]);
+    expect(second.tally).toEqual(first.tally);
+    expect(readFileSync(folder.journal, 'utf8').trim().split('\n')).toHaveLength(16);
+  });
+
+  it('stops when its time has run out', async () => {
+    const endless = { ...campaign, seeds: undefined } as unknown as Campaign;
+    const result = await runCampaign({
+      campaign: endless,
+      shard: whole,
+      folder: folderOf(),
+      runner: inline,
+      budgetMs: 300,
+    });
+    expect(result.complete).toBe(true);
+    expect(result.tally.seeds).toBeGreaterThan(0);
+    expect(result.wallMs).toBeLessThan(5_000);
+  });
+});
+
+describe('a pool of threads', () => {
+  const task = (more: Partial<SeedTask['settings']> = {}): SeedTask => ({
+    number: 0,
+    cell: 'one',
+    settings: { ...settings, seed: 'pool', ...more },
+  });
+
+  it('gives the same reports as running seeds on this thread', async () => {
+    const pool = new SeedPool({ workers: 2, timeoutMs: 30_000, memoryMb: 500 });
+    try {
+      const seeds = ['a', 'b', 'c'].map((seed) => task({ seed }));
+      const { wallMs: _, ...first } = await runSeed(seeds[0] as SeedTask);
+      const reports = await Promise.all(seeds.map((seed) => pool.run(seed)));
+      expect(reports[0]).toMatchObject(first);
+      expect(reports.map(({ seed }) => seed)).toEqual(['a', 'b', 'c']);
+    } finally {
+      await pool.close();
+    }
+  });
+
+  it('reports a seed that takes too long or needs too much memory, and continues', async () => {
+    const slow = new SeedPool({ workers: 1, timeoutMs: 700, memoryMb: 500 });
+    try {
+      const hung = await slow.run(task({ timeLimitMs: 3_000_000 }));
+      expect(hung).toMatchObject({
+        valid: false,
+        crash: 'The run did not end within 0.7 s.',
+        operations: 0,
+      });
+    } finally {
+      await slow.close();
+    }
+    const small = new SeedPool({ workers: 1, timeoutMs: 60_000, memoryMb: 60 });
+    try {
+      const large = await small.run(task({ timeLimitMs: 3_000_000 }));
+      expect(large.valid).toBe(false);
+      expect(large.crash).toMatch(/memory/i);
+      expect((await small.run(task())).crash).toBeUndefined();
+    } finally {
+      await small.close();
+    }
+  });
+
+  it('reports a seed whose thread ends in any way, and continues', async () => {
+    const file = join(store, 'worker.mjs');
+    const ends = {
+      exits: 'process.exit(3)',
+      aborts: 'process.abort()',
+      'throws later': 'return new Promise(() => setTimeout(() => { throw new Error("later") }))',
+      'rejects unheard': 'Promise.reject(new Error("unheard")); return new Promise(() => {})',
+      'needs a stack': 'const deeper = () => deeper() + 1; return deeper()',
+    };
+    const cases = Object.entries(ends).map(([seed, deed]) => `case '${seed}': ${deed};`);
+    writeFileSync(
+      file,
+      `export default async ({ settings: { seed } }) => { switch (seed) { ${cases.join(' ')} } return { seed }; };`,
+    );
+    const pool = new SeedPool({ workers: 1, timeoutMs: 60_000, memoryMb: 500, worker: pathToFileURL(file) });
+    const crashes: (string | undefined)[] = [];
+    try {
+      for (const seed of Object.keys(ends)) {
+        const { valid, crash } = await pool.run(task({ seed }));
+        expect(valid).toBe(false);
+        crashes.push(crash);
+        expect(await pool.run(task({ seed: 'sound' }))).toEqual({ seed: 'sound' });
+      }
+    } finally {
+      await pool.close();
+    }
+    expect(crashes).toEqual([
+      'The thread ended: worker exited with code: 3',
+      'The thread ended: process.abort() is not supported in workers',
+      'The thread ended: later',
+      'The thread ended: unheard',
+      'The thread ended: Maximum call stack size exceeded',
+    ]);
+  });
+
+  it('fails at once when no thread can start with so little memory', async () => {
+    const pool = new SeedPool({ workers: 2, timeoutMs: 60_000, memoryMb: 2 });
+    try {
+      const reports = await Promise.all(['a', 'b', 'c', 'd'].map((seed) => pool.run(task({ seed }))));
+      for (const { valid, crash } of reports) {
+        expect(valid).toBe(false);
+        expect(crash).toMatch(/memory/);
+      }
+      expect(reports.map(({ crash }) => crash)).toContain(
+        'No thread could start with 2 MiB of memory: allow more (--max-memory).',
+      );
+    } finally {
+      await pool.close();
+    }
+  });
+
+  it('reports a seed that throws', async () => {
+    const report = await runSeed(task({ options: { w: 99 } }));
+    expect(report).toMatchObject({ valid: false, failures: [] });
+    expect(report.crash).toContain('Options of leaderless');
+    expect(verdictOf({ ...emptyTally, failures: { x: {} as never } })).toBe(false);
+  });
+});

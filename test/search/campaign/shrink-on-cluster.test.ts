@@ -1,0 +1,56 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { readHistory } from '../../../src/history/jsonl.js';
+import { planSize } from '../../../src/plan/shrinking/plan-size.js';
+import { builtIn } from '../../../src/run/catalog.js';
+import { drawPlan } from '../../../src/run/draw-plan.js';
+import { RunFolder } from '../../../src/run/run-folder.js';
+import { defaultSettings } from '../../../src/run/settings.js';
+import { storedVerdict } from '../../../src/run/stages.js';
+import { runAgain } from '../../../src/search/campaign/cluster-reruns.js';
+import { failuresOf } from '../../../src/search/campaign/failure.js';
+import { shows } from '../../../src/search/campaign/reproduce.js';
+import { shrinkOnCluster } from '../../../src/search/campaign/shrink-on-cluster.js';
+
+test('a failure of local processes is made smaller there, and what is left says how often it fails', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'splitbrain-shrink-'));
+  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  const { signal } = new AbortController();
+  // Coordinators that number versions by themselves overwrite each other's writes even in a calm network.
+  const plan = drawPlan({
+    ...defaultSettings,
+    cluster: 'processes',
+    nodes: 3,
+    seed: 'smaller',
+    faults: [],
+    timeLimitMs: 2_000,
+    quiescenceMs: 200,
+    bugs: ['local-counter'],
+  });
+  const failed = new RunFolder(join(dir, 'failed'));
+  const again = { cluster: 'processes', signal, catalog: builtIn } as const;
+  const verdict = await runAgain({ ...again, plan, folder: failed });
+  const history = await readHistory(failed.historyFile);
+  const failure = verdict && failuresOf(verdict, history)[0];
+  if (!failure) throw new Error('The planted bug did not show.');
+
+  const folder = new RunFolder(join(dir, 'smaller'));
+  const shrunk = await shrinkOnCluster({
+    ...again,
+    plan,
+    failure,
+    seen: { history, verdict },
+    workers: 2,
+    reruns: 1,
+    folder,
+    budgetMs: 4_000,
+  });
+  expect(shrunk?.seen.of).toBe(1);
+  expect(planSize(shrunk?.plan ?? plan).operations).toBeLessThan(planSize(plan).operations);
+  const kept = storedVerdict(folder);
+  expect(kept && shows(kept, failure)).toBe(true);
+  expect(folder.readPlan()).toEqual(shrunk?.plan);
+  expect(readdirSync(dir).sort()).toEqual(['failed', 'smaller']);
+}, 60_000);

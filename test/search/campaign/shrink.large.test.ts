@@ -1,0 +1,93 @@
+import { describe, expect, test } from 'vitest';
+import type { Plan } from '../../../src/api/plan.js';
+import { parsePlan } from '../../../src/plan/parse-plan.js';
+import { planSize } from '../../../src/plan/shrinking/plan-size.js';
+import { builtIn } from '../../../src/run/catalog.js';
+import { simulate } from '../../../src/run/controller/simulate.js';
+import { drawPlan } from '../../../src/run/draw-plan.js';
+import { defaultSettings } from '../../../src/run/settings.js';
+import { type FailureKind, reproduce } from '../../../src/search/campaign/reproduce.js';
+import { type CandidateRunner, shrink } from '../../../src/search/campaign/shrink.js';
+
+const settings = {
+  ...defaultSettings,
+  workload: 'session',
+  faults: ['partition', 'clock', 'kill', 'pause'],
+  seed: 'shrinks',
+  timeLimitMs: 3_000,
+};
+const inline: CandidateRunner = { workers: 1, reproduce };
+
+/** Four workers whose runs end in a different order than they began. */
+const four: CandidateRunner = {
+  workers: 4,
+  reproduce: async (task) => {
+    const reproduction = await reproduce(task);
+    await new Promise((resolve) => setTimeout(resolve, JSON.stringify(task.plan).length % 7));
+    return reproduction;
+  },
+};
+
+async function failing(bug: string, failure: FailureKind): Promise<Plan> {
+  for (let number = 0; number < 60; number++) {
+    const plan = drawPlan({ ...settings, bugs: [bug], seed: `${settings.seed}-${number}` });
+    if (await reproduce({ plan, failure, neighbors: [0] })) return plan;
+  }
+  throw new Error(`${bug} was not found`);
+}
+
+const amnesia: FailureKind = { guarantee: 'durability', kind: 'lost-write' };
+const oneTooFew: FailureKind = { guarantee: 'read-your-writes', kind: 'read-your-writes-violation' };
+
+describe('shrink', () => {
+  test.each([
+    ['amnesia', amnesia],
+    ['local-counter', oneTooFew],
+  ] as const)(
+    'reduces a plan that fails with %s to a few operations that still fail and replay with the same hash',
+    async (bug, failure) => {
+      const plan = await failing(bug, failure);
+      const shrunk = await shrink({ plan, failure, runner: inline });
+      expect(shrunk?.cutOffBy).toBeUndefined();
+      const least = shrunk?.plan as Plan;
+      expect(planSize(least).operations).toBeLessThanOrEqual(4);
+      expect(planSize(least).faults).toBeLessThanOrEqual(2);
+      expect(least.quiescenceMs).toBe(plan.quiescenceMs);
+      const stored = parsePlan(JSON.stringify(least));
+      expect(stored).toEqual(least);
+      expect((await simulate(stored, builtIn.target(stored.target))).hash).toBe(shrunk?.hash);
+      expect(await reproduce({ plan: stored, failure, neighbors: [0] })).toEqual({
+        neighbor: 0,
+        hash: shrunk?.hash,
+      });
+    },
+  );
+
+  test('gives the same plan with one worker and with four', async () => {
+    const plan = await failing('amnesia', amnesia);
+    const results = await Promise.all(
+      [inline, four].map((runner) => shrink({ plan, failure: amnesia, runner, maxRuns: 300 })),
+    );
+    const [one, other] = results.map((result) => ({ ...result, wallMs: 0 }));
+    expect(other).toEqual(one);
+    expect(one?.cutOffBy).toBe('runs');
+  });
+
+  test('returns the best plan so far when it runs out of runs or is aborted', async () => {
+    const plan = await failing('amnesia', amnesia);
+    const ends = new AbortController();
+    const seen: Plan[] = [];
+    const onProgress = ({ plan: now }: { plan: Plan }): void => {
+      if (seen.push(now) === 3) ends.abort();
+    };
+    const shrunk = await shrink({ plan, failure: amnesia, runner: inline, signal: ends.signal, onProgress });
+    expect(shrunk?.cutOffBy).toBe('interrupt');
+    expect(shrunk?.plan).toEqual(seen.at(-1));
+    expect(seen).toHaveLength(3);
+  });
+
+  test('returns undefined for a plan that does not fail', async () => {
+    const plan = drawPlan({ ...settings, timeLimitMs: 500 });
+    expect(await shrink({ plan, failure: amnesia, runner: inline })).toBeUndefined();
+  });
+});

@@ -1,0 +1,136 @@
+import { describe, expect, test } from 'vitest';
+import { explanationWords } from '../../../reports/explanation/words.js';
+import type { Plan } from '../../../src/api/plan.js';
+import { plainText } from '../../../src/base/sentence.js';
+import { defineTarget } from '../../../src/index.js';
+import { builtIn, type Catalog, catalogOf } from '../../../src/run/catalog.js';
+import { drawPlan } from '../../../src/run/draw-plan.js';
+import { checkSimulated } from '../../../src/run/judge-simulated.js';
+import { defaultSettings } from '../../../src/run/settings.js';
+import { reproduce } from '../../../src/search/campaign/reproduce.js';
+import { type ExplainOptions, explainRun } from '../../../src/search/causality/explain-run.js';
+import type { Explanation } from '../../../src/search/causality/explanation.js';
+import { shownFailures } from '../../../src/search/causality/failure-to-explain.js';
+
+/** How a node of the store passes a write on to another one. */
+type PassOn = 'at once' | 'after a random pause' | 'never';
+
+/** A store that sends each write once to each other node, and answers reads from its own copy. */
+const storeThat = (passes: PassOn) =>
+  defineTarget({
+    name: 'notes',
+    claims: ['linearizability'],
+    start(host) {
+      const values = new Map<unknown, unknown>();
+      return {
+        receive(from, { type, key, value, msg_id }) {
+          if (type !== 'read') values.set(key, value);
+          if (type === 'copy') return;
+          const tell = (): void => {
+            for (const node of host.nodes)
+              if (node !== host.id) host.send(node, { type: 'copy', key, value });
+          };
+          if (type === 'write' && passes === 'at once') tell();
+          if (type === 'write' && passes === 'after a random pause') host.after(host.random() * 1_000, tell);
+          host.send(from, { type: 'ok', in_reply_to: msg_id, value: values.get(key) ?? null });
+        },
+      };
+    },
+  });
+
+/** Client 0 writes x at n1; 600 ms later client 1 reads it at n2. Another client reads y meanwhile. */
+function planOf(seed: string, catalog: Catalog): Plan {
+  const settings = { ...defaultSettings, target: 'notes', workload: 'register', faults: [], nodes: 3, seed };
+  const drawn = drawPlan({ ...settings, timeLimitMs: 1_000, quiescenceMs: 100 }, catalog);
+  const other = { node: 'n3', f: 'read', key: 'y', value: null };
+  return {
+    ...drawn,
+    keys: ['x', 'y'],
+    network: { ...drawn.network, latency: 'uniform', loss: 0.05, duplication: 0 },
+    clients: [
+      { operations: [{ atMs: 100, node: 'n1', f: 'write', key: 'x', value: 1 }] },
+      { operations: [{ atMs: 700, node: 'n2', f: 'read', key: 'x', value: null }] },
+      { operations: Array.from({ length: 40 }, (_, index) => ({ ...other, atMs: index * 20 })) },
+    ],
+  };
+}
+
+/** Explains the first of many seeds whose read of x misses the write. */
+async function explainFirst(
+  passes: PassOn,
+  options: Partial<ExplainOptions> = {},
+): Promise<{ explanation: Explanation; words: string }> {
+  const catalog = catalogOf({ ...builtIn, targets: [storeThat(passes)] });
+  for (let seed = 0; seed < 500; seed++) {
+    const plan = planOf(`${seed}`, catalog);
+    const { history, verdict } = await checkSimulated(plan, { claimedOnly: true, catalog });
+    const failure = shownFailures(verdict, history).find(({ anomaly }) => anomaly.key === 'x');
+    const read = history.operations.find(({ process }) => process === 1);
+    if (!failure || read?.output !== null) continue;
+    const runner = {
+      workers: 1,
+      reproduce: (task: Parameters<typeof reproduce>[0]) => reproduce(task, catalog),
+    };
+    const explanation = await explainRun(
+      { plan, history, failure },
+      { runner, catalog, futures: 50, budgetMs: 60_000, ...options },
+    );
+    if (!explanation) throw new Error('The search was ended too early.');
+    const { answer, details } = explanationWords(explanation, history);
+    return { explanation, words: [answer, ...details].map(plainText).join(' ') };
+  }
+  throw new Error('No seed fails.');
+}
+
+describe('explainRun', () => {
+  test('names the one message whose loss made a read stale', async () => {
+    const { explanation, words } = await explainFirst('at once');
+    const [step, ...others] = explanation.steps;
+    expect(others).toEqual([]);
+    expect(step?.decision).toMatchObject({
+      kind: 'message',
+      from: 'n1',
+      to: 'n2',
+      type: 'copy',
+      lost: 'dropped',
+    });
+    expect(step?.at).toBeGreaterThan(100e6);
+    expect(step?.at).toBeLessThan(200e6);
+    expect(step?.before.failed).toBeLessThan(15);
+    expect(step?.after).toEqual({ failed: 50, of: 50 });
+    expect(words).toMatch(
+      /^It became likely at 0\.1\d\d s, when n1 sent copy to n2 \(for client 0’s write x=1\), which was lost\. Until then \d+ of 50 futures failed in this way by \d\.\d+ s, from then on 50 of 50\./,
+    );
+  });
+
+  test('names the random pause of a replica that was too long', async () => {
+    const { explanation, words } = await explainFirst('after a random pause');
+    expect(explanation.steps[0]?.decision).toMatchObject({ kind: 'timer', node: 'n1' });
+    expect(words).toMatch(/when n1 drew at random how long to wait: \d+ ms\./);
+  });
+
+  test('says that a failure was likely from the start where no chance is needed', async () => {
+    const { explanation, words } = await explainFirst('never');
+    expect(explanation.steps).toEqual([]);
+    expect(words).toMatch(
+      /^It was likely from the start: the plan brings it about, and no moment of it\. 50 of 50 runs of the same operations and faults failed/,
+    );
+  });
+
+  test('gives the same answer each time', async () => {
+    expect((await explainFirst('at once')).explanation).toEqual((await explainFirst('at once')).explanation);
+  });
+
+  test('says what it knows when it is interrupted', async () => {
+    const controller = new AbortController();
+    const { explanation, words } = await explainFirst('at once', {
+      signal: controller.signal,
+      onProgress: (futures) => futures === 12 && controller.abort(),
+    });
+    expect(explanation.cutOffBy).toBe('interrupt');
+    expect(explanation.curve.length).toBeGreaterThan(1);
+    expect(words).toMatch(
+      /^It became likely between 0\.\d+ s and .* The search ended early \(interrupted\), after 12 futures\.$/,
+    );
+  });
+});

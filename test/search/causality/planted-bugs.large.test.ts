@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { explanationWords } from '../../../reports/explanation/words.js';
+import { plainText } from '../../../src/base/sentence.js';
+import { drawPlan } from '../../../src/run/draw-plan.js';
+import { checkSimulated } from '../../../src/run/judge-simulated.js';
+import { defaultSettings } from '../../../src/run/settings.js';
+import { reproduce } from '../../../src/search/campaign/reproduce.js';
+import { explainRun } from '../../../src/search/causality/explain-run.js';
+import { shownFailures } from '../../../src/search/causality/failure-to-explain.js';
+
+const settings = { ...defaultSettings, workload: 'register', timeLimitMs: 2_000, rate: 30, concurrency: 3 };
+
+test.each([
+  // A leader that answers before its followers have the write.
+  [
+    'single-leader',
+    'ack-before-copies',
+    'partition',
+    '101',
+    /when n1 sent append to n5 \(.*\), which was lost/,
+  ],
+  [
+    'single-leader',
+    'ack-before-copies',
+    'partition',
+    '20',
+    /when n1 sent append to n2 \(.*\), which arrived 55\.2 ms later/,
+  ],
+  // A follower that stands for election just after a crash.
+  ['single-leader', 'ack-before-copies', 'kill', '404', /when n3 drew at random how long to wait: 329 ms/],
+  // A node that crashes after it has passed a write on, and before its own disk has it.
+  [
+    'multi-leader',
+    'send-before-sync',
+    'kill',
+    '121',
+    /write k4=37 was sent to n1, and arrived 3\.32 ms later/,
+  ],
+])(
+  'explain finds what brought about a failure: %s, %s, %s, seed %s',
+  async (target, bug, fault, seed, event) => {
+    const plan = drawPlan({ ...settings, target, bugs: [bug], faults: [fault], seed });
+    const { history, verdict } = await checkSimulated(plan, { claimedOnly: true });
+    const [failure] = shownFailures(verdict, history);
+    if (!failure) throw new Error('The run does not fail.');
+    const runner = { workers: 1, reproduce };
+    const explanation = await explainRun(
+      { plan, history, failure },
+      { runner, futures: 50, budgetMs: 600_000 },
+    );
+    if (!explanation) throw new Error('The search was ended too early.');
+    expect(plainText(explanationWords(explanation, history).answer)).toMatch(event);
+    const [step] = explanation.steps;
+    expect(step?.before.failed).toBeLessThan(15);
+    expect(step?.after.failed).toBeGreaterThan(35);
+  },
+);

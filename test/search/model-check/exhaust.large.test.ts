@@ -1,0 +1,87 @@
+import { describe, expect, test } from 'vitest';
+import { scheduleLines } from '../../../reports/schedule/words.js';
+import type { Plan } from '../../../src/api/plan.js';
+import { drawPlan } from '../../../src/run/draw-plan.js';
+import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
+import { exhaust } from '../../../src/search/model-check/exhaust.js';
+import { parseOperations } from '../../../src/search/model-check/parse-operations.js';
+import { describeSchedule } from '../../../src/search/model-check/schedule.js';
+
+/** Returns the plan of a small case on three nodes of the leaderless store. */
+function planOf(operations: string, bug?: string, more: Partial<RunSettings> = {}): Plan {
+  const settings = { ...defaultSettings, seed: '0', nodes: 3, faults: [], timeLimitMs: 1, minEvidence: 1 };
+  const plan = drawPlan({ ...settings, ...(bug !== undefined && { bugs: [bug] }), ...more });
+  return { ...plan, keys: ['x'], clients: parseOperations(operations, plan.nodes, ['read', 'write']) };
+}
+
+/** Bugs that only some orders of events reveal, with the smallest case that can. */
+const planted: readonly (readonly [bug: string, operations: string, crashes: number])[] = [
+  ['ack-before-quorum', 'write x, read x', 0],
+  ['read-one', 'write x, read x', 0],
+  ['skip-write-back', 'write x, read x then read x', 0],
+  ['local-counter', 'write x then write x, write x then read x', 0],
+  ['overwrite-newer', 'write x, write x then read x', 0],
+  ['ack-before-sync', 'write x, read x', 1],
+  ['amnesia', 'write x, read x', 1],
+];
+
+describe('exhaust', () => {
+  test.each(planted)('finds the planted bug %s with: %s', async (bug, operations, crashes) => {
+    const { valid, violation } = await exhaust(planOf(operations, bug), { crashes });
+    expect(violation).toBeDefined();
+    expect(valid).toBe(false);
+  });
+
+  test('proves that the mended store has none of them', async () => {
+    for (const [operations, crashes] of [
+      ['write x, read x', 1],
+      ['write x, read x then read x', 0],
+    ] as const) {
+      const { valid, stopped } = await exhaust(planOf(operations), { crashes });
+      expect([operations, valid, stopped]).toEqual([operations, true, undefined]);
+    }
+  });
+
+  test('finds that a new leader lacks a write that only the old one had', async () => {
+    const options = { copies: 1, votes: 'majority' };
+    const plan = planOf('write x, read x', undefined, { target: 'single-leader', options });
+    const { system, violation = [] } = await exhaust(
+      { ...plan, required: ['linearizability'] },
+      { crashes: 1 },
+    );
+    expect(scheduleLines(describeSchedule(system, violation)).slice(0, 4)).toEqual([
+      'client 0 begins write x=1 at n1; client 0 is told write x=1',
+      'n1 crashes',
+      'the nodes are left alone for 2 s',
+      'client 1 begins read x at n2',
+    ]);
+  });
+
+  test('shows the shortest schedule that breaks a promise', async () => {
+    const { system, violation = [] } = await exhaust(planOf('write x, read x', 'ack-before-quorum'), {
+      crashes: 0,
+    });
+    expect(scheduleLines(describeSchedule(system, violation))).toMatchInlineSnapshot(`
+      [
+        "client 0 begins write x=1 at n1",
+        "n2 receives query from n1: {"key":"x","epoch":0}",
+        "n1 receives query_ok from n2: {"cell":{"value":null,"version":[0,""]},"epoch":0}; client 0 is told write x=1",
+        "client 1 begins read x at n2",
+        "n3 receives query from n2: {"key":"x","epoch":0}",
+        "n2 receives query_ok from n3: {"cell":{"value":null,"version":[0,""]},"epoch":0}; client 1 is told read x=null",
+      ]
+    `);
+  });
+
+  test('is unknown if no operation can break a promise', async () => {
+    const { valid, violation } = await exhaust(planOf('write x'), { crashes: 0 });
+    expect(violation).toBeUndefined();
+    expect(valid).toBe('unknown');
+  });
+
+  test('says how far it came if time is up', async () => {
+    const found = await exhaust(planOf('write x, write x, read x'), { crashes: 1, timeLimitMs: 50 });
+    expect(found).toMatchObject({ stopped: 'time', valid: 'unknown' });
+    expect(found.steps).toBeGreaterThan(0);
+  });
+});

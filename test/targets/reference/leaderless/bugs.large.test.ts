@@ -1,0 +1,41 @@
+import { describe, expect, test } from 'vitest';
+import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { bugs } from '../../../../targets/reference/leaderless/bugs.js';
+import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { expectFound } from '../../expect-found.js';
+
+/** Harder settings than the default ones: more operations on the same number of keys. */
+const settings: RunSettings = {
+  ...defaultSettings,
+  workload: 'session',
+  faults: ['partition', 'clock', 'kill', 'pause'],
+  seed: 'planted',
+  timeLimitMs: 5_000,
+  rate: 400,
+};
+
+/** Faults without which a bug has no effect. */
+const faultsFor: Readonly<Record<string, readonly string[]>> = {
+  'ignore-disk-error': ['disk-error', 'kill'],
+  'skip-checksum': ['corrupt'],
+  'ask-too-few': ['minority'],
+};
+
+/** Bugs of membership have their own test. */
+const checkedHere = bugs.filter(({ faults }) => !faults?.includes('members'));
+
+const BUDGET = 60;
+
+describe('every planted bug breaks a promise within the budget of seeds, with an anomaly that it must cause', () => {
+  test.each(checkedHere.map((bug) => [bug.name, bug] as const))('%s', (name, bug) => {
+    const { workload = settings.workload, options = {} } = bug;
+    const faults = faultsFor[name] ?? settings.faults;
+    return expectFound(bug, { ...settings, workload, options, faults }, BUDGET);
+  });
+});
+
+test('without a bug no promise is broken', async () => {
+  for await (const { seed, verdict } of checkedSeeds(settings, BUDGET)) {
+    expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
+  }
+});

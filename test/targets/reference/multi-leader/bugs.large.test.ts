@@ -1,0 +1,47 @@
+import { describe, expect, test } from 'vitest';
+import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { bugs } from '../../../../targets/reference/multi-leader/bugs.js';
+import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { expectFound } from '../../expect-found.js';
+
+const settings: RunSettings = {
+  ...defaultSettings,
+  target: 'multi-leader',
+  workload: 'register',
+  // With few keys every lost write is soon overwritten.
+  workloadOptions: { keys: 200 },
+  faults: ['partition', 'clock', 'kill', 'pause'],
+  seed: 'planted',
+  timeLimitMs: 5_000,
+  rate: 400,
+};
+
+const BUDGET = 60;
+
+/** Number of seeds of a store without a bug, for each of its options. */
+const SEEDS = 20;
+
+describe('every planted bug breaks a promise within the budget of seeds, with an anomaly that it must cause', () => {
+  test.each(bugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) => {
+    const { workload = settings.workload, options = {} } = bug;
+    const workloadOptions = workload === settings.workload ? settings.workloadOptions : {};
+    return expectFound(bug, { ...settings, workload, workloadOptions, options }, BUDGET);
+  });
+});
+
+test.each([{}, { topology: 'circle' }, { topology: 'star' }, { topology: 'tree', delivery: 'arrival' }])(
+  'without a bug no promise is broken with the options %j',
+  async (options) => {
+    for (const keys of [5, 200]) {
+      for await (const { seed, verdict } of checkedSeeds(
+        { ...settings, workloadOptions: { keys }, options },
+        SEEDS,
+        {
+          claimedOnly: true,
+        },
+      )) {
+        expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
+      }
+    }
+  },
+);

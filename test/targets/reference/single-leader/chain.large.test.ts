@@ -1,0 +1,42 @@
+import { describe, expect, test } from 'vitest';
+import { defaultFaults } from '../../../../src/run/possible-faults.js';
+import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
+import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { expectFound } from '../../expect-found.js';
+
+const settings: RunSettings = {
+  ...defaultSettings,
+  target: 'single-leader',
+  nodes: 3,
+  options: { topology: 'chain', reads: 'tail' },
+  faults: defaultFaults('simulation'),
+  seed: 'chain',
+  timeLimitMs: 5_000,
+  rate: 200,
+};
+
+test('a chain whose tail answers reads is linearizable under all faults', async () => {
+  for await (const { seed, verdict } of checkedSeeds(settings, 60)) {
+    expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
+    expect(verdict.results.some(({ guarantee }) => guarantee === 'linearizability')).toBe(true);
+  }
+});
+
+const ofChains = bugs.filter(({ options }) => options?.['topology'] === 'chain');
+
+/** Faults that reveal a bug soon: tails of chains that are cut off, or come back. */
+const faultsFor: Readonly<Record<string, readonly string[]>> = {
+  'ack-before-tail': ['slow-link'],
+  'hasty-chain': ['partition'],
+  'tail-joins-behind': ['kill', 'pause', 'disk-full'],
+};
+const BUDGET = 250;
+
+describe('bugs in chains are found within the budget of seeds', () => {
+  test.each(ofChains.map((bug) => [bug.name, bug] as const))('%s', (name, bug) => {
+    const faults = faultsFor[name] ?? settings.faults;
+    // The bug's own options are defaults.
+    return expectFound(bug, { ...settings, options: {}, faults, faultIntervalMs: 500 }, BUDGET);
+  });
+});

@@ -1,0 +1,113 @@
+import { expect, test } from 'vitest';
+import type { Clock, Host } from '../../../../src/api/host.js';
+import type { Body } from '../../../../src/api/message.js';
+import type { PlantedBug } from '../../../../src/api/target.js';
+import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
+import { defaultFaults } from '../../../../src/run/possible-faults.js';
+import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
+import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
+import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { expectFound } from '../../expect-found.js';
+
+const settings: RunSettings = {
+  ...defaultSettings,
+  target: 'single-leader',
+  workload: 'session',
+  nodes: 3,
+  faults: defaultFaults('simulation'),
+  seed: 'lag',
+  timeLimitMs: 2_500,
+  faultIntervalMs: 500,
+};
+
+/** Returns a single node whose timers fire when the test says so. */
+function nodeOf(id: string, options: object) {
+  const clock = { wallMs: 1_000, monotonicMs: 0 };
+  const sent: { readonly to: string; readonly body: Body }[] = [];
+  const timers: (() => void)[] = [];
+  const host: Host = {
+    id,
+    nodes: ['n1', 'n2', 'n3'],
+    clock: { wall: () => clock.wallMs, monotonic: () => clock.monotonicMs } satisfies Clock,
+    disk: new SimulatedDisk((done) => done()),
+    after: (_, action) => {
+      timers.push(action);
+      return { cancel: () => timers.splice(timers.indexOf(action), 1) };
+    },
+    send: (to, body) => sent.push({ to, body }),
+    random: () => 0.5,
+    log: () => {},
+  };
+  const replica = singleLeader.start(host, { ...singleLeader.options(3).parse(options), bugs: [] });
+  const tell = (from: string, body: Body): Body | undefined => {
+    sent.length = 0;
+    replica.receive(from, body);
+    return sent.find(({ to }) => to === from)?.body;
+  };
+  const passes = (ms: number): void => {
+    clock.wallMs += ms;
+    clock.monotonicMs += ms;
+  };
+  return { sent, tell, passes, fireTimers: () => timers.splice(0).forEach((action) => action()) };
+}
+
+const message = { type: 'append', term: 1, round: 1, commit: 0, prev: { term: 0, at: 0 }, entries: [] };
+const lagOf = (node: ReturnType<typeof nodeOf>): unknown =>
+  node.tell('c1', { type: 'lag', msg_id: 9 })?.['lagMs'];
+
+test('a follower that is cut off notices its lag by heartbeats, but not by received entries', () => {
+  for (const [lag, expected] of [
+    ['heartbeats', [null, 20, 520]],
+    ['received', [null, 0, 0]],
+  ] as const) {
+    const node = nodeOf('n3', { lag });
+    const seen = [lagOf(node)];
+    node.tell('n1', { ...message, wallMs: 980 });
+    seen.push(lagOf(node));
+    node.passes(500);
+    seen.push(lagOf(node));
+    expect(seen.map((one) => (Number.isNaN(one) ? null : one))).toEqual(expected);
+  }
+});
+
+test("by echoes a follower's lag counts from its own stamp that the leader sent back, whatever wall clocks say", () => {
+  const node = nodeOf('n3', { lag: 'echoes' });
+  node.passes(40);
+  const answer = node.tell('n1', { ...message, wallMs: 7 });
+  expect(answer).toMatchObject({ type: 'append_ok', echo: { atMs: 40 } });
+  expect(lagOf(node)).toBeNull();
+  node.passes(60);
+  node.tell('n1', { ...message, round: 2, wallMs: 7, echo: answer?.['echo'] });
+  node.passes(5);
+  expect(lagOf(node)).toBe(65);
+});
+
+test('a leader stamps its messages with the time at which it last knew that it led', () => {
+  const node = nodeOf('n1', {});
+  node.tell('n2', { type: 'vote_ok', term: 1, trial: false, granted: true });
+  node.passes(10);
+  node.fireTimers();
+  node.tell('n2', { type: 'append_ok', term: 1, round: 2, match: 1 });
+  node.passes(300);
+  node.sent.length = 0;
+  node.fireTimers();
+  const stamps = node.sent.filter(({ body }) => body.type === 'append').map(({ body }) => body['wallMs']);
+  expect(stamps.length).toBeGreaterThan(0);
+  expect(new Set(stamps)).toEqual(new Set([1_010]));
+});
+
+test('reads of replicas with a small lag by echoes are never older than that lag', async () => {
+  const options = { reads: 'fresh', lag: 'echoes', maxLagMs: 150 };
+  for await (const { seed, verdict } of checkedSeeds({ ...settings, options }, 8, { claimedOnly: true })) {
+    expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
+    expect(verdict.results.find(({ guarantee }) => guarantee === 'bounded-staleness')?.holds).toBe(true);
+  }
+});
+
+const BUDGET = 60;
+
+test("a lag that counts from the leader's message is found within the budget of seeds", async () => {
+  const bug = bugs.find(({ name }) => name === 'lag-from-hearing') as PlantedBug;
+  await expectFound(bug, settings, BUDGET);
+});

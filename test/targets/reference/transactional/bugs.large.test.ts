@@ -1,0 +1,45 @@
+import { describe, expect, test } from 'vitest';
+import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { bugs } from '../../../../targets/reference/transactional/bugs.js';
+import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { expectFound } from '../../expect-found.js';
+
+const settings: RunSettings = {
+  ...defaultSettings,
+  target: 'transactional',
+  workload: 'txn-list-append',
+  nodes: 3,
+  faults: ['partition', 'clock', 'kill', 'pause'],
+  seed: 'planted',
+  timeLimitMs: 3_000,
+};
+
+const BUDGET = 60;
+
+/** Number of seeds of a store without a bug, for each of its options. */
+const SEEDS = 10;
+
+describe('every planted bug breaks a promise within the budget of seeds, with an anomaly that it must cause', () => {
+  test.each(bugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) => {
+    const { workload = settings.workload, options = {} } = bug;
+    return expectFound(bug, { ...settings, workload, options }, BUDGET);
+  });
+});
+
+test.each([
+  {},
+  { isolation: 'read-uncommitted', partitions: 2 },
+  { isolation: 'read-committed', partitions: 3 },
+  { isolation: 'snapshot', partitions: 2 },
+  { isolation: 'snapshot', reads: 'followers' },
+  { isolation: 'serializable', reads: 'followers', conflicts: 'validation' },
+  { reads: 'followers' },
+  { partitions: 3 },
+  { partitions: 2, conflicts: 'validation' },
+])('without a bug no promise is broken with the options %j', async (options) => {
+  for await (const { seed, verdict } of checkedSeeds({ ...settings, options }, SEEDS, {
+    claimedOnly: true,
+  })) {
+    expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
+  }
+});

@@ -1,0 +1,40 @@
+import { describe, expect, test } from 'vitest';
+import { find, MAX_RUNS } from '../../bench/find-bug.js';
+import type { RunSettings } from '../../src/run/settings.js';
+import { targets } from '../../targets/registry.js';
+import { findingSeeds } from './finding-seeds.js';
+
+const isNightly = process.env['SPLITBRAIN_NIGHTLY'] !== undefined;
+
+/** Settings for bugs that the default campaign does not find. */
+const aimedSettings: Readonly<Record<string, Partial<RunSettings>>> = {
+  'token-in-memory': {
+    workload: 'lock',
+    faults: ['kill'],
+    faultIntervalMs: 200,
+    faultDurationMs: 60,
+    concurrency: 5,
+    workloadOptions: { keys: 2, stalls: 0.7, stallMs: 800 },
+  },
+};
+
+/** Shrinking all bugs to the end takes a quarter of an hour. */
+const maxRuns = isNightly ? MAX_RUNS : 20;
+
+const bugs = targets.flatMap((target) => target.bugs.map((bug) => [target.name, bug.name] as const));
+
+describe('a shrunk plan fails with its planted bug, and does not fail without it', () => {
+  test.each(bugs)('%s %s', { timeout: 600_000 }, async (target, bug) => {
+    const firstSeed = findingSeeds[`${target} ${bug}`] ?? 0;
+    const found = await find({
+      target,
+      bug,
+      campaign: 0,
+      shrinks: true,
+      firstSeed,
+      maxRuns,
+      aimed: aimedSettings[bug],
+    });
+    expect(found?.shrunk?.withoutBug).toEqual([]);
+  });
+});
