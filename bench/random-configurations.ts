@@ -3,10 +3,10 @@
 import { z, type ZodType } from 'zod';
 import { placeNames } from '../src/api/regions.js';
 import type { Target } from '../src/api/target.js';
+import { stream } from '../src/base/random.js';
 import { commandLine, resolveSettings } from '../src/cli/resolve-settings.js';
 import type { GivenSettings } from '../src/cli/settings-options.js';
 import type { Value } from '../src/history/event.js';
-import { stream } from '../src/plan/stream.js';
 import { builtIn } from '../src/run/catalog.js';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { serves } from '../src/run/possible-settings.js';

@@ -1,5 +1,5 @@
 import type { TimedOperation } from 'porcupine-ts';
-import { stream } from '../../src/plan/stream.js';
+import { stream } from '../../src/base/random.js';
 
 /** The number and behaviour of clients. Each invokes its next operation soon after the last one has returned. */
 export interface LoopShape {

@@ -1,5 +1,5 @@
 import type { TimedOperation } from 'porcupine-ts';
-import { stream } from '../../src/plan/stream.js';
+import { stream } from '../../src/base/random.js';
 import { closedLoop, type LoopShape } from './closed-loop.js';
 
 /** Puts a unique value into a queue or a stack, or takes one out. */

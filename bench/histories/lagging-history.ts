@@ -1,6 +1,6 @@
+import { stream } from '../../src/base/random.js';
 import type { Value } from '../../src/history/event.js';
 import type { History, Operation } from '../../src/history/operation.js';
-import { stream } from '../../src/plan/stream.js';
 
 /** The size of the history, and the behaviour of clients and copies. */
 export interface LagShape {

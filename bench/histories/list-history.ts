@@ -1,5 +1,5 @@
+import { stream } from '../../src/base/random.js';
 import type { History, Operation } from '../../src/history/operation.js';
-import { stream } from '../../src/plan/stream.js';
 import { closedLoop } from './closed-loop.js';
 
 /** Transactions of several clients on lists. */

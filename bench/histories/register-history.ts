@@ -1,5 +1,5 @@
 import type { RegisterInput, RegisterOutput, TimedOperation } from 'porcupine-ts';
-import { stream } from '../../src/plan/stream.js';
+import { stream } from '../../src/base/random.js';
 import { closedLoop, type LoopShape } from './closed-loop.js';
 
 type Value = number | null;

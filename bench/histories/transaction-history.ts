@@ -1,6 +1,6 @@
+import { stream } from '../../src/base/random.js';
 import type { Value } from '../../src/history/event.js';
 import type { History, Operation } from '../../src/history/operation.js';
-import { stream } from '../../src/plan/stream.js';
 
 /** The clients of a store of registers. Each invokes its next transaction soon after the last one has returned. */
 export interface TransactionShape {

@@ -13,9 +13,9 @@ import {
 } from '../api/plan.js';
 import { nodesByPlace } from '../api/regions.js';
 import { requirementsIn } from '../api/requirements.js';
+import { stream } from '../base/random.js';
 import type { Value } from '../history/event.js';
 import { builtInFaults } from '../nemesis/registry.js';
-import { stream } from './stream.js';
 
 /** An operation as a workload draws it; the plan adds its time. */
 export interface OperationDraft {

@@ -1,6 +1,6 @@
 import type { Plan, PlannedFault } from '../api/plan.js';
+import { stream } from '../base/random.js';
 import { mapOperations } from './shrinking/map-operations.js';
-import { stream } from './stream.js';
 
 /**
  * Maximum shifts of times, in milliseconds: less than a message's latency, about one, about an operation's, and longer.

@@ -1,6 +1,7 @@
 import type { Guarantee } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import type { Verdict } from '../api/verdict.js';
+import { stream } from '../base/random.js';
 import { ContradictionError } from '../check/core/contradiction.js';
 import { knownTruth } from '../check/ground-truth/known-truth.js';
 import { withCounterparts } from '../check/pipeline/counterparts.js';
@@ -8,7 +9,6 @@ import { checkClaims, type PipelineOptions } from '../check/pipeline/judge.js';
 import { withEvidence } from '../check/pipeline/run-evidence.js';
 import type { GroundTruthEvent } from '../history/ground-truth.js';
 import type { History } from '../history/operation.js';
-import { stream } from '../plan/stream.js';
 import { builtIn, type Catalog } from './catalog.js';
 import { claimsOf, whyUnsupported } from './claims.js';
 import { withAllOptions } from './draw-plan.js';

@@ -1,4 +1,4 @@
-import type { Stream } from '../../src/plan/stream.js';
+import type { Stream } from '../../src/base/random.js';
 
 /** Something that may happen to the bytes of a file. */
 type Damage = (bytes: Buffer, random: Draw) => Buffer;

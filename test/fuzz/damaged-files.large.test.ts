@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { stream } from '../../src/plan/stream.js';
+import { stream } from '../../src/base/random.js';
 import { Commands, type Outcome } from './commands.js';
 import { damage, Draw } from './damage.js';
 import { makeSamples, type Sample } from './samples.js';

@@ -12,6 +12,7 @@ import {
   withoutKeys,
   withStaleRead,
 } from '../../../bench/histories/register-history.js';
+import { stream } from '../../../src/base/random.js';
 import {
   checkOperations,
   type Model,
@@ -21,7 +22,6 @@ import {
   type TimedOperation,
   unorderedQueue,
 } from '../src/index.js';
-import { stream } from '../../../src/plan/stream.js';
 import { isLinearizable } from './brute-force.js';
 import { isLinearizableByConfigurations } from './every-configuration.js';
 import { histories } from './random-histories.js';

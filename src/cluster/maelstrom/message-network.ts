@@ -1,6 +1,6 @@
 import type { Link } from '../../api/cluster.js';
 import type { NetworkPlan } from '../../api/plan.js';
-import { type DrawsOf, stream } from '../../plan/stream.js';
+import { type DrawsOf, stream } from '../../base/random.js';
 import type { RealTime } from '../real-time.js';
 import type { Troubles } from '../simulation/link-trouble.js';
 import type { Loss } from '../simulation/message-trace.js';

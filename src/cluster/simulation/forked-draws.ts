@@ -1,4 +1,4 @@
-import { type Draws, type DrawsOf, stream } from '../../plan/stream.js';
+import { type Draws, type DrawsOf, stream } from '../../base/random.js';
 
 /** A future of a run: its first draws are those of the run, and all later ones are others. */
 export interface Fork {

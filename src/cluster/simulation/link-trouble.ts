@@ -1,5 +1,5 @@
 import type { LinkImpairment } from '../../api/cluster.js';
-import type { Draws, DrawsOf } from '../../plan/stream.js';
+import type { Draws, DrawsOf } from '../../base/random.js';
 
 /** All faults that a link can have. */
 export interface Troubles extends LinkImpairment {

@@ -1,5 +1,5 @@
 import type { NetworkPlan } from '../../api/plan.js';
-import type { Draws } from '../../plan/stream.js';
+import type { Draws } from '../../base/random.js';
 import type { LinkTrouble } from './link-trouble.js';
 
 const NS_PER_MS = 1_000_000;

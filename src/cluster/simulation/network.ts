@@ -1,6 +1,6 @@
 import { CLIENTS } from '../../api/cluster.js';
 import type { NetworkPlan } from '../../api/plan.js';
-import type { DrawsOf } from '../../plan/stream.js';
+import type { DrawsOf } from '../../base/random.js';
 import { LinkTrouble, type Troubles } from './link-trouble.js';
 import { NetworkLink } from './network-link.js';
 

@@ -2,7 +2,7 @@ import type { UnsyncedFate } from '../../api/cluster.js';
 import type { AppliedWrite, Host, Replica, StartReplica, Timer } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
 import { metricsLog } from '../../api/metrics.js';
-import type { Draws, DrawsOf } from '../../plan/stream.js';
+import type { Draws, DrawsOf } from '../../base/random.js';
 import { probeLog } from '../replica/probe-log.js';
 import { freezeDeep } from './freeze-deep.js';
 import type { SimulatedClock } from './simulated-clock.js';

@@ -3,7 +3,7 @@ import type { AppliedWrite, StartReplica } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
 import type { Plan } from '../../api/plan.js';
 import { distanceBetween } from '../../api/regions.js';
-import { type DrawsOf, stream } from '../../plan/stream.js';
+import { type DrawsOf, stream } from '../../base/random.js';
 import { realNowMs, realPause } from '../real-pace.js';
 import { checkedStart } from '../replica/checked-start.js';
 import { DiskError } from '../replica/disk-error.js';

@@ -1,6 +1,6 @@
 import fc, { type Arbitrary } from 'fast-check';
+import { stream } from '../../base/random.js';
 import type { Value } from '../../history/event.js';
-import { stream } from '../../plan/stream.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
 import type { RunSettings } from '../../run/settings.js';
 import { claimed } from './promised.js';

@@ -1,6 +1,6 @@
+import { type DrawsOf, stream } from '../../base/random.js';
 import type { SimulatedEvent } from '../../cluster/simulation/simulated-event.js';
 import { Trace } from '../../cluster/simulation/trace.js';
-import { type DrawsOf, stream } from '../../plan/stream.js';
 
 /** Counts the random draws of a run, and knows when each was made. It is the trace of the run that it logs. */
 export class DrawLog extends Trace {

@@ -1,9 +1,9 @@
 import type { Body } from '../../api/message.js';
 import type { Plan } from '../../api/plan.js';
+import { type DrawsOf, stream } from '../../base/random.js';
 import { type Loss, MessageTrace, type WantedMessages } from '../../cluster/simulation/message-trace.js';
 import { paceOf } from '../../cluster/simulation/network.js';
 import type { SimulatedEvent } from '../../cluster/simulation/simulated-event.js';
-import { type DrawsOf, stream } from '../../plan/stream.js';
 import type { Decision } from './decision.js';
 
 type MessageDecision = Extract<Decision, { kind: 'message' }>;

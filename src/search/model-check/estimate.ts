@@ -1,6 +1,6 @@
+import { stream } from '../../base/random.js';
 import { realNowMs } from '../../cluster/real-pace.js';
 import { withForbiddenGlobals } from '../../cluster/simulation/forbidden-globals.js';
-import { stream } from '../../plan/stream.js';
 import type { Next, Step, System } from './system.js';
 
 /** The estimated size of a search. */

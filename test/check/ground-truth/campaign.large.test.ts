@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { stream } from '../../../src/base/random.js';
 import { faults } from '../../../src/nemesis/registry.js';
-import { stream } from '../../../src/plan/stream.js';
 import { clustersFor } from '../../../src/run/clusters-for.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { checkSimulated } from '../../../src/run/judge-simulated.js';

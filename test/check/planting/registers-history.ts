@@ -1,7 +1,7 @@
+import { stream } from '../../../src/base/random.js';
 import type { Value } from '../../../src/history/event.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
 import type { History } from '../../../src/history/operation.js';
-import { stream } from '../../../src/plan/stream.js';
 import { type Draft, inspect, makeHistory } from '../make-history.js';
 
 const NODES = ['n1', 'n2', 'n3'];

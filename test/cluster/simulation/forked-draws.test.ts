@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { type DrawsOf, stream } from '../../../src/base/random.js';
 import { forkedDraws } from '../../../src/cluster/simulation/forked-draws.js';
 import { Trace } from '../../../src/cluster/simulation/trace.js';
-import { type DrawsOf, stream } from '../../../src/plan/stream.js';
 import { builtIn } from '../../../src/run/catalog.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { stream } from '../../../src/plan/stream.js';
+import { stream } from '../../../src/base/random.js';
 import { findSteps, type FoundSteps } from '../../../src/search/causality/find-steps.js';
 
 /** Searches a run of which the share of failing futures is known at every moment. */

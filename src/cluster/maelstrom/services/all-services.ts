@@ -1,4 +1,4 @@
-import { stream } from '../../../plan/stream.js';
+import { stream } from '../../../base/random.js';
 import { lastWriteWinsStore } from './last-write-wins-store.js';
 import { linearizableStore } from './linearizable-store.js';
 import { sequentialStore } from './sequential-store.js';

@@ -1,5 +1,5 @@
+import type { Stream } from '../../../base/random.js';
 import type { Value } from '../../../history/event.js';
-import type { Stream } from '../../../plan/stream.js';
 import { answerTo, nameOfKey } from './key-value-request.js';
 import type { Service } from './service.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { stalenessSection } from '../../../../reports/run/page/staleness-section.js';
+import { stream } from '../../../../src/base/random.js';
 import { measureStaleness, type Staleness } from '../../../../src/check/staleness/measure-staleness.js';
-import { stream } from '../../../../src/plan/stream.js';
 import { sampleRun } from '../../sample-run.js';
 
 function sectionOf(staleness: Staleness | undefined): string {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { planOf, read, repeated, write } from '../../../../src/api/script.js';
+import { stream } from '../../../../src/base/random.js';
 import { missProbability, simulateVisibility } from '../../../../src/check/staleness/prediction.js';
 import { measureStaleness } from '../../../../src/checkers.js';
 import { pair } from '../../../../src/history/pair.js';
-import { stream } from '../../../../src/plan/stream.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { leaderless } from '../../../../targets/reference/leaderless/target.js';
 

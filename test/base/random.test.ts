@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { stream } from '../../src/plan/stream.js';
+import { stream } from '../../src/base/random.js';
 
 const drawn = (seed: string, label: string): number[] => {
   const { unit } = stream(seed, label);
