@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Graph, stronglyConnected } from '../../src/base/graph.js';
+import { Graph, shortestPath, stronglyConnected, topologicalSort } from '../../src/base/graph.js';
 
-/** Returns groups of nodes that reach each other, by the transitive closure of the edges. */
+/** Computes the strongly connected components from the transitive closure. */
 function reference(size: number, edges: readonly (readonly [number, number])[]): string[] {
   const reaches = Array.from({ length: size }, () => new Array<boolean>(size).fill(false));
   for (const [from, to] of edges) (reaches[from] as boolean[])[to] = true;
@@ -44,5 +44,47 @@ describe('stronglyConnected', () => {
     const graph = new Graph(size);
     for (let node = 0; node < size; node++) graph.addEdge(node, (node + 1) % size);
     expect(stronglyConnected(graph)).toHaveLength(1);
+  });
+});
+
+function graphOf(size: number, edges: string): Graph {
+  const graph = new Graph(size);
+  for (const [from, to] of edges.split(' ')) graph.addEdge(Number(from), Number(to));
+  return graph;
+}
+
+describe('shortestPath', () => {
+  const graph = graphOf(6, '01 12 23 04 43 30');
+  const nodes = (...args: Parameters<typeof shortestPath>) => shortestPath(...args)?.map(({ from }) => from);
+
+  it('finds a shortest path, or none', () => {
+    expect(shortestPath(graph, 0, 3)).toEqual([
+      { from: 0, edge: 3 },
+      { from: 4, edge: 4 },
+    ]);
+    expect(nodes(graph, 0, 5)).toBeUndefined();
+  });
+
+  it('finds a cycle from a node to itself', () => {
+    expect(nodes(graph, 0, 0)).toEqual([0, 4, 3]);
+    expect(nodes(graph, 5, 5)).toBeUndefined();
+  });
+
+  it('respects excluded edges, uncounted nodes and the length limit', () => {
+    expect(nodes(graph, 0, 3, { follows: (edge) => edge !== 4 })).toEqual([0, 1, 2]);
+    expect(nodes(graph, 0, 3, { counts: (node) => node > 2 })).toEqual([0, 1, 2]);
+    expect(nodes(graph, 0, 3, { limit: 2 })).toBeUndefined();
+  });
+});
+
+describe('topologicalSort', () => {
+  it('puts the source of every edge before its target', () => {
+    expect([...topologicalSort(graphOf(4, '32 21 10 31'))]).toEqual([3, 2, 1, 0]);
+  });
+
+  it('omits nodes on or behind a cycle, unless an edge of the cycle is excluded', () => {
+    const graph = graphOf(4, '01 12 21 23');
+    expect([...topologicalSort(graph)]).toEqual([0]);
+    expect([...topologicalSort(graph, (edge) => edge !== 2)]).toEqual([0, 1, 2, 3]);
   });
 });

@@ -1,5 +1,5 @@
+import { zeros } from '../../base/int-list.js';
 import { onceFor } from '../../base/once-for.js';
-import { zeros } from '../core/numbers.js';
 import type { Registers } from '../register/registers.js';
 import { INITIAL, type Trace, traceOf } from './trace.js';
 

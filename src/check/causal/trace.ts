@@ -1,6 +1,6 @@
+import { zeros } from '../../base/int-list.js';
 import { onceFor } from '../../base/once-for.js';
 import type { Operation } from '../../history/operation.js';
-import { zeros } from '../core/numbers.js';
 import type { Version } from '../register/register.js';
 import type { Read, Registers } from '../register/registers.js';
 

@@ -10,12 +10,13 @@
  * - A crash replaces the consumer with a new one.
  * - A rebalance, which `rebalance-log` records, may move the position anywhere.
  */
+import { firstIndex } from '../../base/binary-search.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { isList } from '../object/values.js';
 import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
 import { type Batch, logName, type LogOperation, type LogRecord } from './log-history.js';
-import { firstIndex, type Log, type LogIndex, type Message } from './log-index.js';
+import type { Log, LogIndex, Message } from './log-index.js';
 
 /** A range of offsets of which a poll claims to have returned all messages. */
 export interface PolledRange {

@@ -1,14 +1,8 @@
+import { firstIndex } from '../../base/binary-search.js';
 import type { Operation } from '../../history/operation.js';
 import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
 import type { Send } from './log-history.js';
-import {
-  type Entry,
-  firstIndex,
-  firstToComplete,
-  type LogIndex,
-  type Message,
-  writerOf,
-} from './log-index.js';
+import { type Entry, firstToComplete, type LogIndex, type Message, writerOf } from './log-index.js';
 
 /** Finds polled messages that should not exist, messages at several offsets, and offsets with several messages. */
 export function findWrongContents({ logs }: LogIndex): LogAnomaly[] {

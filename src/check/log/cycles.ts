@@ -7,11 +7,12 @@
  * transactions invoked before that one. Each strongly connected component yields one cycle, by breadth-first search.
  */
 import type { Reason } from '../../api/checker.js';
+import { firstIndex } from '../../base/binary-search.js';
 import { Graph, stronglyConnected } from '../../base/graph.js';
 import type { Operation } from '../../history/operation.js';
 import type { CycleEdge, DependencyType } from './cycle-edge.js';
 import type { LogAnomaly } from './log-anomaly.js';
-import { firstIndex, type LogIndex, writerOf } from './log-index.js';
+import { type LogIndex, writerOf } from './log-index.js';
 
 const REAL_TIME: CycleEdge = { type: 'rt' };
 

@@ -145,14 +145,3 @@ export const firstToComplete = (op: Operation, other: Operation | undefined): Op
 export function writerOf({ sends }: Message, offset: number | null): Send | undefined {
   return sends.length === 1 ? sends[0] : sends.find((send) => offset !== null && send.offset === offset);
 }
-
-/** Returns the index of the first item of a sorted array that satisfies a monotonic predicate, or its length. */
-export function firstIndex<Item>(items: readonly Item[], predicate: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (predicate(items[middle] as Item)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}

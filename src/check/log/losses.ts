@@ -8,11 +8,12 @@
  * A message that was polled earlier is missing, too, if final polls cover its offset and none of them returned it.
  * A transaction is torn if one of its messages was polled and another is missing.
  */
+import { firstIndex } from '../../base/binary-search.js';
 import type { Operation } from '../../history/operation.js';
 import type { Consumption, PolledRange } from './consumers.js';
 import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
 import type { Send } from './log-history.js';
-import { firstIndex, type LogIndex } from './log-index.js';
+import type { LogIndex } from './log-index.js';
 
 /** The fate of the committed messages of a history. */
 export interface Losses {

@@ -1,5 +1,5 @@
+import { lowerBound } from '../../base/binary-search.js';
 import type { Value } from '../../history/event.js';
-import { firstAtLeast } from '../core/numbers.js';
 import { contentOf } from '../object/values.js';
 
 /** A map whose keys are values of a history. Lists and maps with the same content are the same key. */
@@ -20,7 +20,7 @@ export class ByValue<Item> {
     if (typeof value === 'object' && value !== null) return this.#composites?.get(contentOf(value));
     if (typeof value !== 'number') return this.#scalars.get(value);
     if (value > this.#greatest) return undefined;
-    const index = firstAtLeast(this.#rising, value);
+    const index = lowerBound(this.#rising, value);
     return this.#rising[index] === value ? this.#ofRising[index] : this.#scalars.get(value);
   }
 

@@ -1,5 +1,5 @@
 import { Graph } from '../../base/graph.js';
-import { Numbers } from '../core/numbers.js';
+import { IntList } from '../../base/int-list.js';
 
 /**
  * Reasons why one transaction must come before another one (Adya, "Weak consistency: a generalized theory", MIT 1999):
@@ -44,8 +44,8 @@ export interface Dependency {
  * moment, so that not each pair needs an edge.
  */
 export class Dependencies extends Graph {
-  readonly #kind = new Numbers();
-  readonly #step = new Numbers();
+  readonly #kind = new IntList();
+  readonly #step = new IntList();
 
   /** Adds a dependency, unless both ends are the same. */
   add(from: number, to: number, kind: number, step = -1): void {

@@ -1,4 +1,4 @@
-import { firstAtLeast } from '../core/numbers.js';
+import { lowerBound } from '../../base/binary-search.js';
 import type { Transactions } from './transactions.js';
 
 interface Line {
@@ -49,7 +49,7 @@ export class Lines {
     const line = this.#lines.get(name);
     if (!line) return;
     const begin = this.#beginOf(transaction);
-    const end = firstAtLeast(line.ends, begin);
+    const end = lowerBound(line.ends, begin);
     const from = covered.get(name) ?? 0;
     covered.set(name, Math.max(from, end));
     for (let i = end - 1; i >= from && (line.highest[i] as number) >= least; i--)

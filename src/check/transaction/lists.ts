@@ -1,6 +1,6 @@
+import { zeros } from '../../base/int-list.js';
 import { onceFor } from '../../base/once-for.js';
 import type { Value } from '../../history/event.js';
-import { zeros } from '../core/numbers.js';
 import { Dependencies, MISSES, OVERWRITES, READS } from './dependencies.js';
 import type { OddRead } from './judgement.js';
 import { APPEND, identityOf, READ, stepsByObject, type Transactions } from './transactions.js';

@@ -1,10 +1,10 @@
+import { IntList, zeros } from '../../base/int-list.js';
 import { onceFor } from '../../base/once-for.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { stepsOf as stepsIn } from '../../history/steps.js';
 import { INSPECT } from '../core/inspection.js';
-import { Numbers, zeros } from '../core/numbers.js';
 
 /** Kinds of steps, as they are kept in `Transactions.does`. */
 export const READ = 0;
@@ -54,7 +54,7 @@ export const transactionsIn = onceFor(flatten);
 function flatten({ operations: all, initialValues }: History): Transactions {
   const operations = all.filter(({ f }) => f !== INSPECT);
   const firstStep = zeros(operations.length + 1);
-  const [by, does, object] = [new Numbers(all.length), new Numbers(all.length), new Numbers(all.length)];
+  const [by, does, object] = [new IntList(all.length), new IntList(all.length), new IntList(all.length)];
   const values: Value[] = [];
   const objects = new Objects();
   for (let transaction = 0; transaction < operations.length; transaction++) {

@@ -1,4 +1,4 @@
-import { firstAtLeast } from '../../core/numbers.js';
+import { lowerBound } from '../../../base/binary-search.js';
 import { type Dependency, PRECEDES, READS } from '../dependencies.js';
 import type { Excerpt, Version } from './excerpt.js';
 
@@ -70,7 +70,7 @@ export class KnownVersions {
     return this.#pastsOf(reader).flatMap(({ member, end }) => {
       const line = this.#linesOf(member).get(register);
       if (!line) return [];
-      const count = firstAtLeast(line.members, end);
+      const count = lowerBound(line.members, end);
       return count > 0 ? [{ line, count }] : [];
     });
   }

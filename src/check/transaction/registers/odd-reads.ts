@@ -1,5 +1,5 @@
+import { zeros } from '../../../base/int-list.js';
 import type { Value } from '../../../history/event.js';
-import { zeros } from '../../core/numbers.js';
 import type { OddRead } from '../judgement.js';
 import { identityOf, stepsOf, type Transactions, WRITE } from '../transactions.js';
 import { INITIAL, NOBODY, readsFrom, SEVERAL } from './reads-from.js';

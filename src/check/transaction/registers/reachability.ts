@@ -1,5 +1,5 @@
 import type { Graph } from '../../../base/graph.js';
-import { zeros } from '../../core/numbers.js';
+import { zeros } from '../../../base/int-list.js';
 
 /**
  * For each node of a graph the set of those that can be reached from it, one bit each. It takes the square of the number of nodes, so

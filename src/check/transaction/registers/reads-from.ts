@@ -1,6 +1,6 @@
+import { zeros } from '../../../base/int-list.js';
 import { onceFor } from '../../../base/once-for.js';
 import type { Value } from '../../../history/event.js';
-import { zeros } from '../../core/numbers.js';
 import { APPEND, identityOf, READ, type Transactions, WRITE } from '../transactions.js';
 
 /** Instead of the step that wrote a value that was read: the object had it at first. */

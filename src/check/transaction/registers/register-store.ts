@@ -1,4 +1,4 @@
-import { Numbers, zeros } from '../../core/numbers.js';
+import { IntList, zeros } from '../../../base/int-list.js';
 import type { Transactions } from '../transactions.js';
 import { readsFrom } from './reads-from.js';
 import type { Rules } from './rules.js';
@@ -61,7 +61,7 @@ export class RegisterStore {
   /** For each transaction the number of events in the schedule before it ended, and before others began for that. */
   readonly #endedAt: Int32Array;
   /** Transactions that have ended, and the complements of those that have begun. */
-  readonly #schedule = new Numbers();
+  readonly #schedule = new IntList();
 
   constructor(transactions: Transactions, rules: Rules) {
     const { names, operations, values } = transactions;

@@ -1,5 +1,5 @@
+import { zeros } from '../../../base/int-list.js';
 import { onceFor } from '../../../base/once-for.js';
-import { zeros } from '../../core/numbers.js';
 import type { Level } from '../judgement.js';
 import type { Order } from '../order-of-transactions.js';
 import type { Transactions } from '../transactions.js';

@@ -1,5 +1,5 @@
 import { Graph, stronglyConnected } from '../../../base/graph.js';
-import { Numbers } from '../../core/numbers.js';
+import { IntList } from '../../../base/int-list.js';
 import { type Dependency, MISSES, READS } from '../dependencies.js';
 import type { SessionGuarantee } from '../session-guarantees.js';
 import { MAX_MINIMIZED } from '../smallest-proof.js';
@@ -57,7 +57,7 @@ class VersionGraph {
   readonly #known: KnownVersions;
   readonly #graph: Graph;
   /** For each edge the member that read the version at its end, or -1. */
-  readonly #readers = new Numbers();
+  readonly #readers = new IntList();
 
   constructor(known: KnownVersions) {
     this.#known = known;

@@ -1,5 +1,5 @@
 import type { Graph } from '../../../base/graph.js';
-import { zeros } from '../../core/numbers.js';
+import { zeros } from '../../../base/int-list.js';
 import type { Transactions } from '../transactions.js';
 import { readsFrom } from './reads-from.js';
 import { timelineOf } from './timeline.js';

@@ -1,4 +1,5 @@
-import { firstAtLeast, zeros } from '../../core/numbers.js';
+import { lowerBound } from '../../../base/binary-search.js';
+import { zeros } from '../../../base/int-list.js';
 import type { Order } from '../order-of-transactions.js';
 import { stepsByObject, type Transactions } from '../transactions.js';
 import { readsFrom } from './reads-from.js';
@@ -29,7 +30,7 @@ export function forUnseenSources(
   const wrote = (writer: number, register: number): boolean => {
     stepsOn ??= stepsByObject(transactions);
     const steps = stepsOn(register);
-    for (let i = firstAtLeast(steps, firstStep[writer] as number, 0, steps.length); i < steps.length; i++) {
+    for (let i = lowerBound(steps, firstStep[writer] as number, 0, steps.length); i < steps.length; i++) {
       const step = steps[i] as number;
       if (step >= (firstStep[writer + 1] as number)) return false;
       if (isLast[step] === 1) return true;
@@ -125,7 +126,7 @@ function forUnseenInTime(transactions: Transactions, read: Int32Array, found: Un
     const writer = by[version] ?? -1;
     // Those that ended before the version's writer began came before it anyway.
     let index = first[register] as number;
-    if (writer >= 0) index = firstAtLeast(writeEnds, begins[writer] as number, index, end);
+    if (writer >= 0) index = lowerBound(writeEnds, begins[writer] as number, index, end);
     for (; index < end && (writeEnds[index] as number) < begin; index++) {
       const other = by[writes[index] as number] as number;
       if (other === writer) continue;

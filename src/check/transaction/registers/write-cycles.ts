@@ -1,4 +1,4 @@
-import { zeros } from '../../core/numbers.js';
+import { zeros } from '../../../base/int-list.js';
 import { cyclesIn } from '../cycles.js';
 import { Dependencies, type Dependency, OVERWRITES } from '../dependencies.js';
 import { writes } from '../forbidden-cycles.js';

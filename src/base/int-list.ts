@@ -1,0 +1,44 @@
+/** Arrays of at least this length are backed by shared memory. */
+const LARGE = 2 ** 14;
+
+/**
+ * Allocates a zero-filled array. Large arrays use a `SharedArrayBuffer`, because ordinary buffers count as external memory and
+ * make V8 run repeated full garbage collections, which take seconds when a history has a million operations.
+ */
+export const zeros = (length: number): Int32Array =>
+  length < LARGE
+    ? new Int32Array(length)
+    : new Int32Array(new SharedArrayBuffer(length * Int32Array.BYTES_PER_ELEMENT));
+
+/** A growable list of 32-bit integers, backed by a typed array to save memory. */
+export class IntList {
+  #items: Int32Array;
+  length = 0;
+
+  /** @param capacity initial capacity */
+  constructor(capacity = 1024) {
+    this.#items = zeros(Math.max(1, capacity));
+  }
+
+  push(item: number): void {
+    if (this.length === this.#items.length) {
+      const larger = zeros(2 * this.length);
+      larger.set(this.#items);
+      this.#items = larger;
+    }
+    this.#items[this.length++] = item;
+  }
+
+  at(index: number): number {
+    return this.#items[index] as number;
+  }
+
+  set(index: number, item: number): void {
+    this.#items[index] = item;
+  }
+
+  /** A view of the items, valid until the next `push`. */
+  get items(): Int32Array {
+    return this.#items.subarray(0, this.length);
+  }
+}
