@@ -54,7 +54,7 @@ export {
   type Traces,
 } from './api/experiment.js';
 export { type Value, MALFORMED_ANSWER } from './history/event.js';
-export { findNamed } from './base/named.js';
+export { findNamed } from './base/collections.js';
 export { type Claim } from './api/verdict.js';
 export { perWorkload } from './api/per-workload.js';
 export { shippedFolder } from './base/compiled-file.js';

@@ -1,4 +1,4 @@
-import { escapeXml } from '../../src/base/escape-xml.js';
+import { escapeXml } from '../../src/base/escape.js';
 import { type FailureTally, newFailures } from '../../src/search/campaign/tally.js';
 import { gapSentences } from './evidence-rows.js';
 import { knownWords } from './known-failure-words.js';

@@ -1,4 +1,4 @@
-import { counted } from '../../src/base/quantity.js';
+import { pluralize } from '../../src/base/format.js';
 import { describes } from '../../src/search/campaign/known-failures.js';
 import type { FailureTally, Tally } from '../../src/search/campaign/tally.js';
 import type { CampaignRecord } from './record.js';
@@ -30,7 +30,7 @@ export function notSeenWords({
     const seeds = cell === undefined ? tally.seeds : seedsIn(tally, cell);
     const place = cell === undefined ? '' : ` of ${cell}`;
     return [
-      `The known failure ${kind ?? `“${crash}”`} did not occur in ${counted(seeds, 'seed')}${place}. If it is mended, take it off the list: ${issue}`,
+      `The known failure ${kind ?? `“${crash}”`} did not occur in ${pluralize(seeds, 'seed')}${place}. If it is mended, take it off the list: ${issue}`,
     ];
   });
 }

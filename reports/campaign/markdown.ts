@@ -1,5 +1,5 @@
-import { escapeMarkdown, fenced } from '../../src/base/escape-markdown.js';
-import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
+import { codeBlock, escapeMarkdown } from '../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import { campaignVerdict, type Tally } from '../../src/search/campaign/tally.js';
 import { evidenceRows, faultWords, gapSentences } from './evidence-rows.js';
 import { knownWords, notSeenWords } from './known-failure-words.js';
@@ -28,8 +28,8 @@ export function renderMarkdown(record: CampaignRecord): string {
   const leftOut = leftOutWords(record);
   const rate = wallMs > 0 ? `${(tally.seeds / (wallMs / 1000)).toFixed(1)} seeds per second` : undefined;
   const figures = [
-    counted(tally.seeds, 'seed'),
-    counted(tally.operations, 'operation'),
+    pluralize(tally.seeds, 'seed'),
+    pluralize(tally.operations, 'operation'),
     `${formatDuration(tally.simulatedMs * 1e6)} ${runPlace(campaign)}`,
     rate,
   ].filter((part) => part !== undefined);
@@ -45,7 +45,7 @@ export function renderMarkdown(record: CampaignRecord): string {
       return ['', `### ${escapeMarkdown(failureTitle(failure))}`, '', ...failureLines(known)];
     }),
     ...(failures.length > MAX_SHOWN
-      ? ['', `… and ${counted(failures.length - MAX_SHOWN, 'more failure')}`]
+      ? ['', `… and ${pluralize(failures.length - MAX_SHOWN, 'more failure')}`]
       : []),
     ...notSeenWords(record).flatMap((text) => ['', escapeMarkdown(text)]),
     '',
@@ -96,7 +96,7 @@ function failureLines(kept: KeptFailure): string[] {
   const { cell, seeds, smallest } = failure;
   const known = knownWords(failure);
   return [
-    `${escapeMarkdown(cell)}: ${counted(seeds, 'seed')}, the smallest ${code(smallest.seed)}.`,
+    `${escapeMarkdown(cell)}: ${pluralize(seeds, 'seed')}, the smallest ${code(smallest.seed)}.`,
     ...(known === undefined ? [] : ['', escapeMarkdown(known)]),
     ...(search === undefined ? [] : ['', search]),
     ...(shrunk
@@ -107,7 +107,7 @@ function failureLines(kept: KeptFailure): string[] {
       : []),
     ...(command === ''
       ? []
-      : ['', fenced([shrunk?.command, command].filter((one) => one !== undefined).join('\n'))]),
+      : ['', codeBlock([shrunk?.command, command].filter((one) => one !== undefined).join('\n'))]),
   ];
 }
 

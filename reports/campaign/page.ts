@@ -1,5 +1,5 @@
-import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import { campaignVerdict, type Tally } from '../../src/search/campaign/tally.js';
 import { aboutManyRuns } from '../html/about-many-runs.js';
 import { figuresList } from '../html/figures-list.js';
@@ -93,7 +93,7 @@ function kindsList(tally: Tally): Markup | false {
         return html`<li>
           <a href="#failure-${first && regions.get(first)}"><strong>${kind}</strong></a>
           ${formatCount(seeds)}×
-          <span>in ${counted(new Set(failures.map(({ cell }) => cell)).size, 'cell')}</span>
+          <span>in ${pluralize(new Set(failures.map(({ cell }) => cell)).size, 'cell')}</span>
         </li>`;
       })}
     </ul>`

@@ -1,6 +1,7 @@
 import type { Plan } from '../../src/api/plan.js';
-import { formatDuration } from '../../src/base/quantity.js';
-import { showKey, showName, showValue } from '../../src/history/show-value.js';
+import { showName } from '../../src/base/escape.js';
+import { formatDuration } from '../../src/base/format.js';
+import { showKey, showValue } from '../../src/history/show-value.js';
 import { describeFault } from '../run/words/describe-fault.js';
 
 /** Maximum number of steps of a plan that is shown in full. */

@@ -1,5 +1,5 @@
-import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import { campaignVerdict, type FailureTally, type Tally } from '../../src/search/campaign/tally.js';
 import { terminalOf, type TerminalOptions } from '../terminal/options.js';
 import { alignColumns, indent, type Palette, wrap } from '../terminal/text.js';
@@ -39,7 +39,7 @@ export function renderCampaign(record: CampaignRecord, folder: string, options: 
       .slice(0, MAX_SHOWN)
       .map((failure) => failureLines(failure, keptOf(failure, kept), folder, palette, width)),
     failures.length > MAX_SHOWN
-      ? [palette.dim(`… and ${counted(failures.length - MAX_SHOWN, 'more failure')}`)]
+      ? [palette.dim(`… and ${pluralize(failures.length - MAX_SHOWN, 'more failure')}`)]
       : [],
     notSeenWords(record).flatMap((text) => wrap(showText(text, 500), width)),
     cellLines(tally, palette, width),
@@ -64,11 +64,11 @@ function answerLines(record: CampaignRecord, palette: Palette, width: number): s
           ? palette.bgRed(palette.black(palette.bold(' FALSE ')))
           : palette.bgYellow(palette.black(palette.bold(' UNKNOWN ')));
   const figures = [
-    counted(seeds, 'seed'),
-    counted(operations, 'operation'),
+    pluralize(seeds, 'seed'),
+    pluralize(operations, 'operation'),
     `${formatDuration(simulatedMs * 1e6)} ${runPlace(record.campaign)}`,
     canaries.planted > 0 &&
-      `${canaries.reported} of ${counted(canaries.planted, 'canary', 'canaries')} reported`,
+      `${canaries.reported} of ${pluralize(canaries.planted, 'canary', 'canaries')} reported`,
   ].filter((part) => part !== false);
   const lines = [
     `${badge}  ${palette.bold(campaignAnswer(record))}`,
@@ -103,7 +103,7 @@ function failureLines(
     (failure.known ? palette.yellow : palette.red)(
       palette.bold(`✗ ${showText(failureTitle(failure), width - 2)}`),
     ),
-    `  ${showText(cell, 60)} · ${counted(seeds, 'seed')}, first number ${formatCount(first)} · smallest ${showText(smallest.seed, 60)}, ${counted(smallest.operations, 'operation')}`,
+    `  ${showText(cell, 60)} · ${pluralize(seeds, 'seed')}, first number ${formatCount(first)} · smallest ${showText(smallest.seed, 60)}, ${pluralize(smallest.operations, 'operation')}`,
   ];
   const known = knownWords(failure);
   if (known !== undefined) lines.push(palette.yellow(`  ${showText(known, 300)}`));

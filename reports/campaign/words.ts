@@ -1,7 +1,7 @@
-import { groupBy } from '../../src/base/group-by.js';
-import { counted, formatCount } from '../../src/base/quantity.js';
+import { groupBy } from '../../src/base/collections.js';
+import { showName } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { guarantees } from '../../src/check/pipeline/registry.js';
-import { showName } from '../../src/history/show-value.js';
 import type { PlanSize } from '../../src/plan/shrinking/plan-size.js';
 import { thinEvidence } from '../../src/search/campaign/evidence.js';
 import type { CutOff } from '../../src/search/campaign/shrink.js';
@@ -32,22 +32,22 @@ export function campaignAnswer(results: Results): string {
   const broken = Object.values(cells).reduce((sum, { invalid }) => sum + invalid, 0);
   const all = Object.keys(failures).length;
   const fresh = newFailures(results.tally).length;
-  const failed = `${formatCount(broken)} of ${counted(seeds, 'seed')} failed`;
+  const failed = `${formatCount(broken)} of ${pluralize(seeds, 'seed')} failed`;
   if (fresh > 0) {
     return fresh === all
       ? `${failed}.`
-      : `${failed}: ${counted(fresh, 'new failure')}, and ${formatCount(all - fresh)} known.`;
+      : `${failed}: ${pluralize(fresh, 'new failure')}, and ${formatCount(all - fresh)} known.`;
   }
   if (canaries.planted > 0 && canaries.reported === 0) {
-    return `No seed failed, but nor did any of the ${counted(canaries.planted, 'canary', 'canaries')}: a planted bug would not be found.`;
+    return `No seed failed, but nor did any of the ${pluralize(canaries.planted, 'canary', 'canaries')}: a planted bug would not be found.`;
   }
   if (seeds === 0) return 'No seed was run.';
   const doubt = doubtWords(results);
   if (all > 0) return `${failed}, all in known ways${doubt}.`;
-  if (!results.complete) return `None of the ${counted(seeds, 'seed')} that ended failed${doubt}.`;
+  if (!results.complete) return `None of the ${pluralize(seeds, 'seed')} that ended failed${doubt}.`;
   if (doubt !== '') return `No seed failed${doubt}.`;
   const violated = besideWords(results);
-  if (violated !== '') return `Nothing promised was broken in ${counted(seeds, 'seed')}. ${violated}`;
+  if (violated !== '') return `Nothing promised was broken in ${pluralize(seeds, 'seed')}. ${violated}`;
   return seeds === 1 ? 'The seed kept every promise.' : `All ${formatCount(seeds)} seeds kept every promise.`;
 }
 
@@ -113,7 +113,7 @@ export function leftOutWords({
   }
   if (!complete) return 'The campaign was cut off: only the seeds that had ended count.';
   if (stoppedAfter === undefined) return undefined;
-  return `The campaign stopped after ${counted(stoppedAfter, 'new failure')}, as asked.`;
+  return `The campaign stopped after ${pluralize(stoppedAfter, 'new failure')}, as asked.`;
 }
 
 const listed = (numbers: readonly number[]): string =>
@@ -129,7 +129,7 @@ export function runPlace({ cells }: CampaignRecord['campaign']): string {
 export function searchWords({ search, again }: KeptFailure): string | undefined {
   const there =
     again &&
-    `Run on the cluster again, ${formatCount(again.failed)} of ${counted(again.of, 'run')} failed in the same way.`;
+    `Run on the cluster again, ${formatCount(again.failed)} of ${pluralize(again.of, 'run')} failed in the same way.`;
   const words = [there, search && simulationWords(search)].filter((part) => part !== undefined);
   return words.length > 0 ? words.join(' ') : undefined;
 }
@@ -137,7 +137,7 @@ export function searchWords({ search, again }: KeptFailure): string | undefined 
 function simulationWords(search: NonNullable<KeptFailure['search']>): string {
   if (search.found)
     return `Seen again in simulation: schedule ${formatCount(search.schedules)} of the same plan.`;
-  return `Not seen in simulation, in ${counted(search.schedules, 'schedule')} of the same plan: it may need more of them, or something that only the real cluster has.`;
+  return `Not seen in simulation, in ${pluralize(search.schedules, 'schedule')} of the same plan: it may need more of them, or something that only the real cluster has.`;
 }
 
 /** Lists the guarantees and faults with too little evidence in some cell, each once. */
@@ -199,7 +199,7 @@ export function keptOf(failure: FailureTally, kept: readonly KeptFailure[]): Kep
 
 /** Describes the size of a plan: `2 operations by 1 client, 1 fault, 3 nodes`. */
 export function sizeWords({ operations, clients, faults, nodes }: PlanSize): string {
-  return `${counted(operations, 'operation')} by ${counted(clients, 'client')}, ${counted(faults, 'fault')}, ${counted(nodes, 'node')}`;
+  return `${pluralize(operations, 'operation')} by ${pluralize(clients, 'client')}, ${pluralize(faults, 'fault')}, ${pluralize(nodes, 'node')}`;
 }
 
 /** Describes a failure in plain lines: where and how often it happened, its proof, and the command that reproduces it. */
@@ -207,7 +207,7 @@ export function toldFailure(kept: KeptFailure): string[] {
   const { failure, command, shrunk } = kept;
   const { cell, seeds, smallest } = failure;
   return [
-    `${failureTitle(failure)} in ${cell}: ${counted(seeds, 'seed')}, the smallest ${smallest.seed}.`,
+    `${failureTitle(failure)} in ${cell}: ${pluralize(seeds, 'seed')}, the smallest ${smallest.seed}.`,
     knownWords(failure),
     searchWords(kept),
     shrunk?.explanation,
@@ -223,7 +223,7 @@ export function toldFailure(kept: KeptFailure): string[] {
 export function shrinkingWords({ cutOffBy, seen }: ShrunkFailure): string {
   const words = [
     seen &&
-      `${formatCount(seen.failed)} of ${counted(seen.of, 'run')} of it on the cluster failed in the same way`,
+      `${formatCount(seen.failed)} of ${pluralize(seen.of, 'run')} of it on the cluster failed in the same way`,
     cutOffBy && cutOffs[cutOffBy],
   ].filter((part) => part !== undefined);
   return words.length > 0 ? ` (${words.join('; ')})` : '';

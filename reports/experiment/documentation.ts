@@ -1,5 +1,5 @@
 import type { Experiment } from '../../src/api/experiment.js';
-import { shellWord } from '../../src/base/shell-word.js';
+import { shellQuote } from '../../src/base/escape.js';
 import type { ExperimentRun } from '../../src/search/experiment/run-experiment.js';
 import { experimentLines, scriptLines } from './terminal.js';
 
@@ -15,7 +15,7 @@ export function experimentBlock(experiment: Experiment, run: ExperimentRun, hasD
   const report = `store/${target}/${workload}/<time>-script_${id}/index.html`;
   return [
     '```console',
-    `$ npx splitbrain experiment ${shellWord(id)} --exact --seeds 0`,
+    `$ npx splitbrain experiment ${shellQuote(id)} --exact --seeds 0`,
     '',
     experimentLines(experiment, plain),
     '',

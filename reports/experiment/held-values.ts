@@ -1,11 +1,12 @@
-import { counted } from '../../src/base/quantity.js';
+import { showName } from '../../src/base/escape.js';
+import { pluralize } from '../../src/base/format.js';
 import { enumerate, type Part, say, type Sentence, valuePart } from '../../src/base/sentence.js';
 import { inspectionsOf } from '../../src/check/core/inspection.js';
 import { pair } from '../../src/history/describe-operation.js';
 import type { Value } from '../../src/history/event.js';
 import { compareNames } from '../../src/history/name-order.js';
 import type { History } from '../../src/history/operation.js';
-import { showName, showValue } from '../../src/history/show-value.js';
+import { showValue } from '../../src/history/show-value.js';
 
 /** A final value of a key and the replicas that hold it. */
 export interface Holders {
@@ -81,8 +82,8 @@ export function heldSentence({ keys, more }: HeldValues): Sentence | undefined {
       ),
     );
   const same = keys.flatMap(({ key, held: [all, other] }) => (all && !other ? [shown(key, all.value)] : []));
-  if (same.length > 0) clauses.push(say`all ${counted(replicas, 'replica')} hold ${enumerate(same)}`);
-  if (more > 0) clauses.push(say`${counted(more, 'more key')} ${more === 1 ? 'is' : 'are'} not shown`);
+  if (same.length > 0) clauses.push(say`all ${pluralize(replicas, 'replica')} hold ${enumerate(same)}`);
+  if (more > 0) clauses.push(say`${pluralize(more, 'more key')} ${more === 1 ? 'is' : 'are'} not shown`);
   return say`In the end ${joined(clauses, '; ', '; ')}.`;
 }
 

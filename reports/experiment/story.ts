@@ -1,5 +1,5 @@
 import type { Experiment } from '../../src/api/experiment.js';
-import { counted } from '../../src/base/quantity.js';
+import { pluralize } from '../../src/base/format.js';
 import { say, type Sentence, valuePart } from '../../src/base/sentence.js';
 import { describeOperation } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
@@ -44,5 +44,5 @@ function named(operations: readonly Operation[]): readonly Sentence[] {
     return say`${opening}${where && ` at ${where}`}: ${valuePart(what)} (${outcome}, ${when}).`;
   });
   const left = operations.length - sentences.length;
-  return left > 0 ? [...sentences, say`The same holds for ${counted(left, 'more operation')}.`] : sentences;
+  return left > 0 ? [...sentences, say`The same holds for ${pluralize(left, 'more operation')}.`] : sentences;
 }

@@ -1,7 +1,7 @@
 import type { ExperimentGroup } from '../../experiments/registry.js';
 import type { ClusterKind } from '../../src/api/cluster.js';
 import type { Experiment, Never, Shows } from '../../src/api/experiment.js';
-import { counted, formatCount } from '../../src/base/quantity.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { enumerate, plainText } from '../../src/base/sentence.js';
 import type { CampaignOutcome, ExperimentRun } from '../../src/search/experiment/run-experiment.js';
 import { terminalOf, type TerminalOptions } from '../terminal/options.js';
@@ -57,7 +57,7 @@ export function stageLine(cluster: ClusterKind, nodes: number, options: Terminal
     docker: 'In Docker',
     existing: 'On an existing cluster',
   }[cluster];
-  return terminalOf(options).palette.dim(`  ${where}, ${counted(nodes, 'node')}`);
+  return terminalOf(options).palette.dim(`  ${where}, ${pluralize(nodes, 'node')}`);
 }
 
 /** Says that a try did not show the anomaly, as happens on a real cluster whose times are not exact. */
@@ -117,7 +117,7 @@ export function campaignSentence(
     const [line = '', ...more] = wrap(text, width - 4);
     return [`  ${mark} ${line}`, ...indent(more, '    ')].join('\n');
   };
-  const plans = counted(seeds, 'random plan');
+  const plans = pluralize(seeds, 'random plan');
   if (broken) {
     return marked(
       palette.red('✗'),

@@ -1,4 +1,4 @@
-import { formatCount, timeFormat } from '../../src/base/quantity.js';
+import { formatCount, timeFormat } from '../../src/base/format.js';
 import type { History } from '../../src/history/operation.js';
 import type { Explanation } from '../../src/search/causality/explanation.js';
 import { likelyShare, shareOf } from '../../src/search/causality/rise.js';
@@ -54,7 +54,7 @@ function diagram(explanation: Explanation): Markup {
         (point) =>
           html`<circle cx="${x(point.at)}" cy="${y(shareOf(point))}" r="2.5">
             <title>
-              from ${times.moment(point.at)} on: ${formatCount(point.failed)} of ${formatCount(point.of)}
+              from ${times.instant(point.at)} on: ${formatCount(point.failed)} of ${formatCount(point.of)}
             </title>
           </circle>`,
       )}
@@ -62,11 +62,11 @@ function diagram(explanation: Explanation): Markup {
         (at, number) =>
           html`<g class="turn">
             <line x1="${x(at)}" x2="${x(at)}" y1="${FRAME.top - 6}" y2="${FRAME.bottom}" />
-            ${number === 0 && html`<text x="${x(at)}" y="${FRAME.top - 11}">${times.moment(at)}</text>`}
+            ${number === 0 && html`<text x="${x(at)}" y="${FRAME.top - 11}">${times.instant(at)}</text>`}
           </g>`,
       )}
       <text x="${FRAME.left}" y="${FRAME.bottom + 18}">0</text>
-      <text class="height" x="${FRAME.right}" y="${FRAME.bottom + 18}">${times.moment(end)}</text>
+      <text class="height" x="${FRAME.right}" y="${FRAME.bottom + 18}">${times.instant(end)}</text>
     </svg>
     <figcaption>
       Share of futures that fail like this run, by the moment at which they part from it; the band is where it

@@ -1,4 +1,4 @@
-import { timeFormat } from '../../src/base/quantity.js';
+import { timeFormat } from '../../src/base/format.js';
 import type { History } from '../../src/history/operation.js';
 import type { Explanation } from '../../src/search/causality/explanation.js';
 import { terminalOf, type TerminalOptions } from '../terminal/options.js';
@@ -49,10 +49,10 @@ export function curveLines(explanation: Explanation, palette: Palette, columns: 
   const times = timeFormat([end, ...turns]);
   const [main] = turns;
   if (main === undefined)
-    return [...rows, MARGIN + palette.dim(`0${times.moment(end).padStart(columns - 1)}`)];
-  const label = `▲ ${times.moment(main)}`;
+    return [...rows, MARGIN + palette.dim(`0${times.instant(end).padStart(columns - 1)}`)];
+  const label = `▲ ${times.instant(main)}`;
   const mark = columnOf(main);
   const line =
-    mark + label.length <= columns ? ' '.repeat(mark) + label : `${times.moment(main)} ▲`.padStart(mark + 1);
+    mark + label.length <= columns ? ' '.repeat(mark) + label : `${times.instant(main)} ▲`.padStart(mark + 1);
   return [...rows, MARGIN + palette.bold(line)];
 }

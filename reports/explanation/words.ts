@@ -1,8 +1,8 @@
-import { counted, formatCount, formatDuration, timeFormat } from '../../src/base/quantity.js';
+import { showName } from '../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize, timeFormat } from '../../src/base/format.js';
 import { type Part, say, type Sentence, strong, valuePart } from '../../src/base/sentence.js';
 import { actorOf, whatOf } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
-import { showName } from '../../src/history/show-value.js';
 import type { Decision } from '../../src/search/causality/decision.js';
 import type { Explanation } from '../../src/search/causality/explanation.js';
 import { likelyShare } from '../../src/search/causality/rise.js';
@@ -30,14 +30,14 @@ export function explanationWords(explanation: Explanation, history: History): Ex
   const { steps, curve, futures, until, cutOffBy } = explanation;
   const [main, ...others] = steps;
   const times = timeFormat([...steps, ...curve.slice(-1)].map(({ at }) => at));
-  const fail = until === undefined ? 'failed in this way' : `failed in this way by ${times.moment(until)}`;
+  const fail = until === undefined ? 'failed in this way' : `failed in this way by ${times.instant(until)}`;
   const tell = ({ at, decision }: Step): Sentence =>
-    say`at ${strong(times.moment(at))}, when ${decisionWords(decision, at, history)}`;
+    say`at ${strong(times.instant(at))}, when ${decisionWords(decision, at, history)}`;
   const also = others
     .slice(0, MAX_OTHERS)
     .map((step) => say`Another step came ${tell(step)}: from ${outOf(step.before)} to ${outOf(step.after)}.`);
   const why = cutOffBy === 'time' ? 'its time was up' : 'interrupted';
-  const cut = say`The search ended early (${why}), after ${counted(futures, 'future')}.`;
+  const cut = say`The search ended early (${why}), after ${pluralize(futures, 'future')}.`;
   const words = (answer: Sentence, ...details: readonly Sentence[]): ExplanationWords => ({
     answer,
     details: [...details, ...also, ...(cutOffBy ? [cut] : [])],
@@ -60,14 +60,17 @@ export function explanationWords(explanation: Explanation, history: History): Ex
     );
 
   const [from, to] = climbOf(explanation);
-  const counts = say`From ${times.moment(from.at)} on ${strong(outOf(from))} futures ${fail}, and from ${times.moment(to.at)} on ${strong(outOf(to))}.`;
+  const counts = say`From ${times.instant(from.at)} on ${strong(outOf(from))} futures ${fail}, and from ${times.instant(to.at)} on ${strong(outOf(to))}.`;
   if (cutOffBy) {
-    return words(say`It became likely between ${times.moment(from.at)} and ${times.moment(to.at)}.`, counts);
+    return words(
+      say`It became likely between ${times.instant(from.at)} and ${times.instant(to.at)}.`,
+      counts,
+    );
   }
   const tookNs = to.at - from.at;
   return tookNs <= to.at / SHORT
     ? words(
-        say`It became likely within ${strong(formatDuration(tookNs))}, until ${strong(times.moment(to.at))}, by several events together.`,
+        say`It became likely within ${strong(formatDuration(tookNs))}, until ${strong(times.instant(to.at))}, by several events together.`,
         counts,
       )
     : words(say`No single moment made it likely: it came little by little.`, counts);

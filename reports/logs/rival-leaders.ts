@@ -1,6 +1,6 @@
-import { formatDuration } from '../../src/base/quantity.js';
+import { showName } from '../../src/base/escape.js';
+import { formatDuration } from '../../src/base/format.js';
 import type { FaultWindow, Operation } from '../../src/history/operation.js';
-import { showName } from '../../src/history/show-value.js';
 import { metricsByPart, type ReplicaMetric } from './replica-metrics.js';
 
 /**

@@ -1,10 +1,11 @@
-import { groupBy } from '../../src/base/group-by.js';
-import { counted, formatCount } from '../../src/base/quantity.js';
+import { groupBy } from '../../src/base/collections.js';
+import { showName } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { parseTakenBack, type TakenBackWrite } from '../../src/cluster/replica/taken-back.js';
 import type { Value } from '../../src/history/event.js';
 import { formatJson } from '../../src/history/format-json.js';
 import type { Operation } from '../../src/history/operation.js';
-import { showKey, showName, showValue } from '../../src/history/show-value.js';
+import { showKey, showValue } from '../../src/history/show-value.js';
 import type { NodeLog } from '../run/record.js';
 import { logLines } from './log-lines.js';
 
@@ -65,7 +66,7 @@ export function takenBackByNode(takenBack: readonly TakenBack[]): string[] {
   return [...byNode].map(([node, writes]) => {
     const named = writes.slice(0, MAX_NAMED).map((write) => `${pairOf(write)} (${placeOf(write)})`);
     const more = writes.length - named.length;
-    return `${showName(node)} took back ${counted(writes.length, 'write')}: ${named.join(', ')}${more > 0 ? ` and ${formatCount(more)} more` : ''}.`;
+    return `${showName(node)} took back ${pluralize(writes.length, 'write')}: ${named.join(', ')}${more > 0 ? ` and ${formatCount(more)} more` : ''}.`;
   });
 }
 

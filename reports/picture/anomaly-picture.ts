@@ -1,9 +1,9 @@
 import type { Anomaly } from '../../src/api/checker.js';
 import { Explainer } from '../../src/api/explainer.js';
+import { showName, truncate } from '../../src/base/escape.js';
 import { actorOf, whatOf } from '../../src/history/describe-operation.js';
 import { compareNames } from '../../src/history/name-order.js';
 import type { History, Operation } from '../../src/history/operation.js';
-import { cutText, showName } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
 import type { Box } from './arrows.js';
 import { type BarLook, barMarkup, boxesOf, PAD } from './bars.js';
@@ -182,14 +182,14 @@ function layOut({ explainer, operations, steps, turns, sent, rows, faults }: Sho
     sent: (ns) => gutter + (spread.get(ns) ?? soonAfter(layout, ns)),
     y: (row) => (rows.includes(row) ? top + (rows.indexOf(row) + 0.5) * ROW : undefined),
     step: (step) => places.get(momentOf(step)),
-    moment: explainer.times.moment,
+    moment: explainer.times.instant,
     rank: (ns) => Math.max(0, operations.filter(({ invokedAt }) => invokedAt <= ns).length - 1),
   };
   return { frame, layout };
 }
 
 function labelOf(operation: Operation, { keys }: Explainer): string {
-  const what = cutText(whatOf(operation, { length: 16, keys }), 60);
+  const what = truncate(whatOf(operation, { length: 16, keys }), 60);
   const { node, final } = operation;
   return node === undefined || final ? what : `${what} at ${showName(node, 12)}`;
 }

@@ -1,4 +1,4 @@
-import type { TimeFormat } from '../../src/base/quantity.js';
+import type { TimeFormat } from '../../src/base/format.js';
 import { actorOf, operationLine } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
 import { html, type Markup } from '../html/markup.js';

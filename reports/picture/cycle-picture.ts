@@ -1,8 +1,8 @@
 import type { Anomaly, Relation } from '../../src/api/checker.js';
 import { Explainer } from '../../src/api/explainer.js';
+import { truncate } from '../../src/base/escape.js';
 import { actorOf, whatInLines } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
-import { cutText } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
 import { CHARACTER } from './character-width.js';
 import { reasonClass } from './relations.js';
@@ -68,7 +68,7 @@ function labelOf(index: number, explainer: Explainer): string[] {
   const operation = explainer.operation(index);
   if (!operation) return [`operation ${index}`];
   const lines = [actorOf(operation), ...whatInLines(operation, { length: 16, keys: explainer.keys })];
-  return lines.map((line) => (line.length > MAX_LINE ? `${cutText(line, MAX_LINE - 1)}…` : line));
+  return lines.map((line) => (line.length > MAX_LINE ? `${truncate(line, MAX_LINE - 1)}…` : line));
 }
 
 /** Returns the size of a box into which each of the labels fits. */

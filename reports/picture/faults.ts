@@ -1,6 +1,6 @@
-import { groupBy } from '../../src/base/group-by.js';
+import { groupBy } from '../../src/base/collections.js';
+import { showText, truncate } from '../../src/base/escape.js';
 import type { FaultWindow, History, Operation } from '../../src/history/operation.js';
-import { cutText, showText } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
 import { describeFault } from '../run/words/describe-fault.js';
 import { faultsDuring } from '../run/words/faults-during.js';
@@ -22,7 +22,7 @@ export interface FaultRow {
 export function faultRows(operations: readonly Operation[], history: History): FaultRow[] {
   const met = faultsDuring(operations, history);
   return [...groupBy(met, ({ kind }) => kind)].slice(0, MAX_KINDS).map(([kind, windows]) => ({
-    kind: cutText(showText(kind, 20), 22),
+    kind: truncate(showText(kind, 20), 22),
     windows: windows.slice(0, MAX_WINDOWS),
   }));
 }

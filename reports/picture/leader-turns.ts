@@ -1,5 +1,5 @@
+import { showName } from '../../src/base/escape.js';
 import type { Operation } from '../../src/history/operation.js';
-import { showName } from '../../src/history/show-value.js';
 import { splitMetricName } from '../logs/metric-name.js';
 import type { ReplicaMetric } from '../logs/replica-metrics.js';
 

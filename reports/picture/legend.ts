@@ -1,4 +1,4 @@
-import { counted } from '../../src/base/quantity.js';
+import { pluralize } from '../../src/base/format.js';
 import { html, type Markup } from '../html/markup.js';
 import type { LeaderTurn } from './leader-turns.js';
 import type { ShownMessage } from './messages.js';
@@ -66,7 +66,7 @@ export function diagramLegend(shown: readonly Sign[], unsaid: number): Markup | 
           ${words}
         </li>`;
       })}
-      ${unsaid > 0 && html`<li>${counted(unsaid, 'more message')} left out</li>`}
+      ${unsaid > 0 && html`<li>${pluralize(unsaid, 'more message')} left out</li>`}
     </ul>`
   );
 }

@@ -1,7 +1,7 @@
-import type { TimeFormat } from '../../src/base/quantity.js';
+import { truncate } from '../../src/base/escape.js';
+import type { TimeFormat } from '../../src/base/format.js';
 import { actorOf, operationLine, whatOf } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
-import { cutText } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
 import { columns, round } from './frame.js';
 import { type IntervalLayout, layoutIntervals } from './interval-layout.js';
@@ -24,7 +24,7 @@ const EDGE = RADIUS + 1;
 export function linearizationDiagram({ order, stuck }: LongestOrder, times: TimeFormat): Markup {
   const operations = [...new Set([...order, ...stuck])].sort((a, b) => a.index - b.index);
   const rows = [...new Set(operations.map(actorOf))];
-  const labelOf = (operation: Operation): string => cutText(whatOf(operation, { length: 16 }), 40);
+  const labelOf = (operation: Operation): string => truncate(whatOf(operation, { length: 16 }), 40);
   const layout = layoutIntervals(operations, {
     widthOf: (operation) => Math.max(columns(labelOf(operation)) * LABEL, 4 * EDGE),
     gapOf: () => 26,

@@ -1,7 +1,7 @@
+import { showName, showText } from '../../src/base/escape.js';
 import type { Loss, TracedMessage } from '../../src/cluster/simulation/message-trace.js';
 import { actorOf } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
-import { showName, showText } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
 import { arrowHead, type Box, pointText } from './arrows.js';
 import { type Frame, round } from './frame.js';

@@ -1,7 +1,7 @@
 import type { Anomaly, Reason } from '../../src/api/checker.js';
+import { truncate } from '../../src/base/escape.js';
 import { actorOf, operationLine } from '../../src/history/describe-operation.js';
 import type { Operation } from '../../src/history/operation.js';
-import { cutText } from '../../src/history/show-value.js';
 import { html, type Markup } from '../html/markup.js';
 import { type Arrow, arrowAlong, placeBadges } from './arrows.js';
 import { type BarLook, operationClass } from './bars.js';
@@ -77,9 +77,9 @@ export function narrowDiagram(
           width="${Math.min(BAR, lane - 2)}"
           height="${to - from}"
           rx="4"
-        /><text x="${left}" y="${from + 11}">${cutText(label, longest)}</text
+        /><text x="${left}" y="${from + 11}">${truncate(label, longest)}</text
         ><text class="who" x="${left}" y="${from + 26}"
-          >${cutText(`${actorOf(operation)}, ${times.moment(operation.invokedAt)}`, longest)}</text
+          >${truncate(`${actorOf(operation)}, ${times.instant(operation.invokedAt)}`, longest)}</text
         ></a
       >`;
     })}

@@ -1,11 +1,11 @@
-import { groupBy } from '../../src/base/group-by.js';
+import { groupBy } from '../../src/base/collections.js';
+import { truncate } from '../../src/base/escape.js';
 import { keysOf, pair } from '../../src/history/describe-operation.js';
 import type { Value } from '../../src/history/event.js';
 import { formatJson } from '../../src/history/format-json.js';
 import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
 import { compareNames } from '../../src/history/name-order.js';
 import type { Operation } from '../../src/history/operation.js';
-import { cutText } from '../../src/history/show-value.js';
 
 /** A time at which a replica began to show another value of a key. */
 export interface ReplicaStep {
@@ -91,7 +91,7 @@ export function replicaSteps(operations: readonly Operation[], groundTruth: Trut
       .filter(({ shows, was }) => values.has(shows) || (was !== undefined && values.has(was)))
       .map(({ node, at, holds, shows, back }): ReplicaStep => {
         const write = values.get(shows);
-        const text = cutText(pair(key, holds, 12), 30);
+        const text = truncate(pair(key, holds, 12), 30);
         return { node, at, text, ...(write !== undefined && { write }), back };
       });
   });

@@ -1,4 +1,4 @@
-import { showName } from '../../src/history/show-value.js';
+import { showName } from '../../src/base/escape.js';
 import { html, type Markup } from '../html/markup.js';
 import type { Box } from './arrows.js';
 import { type Frame, round } from './frame.js';

@@ -1,4 +1,4 @@
-import { counted } from '../../src/base/quantity.js';
+import { pluralize } from '../../src/base/format.js';
 import type { QuorumFigures } from '../../src/search/experiment/measure-quorums.js';
 import { aboutManyRuns } from '../html/about-many-runs.js';
 import { html, type Markup } from '../html/markup.js';
@@ -76,7 +76,7 @@ export function renderQuorums({ seeds, command, figures }: QuorumTable): string 
         <p class="subject">Quorums</p>
         <h1><span>${title}</span></h1>
         <p>
-          The same ${counted(seeds, 'plan')} ran with each w (replicas that must confirm a write) and r
+          The same ${pluralize(seeds, 'plan')} ran with each w (replicas that must confirm a write) and r
           (replicas that must answer a read). A read is stale if it missed a newer write that had been
           acknowledged.
         </p>

@@ -1,6 +1,6 @@
 import type { Anomaly, Guarantee } from '../../src/api/checker.js';
 import type { Claim, Verdict } from '../../src/api/verdict.js';
-import { groupBy } from '../../src/base/group-by.js';
+import { groupBy } from '../../src/base/collections.js';
 import { withoutVariants } from '../../src/check/pipeline/variants.js';
 
 /** All anomalies of one kind, whichever guarantees they violate. */

@@ -1,10 +1,11 @@
 import { parseMetrics } from '../../src/api/metrics.js';
+import { showName, showText } from '../../src/base/escape.js';
 import { pair, whatOf } from '../../src/history/describe-operation.js';
 import { formatJson } from '../../src/history/format-json.js';
 import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
 import { compareNames } from '../../src/history/name-order.js';
 import type { Operation } from '../../src/history/operation.js';
-import { showName, showText, showValue } from '../../src/history/show-value.js';
+import { showValue } from '../../src/history/show-value.js';
 import { describePosition } from '../../src/history/source-place.js';
 import { logLines } from '../logs/log-lines.js';
 import { metricsIn } from '../logs/replica-metrics.js';

@@ -1,6 +1,6 @@
 import type { GuaranteeResult } from '../../src/api/verdict.js';
-import { escapeXml } from '../../src/base/escape-xml.js';
-import { counted } from '../../src/base/quantity.js';
+import { escapeXml } from '../../src/base/escape.js';
+import { pluralize } from '../../src/base/format.js';
 import type { RunRecord } from './record.js';
 import { activityWords } from './words/activity.js';
 import { answer } from './words/answer.js';
@@ -45,8 +45,8 @@ function testCase(result: GuaranteeResult, run: RunRecord): string {
   if (holds === true) return `${open}/>`;
   const inside =
     holds === 'unknown'
-      ? `<skipped message="${escapeXml(why ?? `Only ${counted(evidence.checked, 'time')} could it have been seen to fail.`)}"/>`
-      : `<failure type="${escapeXml(result.anomalies[0]?.kind ?? guarantee)}" message="${escapeXml(`${titleOf(guarantee)} is broken ${counted(anomalyCount, 'time')}`)}">${escapeXml([proofWords(result, run), run.replay ?? ''].join('\n'))}</failure>`;
+      ? `<skipped message="${escapeXml(why ?? `Only ${pluralize(evidence.checked, 'time')} could it have been seen to fail.`)}"/>`
+      : `<failure type="${escapeXml(result.anomalies[0]?.kind ?? guarantee)}" message="${escapeXml(`${titleOf(guarantee)} is broken ${pluralize(anomalyCount, 'time')}`)}">${escapeXml([proofWords(result, run), run.replay ?? ''].join('\n'))}</failure>`;
   return `${open}>\n    ${inside}\n  </testcase>`;
 }
 

@@ -1,7 +1,8 @@
 import type { GuaranteeResult } from '../../src/api/verdict.js';
-import { escapeMarkdown, fenced } from '../../src/base/escape-markdown.js';
-import { counted, formatCount, lengthOf } from '../../src/base/quantity.js';
+import { codeBlock, escapeMarkdown } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { violatedBeside } from '../../src/check/pipeline/violated-beside.js';
+import { formatHistoryDuration } from '../../src/history/operation.js';
 import type { RunRecord } from './record.js';
 import { behindPlanWords } from './words/activity.js';
 import { besideWords } from './words/answer.js';
@@ -26,8 +27,8 @@ export function renderRunMarkdown(run: RunRecord): string {
   ].filter((sentence) => sentence !== undefined);
   const struck = faults.map(({ kind, injected }) => `${kind} ${formatCount(injected)}×`).join(', ');
   const figures = [
-    counted(operations.ok + operations.fail + operations.info, 'operation'),
-    lengthOf(history),
+    pluralize(operations.ok + operations.fail + operations.info, 'operation'),
+    formatHistoryDuration(history),
     struck === '' ? 'no faults' : struck,
     ...(plan ? [`seed ${plan.seed}`] : []),
   ];
@@ -43,7 +44,7 @@ export function renderRunMarkdown(run: RunRecord): string {
       '',
       escapeMarkdown(proofWords(result, run)),
     ]),
-    ...(replay === undefined ? [] : ['', fenced(replay)]),
+    ...(replay === undefined ? [] : ['', codeBlock(replay)]),
     '',
     '| promise | | chances to fail |',
     '| --- | --- | ---: |',

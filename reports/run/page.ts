@@ -1,4 +1,4 @@
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
 import { explanationSection } from '../explanation/section.js';
 import { pageAssets } from '../html/assets.js';
 import { icon } from '../html/icon.js';

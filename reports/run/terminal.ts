@@ -1,10 +1,10 @@
 import type { Anomaly, Guarantee } from '../../src/api/checker.js';
 import { Explainer } from '../../src/api/explainer.js';
 import type { GuaranteeResult } from '../../src/api/verdict.js';
-import { groupBy } from '../../src/base/group-by.js';
-import { counted, formatCount } from '../../src/base/quantity.js';
+import { groupBy } from '../../src/base/collections.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { worthTelling } from '../../src/check/pipeline/variants.js';
-import { showText } from '../../src/history/show-value.js';
 import { takenBackAmong, takenBackIn } from '../logs/taken-back.js';
 import { operationsTable } from '../terminal/operations-table.js';
 import type { TerminalOptions } from '../terminal/options.js';
@@ -177,7 +177,7 @@ function brokenAs(guarantees: readonly Guarantee[], { verdict }: RunRecord): str
 
 function meanwhileLines(anomaly: Anomaly, { run, palette, width }: Page): string[] {
   const { operations, times } = new Explainer(anomaly, run.history);
-  const takenBack = takenBackAmong(operations, takenBackIn(run.logs ?? []), times.moment);
+  const takenBack = takenBackAmong(operations, takenBackIn(run.logs ?? []), times.instant);
   return [meanwhile(operations, run.history), takenBack].flatMap((words) =>
     words === undefined ? [] : ['', ...indent(wrap(words, width - 4).map(palette.dim), '  ')],
   );
@@ -200,7 +200,7 @@ function faultLines(page: Page): string[] {
     return [
       showText(kind, 30),
       `${formatCount(injected)} injected`,
-      `during ${counted(met, 'operation')}`,
+      `during ${pluralize(met, 'operation')}`,
       example ? palette.dim(`such as ${describeFault(kind, example.value)}`) : '',
     ];
   });
@@ -215,7 +215,7 @@ function faultLines(page: Page): string[] {
     ...alignColumns(rows, { indent: '  ', width }),
     ...(faults.length === 0 ? [palette.dim('  no faults')] : []),
     ...otherActionLines(page),
-    `  ${counted(ok + fail + info, 'operation')}: ${tally.join(', ')}`,
+    `  ${pluralize(ok + fail + info, 'operation')}: ${tally.join(', ')}`,
     ...(run.plan && run.verdict.evidence
       ? indent(wrap(activityWords(run.verdict.evidence).join(' · '), width - 4).map(palette.dim), '  ')
       : []),

@@ -1,4 +1,4 @@
-import { counted, formatCount } from '../../src/base/quantity.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { latticeOf } from '../../src/check/pipeline/lattice.js';
 import type { Exhausted } from '../../src/search/model-check/exhaust.js';
 import type { Stopped } from '../../src/search/model-check/search.js';
@@ -27,7 +27,7 @@ const reasons: Readonly<Record<Stopped, string>> = {
 /** Says what a search without a violation has shown, in a sentence. */
 export function answerOf({ stopped, schedules, steps, valid, claims }: Exhausted): string {
   if (stopped) {
-    return `No violation in the first ${counted(steps, 'step')} of any schedule. Then ${reasons[stopped]}.`;
+    return `No violation in the first ${pluralize(steps, 'step')} of any schedule. Then ${reasons[stopped]}.`;
   }
   const all = `all ${scheduleCount(schedules)} schedules`;
   if (valid === 'unknown' && claims.some(({ histories }) => histories > 0))
@@ -40,13 +40,13 @@ export function detailsOf({ states, histories, claims, stopped, system }: Exhaus
   const tested = claims.filter(({ histories: all }) => all > 0);
   const strongest = latticeOf(tested.map(({ guarantee }) => ({ guarantee, holds: true }))).strongestHeld;
   const untested = claims.filter((claim) => claim.histories === 0).map(({ guarantee }) => titleOf(guarantee));
-  const seen = `They lead through ${counted(states, 'state')} to ${counted(histories.size, 'history', 'histories')}.`;
+  const seen = `They lead through ${pluralize(states, 'state')} to ${pluralize(histories.size, 'history', 'histories')}.`;
   const hidden = system.nodes.find((node) => node.hidden !== undefined)?.hidden;
   const slow =
     hidden === undefined
       ? []
       : [`The replicas hold ${hidden}, which cannot be looked into: without it there would be fewer states.`];
-  if (stopped) return [`${counted(states, 'state')} were looked at.`, ...slow];
+  if (stopped) return [`${pluralize(states, 'state')} were looked at.`, ...slow];
   return [
     seen,
     ...slow,

@@ -1,5 +1,5 @@
 import type { Plan } from '../../src/api/plan.js';
-import { showName } from '../../src/history/show-value.js';
+import { showName } from '../../src/base/escape.js';
 
 /** Tells the operations of a small plan as they are typed: `write x then read x, write x at n2`. */
 export const operationsInWords = ({ clients, nodes }: Pick<Plan, 'clients' | 'nodes'>): string =>

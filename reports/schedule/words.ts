@@ -1,7 +1,7 @@
-import { formatDuration } from '../../src/base/quantity.js';
+import { showName, showText } from '../../src/base/escape.js';
+import { formatDuration } from '../../src/base/format.js';
 import { pair } from '../../src/history/describe-operation.js';
 import { type HistoryEvent, NEMESIS } from '../../src/history/event.js';
-import { showName, showText } from '../../src/history/show-value.js';
 import type { ScheduledStep } from '../../src/search/model-check/kept-schedule.js';
 
 /** Fields of messages that only match answers to requests. */

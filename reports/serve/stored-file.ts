@@ -1,7 +1,7 @@
 import { closeSync, constants, createReadStream, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { extname } from 'node:path';
-import { pathInside } from '../../src/base/path-inside.js';
+import { resolveInside } from '../../src/base/files.js';
 import { closedPolicy, commonHeaders, plain, send } from './respond.js';
 
 const texts = new Set(['.json', '.jsonl', '.log', '.md', '.txt', '.xml', '.edn', '.js', '.css', '.svg']);
@@ -20,7 +20,7 @@ export function sendStoredFile(
   path: string,
   withBody: boolean,
 ): boolean {
-  const real = pathInside(store, path);
+  const real = resolveInside(store, path);
   if (real === undefined) return false;
   let handle: number;
   try {
@@ -66,7 +66,7 @@ export function sendStoredFile(
  * folder.
  */
 export function namesIn(store: string, path: string): readonly string[] | undefined {
-  const real = pathInside(store, path);
+  const real = resolveInside(store, path);
   if (real === undefined) return undefined;
   try {
     return readdirSync(real, { withFileTypes: true })

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
 import { campaignVerdict, newFailures } from '../../src/search/campaign/tally.js';
 import { campaignTone } from '../campaign/tone.js';
@@ -30,7 +30,7 @@ export function campaignRow(campaign: CampaignSummary): Markup {
     <div class="name">
       <strong
         ><a href="${address}"
-          >${running ? 'Under way: ' : ''}${running ? counted(tally.seeds, 'seed') : campaignAnswer(blob)}</a
+          >${running ? 'Under way: ' : ''}${running ? pluralize(tally.seeds, 'seed') : campaignAnswer(blob)}</a
         ></strong
       >
       <span>${showText(basename(path), 80)}</span>
@@ -40,10 +40,10 @@ export function campaignRow(campaign: CampaignSummary): Markup {
     <div class="evidence">
       ${kinds.length > 0 && html`<span class="kinds">${kinds.slice(0, MAX_KINDS).map(({ kind, seeds }) => html`<b>${showText(kind, 40)} ${formatCount(seeds)}×</b> `)}</span>`}
       <span
-        >${counted(tally.seeds, 'seed')}${wallMs > 0 && tally.seeds > 0 && `, ${(tally.seeds / (wallMs / 1000)).toFixed(1)} per second`}</span
+        >${pluralize(tally.seeds, 'seed')}${wallMs > 0 && tally.seeds > 0 && `, ${(tally.seeds / (wallMs / 1000)).toFixed(1)} per second`}</span
       >
       <span
-        >${counted(tally.operations, 'operation')}, ${formatDuration(tally.simulatedMs * 1e6)} of runs</span
+        >${pluralize(tally.operations, 'operation')}, ${formatDuration(tally.simulatedMs * 1e6)} of runs</span
       >
     </div>
     <div class="moment">${momentMarkup(startedAt)}</div>

@@ -1,5 +1,5 @@
-import { groupBy } from '../../src/base/group-by.js';
-import { counted } from '../../src/base/quantity.js';
+import { groupBy } from '../../src/base/collections.js';
+import { pluralize } from '../../src/base/format.js';
 import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
 import type { StoreListing } from '../../src/run/store/store-index.js';
 import { nightOf, trendOf } from '../../src/search/campaign/trend.js';
@@ -21,7 +21,7 @@ export function campaignsPage({ campaigns }: StoreListing, store: string): strin
     content: html`<header class="verdict">
         <h1>Campaigns</h1>
         <p class="lead">
-          ${campaigns.length === 0 ? 'There is none here yet: splitbrain torture makes one.' : `${counted(campaigns.length, 'campaign')} of ${counted(groups.length, 'matrix', 'matrices')}, newest first.`}
+          ${campaigns.length === 0 ? 'There is none here yet: splitbrain torture makes one.' : `${pluralize(campaigns.length, 'campaign')} of ${pluralize(groups.length, 'matrix', 'matrices')}, newest first.`}
         </p>
       </header>
       ${groups.map(matrixSection)}`,
@@ -39,6 +39,6 @@ function matrixSection(campaigns: readonly CampaignSummary[], at: number): Marku
     <ul class="judgements campaigns">
       ${campaigns.slice(0, MAX_LISTED).map(campaignRow)}
     </ul>
-    ${campaigns.length > MAX_LISTED && html`<p class="empty">and ${counted(campaigns.length - MAX_LISTED, 'older campaign')}</p>`}
+    ${campaigns.length > MAX_LISTED && html`<p class="empty">and ${pluralize(campaigns.length - MAX_LISTED, 'older campaign')}</p>`}
   </section>`;
 }

@@ -1,7 +1,7 @@
 import { NOT_LOOKED_FOR } from '../../src/api/checker.js';
 import type { GuaranteeResult } from '../../src/api/verdict.js';
-import { counted, formatCount } from '../../src/base/quantity.js';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import type { LoadedRun } from '../../src/run/store/load-run.js';
 import { icon } from '../html/icon.js';
 import { html, type Markup } from '../html/markup.js';
@@ -54,13 +54,13 @@ function settingsSection(pair: Pair): Markup {
   return html`<section id="options">
     <h2>Options</h2>
     <p class="lead">
-      ${differing.length === 0 ? 'All are the same.' : `${counted(differing.length, 'differs', 'differ')}, ${formatCount(equal.length)} are the same.`}
+      ${differing.length === 0 ? 'All are the same.' : `${pluralize(differing.length, 'differs', 'differ')}, ${formatCount(equal.length)} are the same.`}
     </p>
     ${differing.length > 0 && compareTable('Options that differ', 'Option', differing)}
     ${
       equal.length > 0 &&
       html`<details>
-        <summary>${counted(equal.length, 'option')} that both have</summary>
+        <summary>${pluralize(equal.length, 'option')} that both have</summary>
         ${compareTable('Options that both have', 'Option', equal)}
       </details>`
     }
@@ -96,7 +96,7 @@ const outcomeOf = (result: GuaranteeResult | undefined): string =>
 function checkedWords(result: GuaranteeResult | undefined): string {
   if (!result || result.evidence.what === NOT_LOOKED_FOR) return NOT_LOOKED_FOR;
   const { holds, claim, anomalyCount, evidence } = result;
-  const checked = counted(evidence.checked, 'chance');
+  const checked = pluralize(evidence.checked, 'chance');
   if (holds === 'unknown') return `unknown, ${checked}`;
   if (holds) return `${claim ? 'kept' : 'held, not promised'}, ${checked}`;
   return `${claim ? 'broken' : 'violated, not promised'}: ${formatCount(anomalyCount)} of ${checked}`;
@@ -135,7 +135,7 @@ function faultsSection([a, b]: Pair): Markup {
   const words = ({ verdict }: LoadedRun, kind: string): string => {
     const fault = verdict.faults.find((fault) => fault.kind === kind);
     if (!fault || fault.injected === 0) return NONE;
-    return `${formatCount(fault.injected)}×, during ${counted(fault.operations, 'operation')}`;
+    return `${formatCount(fault.injected)}×, during ${pluralize(fault.operations, 'operation')}`;
   };
   return html`<section id="faults">
     <h2>Faults</h2>

@@ -1,6 +1,7 @@
-import { formatCount, formatDuration } from '../../src/base/quantity.js';
+import { showName, showText } from '../../src/base/escape.js';
+import { formatCount, formatDuration } from '../../src/base/format.js';
 import type { Value } from '../../src/history/event.js';
-import { showName, showText, showValue } from '../../src/history/show-value.js';
+import { showValue } from '../../src/history/show-value.js';
 import type { LoadedRun } from '../../src/run/store/load-run.js';
 import type { ComparedRow } from './compared-table.js';
 

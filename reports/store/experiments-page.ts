@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
 import type { StoreListing } from '../../src/run/store/store-index.js';
 import { experimentTable, experimentTableAnswer } from '../experiment/page/table.js';
 import { icon } from '../html/icon.js';

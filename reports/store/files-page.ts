@@ -1,4 +1,4 @@
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
 import { html } from '../html/markup.js';
 import { encodePath, fileAddress } from './address.js';
 import { storeDocument } from './document.js';

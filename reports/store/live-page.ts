@@ -1,5 +1,5 @@
-import { counted, formatCount, formatDuration } from '../../src/base/quantity.js';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import type { Blob } from '../../src/search/campaign/campaign-files.js';
 import type { Running } from '../../src/search/campaign/running.js';
 import { newFailures } from '../../src/search/campaign/tally.js';
@@ -71,7 +71,7 @@ function heading({ path, name, blob, running, rate, rates, leftMs, hasReport }: 
       running?.phase === 'failures' ? 'soon' : leftMs === undefined ? '–' : formatDuration(leftMs * 1e6),
       running?.phase === 'failures' ? 'failures are being shrunk' : '',
     ],
-    ['Runs lasted', formatDuration(tally.simulatedMs * 1e6), counted(tally.operations, 'operation')],
+    ['Runs lasted', formatDuration(tally.simulatedMs * 1e6), pluralize(tally.operations, 'operation')],
     ['Begun', momentMarkup(startedAt).text === '' ? '' : startedAt.slice(11, 16), startedAt.slice(0, 10)],
   ];
   return html`<header class="verdict ${tone}">
@@ -81,7 +81,7 @@ function heading({ path, name, blob, running, rate, rates, leftMs, hasReport }: 
     ${
       kinds.length > 0 &&
       html`<ul class="breaches">
-        ${kinds.map(({ kind, seeds, failures }) => html`<li><strong>${showText(kind, 60)}</strong> ${formatCount(seeds)}× <span>in ${counted(new Set(failures.map(({ cell }) => cell)).size, 'cell')}</span></li>`)}
+        ${kinds.map(({ kind, seeds, failures }) => html`<li><strong>${showText(kind, 60)}</strong> ${formatCount(seeds)}× <span>in ${pluralize(new Set(failures.map(({ cell }) => cell)).size, 'cell')}</span></li>`)}
       </ul>`
     }
     ${figuresList(figures)}
@@ -94,7 +94,7 @@ function answer(blob: Blob, running: Running | undefined): string {
   if (!running) return campaignAnswer(blob);
   if (running.phase === 'failures') return 'All seeds have ended';
   const failures = Object.keys(blob.tally.failures).length;
-  return failures === 0 ? 'Under way, no failure yet' : `Under way, ${counted(failures, 'failure')}`;
+  return failures === 0 ? 'Under way, no failure yet' : `Under way, ${pluralize(failures, 'failure')}`;
 }
 
 /** Returns how much of the campaign is done, from 0 to 1. */
@@ -136,12 +136,12 @@ function failuresSection({ path, blob: { tally } }: LiveView): Markup {
                     <strong>${showText(failureTitle(failure), 120)}</strong
                     ><span>${showText(failure.cell, 80)}</span>
                   </div>
-                  <div class="status"><span class="chip">${counted(failure.seeds, 'seed')}</span></div>
+                  <div class="status"><span class="chip">${pluralize(failure.seeds, 'seed')}</span></div>
                   <div class="evidence">
                     <span>first number ${formatCount(failure.first)}</span
                     ><span
                       >smallest <code>${showText(failure.smallest.seed, 60)}</code>,
-                      ${counted(failure.smallest.operations, 'operation')}</span
+                      ${pluralize(failure.smallest.operations, 'operation')}</span
                     >
                   </div>
                 </li>`,
@@ -168,7 +168,7 @@ function probesSection({ blob: { tally } }: LiveView): Markup | false {
     html`<section id="probes">
       <h2>Probes not yet seen</h2>
       <p class="lead">
-        ${formatCount(entries.length - unseen.length)} of ${counted(entries.length, 'probe')} seen.
+        ${formatCount(entries.length - unseen.length)} of ${pluralize(entries.length, 'probe')} seen.
       </p>
       ${
         unseen.length > 0 &&

@@ -1,4 +1,4 @@
-import { formatCount, formatDuration } from '../../src/base/quantity.js';
+import { formatCount, formatDuration } from '../../src/base/format.js';
 import type { LoadedRun } from '../../src/run/store/load-run.js';
 import { html, type Markup } from '../html/markup.js';
 import { quantilesOver } from '../run/app/quantiles.js';

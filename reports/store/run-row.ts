@@ -1,5 +1,5 @@
-import { counted, formatCount } from '../../src/base/quantity.js';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import type { RunSummary } from '../../src/run/store/run-summary.js';
 import { icon } from '../html/icon.js';
 import { html, type Markup } from '../html/markup.js';
@@ -43,12 +43,12 @@ export function runRow(run: RunSummary): Markup {
 
 /** Describes the cluster and all settings that differ from the defaults: `5 nodes, simulation · w=1 · r=1`. */
 export function optionWords({ nodes, cluster, chosen, bugs }: RunSummary): string {
-  const place = `${counted(nodes, 'node')}${cluster === 'unknown' ? '' : `, ${showText(cluster, 20)}`}`;
+  const place = `${pluralize(nodes, 'node')}${cluster === 'unknown' ? '' : `, ${showText(cluster, 20)}`}`;
   const more = chosen.length - MAX_OPTIONS;
   return [
     place,
     ...chosen.slice(0, MAX_OPTIONS).map((option) => showText(option, 40)),
-    ...(more > 0 ? [`and ${counted(more, 'option')} more`] : []),
+    ...(more > 0 ? [`and ${pluralize(more, 'option')} more`] : []),
     ...bugs.map((bug) => `bug ${showText(bug, 40)}`),
   ].join(' · ');
 }
@@ -61,7 +61,7 @@ function outcome({ verdict }: RunSummary): Markup {
   return html`${broken.length > 0 && html`<span class="kinds">${kinds}${andMore(broken.length - MAX_KINDS)}</span>`}
     ${allowed.length > 0 && html`<span>not promised, and seen: ${listed(allowed)}</span>`}
     <span
-      >${counted(all, 'operation')}${operations.fail > 0 && `, ${formatCount(operations.fail)} failed`}${operations.info > 0 && `, ${formatCount(operations.info)} unknown`}</span
+      >${pluralize(all, 'operation')}${operations.fail > 0 && `, ${formatCount(operations.fail)} failed`}${operations.info > 0 && `, ${formatCount(operations.info)} unknown`}</span
     >
     ${faults.length > 0 && html`<span>under ${listed(faults)}</span>`}`;
 }

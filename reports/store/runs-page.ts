@@ -1,5 +1,5 @@
-import { counted, formatCount } from '../../src/base/quantity.js';
-import { showText } from '../../src/history/show-value.js';
+import { showText } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
 import { anomaliesOf, filterRuns, type RunFilter, verdictName } from '../../src/run/store/filter-runs.js';
 import type { RunSummary } from '../../src/run/store/run-summary.js';
@@ -145,7 +145,7 @@ function results(found: readonly RunSummary[], all: number, { filter, page }: Ru
   const at = Math.min(page, pages - 1);
   const shown = found.slice(at * PER_PAGE, (at + 1) * PER_PAGE);
   const count =
-    found.length === all ? counted(all, 'run') : `${formatCount(found.length)} of ${counted(all, 'run')}`;
+    found.length === all ? pluralize(all, 'run') : `${formatCount(found.length)} of ${pluralize(all, 'run')}`;
   return html`<p class="found" role="status">
       ${count}${pages > 1 && `, page ${formatCount(at + 1)} of ${formatCount(pages)}`}
     </p>

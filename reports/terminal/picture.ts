@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../src/api/checker.js';
 import { Explainer } from '../../src/api/explainer.js';
-import { groupBy } from '../../src/base/group-by.js';
+import { groupBy } from '../../src/base/collections.js';
 import { actorOf, whatOf } from '../../src/history/describe-operation.js';
 import type { History, Operation } from '../../src/history/operation.js';
 import { type IntervalLayout, layoutIntervals } from '../picture/interval-layout.js';

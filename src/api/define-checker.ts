@@ -1,4 +1,4 @@
-import { onceFor } from '../base/once-for.js';
+import { memoize } from '../base/memoize.js';
 import { INSPECT } from '../check/core/inspection.js';
 import type { History, Operation } from '../history/operation.js';
 import {
@@ -147,7 +147,7 @@ export function knows({ operations }: Pick<Checker, 'operations'>, name: string)
   return !operations || name === INSPECT || operations.includes(name);
 }
 
-const namesIn = onceFor((history: History): readonly string[] => {
+const namesIn = memoize((history: History): readonly string[] => {
   const all = new Set<string>();
   for (const { f, type } of history.operations) if (type !== 'fail' && f !== INSPECT) all.add(f);
   return [...all];

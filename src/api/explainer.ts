@@ -1,9 +1,10 @@
-import { type TimeFormat, timeFormat } from '../base/quantity.js';
+import { showName } from '../base/escape.js';
+import { type TimeFormat, timeFormat } from '../base/format.js';
 import { type Part, say, type Sentence, valuePart } from '../base/sentence.js';
 import { actorOf, keysOf, pair, whatOf } from '../history/describe-operation.js';
 import type { Value } from '../history/event.js';
 import type { History, Operation } from '../history/operation.js';
-import { showKey, showName, showValue } from '../history/show-value.js';
+import { showKey, showValue } from '../history/show-value.js';
 import type { Anomaly, Reason, Relation } from './checker.js';
 
 /** The explanation of an anomaly, and how the order of versions is known. */
@@ -124,7 +125,7 @@ export class Explainer {
   }
 
   at(ns: number): string {
-    return this.times.moment(ns);
+    return this.times.instant(ns);
   }
 
   /** Returns `acknowledged at 1.204 s`, or the words for a write of unknown outcome. */

@@ -1,5 +1,5 @@
+import { showName } from '../base/escape.js';
 import type { Value } from '../history/event.js';
-import { showName } from '../history/show-value.js';
 
 /** Fields of a fault in a history. Histories from elsewhere may lack some, or have others. */
 export type FaultFields = { readonly [field: string]: Value | undefined };

@@ -1,4 +1,4 @@
-import { nameInWords } from '../base/name-in-words.js';
+import { humanize } from '../base/format.js';
 import { type Checker, isName } from './checker.js';
 import { type CheckerDefinition, defineChecker } from './define-checker.js';
 import { ownFindings } from './own-findings.js';
@@ -19,7 +19,7 @@ export function defineOwnChecker({ operations, ...definition }: OwnCheckerDefini
     );
   }
   const checker = defineChecker({
-    title: nameInWords(guarantee),
+    title: humanize(guarantee),
     what: 'chances to fail',
     ...definition,
     meaning,

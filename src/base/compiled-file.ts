@@ -3,36 +3,36 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const isSource = import.meta.url.endsWith('.ts');
-/** Folder that holds `src` and `targets` of this project: the checkout, or `dist` if this file is compiled. */
-const home = resolve(fileURLToPath(new URL('.', import.meta.url)), '..', '..');
+/** Directory that contains `src` and `targets`: the checkout, or `dist` if this file is compiled. */
+const root = resolve(fileURLToPath(new URL('.', import.meta.url)), '..', '..');
 
-/** Folder of the compiled project, which holds `src` and `targets`. */
-export const dist = isSource ? join(home, 'dist') : home;
+/** Root directory of the compiled project. */
+export const dist = isSource ? join(root, 'dist') : root;
 
-/** Returns the path of a folder that is not compiled, which the package has beside the compiled project. */
+/** Returns the path of a directory that the package ships uncompiled, next to `dist`. */
 export const shippedFolder = (path: string): string => join(dirname(dist), path);
 
 /**
- * Returns the path of a module's JavaScript, which a separate process can run: the module itself, or its compiled file
- * if it is one of this project's sources. A source may be named by its own file or, as in imports, by the `.js` file
- * that would stand beside it.
- * @throws Error if there is no such file, with the way to create it
+ * Returns the path of a module as JavaScript that a separate process can run: the module itself, or its compiled
+ * output if it is a source file of this project. A source file may be specified with the extension `.ts` or, as in
+ * imports, `.js`.
+ * @throws Error if the file does not exist
  */
 export function compiledFile(module: URL): string {
   const file = fileURLToPath(module);
   const isTypeScript = /\.[cm]?ts$/.test(file);
   if (!isTypeScript && existsSync(file)) return file;
-  const within = relative(home, file);
+  const within = relative(root, file);
   const inProject = isSource && !within.startsWith('..') && !file.startsWith(dist);
   if (!inProject && isTypeScript) {
     throw new Error(
-      `${file} is TypeScript, which a replica's process cannot run. Compile it and let the target's "module" name the JavaScript.`,
+      `${file} is TypeScript, which a replica process cannot run. Compile it and set the target's "module" to the JavaScript file.`,
     );
   }
   const compiled = inProject ? join(dist, within.replace(/ts$/, 'js')) : file;
   if (existsSync(compiled)) return compiled;
-  const how = compiled.startsWith(dist) ? ' Build it first: npm run build.' : '';
-  throw new Error(`There is no file ${compiled}.${how}`);
+  const hint = compiled.startsWith(dist) ? ' Build it first: npm run build.' : '';
+  throw new Error(`File not found: ${compiled}.${hint}`);
 }
 
 /** Returns the path of the compiled replica server, `dist/src/cluster/replica/serve.js`. */

@@ -1,64 +1,66 @@
 import { z } from 'zod';
 
-/** Maximum length of a name in bytes. File systems allow 255, and a time, a number or `.json` may be added. */
+/**
+ * Maximum length of a name in bytes. File systems allow 255, which leaves room for a timestamp, a number or `.json`.
+ */
 const MAX_BYTES = 100;
 
-/** Letters and digits of any script, and signs that neither a file system nor a shell reads as anything else. */
+/** Letters and digits of any script, and punctuation that is not special to file systems or shells. */
 const allowed = String.raw`\p{L}\p{M}\p{N}_.+@=, -`;
-const plain = new RegExp(`^[\\p{L}\\p{N}_][${allowed}]*(?<![. ])$`, 'u');
-const foreign = new RegExp(`[^${allowed}]|\\p{DI}`, 'gu');
+const validName = new RegExp(`^[\\p{L}\\p{N}_][${allowed}]*(?<![. ])$`, 'u');
+const disallowed = new RegExp(`[^${allowed}]|\\p{DI}`, 'gu');
 
-/** Names that Windows gives to devices, with any ending. */
+/** Reserved device names on Windows, with any extension. */
 const device = /^(con|prn|aux|nul|conin\$|conout\$|com[\d¹²³]|lpt[\d¹²³]) *(\.|$)/i;
 
-/**
- * Returns the reason why a text cannot be the name of a file on every system, as the end of a sentence that begins with the
- * name; undefined if it can.
- */
-export function whyNoFileName(text: string): string | undefined {
+/** Returns why a string is not a portable file name, as a predicate such as `is empty`, or undefined if it is one. */
+export function fileNameProblem(text: string): string | undefined {
   if (text === '') return 'is empty';
   if (Buffer.byteLength(text) > MAX_BYTES) return `is longer than ${MAX_BYTES} bytes`;
-  if (device.test(text)) return 'is the name of a device on Windows';
-  if (plain.test(text) && text.search(foreign) === -1) return undefined;
-  return 'must begin with a letter, a digit or "_", go on with these, spaces and any of "-.+@=,", and not end with a dot or a space';
+  if (device.test(text)) return 'is a reserved device name on Windows';
+  if (validName.test(text) && text.search(disallowed) === -1) return undefined;
+  return 'must start with a letter, a digit or "_", contain only those, spaces and "-.+@=,", and not end with a dot or a space';
 }
 
 /**
- * Converts a text from outside, such as a node's name or a seed, to a file name. Such texts become part of a path only through
- * this function.
- * @returns the text itself if it can be a file name, otherwise a similar one; never a way out of a folder
+ * Converts untrusted text, such as a node name or a seed, to a file name. Such text must never become part of a path
+ * in any other way.
+ * @returns the text itself if it is a valid file name, otherwise a sanitized version
  */
 export function fileNameFor(text: string): string {
-  if (whyNoFileName(text) === undefined) return text;
+  if (fileNameProblem(text) === undefined) return text;
   let name = '';
   let bytes = 1;
-  // Only the beginning of a long text is used.
-  for (const character of text.slice(0, MAX_BYTES).replace(foreign, '_')) {
+  for (const character of text.slice(0, MAX_BYTES).replace(disallowed, '_')) {
     bytes += Buffer.byteLength(character);
     if (bytes > MAX_BYTES) break;
     name += character;
   }
   name = name.replace(/[. ]+$/, '_');
-  return whyNoFileName(name) === undefined ? name : `_${name}`;
+  return fileNameProblem(name) === undefined ? name : `_${name}`;
 }
 
-/** Schema of a name that becomes part of a path. It refuses texts that cannot be file names. */
+/** Schema of a name that becomes part of a path. */
 export const fileNameSchema = z.string().superRefine((text, context) => {
-  const why = whyNoFileName(text);
-  if (why === undefined) return;
+  const problem = fileNameProblem(text);
+  if (problem === undefined) return;
   const shown = text.length > 60 ? `${JSON.stringify(text.slice(0, 60))}…` : JSON.stringify(text);
-  // Messages about the rest of the name would only repeat the first.
-  context.addIssue({ code: 'custom', message: `${shown} cannot be a name: it ${why}`, continue: false });
+  // Abort, because further issues with this name would only repeat this one.
+  context.addIssue({
+    code: 'custom',
+    message: `${shown} is not a valid name: it ${problem}`,
+    continue: false,
+  });
 });
 
-/** Schema of names that need different files, even on file systems that treat `n1` and `N1` as equal. */
-export const differentFileNamesSchema = z.array(fileNameSchema).superRefine((names, context) => {
+/** Schema of names that map to distinct files, even on case-insensitive file systems. */
+export const distinctFileNamesSchema = z.array(fileNameSchema).superRefine((names, context) => {
   const known = new Map<string, string>();
   for (const [index, name] of names.entries()) {
     const folded = name.normalize('NFKC').toLowerCase();
-    const twin = known.get(folded);
-    if (twin !== undefined) {
-      const message = `${JSON.stringify(name)} and ${JSON.stringify(twin)} would share a file: give them names that differ in more than capitals`;
+    const duplicate = known.get(folded);
+    if (duplicate !== undefined) {
+      const message = `${JSON.stringify(name)} and ${JSON.stringify(duplicate)} would map to the same file. Use names that differ in more than case`;
       context.addIssue({ code: 'custom', path: [index], message });
     }
     known.set(folded, name);

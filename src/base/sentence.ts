@@ -1,21 +1,23 @@
-/** A part of a sentence, which a terminal and a page can each format in their own way. */
+// Rich text for explanations, which the terminal and the HTML report each render in their own way.
+
+/** A span of text with optional markup. */
 export interface Part {
   readonly text: string;
-  /** The operation that the text is about (`Operation.index`). */
+  /** `Operation.index` of the operation that the text refers to. */
   readonly operation?: number;
-  /** `value`: data of the system under test. `strong`: text that the reader must not miss. */
+  /** `value` marks data from the system under test, and `strong` marks emphasis. */
   readonly tone?: 'value' | 'strong';
 }
 
-/** One or several sentences. */
+/** One or more sentences. */
 export type Sentence = readonly Part[];
 
-/** Anything that can be inserted into a sentence. */
+/** A value that can be interpolated into a sentence. */
 export type Piece = string | number | Part | Sentence;
 
-/** Builds a sentence from plain words with other pieces between them: ``say`client ${3} read ${value}` ``. */
-export function say(words: TemplateStringsArray, ...pieces: readonly Piece[]): Sentence {
-  return words.flatMap((text, index) => {
+/** Template tag that builds a sentence: ``say`client ${3} read ${value}` ``. */
+export function say(literals: TemplateStringsArray, ...pieces: readonly Piece[]): Sentence {
+  return literals.flatMap((text, index) => {
     const piece = pieces[index];
     const plain: Part[] = text === '' ? [] : [{ text }];
     if (piece === undefined) return plain;
@@ -24,17 +26,17 @@ export function say(words: TemplateStringsArray, ...pieces: readonly Piece[]): S
   });
 }
 
-/** Returns text of the system under test as a part of a sentence. */
+/** Marks text as data from the system under test. */
 export function valuePart(text: string): Part {
   return { text, tone: 'value' };
 }
 
-/** Returns text that the reader must not miss as a part of a sentence. */
+/** Marks text as emphasized. */
 export function strong(text: string): Part {
   return { text, tone: 'strong' };
 }
 
-/** Lists items: `a`, `a and b`, `a, b and c`. */
+/** Joins items into an English list: `a`, `a and b`, `a, b and c`. */
 export function enumerate(items: readonly Piece[]): Sentence {
   return items.flatMap((item, index) => {
     const separator = index === 0 ? '' : index === items.length - 1 ? ' and ' : ', ';

@@ -4,27 +4,27 @@ import type { Piscina } from 'piscina';
 import { compiledFile } from './compiled-file.js';
 
 /**
- * Memory for new objects in a thread, in mebibytes. Most runs fit into it, so that their objects are never copied. It comes on
- * top of a limit, and is at most a quarter of that.
+ * Size of a thread's young generation in MiB. Most runs fit in it, so their objects are never copied. It is in
+ * addition to the memory limit, and at most a quarter of it.
  */
 const YOUNG_MB = 192;
 
-/** A pool of threads, and the module that they run. */
-export interface Threads {
-  /** Module that the threads run: its export `default`, and `reproduce` if it has one. */
+/** Options of `startThreads`. */
+export interface ThreadPoolOptions {
+  /** Worker module. It has a default export, and optionally exports `reproduce`. */
   readonly module: URL;
-  /** Number of threads. All of them start at once. */
+  /** Number of threads, all of which start immediately. */
   readonly count: number;
-  /** Maximum memory of a thread, in mebibytes; without a limit if absent. */
+  /** Memory limit per thread in MiB. Unlimited by default. */
   readonly memoryMb?: number;
-  /** Data that a thread finds in `workerData.given`. */
+  /** Value that each thread receives as `workerData.given`. */
   readonly given?: unknown;
 }
 
-/** Starts a pool of threads that run a module's functions. */
-export function startThreads<Task, Answer>(threads: Threads): Piscina<Task, Answer> {
-  const { module, count, memoryMb, given } = threads;
-  // It is loaded only now, so that the help of commands comes at once.
+/** Starts a pool of worker threads that run the functions of a module. */
+export function startThreads<Task, Result>(options: ThreadPoolOptions): Piscina<Task, Result> {
+  const { module, count, memoryMb, given } = options;
+  // Loaded lazily to keep CLI startup fast.
   const { Piscina: Pool } = createRequire(import.meta.url)('piscina') as typeof import('piscina');
   return new Pool({
     filename: compiledFile(new URL('thread.cjs', import.meta.url)),

@@ -1,9 +1,9 @@
-// What every thread of a pool begins with: it imports the module that the thread runs. The pool loads this file with
-// `require`, and a thread that is ended while it requires an ES module takes the whole process with it (Node 20).
+// Entry point of every pool thread, which imports the actual worker module. It is CommonJS because the pool loads it with
+// `require`, and on Node 20, terminating a thread while it requires an ES module crashes the whole process.
 const run = import('node:worker_threads').then(async ({ workerData }) => {
   const exported = (await import((workerData as { module: string }).module)) as Record<string, unknown>;
-  // All objects of a run die together. V8 would take those of histories for long-lived, and keep all that they point to
-  // until a full collection. This comes after the import, because V8 refuses cached bytecode after a change of options.
+  // All objects of a run become garbage together, but V8 would pretenure those of histories and retain everything they
+  // reference until a full collection. The flag is set after the import because it invalidates V8's code cache.
   (await import('node:v8')).setFlagsFromString('--no-allocation-site-pretenuring');
   return exported;
 });

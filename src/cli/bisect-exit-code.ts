@@ -1,4 +1,4 @@
-import { visibleText } from '../base/visible-text.js';
+import { escapeControls } from '../base/escape.js';
 import type { Catalog } from '../run/catalog.js';
 import { planAt } from '../run/plan-at.js';
 import type { Confirmation } from '../search/campaign/confirm-regression.js';
@@ -47,6 +47,6 @@ function storedAt(path: string, catalog: Catalog): Confirmation['regression'] {
 
 function say(exitCode: number, why: string): number {
   const word = exitCode === GOOD ? 'good' : exitCode === BAD ? 'bad' : 'skip';
-  process.stderr.write(`${word}: ${visibleText(why)}\n`);
+  process.stderr.write(`${word}: ${escapeControls(why)}\n`);
   return exitCode;
 }

@@ -1,4 +1,4 @@
-import { formatCount, formatDuration } from '../base/quantity.js';
+import { formatCount, formatDuration } from '../base/format.js';
 import type { Tally } from '../search/campaign/tally.js';
 import { StatusLine } from './status-line.js';
 

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { PortError } from '../../reports/serve/serve-store.js';
-import { UnknownNameError } from '../base/named.js';
-import { shortPath } from '../base/short-path.js';
+import { UnknownNameError } from '../base/collections.js';
+import { shortPath } from '../base/files.js';
 import { UnfitOperationError } from '../check/object/object-history.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguous-history.js';
 import { DockerError } from '../cluster/docker/docker-error.js';

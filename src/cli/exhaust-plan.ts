@@ -4,8 +4,8 @@ import { operationsInWords } from '../../reports/schedule/operations.js';
 import { scheduleLines } from '../../reports/schedule/words.js';
 import { wrap } from '../../reports/terminal/text.js';
 import type { Plan } from '../api/plan.js';
-import { counted, formatDuration } from '../base/quantity.js';
-import { shortPath } from '../base/short-path.js';
+import { shortPath } from '../base/files.js';
+import { formatDuration, pluralize } from '../base/format.js';
 import { formatJson } from '../history/format-json.js';
 import type { Catalog } from '../run/catalog.js';
 import { RunFolder } from '../run/run-folder.js';
@@ -55,8 +55,8 @@ async function searched(
   catalog: Catalog,
 ): Promise<Exhausted> {
   const say = (text: string): void => void process.stderr.write(pc.dim(`${text}\n`));
-  const most = crashes > 0 ? `, at most ${counted(crashes, 'crash', 'crashes')}` : '';
-  say(`${plan.target} on ${counted(plan.nodes.length, 'node')}: ${operationsInWords(plan)}${most}`);
+  const most = crashes > 0 ? `, at most ${pluralize(crashes, 'crash', 'crashes')}` : '';
+  say(`${plan.target} on ${pluralize(plan.nodes.length, 'node')}: ${operationsInWords(plan)}${most}`);
   const line = new StatusLine();
   try {
     return await cutShort((signal) =>
@@ -64,11 +64,13 @@ async function searched(
         ...{ crashes, catalog, signal, timeLimitMs: budgetMs },
         onEstimate: ({ schedules, steps, drawn }) =>
           say(
-            `There are ${roughCount(schedules)} schedules of ${Math.round(steps)} steps or so, estimated from ${counted(drawn, 'random one')}. The search ends after ${formatDuration(budgetMs * 1e6)} at the latest.`,
+            `There are ${roughCount(schedules)} schedules of ${Math.round(steps)} steps or so, estimated from ${pluralize(drawn, 'random one')}. The search ends after ${formatDuration(budgetMs * 1e6)} at the latest.`,
           ),
         onProgress: ({ steps, states }) =>
           line.show(() =>
-            pc.dim(`${counted(steps, 'step')} of all schedules, ${counted(states, 'state')}, no violation`),
+            pc.dim(
+              `${pluralize(steps, 'step')} of all schedules, ${pluralize(states, 'state')}, no violation`,
+            ),
           ),
       }),
     );
@@ -104,7 +106,7 @@ async function showViolation(
   await reportStage(folder, run, undefined, catalog);
   const { schedule = [] } = run;
   const steps = scheduleLines(schedule).map((text, index) => `${String(index + 1).padStart(3)}. ${text}`);
-  const title = `The shortest schedule that breaks a promise has ${counted(steps.length, 'step')}:`;
+  const title = `The shortest schedule that breaks a promise has ${pluralize(steps.length, 'step')}:`;
   printVerdict(
     {
       run,

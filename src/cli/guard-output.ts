@@ -1,9 +1,9 @@
 import pc from 'picocolors';
-import { escapedCharacter, unseenCharacter, visibleText } from '../base/visible-text.js';
+import { controlCharacter, escapeControls, unicodeEscape } from '../base/escape.js';
 
 /** Escape sequences of the colours that this command prints. Black is included only on a coloured background, because it could hide text elsewhere. */
 const ownColor = String.raw`\x1b\[(?:1|2|4|22|24|31|32|33|36|39|4[123](?:m\x1b\[30)?|49)m`;
-const controls = new RegExp(`${ownColor}|${unseenCharacter.source}`, 'gu');
+const controls = new RegExp(`${ownColor}|${controlCharacter.source}`, 'gu');
 
 /** The beginning of a line that rewrites itself. */
 const REWRITE = '\r\x1b[2K';
@@ -36,12 +36,12 @@ export interface Harmless {
  */
 export function harmlessText(text: string, { color, atLineStart }: Harmless): string {
   const seen = text.replace(controls, (found) => {
-    if (found.length < 3) return escapedCharacter(found);
-    return color ? found : visibleText(found);
+    if (found.length < 3) return unicodeEscape(found);
+    return color ? found : escapeControls(found);
   });
   // A text in the middle of a line must not match as the beginning of one.
   const before = atLineStart ? '' : 'x';
-  return `${before}${seen}`.replace(commands, escapedCharacter).slice(before.length);
+  return `${before}${seen}`.replace(commands, unicodeEscape).slice(before.length);
 }
 
 type Write = (text: string) => boolean;
@@ -69,5 +69,5 @@ export function guardOutput(stream: NodeJS.WriteStream): void {
 /** Prints a line that a CI system shall execute as a command. */
 export function writeCommand(line: string, stream: NodeJS.WriteStream = process.stdout): void {
   const write = unguarded.get(stream) ?? stream.write.bind(stream);
-  write(`${visibleText(line)}\n`);
+  write(`${escapeControls(line)}\n`);
 }

@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import type { Checker } from '../api/checker.js';
 import type { Requirements } from '../api/requirements.js';
-import { shellWord } from '../base/shell-word.js';
+import { shellQuote } from '../base/escape.js';
 import { dataTypes } from '../check/data-types/subjects.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguous-history.js';
 import type { CheckedHistory } from '../check/pipeline/judge-history.js';
@@ -129,10 +129,10 @@ export function checkOrAsk(history: History, options: OwnHistoryOptions): Checke
     return checkWithOwn(history, { ...options, initial: typedValue(options.initial, history.notations) });
   } catch (error) {
     if (!(error instanceof AmbiguousHistoryError)) throw error;
-    const typed = ['npx', 'splitbrain', ...process.argv.slice(2).map(shellWord)];
+    const typed = ['npx', 'splitbrain', ...process.argv.slice(2).map(shellQuote)];
     throw new AmbiguousHistoryError(
       error.question,
-      error.readings.map((reading) => ({ ...reading, words: [...typed, ...reading.words.map(shellWord)] })),
+      error.readings.map((reading) => ({ ...reading, words: [...typed, ...reading.words.map(shellQuote)] })),
     );
   }
 }

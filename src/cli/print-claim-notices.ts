@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import type { ClusterKind } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
-import { showText } from '../history/show-value.js';
+import { showText } from '../base/escape.js';
 import type { Catalog } from '../run/catalog.js';
 import { claimNotices } from '../run/claims.js';
 import { withAllOptions } from '../run/draw-plan.js';

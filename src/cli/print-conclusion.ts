@@ -3,7 +3,7 @@ import pc from 'picocolors';
 import { githubAnnotations } from '../../reports/campaign/github-annotations.js';
 import { renderMarkdown } from '../../reports/campaign/markdown.js';
 import { renderCampaign } from '../../reports/campaign/terminal.js';
-import { shortPath } from '../base/short-path.js';
+import { shortPath } from '../base/files.js';
 import { concludeCampaign } from '../search/campaign/conclude-campaign.js';
 import type { Conclusion } from '../search/campaign/conclusion.js';
 import { campaignVerdict } from '../search/campaign/tally.js';

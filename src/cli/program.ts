@@ -1,5 +1,5 @@
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
-import { visibleText } from '../base/visible-text.js';
+import { escapeControls } from '../base/escape.js';
 import { version } from '../run/version.js';
 import { namesWorkingDirectory, NO_CONFIG } from './config-place.js';
 
@@ -142,6 +142,6 @@ Exit codes: 0 true, 1 false, 2 unknown, 254 bad arguments, 255 crash, 129 SIGHUP
  */
 function exitInsteadOf(command: CommandUnknownOpts): void {
   command.exitOverride();
-  command.configureOutput({ outputError: (text, write) => write(visibleText(text)) });
+  command.configureOutput({ outputError: (text, write) => write(escapeControls(text)) });
   for (const child of command.commands) exitInsteadOf(child);
 }

@@ -2,9 +2,9 @@ import { mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import pc from 'picocolors';
+import { escapeControls } from '../base/escape.js';
 import { fileNameFor } from '../base/file-name.js';
-import { replaceFile } from '../base/replace-file.js';
-import { visibleText } from '../base/visible-text.js';
+import { writeFileAtomic } from '../base/files.js';
 import { type Catalog, modulesOf } from '../run/catalog.js';
 import { requiring } from '../run/required-guarantees.js';
 import { commandOn } from '../run/trust.js';
@@ -51,10 +51,10 @@ export async function rerunRegression({
     if (store !== undefined && plan && plan.seed !== regression.plan.seed) {
       mkdirSync(join(store, 'regressions'), { recursive: true });
       const file = join(store, 'regressions', `${fileNameFor(regression.name)}.json`);
-      replaceFile(file, `${JSON.stringify(plan)}\n`);
+      writeFileAtomic(file, `${JSON.stringify(plan)}\n`);
       lines.push(commandOn('replay', file, plan, catalog));
     }
-    return { ...confirmed, text: visibleText(lines.join('\n  ')) };
+    return { ...confirmed, text: escapeControls(lines.join('\n  ')) };
   } finally {
     status.clear();
     await pool?.close();

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { Preset } from '../api/target.js';
-import { findNamed } from '../base/named.js';
-import { shellWord } from '../base/shell-word.js';
+import { findNamed } from '../base/collections.js';
+import { shellQuote } from '../base/escape.js';
 import { isBuiltIn } from '../check/pipeline/registry.js';
 import { formatJson } from '../history/format-json.js';
 import { type Catalog, modulesOf } from '../run/catalog.js';
@@ -191,7 +191,7 @@ export function commandLine(command: string, settings: RunSettings, catalog: Cat
   const unnamed = modules.filter((module) => !words.includes(module));
   if (unnamed.length > 0) words.push('--load', unnamed.join(','));
   if (configFileAt() !== undefined) words.push('--config', NO_CONFIG);
-  return words.map(shellWord).join(' ');
+  return words.map(shellQuote).join(' ');
 }
 
 /** Returns a setting as words of a command line. */

@@ -1,6 +1,6 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import pc from 'picocolors';
-import { visibleText } from '../base/visible-text.js';
+import { escapeControls } from '../base/escape.js';
 import { interruption } from './interrupt.js';
 import { optimizeLater } from './optimize-later.js';
 import { splitbrainProgram } from './program.js';
@@ -9,7 +9,7 @@ import { splitbrainProgram } from './program.js';
 export async function sayError(error: unknown): Promise<number> {
   const { describeError } = await import('./describe-error.js');
   const { text, exitCode } = describeError(error);
-  process.stderr.write(`${pc.red('error:')} ${visibleText(text)}\n`);
+  process.stderr.write(`${pc.red('error:')} ${escapeControls(text)}\n`);
   return exitCode;
 }
 

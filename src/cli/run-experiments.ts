@@ -8,7 +8,7 @@ import {
   stageLine,
 } from '../../reports/experiment/terminal.js';
 import type { Experiment } from '../api/experiment.js';
-import { shortPath } from '../base/short-path.js';
+import { shortPath } from '../base/files.js';
 import type { ExperimentOutcome } from '../run/store/experiment-outcomes.js';
 import { ExperimentTableKeeper } from '../search/experiment/keep-table.js';
 import {

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import pc from 'picocolors';
 import type { ClusterKind } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
-import { counted } from '../base/quantity.js';
+import { pluralize } from '../base/format.js';
 import { builtIn, type Catalog } from '../run/catalog.js';
 import { runnablePlan } from '../run/draw-plan.js';
 import { executeRun } from '../run/execute-run.js';
@@ -34,7 +34,7 @@ export async function runStage(
       onReady: (ms) => {
         if (cluster !== 'simulation') {
           process.stderr.write(
-            pc.dim(`${counted(plan.nodes.length, 'node')} ready after ${(ms / 1000).toFixed(1)} s\n`),
+            pc.dim(`${pluralize(plan.nodes.length, 'node')} ready after ${(ms / 1000).toFixed(1)} s\n`),
           );
         }
       },

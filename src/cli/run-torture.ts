@@ -1,8 +1,7 @@
 import pc from 'picocolors';
-import { counted } from '../base/quantity.js';
-import { shortPath } from '../base/short-path.js';
-import { visibleText } from '../base/visible-text.js';
-import { showName, showText } from '../history/show-value.js';
+import { escapeControls, showName, showText } from '../base/escape.js';
+import { shortPath } from '../base/files.js';
+import { pluralize } from '../base/format.js';
 import { CampaignSession, type SessionOptions } from '../search/campaign/campaign-session.js';
 import type { Campaign, Shard } from '../search/campaign/campaign.js';
 import { isThreadEnd } from '../search/campaign/seed-pool.js';
@@ -58,7 +57,7 @@ export async function runTorture(asked: Campaign, shard: Shard, options: Session
 
 function describeCampaign({ seed, cells, seeds, swarm }: Campaign, { index, count }: Shard): string {
   const parts = [
-    seeds === undefined ? 'Seeds' : counted(seeds, 'seed'),
+    seeds === undefined ? 'Seeds' : pluralize(seeds, 'seed'),
     `${showName(seed, 60)}-…`,
     cells.length > 1 ? `over ${cells.length} cells` : `of ${cells[0]?.name ?? ''}`,
     ...(swarm ? ['with faults and rates drawn for each'] : []),
@@ -68,6 +67,6 @@ function describeCampaign({ seed, cells, seeds, swarm }: Campaign, { index, coun
 }
 
 function describeFailure({ failure, crash, cell, smallest }: FailureTally): string {
-  const what = failure ? failure.kind : visibleText(crash ?? '');
+  const what = failure ? failure.kind : escapeControls(crash ?? '');
   return `${what} in ${showText(cell, 80)}, seed ${showName(smallest.seed, 60)}`;
 }

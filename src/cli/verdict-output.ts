@@ -2,7 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import type { RunRecord } from '../../reports/run/record.js';
 import { renderVerdict } from '../../reports/run/terminal.js';
 import { summarizeVerdict } from '../../reports/run/terminal/summary.js';
-import { shellWord } from '../base/shell-word.js';
+import { shellQuote } from '../base/escape.js';
 import { formatJson } from '../history/format-json.js';
 import { printing } from './printing.js';
 
@@ -48,4 +48,4 @@ function textOf(
 }
 
 const presentCommand = (): string =>
-  ['npx', 'splitbrain', ...process.argv.slice(2), '--verbose'].map(shellWord).join(' ');
+  ['npx', 'splitbrain', ...process.argv.slice(2), '--verbose'].map(shellQuote).join(' ');

@@ -1,7 +1,8 @@
-import { type TimeFormat, timeFormat } from '../base/quantity.js';
+import { showName, showText } from '../base/escape.js';
+import { type TimeFormat, timeFormat } from '../base/format.js';
 import { QUORUM_READERS, type Value } from './event.js';
 import type { Operation } from './operation.js';
-import { showKey, showName, showText, showValue } from './show-value.js';
+import { showKey, showValue } from './show-value.js';
 import { describePosition } from './source-place.js';
 import { isReadStep, keyOfStep, type Step, stepsOf } from './steps.js';
 
@@ -33,7 +34,7 @@ export function describeOperation(
     who: actorOf(operation),
     what: whatOf(operation),
     outcome: outcomeOf(operation),
-    when: times.stretch(operation.invokedAt, operation.completedAt),
+    when: times.range(operation.invokedAt, operation.completedAt),
     where: operation.node === undefined ? '' : showName(operation.node),
     place: operation.source ? describePosition(operation.source) : '',
   };

@@ -1,3 +1,4 @@
+import { formatDuration } from '../base/format.js';
 import type { ConsumerEvents, OperationError, SourcePosition, Value } from './event.js';
 
 /** An operation: its invocation and its completion, joined. */
@@ -130,3 +131,11 @@ export interface History {
   /** Number of events (lines) from which the history was built. */
   readonly events: number;
 }
+
+/** Returns whether events have times. Where a file had none, its events were counted instead, one nanosecond each. */
+export const hasTimes = ({ endedAt, events }: Pick<History, 'endedAt' | 'events'>): boolean =>
+  endedAt >= events;
+
+/** Says how long a history lasted: `1.25 s`. */
+export const formatHistoryDuration = (history: Pick<History, 'endedAt' | 'events'>): string =>
+  hasTimes(history) ? formatDuration(history.endedAt) : 'no times, so each event counts as 1 ns';

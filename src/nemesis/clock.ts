@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { ClockSetting, FaultPort } from '../api/cluster.js';
 import { nodesOf } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
-import { formatDuration } from '../base/quantity.js';
-import { showName } from '../history/show-value.js';
+import { showName } from '../base/escape.js';
+import { formatDuration } from '../base/format.js';
 import { someNodes } from './some-nodes.js';
 
 /** Maximum number of clocks that are listed. */

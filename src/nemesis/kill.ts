@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { UnsyncedFate } from '../api/cluster.js';
 import { nodesOf } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
-import { showText } from '../history/show-value.js';
+import { showText } from '../base/escape.js';
 import { someNodes } from './some-nodes.js';
 
 const fates = ['kept', 'lost', 'torn'] as const satisfies readonly UnsyncedFate[];

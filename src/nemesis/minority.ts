@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { CLIENTS, type Link } from '../api/cluster.js';
 import { nodesOf } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
-import { showText } from '../history/show-value.js';
+import { showText } from '../base/escape.js';
 import { nodeList } from './machines.js';
 
 const ways = ['isolated', 'down', 'paused'] as const;

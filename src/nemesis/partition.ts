@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { CLIENTS, type Link } from '../api/cluster.js';
 import { describeLinks, linksOf } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
-import { showText } from '../history/show-value.js';
+import { showText } from '../base/escape.js';
 import { linkList, pairsOf, someOf } from './some-links.js';
 import { someNodes } from './some-nodes.js';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { z } from 'zod';
 import type { Fault } from '../api/fault.js';
-import { showName } from '../history/show-value.js';
+import { showName } from '../base/escape.js';
 
 type PromoteFields = { readonly node: string };
 

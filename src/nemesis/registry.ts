@@ -1,5 +1,5 @@
 import type { Fault, KnownFaults } from '../api/fault.js';
-import { findNamed } from '../base/named.js';
+import { findNamed } from '../base/collections.js';
 import { badMemory } from './bad-memory.js';
 import { clock } from './clock.js';
 import { clog } from './clog.js';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { z } from 'zod';
 import { nodesOf } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
-import { formatDuration } from '../base/quantity.js';
+import { formatDuration } from '../base/format.js';
 import { machinesOf, nodeList } from './machines.js';
 import { someNodes } from './some-nodes.js';
 

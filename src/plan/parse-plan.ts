@@ -3,7 +3,7 @@ import type { Checker } from '../api/checker.js';
 import type { KnownFaults } from '../api/fault.js';
 import { latencyPolicies, type Plan } from '../api/plan.js';
 import { requirementSchemas } from '../api/requirements.js';
-import { differentFileNamesSchema, fileNameSchema } from '../base/file-name.js';
+import { distinctFileNamesSchema, fileNameSchema } from '../base/file-name.js';
 import { guarantees } from '../check/pipeline/registry.js';
 import { parseJson } from '../history/parse-json.js';
 import { builtInFaults } from '../nemesis/registry.js';
@@ -48,7 +48,7 @@ const schema = z
     target: fileNameSchema,
     workload: fileNameSchema,
     modules: z.array(z.string()).optional(),
-    nodes: differentFileNamesSchema.min(1),
+    nodes: distinctFileNamesSchema.min(1),
     regions: z
       .strictObject({
         nodes: z.record(z.string(), z.string()),

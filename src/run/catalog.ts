@@ -4,7 +4,7 @@ import type { Checker } from '../api/checker.js';
 import type { KnownFaults } from '../api/fault.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
-import { findNamed } from '../base/named.js';
+import { findNamed } from '../base/collections.js';
 import { checkerOf, checkers as ownCheckers } from '../check/pipeline/registry.js';
 import { faults as ownFaults, knownFaults } from '../nemesis/registry.js';
 

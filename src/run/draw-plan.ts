@@ -6,7 +6,7 @@ import { longestRoundTripMs } from '../api/regions.js';
 import { requirementsIn } from '../api/requirements.js';
 import type { Settling, Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
-import { findNamed } from '../base/named.js';
+import { findNamed } from '../base/collections.js';
 import { guaranteesNamed } from '../check/pipeline/registry.js';
 import { interned } from '../history/interned.js';
 import { generatePlan } from '../plan/generate-plan.js';

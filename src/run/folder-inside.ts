@@ -1,8 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileNameFor } from '../base/file-name.js';
-import { makeFolders } from '../base/make-folders.js';
-import { pathInside } from '../base/path-inside.js';
+import { makeDirectory, resolveInside } from '../base/files.js';
 
 /** Thrown if a link would cause files to be written outside of their folder. */
 export class OutsideError extends Error {
@@ -15,7 +14,7 @@ export class OutsideError extends Error {
  * @throws OutsideError if one of them is a link that leads out
  */
 export function folderInside(root: string, ...names: readonly string[]): string {
-  makeFolders(root);
+  makeDirectory(root);
   let inside = '';
   for (const name of names.map(fileNameFor)) {
     inside = inside === '' ? name : `${inside}/${name}`;
@@ -25,7 +24,7 @@ export function folderInside(root: string, ...names: readonly string[]): string 
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
-    if (pathInside(root, inside) === undefined) {
+    if (resolveInside(root, inside) === undefined) {
       throw new OutsideError(
         `${path} is a link that leads out of ${root}, and nothing is written there: remove the link, or name the folder that it leads to.`,
       );

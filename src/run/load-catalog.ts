@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Jiti } from 'jiti';
-import { whyNoFileName } from '../base/file-name.js';
+import { fileNameProblem } from '../base/file-name.js';
 import { builtIn, type Catalog, catalogOf, type Source } from './catalog.js';
 import { definitionsIn } from './definitions.js';
 
@@ -93,7 +93,7 @@ export async function loadCatalog(words: readonly string[], before: Catalog = bu
     ): void => {
       for (const one of more) {
         const name = nameOf(one);
-        const why = typeof name === 'string' ? whyNoFileName(name) : 'is no text';
+        const why = typeof name === 'string' ? fileNameProblem(name) : 'is no text';
         if (why !== undefined)
           throw new ModuleError(`The name of a ${kind} in ${word} ${why}: ${JSON.stringify(name)}.`);
         if (list.includes(one)) continue;

@@ -1,14 +1,14 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileNameFor } from '../base/file-name.js';
-import { makeFolders } from '../base/make-folders.js';
+import { makeDirectory } from '../base/files.js';
 
 /**
  * Creates a folder with this name or, if that exists, `<base>-2` and so on. Runs that begin in the same second then have
  * different folders.
  */
 export function newFolder(base: string): string {
-  makeFolders(dirname(base));
+  makeDirectory(dirname(base));
   for (let copy = 1; ; copy++) {
     const path = copy === 1 ? base : `${base}-${copy}`;
     try {

@@ -8,8 +8,7 @@ import { guaranteeSchema } from '../api/guarantee-schema.js';
 import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
 import type { Verdict } from '../api/verdict.js';
-import { makeFolders } from '../base/make-folders.js';
-import { replaceFile } from '../base/replace-file.js';
+import { makeDirectory, writeFileAtomic } from '../base/files.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
 import { formatJson } from '../history/format-json.js';
 import { type GroundTruthEvent, readTruth } from '../history/ground-truth.js';
@@ -162,7 +161,7 @@ export class RunFolder {
   /** Creates the folder again, after removing its old contents or a link in its place. */
   empty(): void {
     rmSync(this.path, { recursive: true, force: true });
-    makeFolders(this.path);
+    makeDirectory(this.path);
   }
 
   get planFile(): string {
@@ -208,7 +207,7 @@ export class RunFolder {
   }
 
   write(file: string, value: unknown): void {
-    replaceFile(file, `${formatJson(value, 2)}\n`);
+    writeFileAtomic(file, `${formatJson(value, 2)}\n`);
   }
 
   /** Writes the verdict, and the summary from which lists of runs are made. */

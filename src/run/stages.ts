@@ -9,8 +9,7 @@ import { verdictSchema } from '../../reports/run/verdict-schema.js';
 import type { Deadline } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import type { Verdict } from '../api/verdict.js';
-import { replaceFile } from '../base/replace-file.js';
-import { shortPath } from '../base/short-path.js';
+import { shortPath, writeFileAtomic } from '../base/files.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
 import { readHistory } from '../history/jsonl.js';
 import type { History } from '../history/operation.js';
@@ -98,9 +97,9 @@ export async function reportStage(
 ): Promise<string> {
   const known = withFindings(folder, record);
   const messages = await messagesAround(folder, known, picturedMoments(known), signal, catalog);
-  replaceFile(folder.reportFile, renderReport({ ...known, messages }));
-  replaceFile(join(folder.path, 'junit.xml'), renderRunJunit(record));
-  replaceFile(join(folder.path, 'summary.md'), renderRunMarkdown(record));
+  writeFileAtomic(folder.reportFile, renderReport({ ...known, messages }));
+  writeFileAtomic(join(folder.path, 'junit.xml'), renderRunJunit(record));
+  writeFileAtomic(join(folder.path, 'summary.md'), renderRunMarkdown(record));
   return folder.reportFile;
 }
 

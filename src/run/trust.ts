@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Plan } from '../api/plan.js';
-import { shellWord } from '../base/shell-word.js';
-import { shortPath } from '../base/short-path.js';
+import { shellQuote } from '../base/escape.js';
+import { shortPath } from '../base/files.js';
 import { guaranteeGroups } from '../check/pipeline/registry.js';
 import type { Value } from '../history/event.js';
 import { formatJson } from '../history/format-json.js';
@@ -136,7 +136,7 @@ function optionText(value: Value, isParsed: boolean): string {
 const loadOption = (modules: readonly string[] = []): string[] =>
   modules.length > 0 ? ['--load', modules.join(',')] : [];
 
-const typed = (words: readonly string[]): string => words.map(shellWord).join(' ');
+const typed = (words: readonly string[]): string => words.map(shellQuote).join(' ');
 
 /** Returns the sentence that says which modules of a file were not loaded, and how to load them; undefined if all were. */
 export function unloadedNotice({ trust }: Catalog): string | undefined {

@@ -23,13 +23,13 @@ test('compiledFile returns a JavaScript file unchanged', () => {
   expect(compiledFile(pathToFileURL(file))).toBe(file);
 });
 
-test('compiledFile throws for a missing file, and says how to create it', () => {
+test('compiledFile throws for a missing file, and explains how to build it', () => {
   const missing = pathToFileURL(join(root, 'targets', 'nowhere', 'replica.ts'));
   expect(() => compiledFile(missing)).toThrow(
-    /no file .*dist.*replica\.js\. Build it first: npm run build\./,
+    /File not found: .*dist.*replica\.js\. Build it first: npm run build\./,
   );
   expect(() => compiledFile(pathToFileURL('/somewhere/replica.js'))).toThrow(
-    /^There is no file .*replica\.js\.$/,
+    /^File not found: .*replica\.js\.$/,
   );
   expect(() => compiledFile(pathToFileURL('/somewhere/replica.ts'))).toThrow(/is TypeScript.*Compile it/);
 });

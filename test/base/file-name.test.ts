@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
-  differentFileNamesSchema,
+  distinctFileNamesSchema,
   fileNameFor,
+  fileNameProblem,
   fileNameSchema,
-  whyNoFileName,
 } from '../../src/base/file-name.js';
 import { hostileNames } from '../hostile-names.js';
 
-describe('a name', () => {
+describe('a file name', () => {
   test.each([
     'n1',
     'eu-west-1.example',
@@ -18,22 +18,22 @@ describe('a name', () => {
     'lost_write',
     'w=1,r=1',
     'console',
-  ])('stays as it is: %s', (name) => {
+  ])('is accepted unchanged: %s', (name) => {
     expect(fileNameSchema.parse(name)).toBe(name);
     expect(fileNameFor(name)).toBe(name);
   });
 
   test.each(hostileNames.map((name) => [JSON.stringify(name).slice(0, 40), name]))(
-    'that no file can have is refused: %s',
+    'is rejected if it is not portable: %s',
     (_, name) => {
       const { error } = fileNameSchema.safeParse(name);
-      expect(error?.issues[0]?.message).toMatch(/cannot be a name: it (is|must) /);
+      expect(error?.issues[0]?.message).toMatch(/is not a valid name: it (is|must) /);
       expect(error?.message.length).toBeLessThan(1_000);
     },
   );
 });
 
-test('any text becomes a name', () => {
+test('fileNameFor converts any string to a valid name', () => {
   const texts = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 300 }),
     fc.string({ unit: 'grapheme', maxLength: 300 }),
@@ -44,15 +44,17 @@ test('any text becomes a name', () => {
   );
   fc.assert(
     fc.property(texts, (text) => {
-      expect(whyNoFileName(fileNameFor(text))).toBeUndefined();
+      expect(fileNameProblem(fileNameFor(text))).toBeUndefined();
     }),
     { numRuns: 1_000 },
   );
 });
 
-test('names that share a file somewhere are refused together', () => {
-  expect(differentFileNamesSchema.safeParse(['n1', 'n2', 'm1']).success).toBe(true);
-  for (const twin of ['n1', 'N1', 'ｎ1']) {
-    expect(differentFileNamesSchema.safeParse(['n1', twin]).error?.message).toContain('would share a file');
+test('names that collide on a case-insensitive file system are rejected', () => {
+  expect(distinctFileNamesSchema.safeParse(['n1', 'n2', 'm1']).success).toBe(true);
+  for (const duplicate of ['n1', 'N1', 'ｎ1']) {
+    expect(distinctFileNamesSchema.safeParse(['n1', duplicate]).error?.message).toContain(
+      'would map to the same file',
+    );
   }
 });

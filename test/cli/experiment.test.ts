@@ -32,7 +32,7 @@ describe('splitbrain experiment', () => {
     expect(out.match(/^SL\S+/gm)).toEqual(['SL9d']);
     const half = await run('SL9', '--exact');
     expect(half.code).toBe(254);
-    expect(half.err).toContain('There is no experiment "SL9"');
+    expect(half.err).toContain('Unknown experiment "SL9"');
   });
 
   test('--json prints a line for each', async () => {
@@ -65,7 +65,7 @@ describe('splitbrain experiment', () => {
   });
 
   test.each([
-    [['SL99'], 'There is no experiment "SL99". The nearest of'],
+    [['SL99'], 'Unknown experiment "SL99". Closest matches among'],
     [['SL5', '--cluster', 'docker'], 'SL5 can be seen in simulation only: after kill -9'],
     [['SL10c', '--cluster', 'processes'], 'The processes cluster cannot do the fault "clock"'],
     [['SL3d', '--nodes', '3'], 'SL3d needs 5 nodes; 3 were asked for'],

@@ -93,7 +93,7 @@ describe('splitbrain explain', () => {
 
   test.each([
     [[], 'Say what to explain: a run such as store/latest'],
-    [['store/latest', ...own, '--failure', 'lost'], 'There is no failure of this run "lost". There'],
+    [['store/latest', ...own, '--failure', 'lost'], 'Unknown failure of this run "lost". Available'],
     [['--seed', '1', '--faults', 'none', ...small], 'This run breaks no promise in simulation'],
     [['nowhere'], 'There is no run at nowhere'],
   ])('refuses what has nothing to explain: %s', async (words, why) => {

@@ -178,7 +178,7 @@ describe('check --model', () => {
   });
 
   test.each([
-    [['--model', 'regster'], /There is no model "regster"\. There are: register, cas-register/],
+    [['--model', 'regster'], /Unknown model "regster"\. Available models: register, cas-register/],
     [
       ['--model', 'queue'],
       /Line 1: the operation write 1 → 1 of process 0 does not fit: the model queue does not know "write"\. queue understands enqueue VALUE, dequeue\. Models that know "write": register/,

@@ -160,7 +160,7 @@ describe('check', () => {
 
 describe('mistakes get a clear word and exit code 254', () => {
   test.each([
-    [['test', '--target', 'leader'], /There is no target "leader"\. There are: leaderless/],
+    [['test', '--target', 'leader'], /Unknown target "leader"\. Available targets: leaderless/],
     [['test', '--faults', 'meteor'], /partition, outage, clog, /],
     [['test', '--cluster', 'processes', '--faults', 'clock'], /cannot do the fault "clock"/],
     [['test', '-o', 'w=9'], /Options of leaderless on 5 nodes/],

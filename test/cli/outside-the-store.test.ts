@@ -89,7 +89,7 @@ describe('a plan', () => {
     writeJson(join(work, 'plan.json'), renamed(from, to));
     const { code, err } = await contained('run', 'plan.json', '--cluster', 'processes');
     expect(code).toBe(254);
-    expect(err).toContain('cannot be a name: it must');
+    expect(err).toContain('is not a valid name: it must');
     expect(readdirSync(work)).toEqual(['plan.json']);
   });
 
@@ -98,7 +98,7 @@ describe('a plan', () => {
     const { code, err } = await contained('run', 'plan.json');
     expect({ code, err }).toMatchObject({
       code: 254,
-      err: expect.stringContaining('There is no target') as string,
+      err: expect.stringContaining('Unknown target') as string,
     });
     expect(readdirSync(work)).toEqual(['plan.json']);
   });
@@ -118,7 +118,7 @@ test('a regression cannot write elsewhere', async () => {
     writeJson(join(work, 'r.json'), one);
     const { code, err } = await contained('replay', 'r.json');
     expect(code).toBe(254);
-    expect(err).toContain('cannot be a name: it must');
+    expect(err).toContain('is not a valid name: it must');
   }
   writeJson(join(work, 'plan.json'), plan);
   expect((await contained('corpus', 'add', 'plan.json', '--name', '../outside/x')).code).toBe(254);
@@ -144,7 +144,7 @@ describe('a campaign from elsewhere', () => {
       change('blob.json', /(?<="kind": )"[^"]+"/g, JSON.stringify(kind));
       const { code, err } = await contained('merge', 'shard', '--shrink-budget', '0');
       expect(code).toBe(254);
-      expect(err).toContain('cannot be a name: it must');
+      expect(err).toContain('is not a valid name: it must');
     },
   );
 

@@ -58,6 +58,6 @@ test.each([
 
 test('a guarantee without a checker is not known, before anything runs', async () => {
   const { err, code } = await splitbrain(['test', '--require', 'polite'], { cwd });
-  expect(err).toMatch(/There is no guarantee "polite"\. .*read-your-writes/);
+  expect(err).toMatch(/Unknown guarantee "polite"\. .*read-your-writes/);
   expect(code).toBe(254);
 });

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { showName, showText } from '../../src/base/escape.js';
 import type { Value } from '../../src/history/event.js';
-import { showName, showText, showValue } from '../../src/history/show-value.js';
+import { showValue } from '../../src/history/show-value.js';
 import { hostileStrings } from '../reports/hostile-strings.js';
 
 /** Matches characters that are invisible or change how other text is shown. */

@@ -124,9 +124,9 @@ describe('drawPlan and parsePlan refuse', () => {
   };
 
   test('unknown names, and list the known ones', () => {
-    expect(refused({ target: 'leader' })).toContain('There is no target "leader". There are: leaderless');
+    expect(refused({ target: 'leader' })).toContain('Unknown target "leader". Available targets: leaderless');
     expect(refused({ workload: 'regster' })).toContain('register, session');
-    expect(refused({ faults: ['meteor'] })).toContain('There are: partition, ');
+    expect(refused({ faults: ['meteor'] })).toContain('Available faults: partition, ');
     expect(refused({ bugs: ['typo'] })).toContain('ack-before-quorum');
     expect(refused({ options: { ww: 3 } })).toContain('There are: copies, w, r, quorums');
     expect(refused({ workloadOptions: { color: 1 } })).toContain('There are: keys, reads');

@@ -51,7 +51,7 @@ test('a regression is the one that a path names, or one of the corpus', () => {
   // There are a folder and a file of these names where the tests run.
   expect(corpus.fileNamed('src')).toBe(at('corpus/src.json'));
   expect(corpus.fileNamed('package.json')).toBe('package.json');
-  expect(() => corpus.remove(at('x.json'))).toThrow('There are: x.');
+  expect(() => corpus.remove(at('x.json'))).toThrow('Available regressions: x.');
   expect(corpus.files()).toHaveLength(1);
   corpus.remove('x');
   expect(corpus.files()).toEqual([]);

@@ -1,5 +1,5 @@
-import { formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount } from '../../../src/base/format.js';
 import type { Tally } from '../../../src/search/campaign/tally.js';
 import { html, type Markup } from '../../html/markup.js';
 

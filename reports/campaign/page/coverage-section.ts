@@ -1,5 +1,5 @@
-import { formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount } from '../../../src/base/format.js';
 import { html, type Markup } from '../../html/markup.js';
 import { evidenceRows, faultRows } from '../evidence-rows.js';
 import type { CampaignRecord } from '../record.js';

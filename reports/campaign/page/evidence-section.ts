@@ -1,5 +1,5 @@
-import { formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount } from '../../../src/base/format.js';
 import { html, type Markup } from '../../html/markup.js';
 import { titleOf } from '../../run/words/guarantee-words.js';
 import { evidenceRows, faultRows, gapSentences } from '../evidence-rows.js';

@@ -1,5 +1,5 @@
-import { counted, formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize } from '../../../src/base/format.js';
 import { html, type Markup } from '../../html/markup.js';
 import { diagramMarkup } from '../../picture/anomaly-picture.js';
 import { knownWords, notSeenWords } from '../known-failure-words.js';
@@ -40,8 +40,8 @@ function failureArticle(kept: KeptFailure, at: number): Markup {
       <h3>${showText(failureTitle(failure), 200)}</h3>
       ${shrunk?.explanation && html`<p class="story">${showText(shrunk.explanation, 2000)}</p>`}
       <p class="lead">
-        ${showText(cell, 80)} · ${counted(seeds, 'seed')}, first number ${formatCount(first)} · smallest
-        ${showText(smallest.seed, 60)}, ${counted(smallest.operations, 'operation')}
+        ${showText(cell, 80)} · ${pluralize(seeds, 'seed')}, first number ${formatCount(first)} · smallest
+        ${showText(smallest.seed, 60)}, ${pluralize(smallest.operations, 'operation')}
         ${failure.failure && html` · shape: ${showText(failure.failure.shape, 120)}`}
       </p>
       ${known !== undefined && html`<p><strong>${known}</strong></p>`} ${search && html`<p>${search}</p>`}

@@ -1,6 +1,6 @@
-import { groupBy } from '../../../src/base/group-by.js';
-import { counted, formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { groupBy } from '../../../src/base/collections.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize } from '../../../src/base/format.js';
 import { html, type Markup } from '../../html/markup.js';
 import type { CampaignRecord } from '../record.js';
 import { kindsByFrequency } from '../words.js';
@@ -67,9 +67,9 @@ function matrixField(names: readonly string[], tally: CampaignRecord['tally']): 
   const tone = invalid > 0 ? 'broken' : unknown > 0 ? 'unknown' : 'kept';
   return html`<td class="${tone}">
     <strong>${percent(valid / all)}</strong>
-    <span>of ${counted(all, 'seed')}${names.length > 1 && ` in ${counted(names.length, 'cell')}`}</span>
+    <span>of ${pluralize(all, 'seed')}${names.length > 1 && ` in ${pluralize(names.length, 'cell')}`}</span>
     ${unknown > 0 && html`<span>${formatCount(unknown)} unknown</span>`}
     ${kinds.slice(0, MAX_KINDS).map(({ kind, seeds }) => html`<span>${showText(kind, 40)} ${formatCount(seeds)}×</span>`)}
-    ${kinds.length > MAX_KINDS && html`<span>and ${counted(kinds.length - MAX_KINDS, 'more kind')}</span>`}
+    ${kinds.length > MAX_KINDS && html`<span>and ${pluralize(kinds.length - MAX_KINDS, 'more kind')}</span>`}
   </td>`;
 }

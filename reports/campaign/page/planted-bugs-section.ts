@@ -1,5 +1,5 @@
-import { counted, formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize } from '../../../src/base/format.js';
 import { html, type Markup } from '../../html/markup.js';
 import type { CampaignRecord } from '../record.js';
 import { sizeWords } from '../words.js';
@@ -56,7 +56,7 @@ export function plantedBugsSection(record: CampaignRecord): Markup | false {
     rows.length > 0 &&
     html`<section id="planted-bugs">
       <h2>Planted bugs</h2>
-      <p class="lead">${formatCount(found)} of ${counted(rows.length, 'was', 'were')} found.</p>
+      <p class="lead">${formatCount(found)} of ${pluralize(rows.length, 'was', 'were')} found.</p>
       <div class="scroll" tabindex="0" role="group" aria-label="Planted bugs">
         <table>
           <thead>

@@ -1,5 +1,5 @@
-import { counted, formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize } from '../../../src/base/format.js';
 import type { TrendNight } from '../../../src/search/campaign/trend.js';
 import { html, type Markup } from '../../html/markup.js';
 import { percent } from './cells-table.js';
@@ -21,7 +21,7 @@ export function trendSection(nights: readonly TrendNight[]): Markup | false {
     html`<section id="trend">
       <h2>Trend</h2>
       <p class="lead">
-        This campaign and ${counted(nights.length - 1, 'earlier one')} of the same cells and settings.
+        This campaign and ${pluralize(nights.length - 1, 'earlier one')} of the same cells and settings.
       </p>
       ${trendPanels(nights)}
     </section>`
@@ -206,7 +206,7 @@ function changes({ appeared = [], vanished = [] }: TrendNight): Markup | false {
 
 function table(nights: readonly TrendNight[]): Markup {
   return html`<details>
-    <summary>${counted(nights.length, 'night')} as a table</summary>
+    <summary>${pluralize(nights.length, 'night')} as a table</summary>
     <div class="scroll" tabindex="0" role="group" aria-label="Nights">
       <table>
         <thead>

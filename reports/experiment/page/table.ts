@@ -1,5 +1,5 @@
-import { counted, formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize } from '../../../src/base/format.js';
 import type { ExperimentOutcome, ExperimentTable } from '../../../src/run/store/experiment-outcomes.js';
 import { figuresList } from '../../html/figures-list.js';
 import { icon } from '../../html/icon.js';
@@ -10,10 +10,10 @@ import { encodePath } from '../../store/address.js';
 /** Says in a sentence whether all experiments gave the expected result. */
 export function experimentTableAnswer({ outcomes, asked }: ExperimentTable): string {
   const wrong = outcomes.filter(({ asSaid }) => !asSaid).length;
-  const experiments = counted(outcomes.length, 'experiment');
+  const experiments = pluralize(outcomes.length, 'experiment');
   if (wrong > 0) return `${formatCount(wrong)} of ${experiments} did not give the expected result.`;
   if (outcomes.length < asked)
-    return `${formatCount(outcomes.length)} of ${counted(asked, 'experiment')} so far, all with the expected result.`;
+    return `${formatCount(outcomes.length)} of ${pluralize(asked, 'experiment')} so far, all with the expected result.`;
   return `All ${experiments} gave the expected result.`;
 }
 
@@ -75,8 +75,8 @@ function mustBeSeen({ shows, witness, random }: ExperimentOutcome): Markup {
   const drawn =
     random &&
     (random.first === undefined
-      ? `by none of ${counted(random.seeds, 'random plan')}`
-      : `by ${formatCount(random.shown)} of ${counted(random.seeds, 'random plan')}, first by number ${formatCount(random.first)}`);
+      ? `by none of ${pluralize(random.seeds, 'random plan')}`
+      : `by ${formatCount(random.shown)} of ${pluralize(random.seeds, 'random plan')}, first by number ${formatCount(random.first)}`);
   return html`<span class="claim">Must show: ${showText(shows, 200)}</span
     ><span>${[directed, drawn].filter((part) => part !== undefined).join('; ')}</span>`;
 }
@@ -84,7 +84,7 @@ function mustBeSeen({ shows, witness, random }: ExperimentOutcome): Markup {
 function mustNeverBe({ never, witness, random }: ExperimentOutcome): Markup | false {
   if (never.length === 0) return false;
   const broken = [...new Set([...(witness?.broken ?? []), ...(random?.broken?.what ?? [])])];
-  const plans = random ? ` by any of ${counted(random.seeds, 'random plan')}` : '';
+  const plans = random ? ` by any of ${pluralize(random.seeds, 'random plan')}` : '';
   const unproven = [...new Set([...(witness?.unproven ?? []), ...(random?.unproven ?? [])])];
   return html`<span class="claim"
       >Must never break: ${never.map((name) => showText(name, 80)).join(', ')}</span

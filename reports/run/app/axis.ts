@@ -1,4 +1,4 @@
-import { formatCount } from '../../../src/base/quantity.js';
+import { formatCount } from '../../../src/base/format.js';
 import type { PageFault } from '../timeline/columns.js';
 import { faultColor, theme } from './theme.js';
 import type { View } from './view.js';

@@ -1,4 +1,4 @@
-import { counted, formatDuration } from '../../../src/base/quantity.js';
+import { formatDuration, pluralize } from '../../../src/base/format.js';
 import { splitMetricName } from '../../logs/metric-name.js';
 import { clockOffset } from '../timeline/clock-offset.js';
 import type { PageCluster } from '../timeline/columns.js';
@@ -120,7 +120,7 @@ export function nodeNotes(
     ...leads.map(([part, term]) => `leads${part && ` ${part}`}, term ${term}`),
     ...(behind
       ? [
-          `${counted(behind.count, unit, unit === 'entry' ? 'entries' : `${unit}s`)} behind for ${formatDuration(behind.ns)}`,
+          `${pluralize(behind.count, unit, unit === 'entry' ? 'entries' : `${unit}s`)} behind for ${formatDuration(behind.ns)}`,
         ]
       : []),
     ...(Math.abs(offsetMs) < 0.001

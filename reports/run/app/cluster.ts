@@ -1,4 +1,4 @@
-import { timeFormat } from '../../../src/base/quantity.js';
+import { timeFormat } from '../../../src/base/format.js';
 import type { PageCluster } from '../timeline/columns.js';
 import { ClusterOverTime, type ClusterState, clusterWords, nodeNotes } from './cluster-at.js';
 import type { RunData } from './run-data.js';

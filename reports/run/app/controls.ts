@@ -1,4 +1,4 @@
-import { formatCount } from '../../../src/base/quantity.js';
+import { formatCount } from '../../../src/base/format.js';
 import { type RowKind, rowKinds } from './rows.js';
 import type { RunData } from './run-data.js';
 import { searchFields } from './search.js';

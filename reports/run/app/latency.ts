@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../src/base/quantity.js';
+import { formatDuration } from '../../../src/base/format.js';
 import { drawCursor, drawFaultBands, drawHeights, drawTimeAxis, drawTitle, type Frame, xOf } from './axis.js';
 import { gutter } from './lanes.js';
 import { pixelColor, Pixels } from './pixels.js';

@@ -1,4 +1,4 @@
-import { formatDuration, timeFormat } from '../../../src/base/quantity.js';
+import { formatDuration, timeFormat } from '../../../src/base/format.js';
 import type { RunData } from './run-data.js';
 
 const outcomes = ['ok', 'failed', 'unknown outcome'];
@@ -21,7 +21,7 @@ export function operationLines(data: RunData, index: number): string[] {
     data.what(index),
     `${whoOf(data, index)}${node === undefined ? '' : ` at ${node}`}`,
     error === undefined ? outcome : `${outcome}: ${error}`,
-    `${times.stretch(start, open ? Infinity : end)}${open ? '' : ` · ${formatDuration(end - start)}`}`,
+    `${times.range(start, open ? Infinity : end)}${open ? '' : ` · ${formatDuration(end - start)}`}`,
     ...(data.marked[index] ? ['part of an anomaly'] : []),
   ];
 }

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../src/base/quantity.js';
+import { formatDuration } from '../../../src/base/format.js';
 import { clocksGoWrong } from '../timeline/clock-offset.js';
 import { timeAt } from './axis.js';
 import { LatencyDiagram } from './latency.js';

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../src/base/quantity.js';
+import { formatDuration } from '../../../src/base/format.js';
 import type { PagePoints } from '../timeline/columns.js';
 import {
   drawCursor,

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../src/base/quantity.js';
+import { formatDuration } from '../../../src/base/format.js';
 import { clockOffset } from '../timeline/clock-offset.js';
 import type { PageCluster } from '../timeline/columns.js';
 import {

@@ -1,10 +1,10 @@
 import type { Anomaly } from '../../../src/api/checker.js';
 import { Explainer } from '../../../src/api/explainer.js';
-import { counted, formatCount, timeFormat } from '../../../src/base/quantity.js';
+import { showName, showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize, timeFormat } from '../../../src/base/format.js';
 import type { Part, Sentence } from '../../../src/base/sentence.js';
 import { describeOperation } from '../../../src/history/describe-operation.js';
 import type { History } from '../../../src/history/operation.js';
-import { showName, showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
 import { logsDuring } from '../../logs/logs-during.js';
 import { rivalLeaders } from '../../logs/rival-leaders.js';
@@ -140,8 +140,8 @@ function anomalyMarkup(anomaly: Anomaly, scene: Scene, tags?: Markup): Markup {
   const explainer = new Explainer(anomaly, history);
   const diagram = drawAnomaly(anomaly, history, scene);
   const during = meanwhile(explainer.operations, history);
-  const rivals = rivalLeaders(explainer.operations, scene.metrics, history.faults, explainer.times.moment);
-  const takenBack = takenBackAmong(explainer.operations, scene.takenBack, explainer.times.moment);
+  const rivals = rivalLeaders(explainer.operations, scene.metrics, history.faults, explainer.times.instant);
+  const takenBack = takenBackAmong(explainer.operations, scene.takenBack, explainer.times.instant);
   const indexes = anomaly.operations.join(' ');
   return html`<article class="anomaly">
     <div class="top">
@@ -174,12 +174,12 @@ function logsMarkup({ operations }: Explainer, { history, logs, groundTruth }: S
       ${lines.map(
         ({ node, at, text }) =>
           html`<li>
-            <a class="when" href="#timeline" data-time="${at}">${times.moment(at)}</a>
+            <a class="when" href="#timeline" data-time="${at}">${times.instant(at)}</a>
             <b>${showName(node, 20)}</b> <bdi>${showText(text, 200)}</bdi>
           </li>`,
       )}
     </ol>
-    ${left > 0 && html`<p class="empty">and ${counted(left, 'more line')} in the logs</p>`}
+    ${left > 0 && html`<p class="empty">and ${pluralize(left, 'more line')} in the logs</p>`}
   </details>`;
 }
 

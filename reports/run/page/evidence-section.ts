@@ -1,11 +1,12 @@
 import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
 import type { Plan } from '../../../src/api/plan.js';
 import type { GuaranteeResult } from '../../../src/api/verdict.js';
-import { groupBy } from '../../../src/base/group-by.js';
-import { counted, formatCount, formatDuration, hasTimes } from '../../../src/base/quantity.js';
+import { groupBy } from '../../../src/base/collections.js';
+import { showName, showText } from '../../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
 import { worthTelling } from '../../../src/check/pipeline/variants.js';
 import { countProbes } from '../../../src/cluster/replica/probe-log.js';
-import { showName, showText } from '../../../src/history/show-value.js';
+import { hasTimes } from '../../../src/history/operation.js';
 import { figuresList } from '../../html/figures-list.js';
 import { type Content, html, type Markup } from '../../html/markup.js';
 import type { RunRecord } from '../record.js';
@@ -97,8 +98,8 @@ function figures({ verdict, plan, clusterKind, history }: RunRecord): Markup {
     ['Faults', met, verdict.faults.map(({ kind }) => showText(kind, 20)).join(', ') || 'none'],
     plan !== undefined && [
       'Cluster',
-      counted(plan.nodes.length, 'node'),
-      [clusterKind && showText(clusterKind, 30), counted(plan.clients.length, 'client'), ...placesOf(plan)]
+      pluralize(plan.nodes.length, 'node'),
+      [clusterKind && showText(clusterKind, 30), pluralize(plan.clients.length, 'client'), ...placesOf(plan)]
         .filter(Boolean)
         .join(', '),
     ],
@@ -110,7 +111,7 @@ function figures({ verdict, plan, clusterKind, history }: RunRecord): Markup {
     plan !== undefined && [
       'Seed',
       html`<code>${showName(plan.seed, 24)}</code>`,
-      plan.bugs.length > 0 && counted(plan.bugs.length, 'planted bug'),
+      plan.bugs.length > 0 && pluralize(plan.bugs.length, 'planted bug'),
     ],
   ];
   return figuresList(cells);

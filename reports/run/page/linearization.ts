@@ -1,9 +1,9 @@
 import type { Anomaly, AnomalyKind } from '../../../src/api/checker.js';
 import { Explainer } from '../../../src/api/explainer.js';
+import { truncate } from '../../../src/base/escape.js';
 import { actorOf, pair, whatOf } from '../../../src/history/describe-operation.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
-import { cutText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
 import { linearizationDiagram } from '../../picture/linearization-picture.js';
 import { longestOrder } from '../../picture/longest-order.js';
@@ -47,6 +47,6 @@ function ofOneKey(operation: Operation, key: string | undefined): Operation {
 function operationLink(operation: Operation): Markup {
   return html`${actorOf(operation)}
     <a class="value" href="#timeline" data-operation="${operation.index}"
-      ><bdi>${cutText(whatOf(operation, { length: 24 }), 60)}</bdi></a
+      ><bdi>${truncate(whatOf(operation, { length: 24 }), 60)}</bdi></a
     >`;
 }

@@ -1,8 +1,8 @@
 import { parseMetrics } from '../../../src/api/metrics.js';
-import { counted } from '../../../src/base/quantity.js';
+import { showName, showText } from '../../../src/base/escape.js';
+import { pluralize } from '../../../src/base/format.js';
 import { parseLeftOut } from '../../../src/cluster/left-out-lines.js';
 import type { Operation } from '../../../src/history/operation.js';
-import { showName, showText } from '../../../src/history/show-value.js';
 import { html, type Markup } from '../../html/markup.js';
 import { isForPrograms, type LogLine, logLines } from '../../logs/log-lines.js';
 import { takenBackByNode, takenBackIn } from '../../logs/taken-back.js';
@@ -51,11 +51,11 @@ function logMarkup(log: NodeLog, spans: readonly Span[]): Markup {
   const node = showName(log.node, 40);
   const count = lines.reduce((sum, { text }) => sum + (parseLeftOut(text) || 1), 0);
   return html`<details class="log" data-node="${node}">
-    <summary>${node}: ${counted(count, 'line')}</summary>
+    <summary>${node}: ${pluralize(count, 'line')}</summary>
     <ol tabindex="0" aria-label="Log of ${node}">
       ${shownOf(lines, spans).map((line) =>
         typeof line === 'number'
-          ? html`<li class="empty">… ${counted(line, 'line')} left out …</li>`
+          ? html`<li class="empty">… ${pluralize(line, 'line')} left out …</li>`
           : lineMarkup(line),
       )}
     </ol>

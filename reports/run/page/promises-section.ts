@@ -1,7 +1,7 @@
 import type { GuaranteeResult } from '../../../src/api/verdict.js';
-import { formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount } from '../../../src/base/format.js';
 import { worthTelling } from '../../../src/check/pipeline/variants.js';
-import { showText } from '../../../src/history/show-value.js';
 import { icon } from '../../html/icon.js';
 import { html, type Markup } from '../../html/markup.js';
 import type { RunRecord } from '../record.js';

@@ -1,10 +1,11 @@
 import type { Plan } from '../../../src/api/plan.js';
-import { groupBy } from '../../../src/base/group-by.js';
-import { counted, formatCount, formatDuration, timeFormat } from '../../../src/base/quantity.js';
+import { groupBy } from '../../../src/base/collections.js';
+import { showName, showText } from '../../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize, timeFormat } from '../../../src/base/format.js';
 import { describeFailedFault } from '../../../src/check/pipeline/describe-failed-fault.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/operation.js';
-import { showName, showText, showValue } from '../../../src/history/show-value.js';
+import { showValue } from '../../../src/history/show-value.js';
 import { type Content, html, type Markup } from '../../html/markup.js';
 import { faultClass } from '../../picture/fault-class.js';
 import type { RunRecord } from '../record.js';
@@ -56,7 +57,7 @@ function faultsPart({ history, verdict }: RunRecord): Markup {
         ${verdict.faults.map(({ kind, injected }) => `${showText(kind, 30)} ${formatCount(injected)}×`).join(', ')}
       </summary>
       <p class="lead">
-        ${verdict.faults.map(({ kind, injected, operations }) => `${showText(kind, 30)}: ${formatCount(injected)} injected, during ${counted(operations, 'operation')}`).join('. ')}.
+        ${verdict.faults.map(({ kind, injected, operations }) => `${showText(kind, 30)}: ${formatCount(injected)} injected, during ${pluralize(operations, 'operation')}`).join('. ')}.
       </p>
       ${faultsTable(history)}
     </details>`;
@@ -177,7 +178,10 @@ function environmentRows({
     plan && ['seed', html`<code>${showName(plan.seed, 80)}</code>`],
     clusterKind !== undefined && ['cluster', showText(clusterKind, 30)],
     runPath !== undefined && ['folder', html`<code>${showText(runPath, 200)}</code>`],
-    ['history', `${counted(history.events, 'event')}, ${counted(history.operations.length, 'operation')}`],
+    [
+      'history',
+      `${pluralize(history.events, 'event')}, ${pluralize(history.operations.length, 'operation')}`,
+    ],
     historyHash !== undefined && [
       'history sha256',
       html`<code class="hash">${showText(historyHash, 80)}</code>`,
@@ -199,7 +203,7 @@ function otherActions({ otherActions: others = [], endedAt }: History): Markup |
       ${others.slice(0, MAX_ROWS).map(
         (one) =>
           html`<li>
-            <span class="when">${times.stretch(one.from, one.to)}</span>
+            <span class="when">${times.range(one.from, one.to)}</span>
             <bdi>${describeOtherAction(one)}</bdi>
           </li>`,
       )}
@@ -222,7 +226,7 @@ function faultsTable({ faults, endedAt }: History): Markup {
         ${faults.slice(0, MAX_FAULTS).map(
           ({ kind, value, from, to }) =>
             html`<tr>
-              <td class="when">${times.stretch(from, to)}</td>
+              <td class="when">${times.range(from, to)}</td>
               <td>${Number.isFinite(to) ? formatDuration(to - from) : 'never healed'}</td>
               <td>
                 <span class="swatch ${faultClass(kind)}"></span><bdi>${describeFault(kind, value)}</bdi>

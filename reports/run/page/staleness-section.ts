@@ -1,4 +1,4 @@
-import { formatCount, formatDuration } from '../../../src/base/quantity.js';
+import { formatCount, formatDuration } from '../../../src/base/format.js';
 import type { KeyStaleness, Staleness } from '../../../src/check/staleness/measure-staleness.js';
 import { showKey } from '../../../src/history/show-value.js';
 import { figuresList } from '../../html/figures-list.js';

@@ -1,8 +1,9 @@
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
-import { counted, formatCount, lengthOf } from '../../../src/base/quantity.js';
+import { showName, showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize } from '../../../src/base/format.js';
 import { worthTelling } from '../../../src/check/pipeline/variants.js';
 import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
-import { showName, showText } from '../../../src/history/show-value.js';
+import { formatHistoryDuration } from '../../../src/history/operation.js';
 import { icon } from '../../html/icon.js';
 import { html, type Markup } from '../../html/markup.js';
 import { type AnomalyGroup, anomalyGroups } from '../anomaly-groups.js';
@@ -80,11 +81,11 @@ function dataType({ title, plan, chosen = [], clusterKind, history, verdict }: R
     options.length > 0 && options.join(', '),
     verdict.dataType && `taken for ${showText(verdict.dataType.title, 80)}`,
     plan &&
-      `${counted(plan.nodes.length, 'node')}${clusterKind === undefined ? '' : ` (${showText(clusterKind, 30)})`}`,
+      `${pluralize(plan.nodes.length, 'node')}${clusterKind === undefined ? '' : ` (${showText(clusterKind, 30)})`}`,
     plan?.image !== undefined && showText(plan.image, 60),
     plan?.targetVersion !== undefined && `version ${showText(plan.targetVersion, 30)}`,
-    plan && counted(plan.clients.length, 'client'),
-    lengthOf(history),
+    plan && pluralize(plan.clients.length, 'client'),
+    formatHistoryDuration(history),
     plan && `seed ${showName(plan.seed, 40)}`,
     plan && plan.bugs.length > 0 && `planted bug ${plan.bugs.map((bug) => showName(bug)).join(', ')}`,
   ];

@@ -1,7 +1,8 @@
 import type { Verdict } from '../../../src/api/verdict.js';
-import { counted, lengthOf } from '../../../src/base/quantity.js';
+import { showName, showText } from '../../../src/base/escape.js';
+import { pluralize } from '../../../src/base/format.js';
 import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
-import { showName, showText } from '../../../src/history/show-value.js';
+import { formatHistoryDuration } from '../../../src/history/operation.js';
 import { indent, type Palette, wrap } from '../../terminal/text.js';
 import { coverageWords } from '../words/coverage.js';
 import { headline } from '../words/headline.js';
@@ -24,10 +25,10 @@ export function answerLines({ run, palette, width }: Page, limits: AnswerLimits)
     clusterKind && showText(clusterKind, 30),
     plan?.image !== undefined && showText(plan.image, 60),
     plan?.targetVersion !== undefined && `version ${showText(plan.targetVersion, 30)}`,
-    plan && counted(plan.nodes.length, 'node'),
+    plan && pluralize(plan.nodes.length, 'node'),
     plan && clusterKind === 'simulation' && `${showText(plan.network.latency, 30)} latency`,
     plan && `seed ${showName(plan.seed, 40)}`,
-    lengthOf(history),
+    formatHistoryDuration(history),
   ].filter((part) => part !== undefined && part !== false);
   const word = badgeWord(verdict);
   const [first = '', ...rest] = wrap(
@@ -47,7 +48,7 @@ export function answerLines({ run, palette, width }: Page, limits: AnswerLimits)
     lines.push(...indent(wrap(showText(reason, 400), width - 4), '  '));
   }
   const more = verdict.reasons.length - limits.reasons;
-  if (more > 0 && limits.reasons > 0) lines.push(palette.dim(`  … and ${counted(more, 'more reason')}`));
+  if (more > 0 && limits.reasons > 0) lines.push(palette.dim(`  … and ${pluralize(more, 'more reason')}`));
   for (const note of run.notes ?? [])
     lines.push(...indent(wrap(showText(note, 400), width - 4), '  ').map(palette.yellow));
   return lines;

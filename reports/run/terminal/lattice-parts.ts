@@ -1,7 +1,7 @@
 import type { Guarantee } from '../../../src/api/checker.js';
-import { counted } from '../../../src/base/quantity.js';
+import { showName } from '../../../src/base/escape.js';
+import { pluralize } from '../../../src/base/format.js';
 import type { Aspect, LatticePart } from '../../../src/check/pipeline/lattices-of-parts.js';
-import { showName } from '../../../src/history/show-value.js';
 import { terminalOf, type TerminalOptions } from '../../terminal/options.js';
 import { indent, type Palette, wrap } from '../../terminal/text.js';
 import { titleOf } from '../words/guarantee-words.js';
@@ -49,5 +49,5 @@ function namesOf(by: Aspect, names: readonly string[]): string {
   const shown = names.slice(0, SHOWN_NAMES).map((name) => (name === '' ? 'no key' : showName(name, 40)));
   const more = names.length - shown.length;
   const list = [...shown, ...(more > 0 ? [`${more} more`] : [])];
-  return `${counted(names.length, by)}: ${new Intl.ListFormat('en-GB').format(list)}`;
+  return `${pluralize(names.length, by)}: ${new Intl.ListFormat('en-GB').format(list)}`;
 }

@@ -1,4 +1,4 @@
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
 import { alignColumns } from '../../terminal/text.js';
 import { anomalyGroups } from '../anomaly-groups.js';
 import { similarExperiment } from '../similar-experiment.js';

@@ -1,4 +1,4 @@
-import { counted } from '../../../src/base/quantity.js';
+import { pluralize } from '../../../src/base/format.js';
 import type { Staleness } from '../../../src/check/staleness/measure-staleness.js';
 import { alignColumns, indent, type Palette, wrap } from '../../terminal/text.js';
 import {
@@ -36,7 +36,7 @@ function shareLines(staleness: Staleness, palette: Palette, width: number): stri
     after,
     bar(observed),
     percent(observed),
-    palette.dim(`of ${counted(reads, 'read')}`),
+    palette.dim(`of ${pluralize(reads, 'read')}`),
     predicted === undefined ? '' : palette.dim(`predicted ${percent(predicted)}`),
   ]);
   return [

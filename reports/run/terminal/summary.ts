@@ -1,9 +1,9 @@
 import type { Guarantee } from '../../../src/api/checker.js';
-import { counted, formatCount } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, pluralize } from '../../../src/base/format.js';
 import { describeFailedFault } from '../../../src/check/pipeline/describe-failed-fault.js';
 import { ownFailures } from '../../../src/check/pipeline/own-failures.js';
 import { isSeen } from '../../../src/check/pipeline/violated-beside.js';
-import { showText } from '../../../src/history/show-value.js';
 import type { TerminalOptions } from '../../terminal/options.js';
 import { diagramOf } from '../../terminal/picture.js';
 import { colorSentence, indent, wrap } from '../../terminal/text.js';
@@ -54,7 +54,7 @@ function workLines({ run, palette, width }: Page): string[] {
   const faults = verdict.faults.map(
     ({ kind, injected }) => `${showText(kind, 30)} ×${formatCount(injected)}`,
   );
-  const work = `${counted(ok + fail + info, 'operation')}, ${formatCount(ok)} of them ok; ${faults.length > 0 ? `faults: ${faults.join(', ')}` : 'no faults'}.`;
+  const work = `${pluralize(ok + fail + info, 'operation')}, ${formatCount(ok)} of them ok; ${faults.length > 0 ? `faults: ${faults.join(', ')}` : 'no faults'}.`;
   const { strongestHeld = [], weakestBroken = [] } = verdict.lattice ?? {};
   const named = (label: string, names: readonly Guarantee[]): string => {
     const seen = names.filter(isSeen);
@@ -83,7 +83,7 @@ function excusedWords({ results }: RunRecord['verdict']): string {
     .map(({ facts }) => facts?.['perhapsLost'])
     .find((count) => typeof count === 'number');
   if (!excused) return '';
-  return `${counted(excused, 'missing item')} not counted as lost: dequeues with unknown outcomes may have removed ${excused === 1 ? 'it' : 'them'}.`;
+  return `${pluralize(excused, 'missing item')} not counted as lost: dequeues with unknown outcomes may have removed ${excused === 1 ? 'it' : 'them'}.`;
 }
 
 /** Tells the most telling anomaly, and names some others. */
@@ -104,6 +104,6 @@ function anomalyLines({ run, palette, width }: Page): string[] {
     ...(diagram.length > 0 ? ['', ...indent(diagram, '    ')] : []),
     ...(others.length > 0 ? [''] : []),
     ...others.slice(0, MAX_OTHERS).map(titleLine),
-    ...(more > 0 ? [palette.dim(`… and ${counted(more, 'other kind')} of anomaly`)] : []),
+    ...(more > 0 ? [palette.dim(`… and ${pluralize(more, 'other kind')} of anomaly`)] : []),
   ];
 }

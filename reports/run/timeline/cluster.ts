@@ -1,7 +1,7 @@
 import type { Plan } from '../../../src/api/plan.js';
+import { showName, showText } from '../../../src/base/escape.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
 import type { FaultWindow, History } from '../../../src/history/operation.js';
-import { showName, showText } from '../../../src/history/show-value.js';
 import type { ReplicaMetric } from '../../logs/replica-metrics.js';
 import { describeFault, describeOtherAction } from '../words/describe-fault.js';
 import type { PageCluster, PageFault } from './columns.js';

@@ -1,7 +1,8 @@
 import { deflateSync } from 'node:zlib';
+import { showName, showText, truncate } from '../../../src/base/escape.js';
 import { keysOf, whatOf } from '../../../src/history/describe-operation.js';
 import { formatJson } from '../../../src/history/format-json.js';
-import { cutText, showKey, showName, showText } from '../../../src/history/show-value.js';
+import { showKey } from '../../../src/history/show-value.js';
 import { turnsOf } from '../../explanation/turns.js';
 import { metricsByPart, metricsIn } from '../../logs/replica-metrics.js';
 import type { RunRecord } from '../record.js';
@@ -88,7 +89,7 @@ export function pageData({
     const about = keysOf(operation);
     const numbers = about.length <= MAX_KEYS ? about.map((key) => keys.numberOf(key)) : [];
     columns.keys.push(numbers.length === 1 ? (numbers[0] as number) : numbers);
-    columns.what.push(cutText(whatOf(operation, { length: 32 }), MAX_WHAT));
+    columns.what.push(truncate(whatOf(operation, { length: 32 }), MAX_WHAT));
     columns.type.push({ ok: 0, fail: 1, info: 2 }[operation.type]);
     columns.node.push(operation.node === undefined ? -1 : nodes.numberOf(operation.node));
     const text =

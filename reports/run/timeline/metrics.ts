@@ -1,5 +1,5 @@
+import { showName } from '../../../src/base/escape.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
-import { showName } from '../../../src/history/show-value.js';
 import { metricsByPart, type ReplicaMetric } from '../../logs/replica-metrics.js';
 import { behindByPositions, behindByTruth } from './behind.js';
 import type { PageBehind, PageMetrics } from './columns.js';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../../src/base/group-by.js';
+import { groupBy } from '../../../src/base/collections.js';
 import { formatJson } from '../../../src/history/format-json.js';
 import type { Operation } from '../../../src/history/operation.js';
 import type { PagePoints } from './columns.js';

@@ -1,6 +1,6 @@
 import type { RunEvidence } from '../../../src/api/verdict.js';
-import { counted, formatCount, formatShare } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, formatPercent, pluralize } from '../../../src/base/format.js';
 
 /** Share of the planned operations below which every report says how many were executed. */
 const NOTABLE_SHARE = 0.5;
@@ -18,7 +18,7 @@ export function activityWords(evidence: RunEvidence | undefined): string[] {
     finalReads.attempted > 0 && `${outOf(finalReads.completed, finalReads.attempted)} final reads completed`,
     ...recoveryProbes.map(
       ({ f, node, attempts, served }) =>
-        `${showText(f, 30)}${node === undefined ? '' : ` on ${showText(node, 30)}`}: ${served ? 'served again' : 'still not served'} after healing (${counted(attempts, 'attempt')})`,
+        `${showText(f, 30)}${node === undefined ? '' : ` on ${showText(node, 30)}`}: ${served ? 'served again' : 'still not served'} after healing (${pluralize(attempts, 'attempt')})`,
     ),
   ].filter((phrase) => phrase !== false);
 }
@@ -27,5 +27,5 @@ export function activityWords(evidence: RunEvidence | undefined): string[] {
 export function behindPlanWords(evidence: RunEvidence | undefined): string | undefined {
   const { planned = 0, executed = 0 } = evidence ?? {};
   if (executed >= NOTABLE_SHARE * planned) return undefined;
-  return `Executed ${outOf(executed, planned)} planned operations (${formatShare(executed / planned)}).`;
+  return `Executed ${outOf(executed, planned)} planned operations (${formatPercent(executed / planned)}).`;
 }

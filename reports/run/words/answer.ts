@@ -1,9 +1,9 @@
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
-import { counted } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/base/escape.js';
+import { pluralize } from '../../../src/base/format.js';
 import { worthTelling } from '../../../src/check/pipeline/variants.js';
 import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
 import { NOT_JOINED, REPLICA_CRASH } from '../../../src/history/event.js';
-import { showText } from '../../../src/history/show-value.js';
 import { unsupportedIn } from './coverage.js';
 import { inSentence, titleOf } from './guarantee-words.js';
 
@@ -87,5 +87,5 @@ export function violatedWords(names: readonly string[], claim: string, most = In
   // One more name is as short as "and 1 other".
   const shown = titles.length <= most + 1 ? titles : titles.slice(0, most);
   const more = titles.length - shown.length;
-  return `Not ${claim}, and violated: ${shown.join(', ')}${more > 0 ? ` and ${counted(more, 'other')}` : ''}.`;
+  return `Not ${claim}, and violated: ${shown.join(', ')}${more > 0 ? ` and ${pluralize(more, 'other')}` : ''}.`;
 }

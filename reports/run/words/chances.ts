@@ -1,7 +1,7 @@
 import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
 import type { GuaranteeResult } from '../../../src/api/verdict.js';
-import { formatCount } from '../../../src/base/quantity.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount } from '../../../src/base/format.js';
 
 /**
  * Says how many chances a guarantee had to fail, such as `51 operations after the last fault had healed`, or that it was

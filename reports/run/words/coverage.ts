@@ -1,6 +1,6 @@
 import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
 import type { Verdict } from '../../../src/api/verdict.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
 
 /** Maximum number of guarantees named as timed out; the others are counted. */
 const MAX_TIMED_OUT = 4;

@@ -1,7 +1,8 @@
 import { describeNodes, type FaultFields, nodesOf } from '../../../src/api/fault-fields.js';
+import { showName, showText } from '../../../src/base/escape.js';
 import { NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../../src/history/event.js';
 import type { OtherAction } from '../../../src/history/operation.js';
-import { showName, showText, showValue } from '../../../src/history/show-value.js';
+import { showValue } from '../../../src/history/show-value.js';
 import { faults } from '../../../src/nemesis/registry.js';
 
 /** Descriptions of faults by their kinds, and of what a target does wrong by itself. */

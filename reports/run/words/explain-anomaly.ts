@@ -1,12 +1,13 @@
 import type { Anomaly, Relation } from '../../../src/api/checker.js';
 import { violationOf } from '../../../src/api/define-checker.js';
 import { Explainer, type Narrative } from '../../../src/api/explainer.js';
-import { nameInWords } from '../../../src/base/name-in-words.js';
+import { showText } from '../../../src/base/escape.js';
+import { humanize } from '../../../src/base/format.js';
 import { enumerate, say, type Sentence, strong } from '../../../src/base/sentence.js';
 import { anomalyWords } from '../../../src/check/pipeline/registry.js';
 import { keysOf } from '../../../src/history/describe-operation.js';
 import type { History } from '../../../src/history/operation.js';
-import { showKey, showText } from '../../../src/history/show-value.js';
+import { showKey } from '../../../src/history/show-value.js';
 import { inSentence, titleOf } from './guarantee-words.js';
 
 /** An anomaly in words, without any formatting. */
@@ -44,7 +45,7 @@ export function explainAnomaly(anomaly: Anomaly, history: History): AnomalyExpla
  */
 function ownHeadline({ kind, guarantee, key }: Anomaly): string {
   const isNamed = kind !== violationOf(guarantee);
-  if (isNamed) return nameInWords(kind) + (key === undefined ? '' : `: ${showKey(key)}`);
+  if (isNamed) return humanize(kind) + (key === undefined ? '' : `: ${showKey(key)}`);
   return `${titleOf(guarantee)} violated${key === undefined ? '' : ` on ${showKey(key)}`}`;
 }
 

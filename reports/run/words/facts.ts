@@ -1,7 +1,8 @@
 import type { CheckResult } from '../../../src/api/checker.js';
-import { formatCount, formatDuration } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, formatDuration } from '../../../src/base/format.js';
 import type { Value } from '../../../src/history/event.js';
-import { showText, showValue } from '../../../src/history/show-value.js';
+import { showValue } from '../../../src/history/show-value.js';
 
 /** A number that a checker recorded, in words: `never read`, `12`. */
 export interface FactWords {

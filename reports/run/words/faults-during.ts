@@ -1,4 +1,4 @@
-import { timeFormat } from '../../../src/base/quantity.js';
+import { timeFormat } from '../../../src/base/format.js';
 import type { FaultWindow, History, Operation } from '../../../src/history/operation.js';
 import { describeFault } from './describe-fault.js';
 
@@ -26,7 +26,7 @@ export function meanwhile(operations: readonly Span[], history: History): string
   const times = timeFormat(met.flatMap(({ from, to }) => [from, to]));
   const named = met
     .slice(0, NAMED)
-    .map(({ kind, value, from, to }) => `${describeFault(kind, value)} (${times.stretch(from, to)})`);
+    .map(({ kind, value, from, to }) => `${describeFault(kind, value)} (${times.range(from, to)})`);
   const more = met.length > NAMED ? `; and ${met.length - NAMED} more` : '';
   return `Faults meanwhile: ${named.join('; ')}${more}.`;
 }

@@ -1,4 +1,4 @@
-import { formatCount } from '../../../src/base/quantity.js';
+import { formatCount } from '../../../src/base/format.js';
 import type { Value } from '../../../src/history/event.js';
 import type { RunRecord } from '../record.js';
 import { factsWords, type FactWords } from './facts.js';

@@ -1,8 +1,8 @@
 import type { Guarantee } from '../../../src/api/checker.js';
 import type { GuaranteeResult } from '../../../src/api/verdict.js';
-import { nameInWords } from '../../../src/base/name-in-words.js';
+import { showText } from '../../../src/base/escape.js';
+import { humanize } from '../../../src/base/format.js';
 import { builtInChecker } from '../../../src/check/pipeline/registry.js';
-import { showText } from '../../../src/history/show-value.js';
 
 /** Returns a title for use within a sentence: `causal consistency`, but `PRAM`. */
 export function inSentence(title: string): string {
@@ -11,7 +11,7 @@ export function inSentence(title: string): string {
 
 /** Returns the title of a guarantee; for a project's own it is made from its name. */
 export function titleOf(guarantee: Guarantee): string {
-  return builtInChecker(guarantee)?.title ?? nameInWords(guarantee);
+  return builtInChecker(guarantee)?.title ?? humanize(guarantee);
 }
 
 /** Returns the meaning of a judged guarantee in a sentence; empty where a project's own checker gives none. */

@@ -1,8 +1,8 @@
 import { ErrorCode } from '../../../src/api/message.js';
-import { counted, formatCount, formatDuration } from '../../../src/base/quantity.js';
+import { showText } from '../../../src/base/escape.js';
+import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
 import type { Value } from '../../../src/history/event.js';
 import type { Operation } from '../../../src/history/operation.js';
-import { showText } from '../../../src/history/show-value.js';
 import type { RunRecord } from '../record.js';
 
 /** The introduction to a run that tested little because most operations were not served, or none of one name succeeded. */
@@ -86,7 +86,7 @@ function causes(unserved: readonly Operation[]): string {
     .slice(0, MAX_CAUSES)
     .map(([cause, count]) => `${showText(cause, 80)} (${formatCount(count)}×)`);
   const rest = all.length - shown.length;
-  return `Why: ${shown.join(', ')}${rest > 0 ? ` and ${counted(rest, 'other reason')}` : ''}.`;
+  return `Why: ${shown.join(', ')}${rest > 0 ? ` and ${pluralize(rest, 'other reason')}` : ''}.`;
 }
 
 /** The longest standstill of the controller and of each node, from the run's environment. */

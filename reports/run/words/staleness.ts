@@ -1,4 +1,4 @@
-import { counted, formatCount, formatDuration } from '../../../src/base/quantity.js';
+import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
 import type { KeyStaleness, Staleness } from '../../../src/check/staleness/measure-staleness.js';
 import { showKey } from '../../../src/history/show-value.js';
 
@@ -62,7 +62,7 @@ function meaningOfK({ atLeast, atMost }: KeyStaleness['k']): string {
 function whichKey({ keys: [worst], staleKeys }: Staleness): string {
   if (worst?.key === undefined) return '';
   const others =
-    staleKeys > 1 ? `, and ${counted(staleKeys - 1, 'other key is', 'other keys are')} stale too` : '';
+    staleKeys > 1 ? `, and ${pluralize(staleKeys - 1, 'other key is', 'other keys are')} stale too` : '';
   return ` (worst on ${showKey(worst.key)}${others})`;
 }
 
@@ -72,7 +72,7 @@ export function feltStaleness(staleness: Staleness): readonly string[] {
   const sentences: string[] = [];
   if (stale === 0) {
     sentences.push(
-      `0 of ${counted(reads, 'read')} missed a newer write that had been acknowledged before it began.`,
+      `0 of ${pluralize(reads, 'read')} missed a newer write that had been acknowledged before it began.`,
     );
   } else {
     const parts = missed
@@ -82,7 +82,7 @@ export function feltStaleness(staleness: Staleness): readonly string[] {
         return `${formatCount(count)} missed ${writes}`;
       });
     sentences.push(
-      `${formatCount(stale)} of ${counted(reads, 'read')} (${percent(stale / reads)}) missed newer writes that had been acknowledged before they began: ${parts.join(', ')}.`,
+      `${formatCount(stale)} of ${pluralize(reads, 'read')} (${percent(stale / reads)}) missed newer writes that had been acknowledged before they began: ${parts.join(', ')}.`,
     );
   }
   if (staleForMs) {
@@ -94,7 +94,7 @@ export function feltStaleness(staleness: Staleness): readonly string[] {
     );
   }
   if (impossibleReads > 0) {
-    sentences.push(`Left out: ${counted(impossibleReads, 'read')} of values that no write can have given.`);
+    sentences.push(`Left out: ${pluralize(impossibleReads, 'read')} of values that no write can have given.`);
   }
   return sentences;
 }

@@ -1,5 +1,5 @@
 import type { SuspendedClaims } from '../../../src/api/verdict.js';
-import { showText } from '../../../src/history/show-value.js';
+import { showText } from '../../../src/base/escape.js';
 import { titleOf } from './guarantee-words.js';
 
 /** Says which promises do not count in a run, and which of its faults is the reason. */

@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Registers } from '../register/registers.js';
 import { CausalOrder, fillOrder } from './causal-order.js';
 import { Edges } from './edges.js';
@@ -41,7 +41,7 @@ const MAX_BYTES = 2 ** 30;
  * Analyses a history once for all causal checkers, in time proportional to operations times sessions. Returns undefined
  * if the causal order of its writes would take more than a gibibyte: writes times sessions times twelve bytes.
  */
-export const causalAnalysis = onceFor((registers: Registers): CausalAnalysis | undefined =>
+export const causalAnalysis = memoize((registers: Registers): CausalAnalysis | undefined =>
   analyse(traceOf(registers)),
 );
 

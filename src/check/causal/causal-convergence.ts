@@ -1,5 +1,5 @@
 import type { Anomaly, Guarantee } from '../../api/checker.js';
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';
 import type { CausalAnalysis } from './analysis.js';
@@ -69,7 +69,7 @@ export const READS_FROM = -2;
 export const OVERWRITTEN_BY = -3;
 
 /** Returns a shortest cycle of session order, reads-from and conflicts. The search runs only once. */
-const conflictCycle = onceFor(findConflictCycle);
+const conflictCycle = memoize(findConflictCycle);
 
 function findConflictCycle(analysis: CausalAnalysis): Edge[] | undefined {
   if (canOrderWrites(analysis)) return undefined;

@@ -1,5 +1,5 @@
 import { zeros } from '../../base/int-list.js';
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Registers } from '../register/registers.js';
 import { INITIAL, type Trace, traceOf } from './trace.js';
 
@@ -10,7 +10,7 @@ import { INITIAL, type Trace, traceOf } from './trace.js';
 const MANY_EVENTS = 20_000;
 
 /** Returns true if a long history fits the plain order, so that all causal guarantees hold. False proves nothing. */
-export const isPlainlySequential = onceFor(
+export const isPlainlySequential = memoize(
   (registers: Registers): boolean =>
     registers.reads.length + registers.versions.length >= MANY_EVENTS && fitsPlainOrder(traceOf(registers)),
 );

@@ -1,5 +1,5 @@
 import { zeros } from '../../base/int-list.js';
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Operation } from '../../history/operation.js';
 import type { Version } from '../register/register.js';
 import type { Read, Registers } from '../register/registers.js';
@@ -39,7 +39,7 @@ export interface Trace {
 }
 
 /** Sorts the registers of a history by session, once for all callers. */
-export const traceOf = onceFor(sortedBySession);
+export const traceOf = memoize(sortedBySession);
 
 function sortedBySession({ byKey, versions, reads }: Registers): Trace {
   const { merged, sessionOf, sessions, impossible } = inOrder(versions, reads);

@@ -1,10 +1,10 @@
 import type { Anomaly, CheckSettings } from '../../api/checker.js';
 import { defineChecker, type Findings } from '../../api/define-checker.js';
 import { openingActor } from '../../api/explainer.js';
+import { showName } from '../../base/escape.js';
 import { enumerate, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { showName } from '../../history/show-value.js';
 import { counterOperations, readsOutOfBounds } from '../counter/counter-bounds.js';
 import { scalarOf } from '../object/values.js';
 import { knownBy, proofOfMiss } from './known-elements.js';

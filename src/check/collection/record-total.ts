@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../api/checker.js';
 import { defineChecker, type Findings } from '../../api/define-checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
-import { groupBy } from '../../base/group-by.js';
+import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';

@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../api/checker.js';
 import { defineChecker, type Findings } from '../../api/define-checker.js';
 import { theActor } from '../../api/explainer.js';
-import { formatDuration } from '../../base/quantity.js';
+import { formatDuration } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import { setOrLog } from '../object/object-in-words.js';
 import { becameKnown, element, isLookedFor, knownBy, missedBy, proofOfMiss } from './known-elements.js';

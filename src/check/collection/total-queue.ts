@@ -1,8 +1,8 @@
 import type { Anomaly } from '../../api/checker.js';
 import { defineChecker, type Findings } from '../../api/define-checker.js';
 import { type Explainer, openingActor, theActor } from '../../api/explainer.js';
-import { onceFor } from '../../base/once-for.js';
-import { times } from '../../base/quantity.js';
+import { formatTimes } from '../../base/format.js';
+import { memoize } from '../../base/memoize.js';
 import { enumerate, say, type Sentence, strong } from '../../base/sentence.js';
 import type { History, Operation } from '../../history/operation.js';
 import { showValue } from '../../history/show-value.js';
@@ -66,7 +66,7 @@ export const totalQueue = defineChecker({
         const never =
           typeof taken !== 'number' || taken === 0
             ? say`Nothing ever took it out`
-            : say`It had been put in ${times(enqueues.length)}, and came out only ${times(taken)}`;
+            : say`It had been put in ${formatTimes(enqueues.length)}, and came out only ${formatTimes(taken)}`;
         return {
           sentence: say`${openingActor(first)} put ${explainer.pair(explainer.fact('item'), first)} into ${explainer.key}, acknowledged at ${explainer.at(first.completedAt)}. ${looked}. ${never}: ${strong('it was lost.')}`,
         };
@@ -90,7 +90,7 @@ export const totalQueue = defineChecker({
             ? ' To allow redelivery, check at-least-once instead.'
             : '';
         return {
-          sentence: say`By ${explainer.at(last.completedAt)} ${explainer.pair(explainer.fact('item'), enqueue)} had been put into ${explainer.key} ${times(enqueued)}, by ${theActor(enqueue)}${enqueued > 1 ? ' first' : ''}. But it came out ${times(taken)}, by ${names}${rest}: ${strong('it was delivered too often.')}${hint}`,
+          sentence: say`By ${explainer.at(last.completedAt)} ${explainer.pair(explainer.fact('item'), enqueue)} had been put into ${explainer.key} ${formatTimes(enqueued)}, by ${theActor(enqueue)}${enqueued > 1 ? ' first' : ''}. But it came out ${formatTimes(taken)}, by ${names}${rest}: ${strong('it was delivered too often.')}${hint}`,
         };
       },
     },
@@ -117,7 +117,7 @@ export const totalQueue = defineChecker({
 });
 
 /** The analysis that all guarantees of queues share. */
-const analyze = onceFor((history: History) => {
+const analyze = memoize((history: History) => {
   const anomalies: Anomaly[] = [];
   const summary = new QueueSummary();
   let afterUnknownDrain: { why: string } | undefined;

@@ -2,7 +2,7 @@ import type { Scalar } from 'porcupine-ts';
 import type { Anomaly } from '../../api/checker.js';
 import { defineChecker, type Findings } from '../../api/define-checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
-import { times } from '../../base/quantity.js';
+import { formatTimes } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { History, Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
@@ -60,7 +60,7 @@ export const uniqueIds = defineChecker({
         if (!first || !second) return undefined;
         const count = explainer.fact('times');
         const more =
-          typeof count === 'number' && count > 2 ? say` It was given out ${times(count)} in all.` : [];
+          typeof count === 'number' && count > 2 ? say` It was given out ${formatTimes(count)} in all.` : [];
         return {
           sentence: say`${openingActor(first)} was given the id ${{ ...explainer.value(explainer.fact('id')), operation: first.index }} by ${explainer.key} at ${explainer.at(first.completedAt)}, and ${theActor(second)} the same at ${explainer.at(second.completedAt)}: ${strong('it is not unique.')}${more}`,
         };

@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import type { History } from '../../history/operation.js';
 import { isListOfSteps } from '../../history/steps.js';
@@ -23,7 +23,7 @@ export interface OperationUsage {
 }
 
 /** Returns the operations of a history by name, except for inspections of replicas, which any subject can have. */
-export const operationUsage = onceFor(summarise);
+export const operationUsage = memoize(summarise);
 
 interface Summary {
   readonly name: string;

@@ -1,4 +1,4 @@
-import { findNamed } from '../../base/named.js';
+import { findNamed } from '../../base/collections.js';
 import type { Value } from '../../history/event.js';
 import type { History } from '../../history/operation.js';
 import { isReadStep, stepNames } from '../../history/steps.js';
@@ -23,7 +23,7 @@ export function dataTypeOf(history: History): DataType | undefined {
  * @throws UnknownNameError that lists the subjects there are
  */
 export const dataTypeNamed = (name: string): DataType =>
-  findNamed('subject', dataTypes, name, (dataType) => dataType.name);
+  findNamed('data type', dataTypes, name, (dataType) => dataType.name);
 
 /** Returns why `subjectOf` did not recognise a history, as sentences for people. */
 export function whyUnrecognised(history: History): string {

@@ -1,5 +1,5 @@
 import type { Anomaly } from '../../api/checker.js';
-import { counted } from '../../base/quantity.js';
+import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
@@ -57,7 +57,7 @@ export const strongEventualConsistency = defineRegisterChecker({
       explain(explainer) {
         const node = explainer.fact('node') as string;
         const other = explainer.fact('otherNode') as string;
-        const received = counted(Number(explainer.fact('received')), 'write');
+        const received = pluralize(Number(explainer.fact('received')), 'write');
         return {
           sentence: say`Replicas ${node} and ${other} had received the same ${received} of ${explainer.key}, but then ${node} held ${explainer.pair(explainer.fact('here'))}, and ${other} ${explainer.pair(explainer.fact('there'))}: ${strong('what a replica shows depends on the order in which it hears of writes.')}`,
         };

@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import { compareVersions, type GroundTruthEvent } from '../../history/ground-truth.js';
 import type { Register, Version } from '../register/register.js';
 import type { Registers } from '../register/registers.js';
@@ -6,7 +6,7 @@ import type { Registers } from '../register/registers.js';
 /** The position of each version of a key in the replicas' own order; the initial one has 0. */
 export type Ranks = ReadonlyMap<Version, number>;
 
-const ordersOf = onceFor(() => new Map<readonly GroundTruthEvent[], ReadonlyMap<Register, Ranks>>());
+const ordersOf = memoize(() => new Map<readonly GroundTruthEvent[], ReadonlyMap<Register, Ranks>>());
 
 /**
  * Returns the replicas' own order of each key's versions, computed once for all callers. Keys without a total order are

@@ -1,5 +1,5 @@
 import { type AnomalyDescription, type Explainer, openingActor, theActor } from '../../api/explainer.js';
-import { times } from '../../base/quantity.js';
+import { formatTimes } from '../../base/format.js';
 import { enumerate, type Part, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { showKey } from '../../history/show-value.js';
@@ -193,7 +193,9 @@ export const logAnomalyWords = {
       say`${facts.actor('poll', openingActor)} sent ${facts.record()} to log ${facts.explainer.key} and polled it in the same transaction: ${strong('a message must not be visible before its transaction commits.')}`,
   ),
   'duplicate-message': explain('Duplicate message', ['source', 'otherSource'], (facts) => {
-    const [sends, copies] = ['sends', 'copies'].map((name) => times(Number(facts.explainer.fact(name))));
+    const [sends, copies] = ['sends', 'copies'].map((name) =>
+      formatTimes(Number(facts.explainer.fact(name))),
+    );
     const hint =
       facts.explainer.anomaly.guarantee === 'offset-log'
         ? ' To allow duplicates, check at-least-once instead.'

@@ -1,5 +1,5 @@
 import { defineChecker, type Findings } from '../../api/define-checker.js';
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { History } from '../../history/operation.js';
 import { showKey, showValue } from '../../history/show-value.js';
 import { isLogTransaction } from '../../history/steps.js';
@@ -22,7 +22,7 @@ const hasTransactions = ({ operations }: History): boolean =>
   operations.some(({ input }) => isLogTransaction(input) && input.length > 1);
 
 /** The analysis that all guarantees of logs share. */
-const analyze = onceFor((history: History) => {
+const analyze = memoize((history: History) => {
   const index = new LogIndex(parseLogHistory(history));
   const consumption = followConsumers(index);
   const { anomalies: losses, delivered, undecided } = findLosses(index, consumption);

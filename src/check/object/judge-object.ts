@@ -1,7 +1,7 @@
 import { checkInParallel, type ParallelOptions } from 'porcupine-ts';
 import type { Deadline, Guarantee } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
-import { counted } from '../../base/quantity.js';
+import { pluralize } from '../../base/format.js';
 import type { History } from '../../history/operation.js';
 import { showValue } from '../../history/show-value.js';
 import { withIndependentKeys } from '../core/independent-keys.js';
@@ -56,7 +56,7 @@ export async function checkObject(history: History, check: ObjectCheck): Promise
   const { unknownReads } = searched.object;
   const notes = [
     unknownReads > 0 &&
-      `${counted(unknownReads, 'read')} that answered null count${unknownReads === 1 ? 's' : ''} as unknown (--null-reads value takes null for what was there).`,
+      `${pluralize(unknownReads, 'read')} that answered null count${unknownReads === 1 ? 's' : ''} as unknown (--null-reads value takes null for what was there).`,
     verdict.valid === false && (await otherInitial(history, check, searched)),
     verdict.valid === false && (await otherKeys(history, check)),
   ];

@@ -1,4 +1,4 @@
-import { findNamed } from '../../base/named.js';
+import { findNamed } from '../../base/collections.js';
 import { bank } from './bank.js';
 import { appendLog, queue, set, stack, unorderedQueue } from './collections.js';
 import { fencedMutex, mutex, reentrantMutex } from './locks.js';

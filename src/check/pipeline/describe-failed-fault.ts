@@ -1,5 +1,5 @@
-import { formatCount } from '../../base/quantity.js';
-import { showText } from '../../history/show-value.js';
+import { showText } from '../../base/escape.js';
+import { formatCount } from '../../base/format.js';
 
 interface Attempted {
   readonly kind: string;

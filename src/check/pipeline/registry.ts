@@ -2,7 +2,7 @@ import type { AnomalyKind, Checker, Guarantee } from '../../api/checker.js';
 import type { DefinedChecker } from '../../api/define-checker.js';
 import type { AnomalyDescription } from '../../api/explainer.js';
 import type { Parameter, Parameters, ValuesOf } from '../../api/parameter.js';
-import { findNamed } from '../../base/named.js';
+import { findNamed } from '../../base/collections.js';
 import type { History } from '../../history/operation.js';
 import { causalConsistency } from '../causal/causal-consistency.js';
 import { causalConvergence } from '../causal/causal-convergence.js';

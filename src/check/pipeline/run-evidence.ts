@@ -13,10 +13,10 @@
 import { type Cause, outcomeOf } from '../../api/cause.js';
 import { type Requirements, requirementSchemas } from '../../api/requirements.js';
 import type { KindEvidence, RunEvidence, Verdict } from '../../api/verdict.js';
-import { counted, formatCount, formatDuration, formatShare } from '../../base/quantity.js';
+import { showText } from '../../base/escape.js';
+import { formatCount, formatDuration, formatPercent, pluralize } from '../../base/format.js';
 import type { History, Operation } from '../../history/operation.js';
 import { kindOf, showsProgress } from '../../history/served.js';
-import { showText } from '../../history/show-value.js';
 import { isWorkloadOperation } from '../system/availability.js';
 import { overlapWith } from './fault-evidence.js';
 
@@ -42,21 +42,21 @@ export const thresholdOptions = {
     option: '--min-success <share>',
     notation: 'share',
     help: 'share of operations that must succeed for a pass; less is unknown',
-    usually: formatShare(defaultThresholds.minSuccess),
+    usually: formatPercent(defaultThresholds.minSuccess),
   },
   minExecuted: {
     schema: requirementSchemas.minExecuted,
     option: '--min-executed <share>',
     notation: 'share',
     help: 'share of the planned operations that must be executed for a pass',
-    usually: formatShare(defaultThresholds.minExecuted),
+    usually: formatPercent(defaultThresholds.minExecuted),
   },
   minRecovery: {
     schema: requirementSchemas.minRecovery,
     option: '--min-recovery <share>',
     notation: 'share',
     help: 'share of final reads that must complete for a pass; 0 does not require recovery at all',
-    usually: formatShare(defaultThresholds.minRecovery),
+    usually: formatPercent(defaultThresholds.minRecovery),
   },
   minDuringFaults: {
     schema: requirementSchemas.minDuringFaults,
@@ -189,11 +189,11 @@ function recoveryGaps(
       attempted === 0 &&
       'The run ended before its final reads, so it does not show that the system recovered. Run it again.',
     completed < minRecovery * attempted &&
-      `${outOf(completed, attempted)} final reads completed after all faults had healed${nodes}. A pass needs ${formatShare(minRecovery)}. ${advice}`,
+      `${outOf(completed, attempted)} final reads completed after all faults had healed${nodes}. A pass needs ${formatPercent(minRecovery)}. ${advice}`,
     ...recoveryProbes.map(
       ({ f, node, attempts, served }) =>
         !served &&
-        `${node === undefined ? 'The system' : showText(node, 30)} was not serving ${showText(f, 30)} operations when the workload ended, and served none of ${counted(attempts, 'retry', 'retries')} with no fault active. ${advice}`,
+        `${node === undefined ? 'The system' : showText(node, 30)} was not serving ${showText(f, 30)} operations when the workload ended, and served none of ${pluralize(attempts, 'retry', 'retries')} with no fault active. ${advice}`,
     ),
   ].filter((text) => text !== false);
 }
@@ -250,24 +250,24 @@ function activityGaps(
   const gaps = [
     executed >= MIN_SAMPLE &&
       succeeded < minSuccess * executed &&
-      `Only ${outOf(succeeded, executed)} operations succeeded (${formatShare(succeeded / executed)}); a pass needs ${formatShare(minSuccess)} (--min-success).${advice}`,
+      `Only ${outOf(succeeded, executed)} operations succeeded (${formatPercent(succeeded / executed)}); a pass needs ${formatPercent(minSuccess)} (--min-success).${advice}`,
     ...kinds.map(
       (kind) =>
         minSuccess > 0 &&
         kind.succeeded === 0 &&
         kind.unserved >= (planned === undefined ? MIN_SAMPLE : MIN_ATTEMPTS) &&
-        `No ${showText(kind.f, 30)} operation succeeded in ${counted(kind.executed, 'attempt')}; a pass needs one of every kind.${advice}`,
+        `No ${showText(kind.f, 30)} operation succeeded in ${pluralize(kind.executed, 'attempt')}; a pass needs one of every kind.${advice}`,
     ),
     executed - succeeded >= MIN_SAMPLE &&
       finalOutageMs > maxOutageMs &&
       `No operation succeeded in the last ${formatDuration(finalOutageMs * 1e6)} of the workload; a pass allows ${formatDuration(maxOutageMs * 1e6)} (--max-outage).${advice}`,
     duringFaults !== undefined &&
       duringFaults < minDuringFaults &&
-      `Only ${counted(duringFaults, 'operation')} succeeded during faults; a pass needs ${formatCount(minDuringFaults)} (--min-during-faults).`,
+      `Only ${pluralize(duringFaults, 'operation')} succeeded during faults; a pass needs ${formatCount(minDuringFaults)} (--min-during-faults).`,
     planned !== undefined &&
       planned >= MIN_SAMPLE &&
       executed < minExecuted * planned &&
-      `Only ${outOf(executed, planned)} planned operations were executed (${formatShare(executed / planned)}); a pass needs ${formatShare(minExecuted)} (--min-executed). Clients wait for each response: lower --rate or raise --concurrency.`,
+      `Only ${outOf(executed, planned)} planned operations were executed (${formatPercent(executed / planned)}); a pass needs ${formatPercent(minExecuted)} (--min-executed). Clients wait for each response: lower --rate or raise --concurrency.`,
   ];
   return gaps.filter((text) => text !== false);
 }

@@ -1,10 +1,10 @@
 import type { Anomaly } from '../../api/checker.js';
 import { type Explainer, type Narrative, openingActor, returnedBy, theActor } from '../../api/explainer.js';
 import { orderOfConclusion, withOrder } from '../../api/version-order.js';
+import { showText } from '../../base/escape.js';
 import { enumerate, type Part, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { showText } from '../../history/show-value.js';
 import { Witness } from '../core/witness.js';
 import { objectOfModel } from '../object/object-in-words.js';
 import { defineRegisterChecker } from './define-register-checker.js';

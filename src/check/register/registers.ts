@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
 import { fieldsOf } from '../core/fields-of.js';
@@ -38,7 +38,7 @@ export interface Registers {
  * are matched by their values.
  * @throws HistoryError when a value is written twice, or a result does not have the form that its operation requires
  */
-export const registersOf = onceFor((history: History): Registers => buildRegisters(history.operations));
+export const registersOf = memoize((history: History): Registers => buildRegisters(history.operations));
 
 /** Returns the registers of a history, or undefined if a value is written twice, so that reads do not tell of which write. */
 export function registersToldByValue(history: History): Registers | undefined {

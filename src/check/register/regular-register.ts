@@ -1,6 +1,6 @@
 import { companions, returnedBy, theActor } from '../../api/explainer.js';
 import { orderOfConclusion, withOrder } from '../../api/version-order.js';
-import { formatDuration } from '../../base/quantity.js';
+import { formatDuration } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import { defineReadChecker } from './define-register-checker.js';
 import { smallestStaleReads, type StaleRead } from './stale-read.js';

@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { orderOfConclusion, withOrder } from '../../api/version-order.js';
-import { counted } from '../../base/quantity.js';
+import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';
 import { defineRegisterChecker } from '../register/define-register-checker.js';
@@ -65,7 +65,7 @@ export const durability = defineRegisterChecker({
         const looks = explainer.fact('looks');
         const how =
           typeof looks === 'number' && looks > 1
-            ? say`all ${counted(looks, 'final look')} at ${explainer.key} found something older; the newest of them, by ${theActor(look)}, found`
+            ? say`all ${pluralize(looks, 'final look')} at ${explainer.key} found something older; the newest of them, by ${theActor(look)}, found`
             : say`at ${explainer.at(look.invokedAt)} ${theActor(look)} found only`;
         return {
           sentence: say`${openingActor(write)}'s ${explainer.what(write)} was ${explainer.acknowledged(write)}, and no acknowledged write that began later overwrote it. After every fault had healed, ${how} ${explainer.pair(explainer.fact('remains'), look)}: ${strong('the acknowledged write is lost.')}`,

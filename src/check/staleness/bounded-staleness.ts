@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Anomaly } from '../../api/checker.js';
 import { companions, returnedBy, theActor } from '../../api/explainer.js';
 import { orderOfConclusion, withOrder } from '../../api/version-order.js';
-import { counted, formatDuration } from '../../base/quantity.js';
+import { formatDuration, pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
@@ -87,7 +87,7 @@ export const boundedStaleness = defineReadChecker({
           allowedMs !== null
             ? strong(`that is stale for longer than the ${formatDuration(Number(allowedMs) * 1e6)} allowed.`)
             : strong(
-                `it missed ${counted(missed, 'newer acknowledged write')}, and at most ${Number(allowedVersions)} may be missed.`,
+                `it missed ${pluralize(missed, 'newer acknowledged write')}, and at most ${Number(allowedVersions)} may be missed.`,
               );
         return {
           sentence: say`${opening} But ${explainer.whose(write)} had been ${explainer.acknowledged(write)}, ${formatDuration(read.invokedAt - write.completedAt)} earlier: ${late}`,

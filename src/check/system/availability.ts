@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineChecker } from '../../api/define-checker.js';
-import { formatCount, formatShare } from '../../base/quantity.js';
+import { formatCount, formatPercent } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import { QUORUM_READERS } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
@@ -58,7 +58,7 @@ export const availability = defineChecker({
         ) as [number, number, number];
         const [first] = explainer.operations;
         if (!first || !(executed > 0)) return undefined;
-        const conclusion = `${formatShare(served / executed)}, but ${formatShare(minimum)} is required.`;
+        const conclusion = `${formatPercent(served / executed)}, but ${formatPercent(minimum)} is required.`;
         return {
           sentence: say`The system served ${formatCount(served)} of ${formatCount(executed)} operations: ${strong(conclusion)} The first that it did not serve was ${explainer.whose(first)}.`,
         };

@@ -1,7 +1,7 @@
 import { defineChecker } from '../../api/define-checker.js';
-import { counted } from '../../base/quantity.js';
+import { showText } from '../../base/escape.js';
+import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
-import { showText } from '../../history/show-value.js';
 
 /** Clean logs: no node logs a line that matches a forbidden pattern. The controller records matches in the history. */
 export const cleanLogs = defineChecker({
@@ -30,7 +30,7 @@ export const cleanLogs = defineChecker({
         const [node, pattern, line] = ['node', 'pattern', 'line'].map((name) => explainer.fact(name));
         if (typeof node !== 'string' || typeof pattern !== 'string' || typeof line !== 'string')
           return undefined;
-        const count = counted(Number(explainer.fact('count')), 'line');
+        const count = pluralize(Number(explainer.fact('count')), 'line');
         return {
           sentence: say`Node ${showText(node, 40)} logged ${count} matching /${showText(pattern, 100)}/, the first: ${strong(showText(line, 400))}`,
         };

@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../api/checker.js';
 import { companions, openingActor, theActor, verbOf } from '../../api/explainer.js';
+import { showText } from '../../base/escape.js';
 import { say, strong, valuePart } from '../../base/sentence.js';
-import { showText } from '../../history/show-value.js';
 import { defineRegisterChecker } from '../register/define-register-checker.js';
 import { impossibleRead } from '../register/impossible-read.js';
 

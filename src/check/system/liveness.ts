@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../api/checker.js';
 import { defineChecker } from '../../api/define-checker.js';
 import { theActor } from '../../api/explainer.js';
-import { counted } from '../../base/quantity.js';
+import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
@@ -66,7 +66,7 @@ export const liveness = defineChecker({
         const seconds = `${(Number(explainer.fact('waitedMs')) / 1000).toFixed(1)} s`;
         const outcome =
           attempts > 1
-            ? `Asked ${counted(attempts, 'time')}, the node had not served it ${seconds} later`
+            ? `Asked ${pluralize(attempts, 'time')}, the node had not served it ${seconds} later`
             : `That took ${seconds}`;
         return {
           sentence: say`All faults had long healed when ${theActor(operation)} invoked ${explainer.what(operation)} at ${explainer.at(operation.invokedAt)}. ${outcome}: ${strong('the system has not recovered.')}`,

@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { identityOf, READ, stepsOf, type Transactions, UNKNOWN_READ, WRITE } from './transactions.js';
@@ -85,7 +85,7 @@ export function excerptOf(transactions: Transactions, members: readonly number[]
  * Returns a history on lists or registers without the transactions that may have aborted, and without every value that one of them
  * wrote. That includes a value that a successful retry wrote again, because a dirty read may have seen either attempt. Computed once.
  */
-export const acknowledgedPartOf = onceFor((transactions: Transactions): Transactions => {
+export const acknowledgedPartOf = memoize((transactions: Transactions): Transactions => {
   const { by, does, operations, values } = transactions;
   const all = [...values.keys()];
   const isAcknowledged = (step: number): boolean => operations[by[step] as number]?.type === 'ok';

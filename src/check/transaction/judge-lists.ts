@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import { cyclesIn, cyclesWithOneMiss } from './cycles.js';
 import {
   type Dependencies,
@@ -33,7 +33,7 @@ type Cycles = readonly (readonly Dependency[])[];
 const NO_ORDER = 'No order of the appends that nobody has read was found in which all would fit.';
 
 /** Returns the tangles of a history of lists; computed once. */
-const tanglesOf = onceFor((transactions: Transactions): readonly Tangle[] =>
+const tanglesOf = memoize((transactions: Transactions): readonly Tangle[] =>
   tanglesIn(transactions, analyseLists(transactions).dependencies),
 );
 

@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import { checkLists, checkSessionsOfLists } from './judge-lists.js';
 import { checkSets, setsIn } from './judge-sets.js';
 import type { GuaranteeResult, Level, OddRead } from './judgement.js';
@@ -28,7 +28,7 @@ export interface Check {
 }
 
 /** Returns the judge for the objects on which transactions act; made once. */
-export const checkObjects = onceFor((transactions: Transactions): Check => ({
+export const checkObjects = memoize((transactions: Transactions): Check => ({
   checked: chancesIn(transactions),
   ...checkFor(transactions),
 }));

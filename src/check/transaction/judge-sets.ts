@@ -1,4 +1,4 @@
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import { cyclesIn, cyclesWithOneMiss } from './cycles.js';
 import { type Dependency, MISSES, OVERWRITES, PRECEDES, READS } from './dependencies.js';
@@ -31,7 +31,7 @@ interface Known extends SetAnalysis {
 }
 
 /** Analyses of histories: of what is certain, and for each choice of orders that was tried. */
-const choicesOf = onceFor(() => new Map<number | 'certain', Known>());
+const choicesOf = memoize(() => new Map<number | 'certain', Known>());
 
 /** Maximum number of open orders of which all combinations are tried, and maximum number of transactions. */
 const MAX_OPEN = 10;

@@ -1,5 +1,5 @@
 import { zeros } from '../../base/int-list.js';
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import { Dependencies, MISSES, OVERWRITES, READS } from './dependencies.js';
 import type { OddRead } from './judgement.js';
@@ -26,7 +26,7 @@ export interface ListAnalysis {
  * Finds the order of the elements of each list, which is that of the longest read, and from it the dependencies (Kingsbury and
  * Alvaro, "Elle: inferring isolation anomalies from experimental observations", VLDB 2020). Computed once.
  */
-export const analyseLists = onceFor(analyse);
+export const analyseLists = memoize(analyse);
 
 function analyse(transactions: Transactions): ListAnalysis {
   const dependencies = new Dependencies(transactions.operations.length);

@@ -1,5 +1,5 @@
 import { IntList, zeros } from '../../base/int-list.js';
-import { onceFor } from '../../base/once-for.js';
+import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import type { History, Operation } from '../../history/operation.js';
@@ -49,7 +49,7 @@ export interface Transactions {
 }
 
 /** Returns the transactions of a history in the order of their invocations; computed once. */
-export const transactionsIn = onceFor(flatten);
+export const transactionsIn = memoize(flatten);
 
 function flatten({ operations: all, initialValues }: History): Transactions {
   const operations = all.filter(({ f }) => f !== INSPECT);

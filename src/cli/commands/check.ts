@@ -7,7 +7,7 @@ import { type Cause, outcomeOf } from '../../api/cause.js';
 import type { CheckSettings } from '../../api/checker.js';
 import { type Requirements, requirementsIn } from '../../api/requirements.js';
 import type { Verdict } from '../../api/verdict.js';
-import { shortPath } from '../../base/short-path.js';
+import { shortPath } from '../../base/files.js';
 import { dataTypes } from '../../check/data-types/subjects.js';
 import { checkObject, type ObjectCheck } from '../../check/object/judge-object.js';
 import { understoodBy } from '../../check/object/object-model.js';

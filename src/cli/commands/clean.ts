@@ -1,5 +1,5 @@
 import { Command } from '@commander-js/extra-typings';
-import { counted } from '../../base/quantity.js';
+import { pluralize } from '../../base/format.js';
 
 /** `splitbrain clean` removes containers and networks of controllers that were killed. */
 export function cleanCommand() {
@@ -13,7 +13,7 @@ export function cleanCommand() {
       const { sweepLeftovers } = await import('../../cluster/docker/sweep.js');
       const { containers, networks } = await sweepLeftovers({ all: all ?? false });
       process.stdout.write(
-        `Removed ${counted(containers, 'container')} and ${counted(networks, 'network')}.\n`,
+        `Removed ${pluralize(containers, 'container')} and ${pluralize(networks, 'network')}.\n`,
       );
     });
 }

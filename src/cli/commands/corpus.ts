@@ -3,10 +3,9 @@ import { Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
 import { alignColumns } from '../../../reports/terminal/text.js';
 import type { Plan } from '../../api/plan.js';
-import { counted } from '../../base/quantity.js';
-import { shortPath } from '../../base/short-path.js';
-import { visibleText } from '../../base/visible-text.js';
-import { showText } from '../../history/show-value.js';
+import { escapeControls, showText } from '../../base/escape.js';
+import { shortPath } from '../../base/files.js';
+import { pluralize } from '../../base/format.js';
 import { planSize } from '../../plan/shrinking/plan-size.js';
 import { type Catalog, modulesOf } from '../../run/catalog.js';
 import { clustersFor } from '../../run/clusters-for.js';
@@ -176,7 +175,7 @@ function listCommand() {
             name,
             `${failure.kind} (${failure.guarantee})`,
             plan.target,
-            `${counted(operations, 'operation')}, ${counted(faults, 'fault')}`,
+            `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}`,
             seen ? `${seen.failed} of ${seen.of} perturbed plans failed` : 'not measured',
             showText(`${addedAt.slice(0, 10)}${commit === undefined ? '' : ` at ${commit.slice(0, 10)}`}`),
           ];
@@ -238,7 +237,7 @@ function runCommand() {
         `${count('gone')} fixed`,
         count('broken') > 0 && `${count('broken')} that cannot be run`,
       ].filter((part) => part !== false);
-      process.stdout.write(`${counted(outcomes.length, 'regression')}: ${parts.join(', ')}.\n`);
+      process.stdout.write(`${pluralize(outcomes.length, 'regression')}: ${parts.join(', ')}.\n`);
       if (count('back') + count('other') > 0) process.exitCode = ExitCode.invalid;
       else if (count('broken') > 0) process.exitCode = ExitCode.badArguments;
       else if (count('unknown') > 0) process.exitCode = ExitCode.unknown;
@@ -271,7 +270,7 @@ async function replayRegression(
   } catch (error) {
     const { message } = error as Error;
     const text = error instanceof RegressionError ? message : `${shortPath(file)}: ${message}`;
-    return { outcome: 'broken', text: `${pc.red('! error  ')} ${visibleText(text)}` };
+    return { outcome: 'broken', text: `${pc.red('! error  ')} ${escapeControls(text)}` };
   }
 }
 

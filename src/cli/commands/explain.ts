@@ -4,9 +4,9 @@ import pc from 'picocolors';
 import { renderExplanation } from '../../../reports/explanation/terminal.js';
 import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
 import type { Plan } from '../../api/plan.js';
-import { findNamed } from '../../base/named.js';
-import { counted, formatDuration } from '../../base/quantity.js';
-import { shortPath } from '../../base/short-path.js';
+import { findNamed } from '../../base/collections.js';
+import { shortPath } from '../../base/files.js';
+import { formatDuration, pluralize } from '../../base/format.js';
 import { formatJson } from '../../history/format-json.js';
 import { type Catalog, modulesOf } from '../../run/catalog.js';
 import { drawPlan, runnablePlan } from '../../run/draw-plan.js';
@@ -180,7 +180,7 @@ async function searched(
       explainRun(failed, {
         ...{ runner: pool, futures, budgetMs: budget, catalog, signal },
         onProgress: (count, at) =>
-          line.show(() => pc.dim(`${counted(count, 'future')}; now those from ${formatDuration(at)} on`)),
+          line.show(() => pc.dim(`${pluralize(count, 'future')}; now those from ${formatDuration(at)} on`)),
       }),
     );
   } finally {

@@ -1,7 +1,7 @@
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
-import { shortPath } from '../../base/short-path.js';
+import { shortPath } from '../../base/files.js';
 import { packageFolder } from '../../run/package-folder.js';
 import { SettingsError } from '../../run/settings-error.js';
 

@@ -3,7 +3,7 @@ import pc from 'picocolors';
 import { z } from 'zod';
 import { inabilities } from '../../api/capabilities.js';
 import type { MayBreak } from '../../api/fault.js';
-import { counted } from '../../base/quantity.js';
+import { pluralize } from '../../base/format.js';
 import { understoodBy } from '../../check/object/object-model.js';
 import { objectModels } from '../../check/object/registry.js';
 import { formats } from '../../history/formats/format.js';
@@ -65,7 +65,7 @@ const inFull: Readonly<Record<string, (catalog: Catalog, name: string) => string
     ]);
     const nodes = target.defaults?.nodes ?? defaultSettings.nodes;
     const shown = useCases.length === 0 ? '' : `\n  presets (--preset name):\n${table(useCases, '    ')}`;
-    return `${table([[name, summary]])}${optionTable(`options (-o name=value, defaults on ${counted(nodes, 'node')})`, target.options(nodes))}${shown}\n  operations: ${operations.join(', ')}`;
+    return `${table([[name, summary]])}${optionTable(`options (-o name=value, defaults on ${pluralize(nodes, 'node')})`, target.options(nodes))}${shown}\n  operations: ${operations.join(', ')}`;
   },
   workloads(catalog, name) {
     const { summary, options: workloadOptions, operations, guarantees: checks } = catalog.workload(name);

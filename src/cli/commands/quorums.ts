@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import { renderQuorums } from '../../../reports/quorums/page.js';
 import { quorumHeading, quorumLine } from '../../../reports/quorums/terminal.js';
-import { replaceFile } from '../../base/replace-file.js';
-import { shortPath } from '../../base/short-path.js';
+import { shortPath, writeFileAtomic } from '../../base/files.js';
 import { folderInside } from '../../run/folder-inside.js';
 import { datedName, newFolder } from '../../run/new-folder.js';
 import { measureQuorums, type QuorumFigures } from '../../search/experiment/measure-quorums.js';
@@ -51,7 +50,7 @@ Exit codes: 0 done, 130 interrupted, 254 bad arguments, 255 crash.`,
             }
             figures.push(one);
             process.stdout.write(`${quorumLine(one)}\n`);
-            replaceFile(join(folder, 'index.html'), renderQuorums({ seeds, command, figures }));
+            writeFileAtomic(join(folder, 'index.html'), renderQuorums({ seeds, command, figures }));
           },
         }),
       );

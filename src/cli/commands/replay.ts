@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import type { Plan } from '../../api/plan.js';
 import { requirementsIn } from '../../api/requirements.js';
-import { shortPath } from '../../base/short-path.js';
+import { shortPath } from '../../base/files.js';
 import { guaranteesNamed } from '../../check/pipeline/registry.js';
 import type { Catalog } from '../../run/catalog.js';
 import { clustersFor } from '../../run/clusters-for.js';

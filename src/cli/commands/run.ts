@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Command, Option } from '@commander-js/extra-typings';
 import { clusterKinds } from '../../api/cluster.js';
-import { shortPath } from '../../base/short-path.js';
+import { shortPath } from '../../base/files.js';
 import { parsePlan } from '../../plan/parse-plan.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { requiring } from '../../run/required-guarantees.js';

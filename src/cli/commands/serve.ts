@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { serveStore } from '../../../reports/serve/serve-store.js';
-import { shortPath } from '../../base/short-path.js';
+import { shortPath } from '../../base/files.js';
 import { interrupted } from '../interrupt.js';
 
 const DEFAULT_PORT = 4700;

@@ -2,9 +2,9 @@ import pc from 'picocolors';
 import type { ClusterKind } from '../../api/cluster.js';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
-import { counted } from '../../base/quantity.js';
-import { shortPath } from '../../base/short-path.js';
-import { showName } from '../../history/show-value.js';
+import { showName } from '../../base/escape.js';
+import { shortPath } from '../../base/files.js';
+import { pluralize } from '../../base/format.js';
 import type { Catalog } from '../../run/catalog.js';
 import { startTimeout } from '../../run/deadline-in.js';
 import { drawPlan } from '../../run/draw-plan.js';
@@ -40,7 +40,7 @@ export async function testPlan(
     const operations = plan.clients.reduce((sum, client) => sum + client.operations.length, 0);
     process.stderr.write(
       pc.dim(
-        `${plan.target} on ${counted(plan.nodes.length, 'node')} (${cluster}), workload ${plan.workload}: ${counted(operations, 'planned operation')} of ${counted(plan.clients.length, 'client')}, ${counted(plan.faults.length, 'fault')}, seed ${showName(plan.seed, 60)}\n`,
+        `${plan.target} on ${pluralize(plan.nodes.length, 'node')} (${cluster}), workload ${plan.workload}: ${pluralize(operations, 'planned operation')} of ${pluralize(plan.clients.length, 'client')}, ${pluralize(plan.faults.length, 'fault')}, seed ${showName(plan.seed, 60)}\n`,
       ),
     );
     printClaimNotices([{ plan, cluster }], catalog);

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import type { Command } from '../../api/existing.js';
-import { shellWord } from '../../base/shell-word.js';
+import { shellQuote } from '../../base/escape.js';
 import { signalGroup } from '../signal-group.js';
 
 /** Maximum number of characters of a command's output in an error's message. */
@@ -19,7 +19,7 @@ const wordsOf = (command: Command): readonly string[] =>
   typeof command === 'string' ? ['sh', '-c', command] : command.map(String);
 
 /** Formats a command so that a user can type it. */
-export const typed = (command: Command): string => wordsOf(command).map(shellWord).join(' ');
+export const typed = (command: Command): string => wordsOf(command).map(shellQuote).join(' ');
 
 /**
  * Runs a command to its end. Kills it with all its child processes if it takes too long.

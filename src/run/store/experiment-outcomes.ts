@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isPlainPath } from '../../base/path-inside.js';
-import { replaceFile } from '../../base/replace-file.js';
+import { isSafeRelativePath, writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parse-json.js';
 
 /**
@@ -30,7 +29,7 @@ const outcomeSchema = z.looseObject({
       broken: z.array(z.string()),
       unproven: z.array(z.string()).default([]),
       explanation: z.array(z.string()).default([]),
-      report: z.string().refine(isPlainPath, 'must be a path inside the store'),
+      report: z.string().refine(isSafeRelativePath, 'must be a path inside the store'),
     })
     .optional(),
   /**
@@ -76,7 +75,7 @@ const fileIn = (folder: string): string => join(folder, 'experiments.json');
 
 /** Writes `experiments.json`. It is replaced in one step, so that readers never see half of it. */
 export function writeExperimentTable(folder: string, table: ExperimentTable): void {
-  replaceFile(fileIn(folder), `${JSON.stringify(table, undefined, 2)}\n`);
+  writeFileAtomic(fileIn(folder), `${JSON.stringify(table, undefined, 2)}\n`);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathInside } from '../../base/path-inside.js';
+import { resolveInside } from '../../base/files.js';
 import { JournalFollower } from '../../search/campaign/journal-follower.js';
 import { type CampaignSummary, readCampaignSummary } from './campaign-summary.js';
 import { type ExperimentTable, readExperimentTable } from './experiment-outcomes.js';
@@ -82,7 +82,7 @@ export class StoreIndex {
    * this path.
    */
   campaign(path: string): CampaignSummary | undefined {
-    if (path === '' || pathInside(this.store, path) === undefined) return undefined;
+    if (path === '' || resolveInside(this.store, path) === undefined) return undefined;
     const folder = folderAt(this.store, path);
     if (folder?.kind !== 'campaign') return undefined;
     const entry = this.#entryOf(folder);
@@ -92,7 +92,7 @@ export class StoreIndex {
 
   /** Returns one run; undefined where there is none at this path. */
   run(path: string): RunSummary | undefined {
-    if (path === '' || pathInside(this.store, path) === undefined) return undefined;
+    if (path === '' || resolveInside(this.store, path) === undefined) return undefined;
     const folder = folderAt(this.store, path);
     if (folder?.kind !== 'run') return undefined;
     const { summary } = this.#entryOf(folder);

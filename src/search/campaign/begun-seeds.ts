@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { replaceFile } from '../../base/replace-file.js';
+import { writeFileAtomic } from '../../base/files.js';
 
 /**
  * The numbers of the seeds that a campaign has begun, in `begun.jsonl`, one on each line. A seed that is listed there but
@@ -36,6 +36,6 @@ export class BegunSeeds {
       rmSync(this.#file, { force: true });
       return;
     }
-    replaceFile(this.#file, numbers.map((number) => `${number}\n`).join(''));
+    writeFileAtomic(this.#file, numbers.map((number) => `${number}\n`).join(''));
   }
 }

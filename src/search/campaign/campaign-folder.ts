@@ -10,7 +10,7 @@ import {
 import { join } from 'node:path';
 import { z } from 'zod';
 import { fileNameFor } from '../../base/file-name.js';
-import { replaceFile } from '../../base/replace-file.js';
+import { writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parse-json.js';
 import { folderInside } from '../../run/folder-inside.js';
 import { datedName, newFolder } from '../../run/new-folder.js';
@@ -173,7 +173,7 @@ export class CampaignFolder {
   }
 
   #write(name: string, value: object): void {
-    replaceFile(join(this.path, name), `${JSON.stringify(value, undefined, 2)}\n`);
+    writeFileAtomic(join(this.path, name), `${JSON.stringify(value, undefined, 2)}\n`);
   }
 
   #read(name: string, schema: z.ZodType): unknown {

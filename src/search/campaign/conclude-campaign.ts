@@ -5,7 +5,7 @@ import { renderMarkdown } from '../../../reports/campaign/markdown.js';
 import { renderCampaignPage } from '../../../reports/campaign/page.js';
 import type { CampaignRecord, KeptFailure } from '../../../reports/campaign/record.js';
 import { failuresByFrequency } from '../../../reports/campaign/words.js';
-import { replaceFile } from '../../base/replace-file.js';
+import { writeFileAtomic } from '../../base/files.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { RunFolder } from '../../run/run-folder.js';
 import { keepRun, reportKeptRun } from '../../run/stages.js';
@@ -32,9 +32,9 @@ export async function concludeCampaign(conclusion: Conclusion): Promise<Campaign
     kept: await keepFailures(conclusion),
     ...(earlier.length > 0 && { trend: trendOf([...earlier, nightOf(blob)]) }),
   };
-  replaceFile(join(folder.path, 'junit.xml'), renderJunit(record));
-  replaceFile(join(folder.path, 'summary.md'), renderMarkdown(record));
-  replaceFile(join(folder.path, 'index.html'), renderCampaignPage(record));
+  writeFileAtomic(join(folder.path, 'junit.xml'), renderJunit(record));
+  writeFileAtomic(join(folder.path, 'summary.md'), renderMarkdown(record));
+  writeFileAtomic(join(folder.path, 'index.html'), renderCampaignPage(record));
   return record;
 }
 

@@ -2,7 +2,7 @@
 // same plan another schedule, in which a bug that is still there may not show. So the plan, perturbed plans and fresh plans
 // must all pass, each sample in a number that follows from how often it used to fail.
 import type { Plan } from '../../api/plan.js';
-import { counted, formatCount } from '../../base/quantity.js';
+import { formatCount, pluralize } from '../../base/format.js';
 import { varyPlan } from '../../plan/vary-plan.js';
 import type { Catalog } from '../../run/catalog.js';
 import { checkSimulated } from '../../run/judge-simulated.js';
@@ -211,18 +211,18 @@ function conclusion(
     .filter(({ now }) => now.of > 0)
     .map(({ noun, before, now }) => {
       const then = before ? `${formatCount(before.failed)} of ${formatCount(before.of)}` : 'not measured';
-      return `\n  ${formatCount(now.failed)} of ${counted(now.of, noun)} showed it (before: ${then}).`;
+      return `\n  ${formatCount(now.failed)} of ${pluralize(now.of, noun)} showed it (before: ${then}).`;
     })
     .join('');
   const result = (outcome: Confirmed['outcome'], text: string) => ({ outcome, text: `${text}${rates}` });
   if (back) return { ...result('back', `It is still there: ${back.what}.`), plan: back.plan };
   if (other) return { ...result('other', `Something else failed: ${other.what}.`), plan: other.plan };
   if (undecided.length > 0) {
-    const which = `${counted(undecided.length, 'run')}, first in ${undecided[0]}`;
+    const which = `${pluralize(undecided.length, 'run')}, first in ${undecided[0]}`;
     return result('unknown', `The result is unknown, or ${guarantee} was not checked, in ${which}.`);
   }
   if (samples.some(({ now }, index) => now.of < (required[index] ?? 0))) {
-    const needs = samples.map(({ noun }, index) => counted(required[index] ?? 0, noun)).join(' and ');
+    const needs = samples.map(({ noun }, index) => pluralize(required[index] ?? 0, noun)).join(' and ');
     const seeds = Math.max(...required) * samples.length;
     return result(
       'unknown',

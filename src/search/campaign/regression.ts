@@ -4,9 +4,9 @@ import { z } from 'zod';
 import type { KnownFaults } from '../../api/fault.js';
 import { guaranteeSchema } from '../../api/guarantee-schema.js';
 import type { Plan } from '../../api/plan.js';
+import { findNamed } from '../../base/collections.js';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
-import { findNamed } from '../../base/named.js';
-import { replaceFile } from '../../base/replace-file.js';
+import { writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parse-json.js';
 import { parsePlan, PlanError } from '../../plan/parse-plan.js';
 import { settingsSchema } from '../../run/settings.js';
@@ -143,7 +143,7 @@ export class Corpus {
       throw new RegressionError(`There is ${file} already: give another --name, or --replace it.`);
     }
     mkdirSync(this.path, { recursive: true });
-    replaceFile(file, `${JSON.stringify(regression, undefined, 2)}\n`);
+    writeFileAtomic(file, `${JSON.stringify(regression, undefined, 2)}\n`);
     return file;
   }
 

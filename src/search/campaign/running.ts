@@ -1,7 +1,7 @@
 import { readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { replaceFile } from '../../base/replace-file.js';
+import { writeFileAtomic } from '../../base/files.js';
 import { type Owner, ownerState, thisOwner } from '../../cluster/docker/owner.js';
 
 /** Contents of `running.json`, which exists while a process works on the campaign. */
@@ -78,7 +78,7 @@ export function takeCampaign(folder: string, session: Session): boolean {
 
 /** Updates the session's progress. The process must hold the campaign. */
 export function noteRunning(folder: string, session: Session): void {
-  replaceFile(fileIn(folder), noteOf(session));
+  writeFileAtomic(fileIn(folder), noteOf(session));
 }
 
 /** Updates the file's time regularly until the returned function is called. */

@@ -1,6 +1,6 @@
 import { join, relative, sep } from 'node:path';
 import { renderExperimentTable } from '../../../reports/experiment/page.js';
-import { replaceFile } from '../../base/replace-file.js';
+import { writeFileAtomic } from '../../base/files.js';
 import { currentCommit } from '../../run/current-commit.js';
 import { folderInside } from '../../run/folder-inside.js';
 import { datedName, newFolder } from '../../run/new-folder.js';
@@ -41,6 +41,6 @@ export class ExperimentTableKeeper {
     this.#table = { ...this.#table, outcomes: [...this.#table.outcomes, outcome] };
     writeExperimentTable(this.path, this.#table);
     const toStore = relative(this.path, this.#store).split(sep).join('/');
-    replaceFile(join(this.path, 'index.html'), renderExperimentTable(this.#table, toStore));
+    writeFileAtomic(join(this.path, 'index.html'), renderExperimentTable(this.#table, toStore));
   }
 }

@@ -5,8 +5,8 @@ import type { RunRecord } from '../../../reports/run/record.js';
 import type { ClusterKind } from '../../api/cluster.js';
 import type { Experiment } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
+import { shellQuote } from '../../base/escape.js';
 import { plainText } from '../../base/sentence.js';
-import { shellWord } from '../../base/shell-word.js';
 import { readHistory } from '../../history/jsonl.js';
 import { builtIn } from '../../run/catalog.js';
 import { readNodeLogs } from '../../run/read-node-logs.js';
@@ -171,7 +171,7 @@ async function runScript(
     title: `${experiment.id}: ${experiment.design}`,
     notes: experimentStory(experiment, run).map(plainText),
     replay: [
-      `npx splitbrain experiment ${shellWord(experiment.id)} --exact ${where}`,
+      `npx splitbrain experiment ${shellQuote(experiment.id)} --exact ${where}`,
       ...(nodes ? [`--nodes ${nodes}`] : []),
     ].join(' '),
   };

@@ -100,7 +100,7 @@ describe('does not recognise', () => {
 });
 
 test('an unknown subject is an error that lists the known ones', () => {
-  expect(() => dataTypeNamed('banks')).toThrow(/no subject "banks".*register.*bank/);
+  expect(() => dataTypeNamed('banks')).toThrow(/Unknown data type "banks".*register.*bank/);
 });
 
 test('a log whose polls return lists of offsets and messages is not taken for a queue', () => {

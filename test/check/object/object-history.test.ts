@@ -588,7 +588,7 @@ describe('unfit operations are named', () => {
     ['append-log', [[0, 'read', null, 'x']], /expected a list of the entries/],
     ['multi-register', [[0, 'txn', [['append', 1, 2]]]], /a list of \[r, KEY, null\] and \[w, KEY, VALUE\]/],
     ['multi-register', [[0, 'read', null, 3]], /a key, or a map of values by key/],
-    ['regster', [], /There is no model "regster"\. There are: register, cas-register/],
+    ['regster', [], /Unknown model "regster"\. Available models: register, cas-register/],
   ])('%s', (model, steps, error) => {
     expect(() => check(model, steps)).toThrow(error);
   });

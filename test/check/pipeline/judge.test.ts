@@ -308,6 +308,6 @@ describe('the registry', () => {
     expect(() => guaranteesNamed(['consistency'])).toThrow(
       /"consistency".*nearest.*consistent-prefix.*causal, read-your-writes/,
     );
-    expect(() => checkerOf('quorum')).toThrow(/There is no guarantee "quorum".*read-your-writes/);
+    expect(() => checkerOf('quorum')).toThrow(/Unknown guarantee "quorum".*read-your-writes/);
   });
 });

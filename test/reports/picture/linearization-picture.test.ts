@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { linearizationDiagram } from '../../../reports/picture/linearization-picture.js';
 import { longestOrder } from '../../../reports/picture/longest-order.js';
-import { timeFormat } from '../../../src/base/quantity.js';
+import { timeFormat } from '../../../src/base/format.js';
 import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
 /** Reads the bars of a picture by operation, and the positions of its numbers and crosses. */

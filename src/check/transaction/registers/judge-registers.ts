@@ -1,4 +1,4 @@
-import { onceFor } from '../../../base/once-for.js';
+import { memoize } from '../../../base/memoize.js';
 import { formatJson } from '../../../history/format-json.js';
 import type { Dependency } from '../dependencies.js';
 import type { GuaranteeResult, Level } from '../judgement.js';
@@ -43,7 +43,7 @@ interface Known {
   readonly checked: Map<string, Cycles | 'unknown'>;
 }
 
-const knownOf = onceFor((transactions: Transactions): Known => {
+const knownOf = memoize((transactions: Transactions): Known => {
   const held = new HeldLevels(transactions);
   // From the strongest level all others follow, and most histories have it.
   if (schedule(transactions, 'serializable', 'time') === 'holds') held.add('serializable', 'time');

@@ -1,5 +1,5 @@
 import { zeros } from '../../../base/int-list.js';
-import { onceFor } from '../../../base/once-for.js';
+import { memoize } from '../../../base/memoize.js';
 import type { Value } from '../../../history/event.js';
 import { APPEND, identityOf, READ, type Transactions, WRITE } from '../transactions.js';
 
@@ -25,7 +25,7 @@ export interface ReadsFrom {
 }
 
 /** Returns who read from whom; computed once. */
-export const readsFrom = onceFor(findSources);
+export const readsFrom = memoize(findSources);
 
 function findSources(transactions: Transactions): ReadsFrom {
   const { by, does, object, operations, values } = transactions;

@@ -1,5 +1,5 @@
 import { zeros } from '../../../base/int-list.js';
-import { onceFor } from '../../../base/once-for.js';
+import { memoize } from '../../../base/memoize.js';
 import type { Level } from '../judgement.js';
 import type { Order } from '../order-of-transactions.js';
 import type { Transactions } from '../transactions.js';
@@ -18,7 +18,7 @@ const MAX_SUSPECTS = 2_000;
 /** The answer that there is a schedule, transactions that are probably the reason why there is none, or `unknown`. */
 type Outcome = 'holds' | 'unknown' | ReadonlySet<number>;
 
-const outcomesOf = onceFor(() => new Map<string, Outcome>());
+const outcomesOf = memoize(() => new Map<string, Outcome>());
 
 /** Searches a schedule in which each transaction reads what it has read, and with which a level of isolation holds; only once. */
 export function schedule(

@@ -1,5 +1,5 @@
 import { zeros } from '../../../base/int-list.js';
-import { onceFor } from '../../../base/once-for.js';
+import { memoize } from '../../../base/memoize.js';
 import type { Transactions } from '../transactions.js';
 import { readsFrom } from './reads-from.js';
 
@@ -15,7 +15,7 @@ export interface Timeline {
 }
 
 /** Returns the times of transactions; computed once. */
-export const timelineOf = onceFor(findTimes);
+export const timelineOf = memoize(findTimes);
 
 function findTimes(transactions: Transactions): Timeline {
   const { operations } = transactions;

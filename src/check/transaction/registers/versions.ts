@@ -1,5 +1,5 @@
 import { zeros } from '../../../base/int-list.js';
-import { onceFor } from '../../../base/once-for.js';
+import { memoize } from '../../../base/memoize.js';
 import type { Transactions } from '../transactions.js';
 import { INITIAL, type ReadsFrom, readsFrom } from './reads-from.js';
 
@@ -18,8 +18,8 @@ export interface Versions {
   readonly readers: Int32Array;
 }
 
-const ofAll = onceFor((transactions: Transactions) => sortReaders(transactions, false));
-const ofUpdates = onceFor((transactions: Transactions) => sortReaders(transactions, true));
+const ofAll = memoize((transactions: Transactions) => sortReaders(transactions, false));
+const ofUpdates = memoize((transactions: Transactions) => sortReaders(transactions, true));
 
 /**
  * Returns the versions of a history's registers; computed once.

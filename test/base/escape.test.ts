@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { shellWord } from '../../src/base/shell-word.js';
+import { shellQuote } from '../../src/base/escape.js';
 
 test.each([
   ['SL9b-late', 'SL9b-late'],
@@ -9,15 +9,15 @@ test.each([
   ['two words', `'two words'`],
   [`it's "$HOME"`, `'it'\\''s "$HOME"'`],
   ['', `''`],
-])('%j is typed as %s', (word, typed) => {
-  expect(shellWord(word)).toBe(typed);
+])('%j is quoted as %s', (word, quoted) => {
+  expect(shellQuote(word)).toBe(quoted);
 });
 
-test('a shell reads the words back unchanged', () => {
+test('quoted arguments round-trip through a shell', () => {
   const word = fc.string({ unit: fc.constantFrom(...`a1 '"$\`\\!*;&|<>()#~\n-`) });
   fc.assert(
     fc.property(fc.array(word, { minLength: 20, maxLength: 40 }), (words) => {
-      const read = execFileSync('sh', ['-c', `printf '%s\\0' ${words.map(shellWord).join(' ')}`], {
+      const read = execFileSync('sh', ['-c', `printf '%s\\0' ${words.map(shellQuote).join(' ')}`], {
         encoding: 'utf8',
       });
       expect(read).toBe(words.map((word) => `${word}\0`).join(''));

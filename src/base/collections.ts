@@ -1,0 +1,55 @@
+// Grouping and lookup by name.
+
+/** Groups items by key, in order of first appearance. (`Map.groupBy` needs Node 21.) */
+export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group) group.push(item);
+    else groups.set(key, [item]);
+  }
+  return groups;
+}
+
+/** Thrown by `findNamed`. The message lists the available names. */
+export class UnknownNameError extends Error {
+  override readonly name = 'UnknownNameError';
+}
+
+/** With more names than this, an error lists only the closest matches. */
+const MAX_LISTED_NAMES = 60;
+const CLOSEST_MATCHES = 12;
+
+function commonPrefixLength(a: string, b: string): number {
+  let length = 0;
+  while (length < a.length && a[length]?.toLowerCase() === b[length]?.toLowerCase()) length++;
+  return length;
+}
+
+function listAlternatives(kind: string, names: readonly string[], unknown: string): string {
+  const plural = kind.replace(/(?= of |$)/, 's');
+  if (names.length <= MAX_LISTED_NAMES) return `Available ${plural}: ${names.join(', ') || 'none'}.`;
+  const closest = names.toSorted((a, b) => commonPrefixLength(unknown, b) - commonPrefixLength(unknown, a));
+  return `Closest matches among ${names.length} ${plural}: ${closest.slice(0, CLOSEST_MATCHES).join(', ')}.`;
+}
+
+/**
+ * Finds an item by name.
+ * @param kind singular noun for the error message, such as `target` or `preset of etcd`
+ * @throws UnknownNameError if no item has that name
+ */
+export function findNamed<T>(
+  kind: string,
+  items: readonly T[],
+  name: string,
+  nameOf: (item: T) => string,
+): T {
+  const found = items.find((item) => nameOf(item) === name);
+  if (found === undefined) {
+    throw new UnknownNameError(
+      `Unknown ${kind} "${name}". ${listAlternatives(kind, items.map(nameOf), name)}`,
+    );
+  }
+  return found;
+}

@@ -1,0 +1,82 @@
+// File system helpers: atomic writes, and paths that cannot escape from a directory.
+
+import { existsSync, lstatSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { isAbsolute, join, relative, sep } from 'node:path';
+
+/**
+ * Creates a directory and its parents.
+ * @throws Error with the code ENOENT if the working directory has been removed, in which case `mkdirSync` would hang
+ */
+export function makeDirectory(path: string): void {
+  if (!workingDirectoryExists()) {
+    const error = new Error('The working directory has been removed. Run the command in another directory.');
+    throw Object.assign(error, { code: 'ENOENT' });
+  }
+  mkdirSync(path, { recursive: true });
+}
+
+/** Node either returns a cached path for a removed working directory, or throws. */
+function workingDirectoryExists(): boolean {
+  try {
+    return existsSync(process.cwd());
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Writes a file atomically: readers see either the old or the new content. An existing symbolic link is replaced, not
+ * followed.
+ */
+export function writeFileAtomic(file: string, text: string): void {
+  const temporary = `${file}.new`;
+  rmSync(temporary, { force: true });
+  try {
+    writeFileSync(temporary, text, { flag: 'wx' });
+    renameSync(temporary, file);
+  } catch (error) {
+    rmSync(temporary, { force: true });
+    throw error;
+  }
+}
+
+/** Returns a path relative to the working directory if it is inside that directory, and unchanged otherwise. */
+export function shortPath(path: string): string {
+  const short = relative('.', path);
+  return short.startsWith('..') ? path : short || '.';
+}
+
+/**
+ * Resolves a relative path inside a directory, following symbolic links. Returns undefined if the path does not
+ * exist, is not a safe relative path, or resolves to a location outside the directory.
+ * @param path slash-separated path; the empty path is the directory itself
+ */
+export function resolveInside(directory: string, path: string): string | undefined {
+  if (path !== '' && !isSafeRelativePath(path)) return undefined;
+  try {
+    const root = realpathSync(directory);
+    const full = join(root, path);
+    // Without this call, the kind of failure would reveal whether the target of a link outside the directory exists.
+    lstatSync(full);
+    const real = realpathSync(full);
+    const inside = relative(root, real);
+    const isOutside = inside === '..' || inside.startsWith(`..${sep}`) || isAbsolute(inside);
+    return isOutside ? undefined : real;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns whether a slash-separated path is relative and has no empty, `.` or `..` segments. */
+export function isSafeRelativePath(path: string): boolean {
+  return path.split('/').every(isSafeSegment);
+}
+
+/**
+ * On Windows, a segment also must not contain a separator, a drive letter or a stream name, or end with a dot or a
+ * space, which Windows strips.
+ */
+function isSafeSegment(segment: string): boolean {
+  if (segment === '' || segment === '.' || segment === '..') return false;
+  return sep === '/' || !(/[\\/:]/.test(segment) || /[. ]$/.test(segment));
+}
