@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
-import { renderReport } from '../reports/run/page.js';
+import { renderReport } from '../reports/html/run/page.js';
 import { checkClaims } from '../src/check/pipeline/judge.js';
 import { pair } from '../src/history/pair.js';
 import type { Group, Measurement } from './group.js';

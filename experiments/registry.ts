@@ -1,4 +1,4 @@
-import { type Experiment, findNamed } from 'splitbrain';
+import { type Experiment, type ExperimentGroup, findNamed } from 'splitbrain';
 import { acknowledgementExperiments } from './acknowledgements.js';
 import { addedMemberExperiments } from './added-members.js';
 import { availabilityExperiments } from './availability.js';
@@ -29,13 +29,6 @@ import { sloppyQuorumExperiments } from './sloppy-quorums.js';
 import { topologyExperiments } from './topologies.js';
 import { transactionExperiments } from './transactions.js';
 import { writeConflictExperiments } from './write-conflicts.js';
-
-/** A group of experiments on one topic, whose names begin with the same letters. */
-export interface ExperimentGroup {
-  /** The topic. */
-  readonly about: string;
-  readonly experiments: readonly Experiment[];
-}
 
 /** All experiments by group. */
 export const experimentGroups: readonly ExperimentGroup[] = [

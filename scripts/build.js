@@ -1,5 +1,5 @@
 // Compiles the packages, the library and the command with tsc, bundles them, and builds the pages' own code
-// (reports/run/app, reports/store/app).
+// (reports/html/app, reports/serve/app).
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ for (const project of ['packages/porcupine-ts', 'tsconfig.build.json']) {
 
 await bundle(root);
 
-const page = join(root, 'reports', 'run', 'app');
-const store = join(root, 'reports', 'store', 'app');
+const page = join(root, 'reports', 'html', 'app');
+const store = join(root, 'reports', 'serve', 'app');
 if (existsSync(page)) {
   const { build } = await import('esbuild');
   await build({

@@ -5,13 +5,8 @@ import { experimentNamed } from '../dist/experiments/registry.js';
 import { recordSimulation } from '../dist/src/search/experiment/record-simulation.js';
 import { runExperiment } from '../dist/src/search/experiment/run-experiment.js';
 import { scriptedPlan } from '../dist/src/search/experiment/scripted-plan.js';
-import {
-  blocksIn,
-  experimentBlock,
-  diagramFile,
-  withBlocks,
-} from '../dist/reports/experiment/documentation.js';
-import { experimentDiagram } from '../dist/reports/experiment/picture.js';
+import { blocksIn, experimentBlock, diagramFile, withBlocks } from '../dist/reports/terminal/experiment.js';
+import { experimentDiagram } from '../dist/reports/html/experiment/diagram.js';
 
 const folder = join(import.meta.dirname, '..', 'docs', 'replication');
 const diagrams = join(folder, 'pictures');

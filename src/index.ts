@@ -52,6 +52,7 @@ export {
   type Rule,
   type Observation,
   type Traces,
+  type ExperimentGroup,
 } from './api/experiment.js';
 export { type Value, MALFORMED_ANSWER } from './history/event.js';
 export { findNamed } from './base/collections.js';

@@ -1,4 +1,4 @@
-import { explainAnomaly } from '../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../reports/model/anomalies.js';
 import type { Checker } from './api/checker.js';
 import type { HistoryOptions } from './check/pipeline/judge-history.js';
 import { type Checked, checkWithOwn, historyOf } from './check/pipeline/judge-with-own.js';

@@ -3,7 +3,7 @@ import type { Blob } from '../../src/search/campaign/campaign-files.js';
 import type { CutOff } from '../../src/search/campaign/shrink.js';
 import type { FailureTally } from '../../src/search/campaign/tally.js';
 import type { TrendNight } from '../../src/search/campaign/trend.js';
-import type { AnomalyDiagram } from '../picture/anomaly-picture.js';
+import type { AnomalyDiagram } from '../html/diagram/space-time.js';
 
 /** All data for the reports of a campaign: its results, and what was found out about its failures. */
 export interface CampaignRecord extends Omit<Blob, 'version' | 'commit'> {

@@ -1,7 +1,7 @@
 import { pluralize } from '../../src/base/format.js';
 import type { QuorumFigures } from '../../src/search/experiment/measure-quorums.js';
-import { aboutManyRuns } from '../html/about-many-runs.js';
-import { html, type Markup } from '../html/markup.js';
+import { aboutManyRuns } from '../html/base/document.js';
+import { html, type Markup } from '../html/base/markup.js';
 import { answeredShare, cellsOf, columns, inPercent, staleShare } from './words.js';
 
 /** The measurements on a page about quorums, and how to repeat them. */

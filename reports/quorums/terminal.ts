@@ -1,5 +1,5 @@
 import type { QuorumFigures } from '../../src/search/experiment/measure-quorums.js';
-import { terminalOf, type TerminalOptions } from '../terminal/options.js';
+import { terminalOf, type TerminalOptions } from '../terminal/text.js';
 import { cellsOf, columns } from './words.js';
 
 const padded = (cells: readonly string[]): string =>

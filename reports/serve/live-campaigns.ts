@@ -2,8 +2,8 @@ import type { ServerResponse } from 'node:http';
 import { basename } from 'node:path';
 import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
 import type { StoreIndex } from '../../src/run/store/store-index.js';
-import { type LiveView, renderLive } from '../store/live-page.js';
-import { closedPolicy, commonHeaders } from './respond.js';
+import { closedPolicy, commonHeaders } from './http.js';
+import { type LiveView, renderLive } from './pages/campaigns.js';
 
 /** Milliseconds between updates of a page that is open. */
 const EVERY_MS = 1_000;

@@ -1,18 +1,13 @@
 import { noFilter, type RunFilter } from '../../src/run/store/filter-runs.js';
 import { loadRun } from '../../src/run/store/load-run.js';
 import type { StoreIndex } from '../../src/run/store/store-index.js';
-import { storeAssets } from '../store/assets.js';
-import { campaignsPage } from '../store/campaigns-page.js';
-import { comparePage } from '../store/compare-page.js';
-import { experimentsPage } from '../store/experiments-page.js';
-import { filesPage } from '../store/files-page.js';
-import { livePage } from '../store/live-page.js';
-import { messagePage } from '../store/message-page.js';
-import { runsPage } from '../store/runs-page.js';
+import { storeAssets } from '../html/base/document.js';
+import { type Answer, type Asked, namesIn, plain } from './http.js';
 import type { LiveCampaigns } from './live-campaigns.js';
-import type { Asked } from './request-path.js';
-import { type Answer, plain } from './respond.js';
-import { namesIn } from './stored-file.js';
+import { campaignsPage, livePage } from './pages/campaigns.js';
+import { comparePage } from './pages/compare.js';
+import { experimentsPage, filesPage, messagePage } from './pages/layout.js';
+import { runsPage } from './pages/runs.js';
 
 export interface Served {
   readonly index: StoreIndex;

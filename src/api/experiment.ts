@@ -94,3 +94,10 @@ export interface Experiment {
     >;
   };
 }
+
+/** A group of experiments on one topic, whose names begin with the same letters. */
+export interface ExperimentGroup {
+  /** The topic. */
+  readonly about: string;
+  readonly experiments: readonly Experiment[];
+}

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
-import { PortError } from '../../reports/serve/serve-store.js';
+import { PortError } from '../../reports/serve/server.js';
 import { UnknownNameError } from '../base/collections.js';
 import { shortPath } from '../base/files.js';
 import { UnfitOperationError } from '../check/object/object-history.js';

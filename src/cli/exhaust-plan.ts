@@ -1,7 +1,11 @@
 import pc from 'picocolors';
-import { answerOf, detailsOf, roughCount } from '../../reports/schedule/answer.js';
-import { operationsInWords } from '../../reports/schedule/operations.js';
-import { scheduleLines } from '../../reports/schedule/words.js';
+import {
+  answerOf,
+  detailsOf,
+  operationsInWords,
+  roughCount,
+  scheduleLines,
+} from '../../reports/model/schedule.js';
 import { wrap } from '../../reports/terminal/text.js';
 import type { Plan } from '../api/plan.js';
 import { shortPath } from '../base/files.js';

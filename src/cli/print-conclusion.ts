@@ -1,8 +1,8 @@
 import { appendFileSync } from 'node:fs';
 import pc from 'picocolors';
-import { githubAnnotations } from '../../reports/campaign/github-annotations.js';
-import { renderMarkdown } from '../../reports/campaign/markdown.js';
-import { renderCampaign } from '../../reports/campaign/terminal.js';
+import { githubAnnotations } from '../../reports/github.js';
+import { renderMarkdown } from '../../reports/markdown.js';
+import { renderCampaign } from '../../reports/terminal/campaign.js';
 import { shortPath } from '../base/files.js';
 import { concludeCampaign } from '../search/campaign/conclude-campaign.js';
 import type { Conclusion } from '../search/campaign/conclusion.js';

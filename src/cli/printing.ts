@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import type { TerminalOptions } from '../../reports/terminal/options.js';
+import type { TerminalOptions } from '../../reports/terminal/text.js';
 
 /** Returns the format for verdicts: the width of the terminal, and colours if it supports them. */
 export const printing: TerminalOptions = {

@@ -6,7 +6,7 @@ import {
   retryLine,
   scriptLines,
   stageLine,
-} from '../../reports/experiment/terminal.js';
+} from '../../reports/terminal/experiment.js';
 import type { Experiment } from '../api/experiment.js';
 import { shortPath } from '../base/files.js';
 import type { ExperimentOutcome } from '../run/store/experiment-outcomes.js';

@@ -1,7 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 import type { RunRecord } from '../../reports/run/record.js';
-import { renderVerdict } from '../../reports/run/terminal.js';
-import { summarizeVerdict } from '../../reports/run/terminal/summary.js';
+import { renderVerdict, summarizeVerdict } from '../../reports/terminal/run.js';
 import { shellQuote } from '../base/escape.js';
 import { formatJson } from '../history/format-json.js';
 import { printing } from './printing.js';

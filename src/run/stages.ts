@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { picturedMoments } from '../../reports/picture/pictured-moments.js';
-import { renderRunJunit } from '../../reports/run/junit.js';
-import { renderRunMarkdown } from '../../reports/run/markdown.js';
-import { renderReport } from '../../reports/run/page.js';
+import { picturedMoments } from '../../reports/diagram/scene.js';
+import { renderReport } from '../../reports/html/run/page.js';
+import { renderRunJunit } from '../../reports/junit.js';
+import { renderRunMarkdown } from '../../reports/markdown.js';
 import type { RunRecord } from '../../reports/run/record.js';
 import { verdictSchema } from '../../reports/run/verdict-schema.js';
 import type { Deadline } from '../api/checker.js';

@@ -64,7 +64,7 @@ describe('every documented command ends and shows as the text says', () => {
 describe('what a page quotes is what the command prints', () => {
   test.each([
     ['README.md', '✗ Read your writes violated on', 'demo'],
-    ['docs/histories.md', ' FALSE   2 guarantees', 'check examples/histories/bank.edn'],
+    ['docs/histories.md', ' FAIL   2 guarantees', 'check examples/histories/bank.edn'],
     ['docs/histories.md', 'error: The register was read', 'check examples/histories/initial-value.edn'],
     ['docs/verdicts.md', 'Key by key\n      ✗', 'check examples/histories/register.jsonl --by key'],
     ['docs/experiments.md', 'SL10a  fencing', 'experiment SL10a --seeds 0'],

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { verdictSchema } from '../../reports/run/verdict-schema.js';
-import { readTrace } from '../reports/run/trace-format.js';
+import { readTrace } from '../reports/trace-format.js';
 
 const bin = join(import.meta.dirname, '..', '..', 'bin', 'splitbrain.js');
 
@@ -41,7 +41,7 @@ describe('check --model', () => {
   test('accepts a linearizable history', () => {
     const { code, out, err } = check(etcd, '--model', 'register');
     expect(code, err).toBe(0);
-    expect(out).toContain('TRUE   Every guarantee that could be judged holds');
+    expect(out).toContain('PASS   Every guarantee that could be judged holds');
     expect(out).toContain('history as register · no times, so each event counts as 1 ns');
     expect(check(etcd, '--model', 'register', '--verbose').out).toMatch(
       /Linearizability +decided by [\w-]+ 1\n/,
@@ -51,7 +51,7 @@ describe('check --model', () => {
   test('rejects one that is not, and says which operations contradict each other', () => {
     const { code, out } = check(etcd.replaceAll('3 2', '1 2'), '--model', 'cas-register');
     expect(code).toBe(1);
-    expect(out).toContain('FALSE   A guarantee is violated.');
+    expect(out).toContain('FAIL   A guarantee is violated.');
     expect(out).toContain('✗ No single order explains the register');
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'After write 1 the state is 1, and cas [1, 2] → false cannot follow.',

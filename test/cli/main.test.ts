@@ -24,7 +24,7 @@ describe('the road', () => {
   test('test runs it all, and replay gives the same history, byte for byte', async () => {
     const first = await splitbrain(['test', ...short]);
     expect(first.code, first.err).toBe(0);
-    expect(first.out).toMatch(/TRUE/);
+    expect(first.out).toMatch(/PASS/);
     expect(first.out).toContain('npx splitbrain test');
     const folder = join(cwd, 'store', 'latest');
     for (const file of [
@@ -62,7 +62,7 @@ describe('the road', () => {
   test('a broken promise exits with 1 and says what proves it', async () => {
     const { code, out } = await splitbrain(['test', ...short, '--bug', 'local-counter']);
     expect(code).toBe(1);
-    expect(out).toContain('FALSE');
+    expect(out).toContain('FAIL');
     expect(out).toContain('--bug local-counter');
     expect(out).toMatch(/lient \d+/);
   });

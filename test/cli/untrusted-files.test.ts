@@ -3,7 +3,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { serveStore } from '../../reports/serve/serve-store.js';
+import { serveStore } from '../../reports/serve/server.js';
 import type { Plan } from '../../src/api/plan.js';
 import type { Verdict } from '../../src/api/verdict.js';
 import { splitbrainProgram } from '../../src/cli/program.js';

@@ -40,5 +40,5 @@ test('an initial value is understood as the file writes it', async () => {
   writeFileSync(linearizable, event(0, 'invoke', 'read', 'nil') + event(0, 'ok', 'read', ':a'));
   const asked = ['check', linearizable, '--model', 'register'];
   expect((await runInProcess(asked)).out).toContain('--initial :a');
-  expect((await runInProcess([...asked, '--initial', ':a'])).out).toContain('TRUE');
+  expect((await runInProcess([...asked, '--initial', ':a'])).out).toContain('PASS');
 });

@@ -14,7 +14,7 @@ test('it is short', () => {
 
 test.each(['simulation', 'processes'])('it keeps its promise: %s', async (cluster) => {
   const { code, out } = await splitbrain([...asked, '--cluster', cluster, '--time-limit', '4s'], { cwd });
-  expect(out).toMatch(/TRUE +Every promise held/);
+  expect(out).toMatch(/PASS +Every promise held/);
   expect(code).toBe(0);
 });
 

@@ -2,7 +2,7 @@
 import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { answerTo } from '../../dist/reports/serve/routes.js';
-import { askedFor } from '../../dist/reports/serve/request-path.js';
+import { askedFor } from '../../dist/reports/serve/http.js';
 import { LiveCampaigns } from '../../dist/reports/serve/live-campaigns.js';
 import { StoreIndex } from '../../dist/src/run/store/store-index.js';
 import { runCommand } from '../../dist/src/cli/run-command.js';

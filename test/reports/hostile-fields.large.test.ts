@@ -1,10 +1,10 @@
-import { expect, describe, test } from 'vitest';
-import { chromeTrace } from '../../reports/run/chrome-trace.js';
-import { renderReport } from '../../reports/run/page.js';
-import { renderRunJunit } from '../../reports/run/junit.js';
-import { renderRunMarkdown } from '../../reports/run/markdown.js';
+import { describe, expect, test } from 'vitest';
+import { chromeTrace } from '../../reports/chrome-trace.js';
+import { renderReport } from '../../reports/html/run/page.js';
+import { renderRunJunit } from '../../reports/junit.js';
+import { renderRunMarkdown } from '../../reports/markdown.js';
 import type { RunRecord } from '../../reports/run/record.js';
-import { renderVerdict } from '../../reports/run/terminal.js';
+import { renderVerdict } from '../../reports/terminal/run.js';
 import { everyText, type TextPlace } from './every-text.js';
 import { sampleRun } from './sample-run.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { gapSentences } from '../../reports/campaign/evidence-rows.js';
-import { renderRunJunit } from '../../reports/run/junit.js';
-import { summarizeVerdict } from '../../reports/run/terminal/summary.js';
+import { renderRunJunit } from '../../reports/junit.js';
+import { gapSentences } from '../../reports/model/campaign-evidence.js';
+import { summarizeVerdict } from '../../reports/terminal/run.js';
 import { pair } from '../../src/history/pair.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { drawPlan } from '../../src/run/draw-plan.js';

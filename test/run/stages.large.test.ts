@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { verdictSection } from '../../reports/run/page/verdict-section.js';
+import { verdictSection } from '../../reports/html/run/verdict.js';
 import type { Verdict } from '../../src/api/verdict.js';
 import { readHistory } from '../../src/history/jsonl.js';
 import { drawPlan } from '../../src/run/draw-plan.js';

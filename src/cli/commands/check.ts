@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import { DEFAULT_MEMORY_MB, DEFAULT_TIMEOUT_MS } from 'porcupine-ts';
-import { renderLatticeParts } from '../../../reports/run/terminal/lattice-parts.js';
+import { renderLatticeParts } from '../../../reports/terminal/lattice.js';
 import { type Cause, outcomeOf } from '../../api/cause.js';
 import type { CheckSettings } from '../../api/checker.js';
 import { type Requirements, requirementsIn } from '../../api/requirements.js';

@@ -1,7 +1,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { experimentGroups, experimentNamed, experiments } from '../../../experiments/registry.js';
-import { listedExperiment } from '../../../reports/experiment/json.js';
-import { experimentList } from '../../../reports/experiment/terminal.js';
+import { listedExperiment } from '../../../reports/model/experiment.js';
+import { experimentList } from '../../../reports/terminal/experiment.js';
 import type { Experiment } from '../../api/experiment.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { parseCount, parsePositiveCount } from '../parse-values.js';

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { Option } from '@commander-js/extra-typings';
 import pc from 'picocolors';
-import { renderExplanation } from '../../../reports/explanation/terminal.js';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
+import { renderExplanation } from '../../../reports/terminal/causality.js';
 import type { Plan } from '../../api/plan.js';
 import { findNamed } from '../../base/collections.js';
 import { shortPath } from '../../base/files.js';

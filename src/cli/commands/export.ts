@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { Option } from '@commander-js/extra-typings';
-import { chromeTrace, type TraceRecord } from '../../../reports/run/chrome-trace.js';
+import { chromeTrace, type TraceRecord } from '../../../reports/chrome-trace.js';
 import type { HistoryEvent } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import { importEvents, type ImportOptions } from '../../history/formats/import-history.js';

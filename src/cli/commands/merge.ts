@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
-import { leftOutWords } from '../../../reports/campaign/words.js';
+import { leftOutWords } from '../../../reports/model/campaign.js';
 import { modulesOf } from '../../run/catalog.js';
 import { SettingsError } from '../../run/settings-error.js';
 import { whyUntrusted } from '../../run/trust.js';

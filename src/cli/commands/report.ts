@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { renderReport } from '../../../reports/run/page.js';
+import { renderReport } from '../../../reports/html/run/page.js';
 import type { RunRecord } from '../../../reports/run/record.js';
 import type { Deadline } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';

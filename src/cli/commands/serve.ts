@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import { serveStore } from '../../../reports/serve/serve-store.js';
+import { serveStore } from '../../../reports/serve/server.js';
 import { shortPath } from '../../base/files.js';
 import { interrupted } from '../interrupt.js';
 

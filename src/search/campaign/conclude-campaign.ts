@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { renderJunit } from '../../../reports/campaign/junit.js';
-import { renderMarkdown } from '../../../reports/campaign/markdown.js';
-import { renderCampaignPage } from '../../../reports/campaign/page.js';
 import type { CampaignRecord, KeptFailure } from '../../../reports/campaign/record.js';
-import { failuresByFrequency } from '../../../reports/campaign/words.js';
+import { renderCampaignPage } from '../../../reports/html/campaign/page.js';
+import { renderJunit } from '../../../reports/junit.js';
+import { renderMarkdown } from '../../../reports/markdown.js';
+import { failuresByFrequency } from '../../../reports/model/campaign.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { RunFolder } from '../../run/run-folder.js';

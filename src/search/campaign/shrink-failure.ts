@@ -1,11 +1,10 @@
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
-import { planSteps } from '../../../reports/campaign/plan-steps.js';
 import type { KeptFailure, ShrunkFailure } from '../../../reports/campaign/record.js';
-import { drawAnomaly } from '../../../reports/picture/anomaly-picture.js';
-import { momentsOf } from '../../../reports/picture/pictured-moments.js';
-import { sceneOf } from '../../../reports/picture/scene.js';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { momentsOf, sceneOf } from '../../../reports/diagram/scene.js';
+import { drawAnomaly } from '../../../reports/html/diagram/space-time.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
+import { planSteps } from '../../../reports/model/campaign.js';
 import type { Plan } from '../../api/plan.js';
 import { plainText } from '../../base/sentence.js';
 import { readHistory } from '../../history/jsonl.js';

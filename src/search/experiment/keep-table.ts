@@ -1,5 +1,5 @@
 import { join, relative, sep } from 'node:path';
-import { renderExperimentTable } from '../../../reports/experiment/page.js';
+import { renderExperimentTable } from '../../../reports/html/experiment/page.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { currentCommit } from '../../run/current-commit.js';
 import { folderInside } from '../../run/folder-inside.js';

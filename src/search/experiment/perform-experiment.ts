@@ -1,6 +1,5 @@
 import { relative, sep } from 'node:path';
-import { experimentOutcome } from '../../../reports/experiment/json.js';
-import { experimentStory } from '../../../reports/experiment/story.js';
+import { experimentOutcome, experimentStory } from '../../../reports/model/experiment.js';
 import type { RunRecord } from '../../../reports/run/record.js';
 import type { ClusterKind } from '../../api/cluster.js';
 import type { Experiment } from '../../api/experiment.js';

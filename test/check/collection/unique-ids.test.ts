@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { uniqueIds } from '../../../src/check/collection/unique-ids.js';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { counterTotal } from '../../../src/check/counter/counter-total.js';
 import { type Draft, makeHistory } from '../make-history.js';

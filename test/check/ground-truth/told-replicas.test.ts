@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import type { Guarantee } from '../../../src/api/checker.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';

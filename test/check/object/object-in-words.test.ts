@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
 import { fromLines } from '../data-types/from-lines.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { coverageWords } from '../../../reports/run/words/coverage.js';
+import { coverageWords } from '../../../reports/model/guarantees.js';
 import { type DataTypeName, dataTypes } from '../../../src/check/data-types/subjects.js';
 import { checkObject } from '../../../src/check/object/judge-object.js';
 import { counterparts } from '../../../src/check/pipeline/counterparts.js';

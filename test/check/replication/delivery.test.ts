@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { summarizeVerdict } from '../../../reports/run/terminal/summary.js';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
+import { summarizeVerdict } from '../../../reports/terminal/run.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';

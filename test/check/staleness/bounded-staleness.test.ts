@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { explainAnomaly } from '../../../reports/run/words/explain-anomaly.js';
+import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import type { CheckResult } from '../../../src/api/checker.js';
 import type { ParameterValues } from '../../../src/check/pipeline/registry.js';
 import { isOlder } from '../../../src/check/register/register.js';

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ServedStore, serveStore } from '../../../reports/serve/serve-store.js';
+import { type ServedStore, serveStore } from '../../../reports/serve/server.js';
 import { fileNameFor } from '../../../src/base/file-name.js';
 import { splitbrain } from '../../cli/splitbrain.js';
 import { hostileStrings } from '../hostile-strings.js';
-import { seriousViolations } from '../run/app/axe.js';
-import { chromiumPath, launchChromium } from '../run/app/chromium.js';
+import { seriousViolations } from '../html/app/axe.js';
+import { chromiumPath, launchChromium } from '../html/app/chromium.js';
 import { type SampleStore, sampleStore, writeInto } from './sample-store.js';
 
 const artefacts = join(import.meta.dirname, '..', '..', '..', 'artefacts');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { explanationWords } from '../../../reports/explanation/words.js';
+import { explanationWords } from '../../../reports/model/causality.js';
 import type { Plan } from '../../../src/api/plan.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { defineTarget } from '../../../src/index.js';

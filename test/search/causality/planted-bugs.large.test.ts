@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explanationWords } from '../../../reports/explanation/words.js';
+import { explanationWords } from '../../../reports/model/causality.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { checkSimulated } from '../../../src/run/judge-simulated.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { scheduleLines } from '../../../reports/schedule/words.js';
+import { scheduleLines } from '../../../reports/model/schedule.js';
 import type { Plan } from '../../../src/api/plan.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';

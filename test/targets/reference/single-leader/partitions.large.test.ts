@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { metricsByPart, metricsIn } from '../../../../reports/logs/replica-metrics.js';
-import { rivalLeaders } from '../../../../reports/logs/rival-leaders.js';
-import { leaderTurns } from '../../../../reports/picture/leader-turns.js';
-import { behindByPositions } from '../../../../reports/run/timeline/behind.js';
+import { leaderTurns } from '../../../../reports/diagram/scene.js';
+import { metricsByPart, metricsIn, rivalLeaders } from '../../../../reports/model/logs.js';
+import { behindByPositions } from '../../../../reports/timeline/lag.js';
 import { apart, planOf, read, readAll, write } from '../../../../src/api/script.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { takenBackIn } from '../../../../reports/logs/taken-back.js';
+import { takenBackIn } from '../../../../reports/model/logs.js';
 import type { NodeLog } from '../../../../reports/run/record.js';
 import type { Host } from '../../../../src/api/host.js';
 import { apart, planOf, type Script, write } from '../../../../src/api/script.js';

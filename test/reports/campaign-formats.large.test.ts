@@ -1,0 +1,359 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { CampaignRecord } from '../../reports/campaign/record.js';
+import { githubAnnotations } from '../../reports/github.js';
+import { renderCampaignPage } from '../../reports/html/campaign/page.js';
+import { renderJunit } from '../../reports/junit.js';
+import { renderMarkdown } from '../../reports/markdown.js';
+import { besideHint, campaignAnswer } from '../../reports/model/campaign.js';
+import { renderCampaign } from '../../reports/terminal/campaign.js';
+import { defaultSettings } from '../../src/run/settings.js';
+import { cellsOf } from '../../src/search/campaign/matrix.js';
+import type { SeedReport } from '../../src/search/campaign/seed-task.js';
+import { merged, tallied, type Tally } from '../../src/search/campaign/tally.js';
+import { trendOf } from '../../src/search/campaign/trend.js';
+import { hostileStrings } from './hostile-strings.js';
+import { seriousViolations } from './html/app/axe.js';
+import { chromiumPath, launchChromium } from './html/app/chromium.js';
+
+const artefacts = join(import.meta.dirname, '..', '..', 'artefacts');
+
+const report = (more: Partial<SeedReport>): SeedReport => ({
+  number: 0,
+  cell: 'w=3, register',
+  seed: 's-0',
+  valid: true,
+  failures: [],
+  evidence: { durability: { met: 100, needed: 10 } },
+  operations: 500,
+  simulatedMs: 10_000,
+  wallMs: 20,
+  faults: { kill: 2 },
+  probes: {},
+  ...more,
+});
+
+function recordOf(tally: Tally, explanation?: string): CampaignRecord {
+  const kept = Object.values(tally.failures).map((failure) => ({
+    failure,
+    report: 'failures/seed-1/index.html',
+    command: 'npx splitbrain test --seed s-1',
+    shrunk: {
+      size: { operations: 2, clients: 1, faults: 1, keys: 1, nodes: 3, lengthMs: 100 },
+      report: 'failures/seed-1-durability-lost-write/index.html',
+      command: 'npx splitbrain replay failures/seed-1-durability-lost-write',
+      ...(explanation !== undefined && { explanation }),
+    },
+  }));
+  return {
+    campaign: { seed: 's', cells: [], swarm: true },
+    shard: { index: 1, count: 1 },
+    tally,
+    kept,
+    wallMs: 2_000,
+    complete: true,
+    startedAt: '2026-01-02T03:04:05.000Z',
+  };
+}
+
+const failing = { guarantee: 'durability', kind: 'lost-write', shape: '1 write by 1' } as const;
+const good = [report({}), report({ number: 1, seed: 's-1' }), report({ number: 2, cell: 'w=1, session' })];
+const bad = [...good, report({ number: 3, seed: 's-3', valid: false, failures: [failing] })];
+const hostile = hostileStrings.map((text, number) =>
+  report({
+    number,
+    seed: text,
+    cell: text,
+    valid: false,
+    ...(number % 2 === 0 ? { failures: [{ ...failing, shape: text }] } : { crash: text }),
+  }),
+);
+
+/** Shortened, because every failure contains it, and the names of one alone would take a megabyte. */
+const hostileStory = hostileStrings.map((text) => text.slice(0, 10_000)).join(' ');
+
+describe('junit.xml', () => {
+  test('has a test case for each cell, with the commands that reproduce its failures', () => {
+    expect(renderJunit(recordOf(tallied(good)))).toMatchInlineSnapshot(`
+      "<?xml version="1.0" encoding="UTF-8"?>
+      <testsuite name="splitbrain torture, seeds s-…" tests="2" failures="0" skipped="0" time="2.000">
+        <testcase classname="splitbrain torture" name="w=3, register"/>
+        <testcase classname="splitbrain torture" name="w=1, session"/>
+      </testsuite>
+      "
+    `);
+    expect(renderJunit(recordOf(tallied(bad), 'It was lost.'))).toMatchInlineSnapshot(`
+      "<?xml version="1.0" encoding="UTF-8"?>
+      <testsuite name="splitbrain torture, seeds s-…" tests="2" failures="1" skipped="0" time="2.000">
+        <testcase classname="splitbrain torture" name="w=3, register">
+          <failure type="lost-write" message="lost-write (durability)">lost-write (durability) in w=3, register: 1 seed, the smallest s-3.
+      It was lost.
+      Shrunk to 2 operations by 1 client, 1 fault, 3 nodes: npx splitbrain replay failures/seed-1-durability-lost-write
+      npx splitbrain test --seed s-1</failure>
+        </testcase>
+        <testcase classname="splitbrain torture" name="w=1, session"/>
+      </testsuite>
+      "
+    `);
+  });
+
+  test('reports an undetected canary as a failure, and thin evidence as skipped', () => {
+    const canary = tallied([...good, report({ number: 9, canary: true })]);
+    expect(renderJunit(recordOf(canary))).toContain('tests="3" failures="1"');
+    const thin = tallied([report({ evidence: { durability: { met: 3, needed: 10 } } })]);
+    expect(renderJunit(recordOf(thin))).toContain('<skipped message="too little evidence for durability"/>');
+  });
+});
+
+describe('summary.md', () => {
+  test('contains the results, and the commands that reproduce failures', () => {
+    expect(renderMarkdown(recordOf(tallied(bad), 'It was *lost*.'))).toMatchInlineSnapshot(`
+      "## ❌ 1 of 4 seeds failed.
+
+      4 seeds · 2,000 operations · 40 s simulated · 2.0 seeds per second; seeds <code>s-…</code>
+
+      ### lost-write (durability)
+
+      w=3, register: 1 seed, the smallest <code>s-3</code>.
+
+      Shrunk to 2 operations by 1 client, 1 fault, 3 nodes. It was &#42;lost&#42;.
+
+      \`\`\`
+      npx splitbrain replay failures/seed-1-durability-lost-write
+      npx splitbrain test --seed s-1
+      \`\`\`
+
+      | cell | kept | failed | unknown |
+      | --- | ---: | ---: | ---: |
+      | w=3, register | 2 | 1 | 0 |
+      | w=1, session | 1 | 0 | 0 |
+
+      Faults: kill 8×.
+
+      | promise | chances to fail | fewest in a cell | needed in each |
+      | --- | ---: | ---: | ---: |
+      | durability | 400 | 100 | 10 |
+      "
+    `);
+  });
+
+  test('keeps its headings and tables, whatever texts it contains', () => {
+    const lines = renderMarkdown(recordOf(tallied(hostile), hostileStrings.join(' '))).split('\n');
+    expect(lines.filter((line) => line.startsWith('| '))).toHaveLength(
+      2 + new Set(hostileStrings).size + 2 + 1,
+    );
+    expect(lines.join('\n')).not.toMatch(/<(?!\/?code>)/);
+  });
+});
+
+describe('known failures', () => {
+  const issue = 'https://example.org/issues/12';
+  const until = '2026-01-31';
+  const knownFailures = [
+    { kind: 'lost-write', issue, until },
+    { kind: 'stale-read', issue: 'https://example.org/issues/13', until },
+  ];
+  const recordAt = (startedAt: string): CampaignRecord => {
+    const tally = tallied(bad, { knownFailures, startedAt });
+    const cells = cellsOf({ ...defaultSettings, faults: [], seed: 's' });
+    return { ...recordOf(tally), campaign: { seed: 's', cells, swarm: true }, knownFailures, startedAt };
+  };
+  const inTime = recordAt('2026-01-31T03:00:00.000Z');
+  const tooLate = recordAt('2026-02-01T03:00:00.000Z');
+
+  test('do not fail a campaign, which names them, their issues and those that did not occur', () => {
+    const answer = '1 of 4 seeds failed, all in known ways.';
+    const unseen = 'The known failure stale-read did not occur in 4 seeds.';
+    const markdown = renderMarkdown(inTime);
+    expect(markdown).toContain(`## ⚠️ ${answer}`);
+    expect(markdown).toContain(`Known until 2026-01-31: ${issue}`);
+    expect(markdown).toContain(unseen);
+    const terminal = renderCampaign(inTime, 'store', { color: false });
+    expect(terminal).toContain(` KNOWN   ${answer}`);
+    expect(terminal).toContain(unseen);
+    expect(renderJunit(inTime)).toContain('failures="0" skipped="1"');
+    expect(githubAnnotations(inTime).map((line) => line.slice(0, 8))).toEqual(['::notice', '::notice']);
+    const page = renderCampaignPage(inTime);
+    expect(page).toContain(unseen);
+    expect(page).toContain('class="verdict unknown"');
+  });
+
+  test('fail it again after their last day, which it says', () => {
+    expect(renderMarkdown(tooLate)).toContain('## ❌ 1 of 4 seeds failed.');
+    expect(renderMarkdown(tooLate)).toContain(`Was known until 2026-01-31, which is over: ${issue}`);
+    expect(renderJunit(tooLate)).toContain('failures="1"');
+    expect(githubAnnotations(tooLate)[0]).toMatch(/^::error/);
+  });
+});
+
+test('the answer of a campaign of several targets says which one violated what was not promised', () => {
+  const targets = ['leaderless', 'single-leader', 'multi-leader'];
+  const cells = cellsOf({ ...defaultSettings, faults: [], seed: 's' }, { targets, nodes: [3, 5] });
+  const tally = merged(
+    tallied([
+      report({ cell: 'leaderless, 3 nodes', beside: ['linearizability'] }),
+      report({ cell: 'single-leader, 3 nodes' }),
+      report({ cell: 'multi-leader, 3 nodes', beside: ['linearizability'] }),
+    ]),
+    tallied([
+      report({ cell: 'leaderless, 3 nodes' }),
+      report({ cell: 'leaderless, 5 nodes', beside: ['read-your-writes', 'linearizability'] }),
+    ]),
+  );
+  expect(campaignAnswer({ ...recordOf(tally), campaign: { seed: 's', cells, swarm: true } })).toBe(
+    'Nothing promised was broken in 5 seeds. Not promised by leaderless, and violated: read your writes, linearizability. Not promised by multi-leader, and violated: linearizability.',
+  );
+  expect(besideHint(recordOf(tally))).toContain('add --require read-your-writes.');
+  expect(besideHint(recordOf(tallied(good)))).toBeUndefined();
+});
+
+describe('annotations', () => {
+  test('take one line each, whatever texts they contain', () => {
+    expect(githubAnnotations(recordOf(tallied(good)))).toEqual([]);
+    const seen = report({ beside: ['linearizability', 'read-your-writes'] });
+    expect(githubAnnotations(recordOf(tallied([seen])))).toEqual([
+      '::notice title=splitbrain::Nothing promised was broken in 1 seed. Not promised, and violated: read your writes, linearizability.',
+    ]);
+    expect(githubAnnotations(recordOf(tallied(bad), 'It was\nlost: 100%.'))).toMatchInlineSnapshot(`
+      [
+        "::error title=lost-write (durability)::lost-write (durability) in w=3, register: 1 seed, the smallest s-3.%0AIt was%0Alost: 100%25.%0AShrunk to 2 operations by 1 client, 1 fault, 3 nodes: npx splitbrain replay failures/seed-1-durability-lost-write%0Anpx splitbrain test --seed s-1",
+      ]
+    `);
+    for (const line of githubAnnotations(recordOf(tallied(hostile)))) {
+      expect(line).toMatch(/^::error title=[^\r\n:,]*::[^\r\n]*$/);
+    }
+  });
+});
+
+/** A campaign of two targets and two workloads with a planted bug, and earlier nights. */
+function fullRecord(): CampaignRecord {
+  const settings = { ...defaultSettings, faults: [], seed: 's' };
+  const cells = cellsOf(settings, {
+    targets: ['leaderless', 'single-leader'],
+    workloads: ['register', 'session'],
+    bugs: [[], ['amnesia']],
+  });
+  const reports = Array.from({ length: 80 }, (_, number) => {
+    const { name } = cells[number % cells.length] as (typeof cells)[number];
+    const fails = name.includes('amnesia') && number % 3 === 0;
+    const probes = {
+      'leaderless: two writes have the same counter': number,
+      'leaderless: an incomplete record is cut off after a crash': 0,
+    };
+    const evidence = {
+      durability: { met: number, needed: 10 },
+      'operations under kill': { met: 7 * number, needed: 1 },
+    };
+    return report({
+      number,
+      cell: name,
+      seed: `s-${number}`,
+      valid: !fails,
+      failures: fails ? [failing] : [],
+      probes,
+      evidence,
+    });
+  });
+  const record = recordOf(tallied(reports), 'It was lost.');
+  const trend = trendOf(
+    Array.from({ length: 9 }, (_, index) => ({
+      startedAt: `2026-01-0${index + 1}T03:00:00.000Z`,
+      seeds: 80,
+      valid: 60 + ((index * 7) % 20),
+      invalid: 20 - ((index * 7) % 20),
+      unknown: 0,
+      kinds: index % 3 === 0 ? { 'lost-write': 12 } : { 'lost-write': index, 'stale-read': 3 },
+      failures: index % 3 === 0 ? ['lost-write'] : ['lost-write', 'stale-read'],
+      rate: 10 + index,
+      complete: true,
+    })),
+  );
+  return { ...record, campaign: { seed: 's', cells, swarm: true }, trend };
+}
+
+describe.skipIf(chromiumPath === undefined)('in a browser', { timeout: 120_000 }, () => {
+  let browser: Browser;
+  let folder: string;
+  beforeAll(async () => {
+    browser = await launchChromium();
+    mkdirSync(artefacts, { recursive: true });
+    folder = mkdtempSync(join(tmpdir(), 'splitbrain-campaign-page-'));
+  });
+  afterAll(async () => {
+    await browser.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  test('a campaign of several cells shows its matrix, planted bugs, coverage and trend, without serious findings of axe', async () => {
+    const file = join(folder, 'full.html');
+    writeFileSync(file, renderCampaignPage(fullRecord()));
+    const page = await browser.newPage({ bypassCSP: true });
+    const wrong: string[] = [];
+    page.on('console', (message) => wrong.push(message.text()));
+    page.on('pageerror', (error) => wrong.push(error.message));
+    await page.goto(`file://${file}`);
+    expect(await page.locator('.matrix td').count()).toBe(4);
+    expect(await page.locator('#planted-bugs tbody tr').count()).toBe(4);
+    expect(await page.locator('.heat tbody tr').count()).toBe(8);
+    expect(await page.locator('#trend .panels svg').count()).toBe(5);
+    expect(await page.locator('#trend tbody tr').count()).toBe(9);
+    for (const colorScheme of ['light', 'dark'] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.screenshot({ path: join(artefacts, `campaign-full-${colorScheme}.png`), fullPage: true });
+      expect(await seriousViolations(page), colorScheme).toEqual([]);
+    }
+    await page.setViewportSize({ width: 390, height: 800 });
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await page.screenshot({ path: join(artefacts, 'campaign-full-phone.png'), fullPage: true });
+    expect(wrong).toEqual([]);
+    await page.close();
+  });
+
+  test.each([
+    ['good', tallied(good)],
+    ['bad', tallied(bad)],
+    ['hostile', tallied(hostile)],
+  ])('the page of a %s campaign escapes all texts, and its XML is well-formed', async (name, tally) => {
+    const record = recordOf(tally, name === 'hostile' ? hostileStory : 'It was lost.');
+    const file = join(folder, `${name}.html`);
+    writeFileSync(file, renderCampaignPage(record));
+    const page = await browser.newPage();
+    const wrong: string[] = [];
+    page.on('console', (message) => wrong.push(message.text()));
+    page.on('pageerror', (error) => wrong.push(error.message));
+    page.on('request', (request) => request.url().startsWith('file://') || wrong.push(request.url()));
+    page.on('dialog', (dialog) => {
+      wrong.push('a dialog');
+      void dialog.dismiss();
+    });
+    await page.goto(`file://${file}`);
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.screenshot({ path: join(artefacts, `campaign-${name}-${colorScheme}.png`) });
+    }
+    const xml = JSON.stringify(renderJunit(record));
+    const parsed = `new DOMParser().parseFromString(${xml}, 'application/xml')`;
+    const seen = {
+      failures: await page.locator('#failures article').count(),
+      cells: await page.locator('#cells tbody tr').count(),
+      evidence: await page.locator('#evidence tbody tr').count(),
+      foreign: await page.locator('main script, main img, main iframe').count(),
+      // The text is long, so it is passed to the page only once.
+      xml: await page.evaluate(
+        `((xml) => ['parsererror', 'testcase'].map((name) => xml.querySelectorAll(name).length))(${parsed})`,
+      ),
+    };
+    expect(wrong).toEqual([]);
+    expect(seen).toEqual({
+      failures: Object.keys(tally.failures).length,
+      cells: Object.keys(tally.cells).length,
+      evidence: 2,
+      foreign: 0,
+      xml: [0, Object.keys(tally.cells).length],
+    });
+    await page.close();
+  });
+});

@@ -1,0 +1,48 @@
+import { describe, expect, test } from 'vitest';
+import { evidenceSection } from '../../../../reports/html/run/verdict.js';
+import { NOT_LOOKED_FOR } from '../../../../src/api/checker.js';
+import type { GuaranteeResult } from '../../../../src/api/verdict.js';
+import { sampleRun } from '../../sample-run.js';
+
+/** Returns the report's texts about the chances that promises had to fail. */
+function said(claimed: readonly (readonly [GuaranteeResult['guarantee'], number, string?])[]): string[] {
+  const run = sampleRun({ staleEvery: 0 });
+  const results = claimed.map(([guarantee, checked, what = 'reads of a key']) => ({
+    ...(run.verdict.results[0] as GuaranteeResult),
+    guarantee,
+    claim: { guarantee, because: 'the test says so' },
+    evidence: { checked, what },
+  }));
+  const { text } = evidenceSection({ ...run, verdict: { ...run.verdict, results } });
+  const [, row = ''] = /Chances to fail<\/dt>([\s\S]*?)<\/dd>/.exec(text) ?? [];
+  return [...row.matchAll(/<span>([^<]*)<\/span>/g)].map(([, words = '']) => words);
+}
+
+describe('the chances that promises had to fail', () => {
+  test('are described in words for a few promises, the thinnest evidence first', () => {
+    expect(
+      said([
+        ['durability', 12],
+        ['liveness', 3],
+      ]),
+    ).toEqual(['Liveness: 3 reads of a key', 'Durability: 12 reads of a key']);
+  });
+
+  test('are listed as numbers for many promises', () => {
+    expect(
+      said([
+        ['durability', 12],
+        ['liveness', 3],
+        ['consistent-prefix', 0, NOT_LOOKED_FOR],
+        ['monotonic-reads', 2000],
+        ['integrity', 7],
+      ]),
+    ).toEqual([
+      `Consistent prefix: ${NOT_LOOKED_FOR}`,
+      'Liveness 3',
+      'Integrity 7',
+      'Durability 12',
+      'Monotonic reads 2,000',
+    ]);
+  });
+});

@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { evidenceRows, faultRows, faultWords } from '../../../reports/model/campaign-evidence.js';
+import { emptyTally, type Tally } from '../../../src/search/campaign/tally.js';
+
+const cell = (durability: number, pram: number, underKill: number) => ({
+  valid: 1,
+  unknown: 0,
+  invalid: 0,
+  evidence: {
+    durability: { met: durability, needed: 10 },
+    pram: { met: pram, needed: 10 },
+    'operations under kill': { met: underKill, needed: 1 },
+  },
+});
+const tally: Tally = {
+  ...emptyTally,
+  cells: { a: cell(40, 7, 3), b: cell(20, 9, 4) },
+  faults: { kill: 12, partition: 0 },
+};
+
+test('evidenceRows adds up the evidence of all cells, and names the cell with the least', () => {
+  expect(evidenceRows(tally)).toEqual([
+    { name: 'pram', all: 16, least: { cell: 'a', met: 7, needed: 10 }, isThin: true },
+    { name: 'durability', all: 60, least: { cell: 'b', met: 20, needed: 10 }, isThin: false },
+  ]);
+});
+
+test('a promise that is implied by one with enough evidence is not thin, names that one, and comes after it', () => {
+  const evidence = { pram: { met: 1, needed: 10 }, linearizability: { met: 30, needed: 10 } };
+  const [, pram] = evidenceRows({ ...tally, cells: { a: { ...cell(0, 0, 0), evidence } } });
+  expect(pram).toMatchObject({ name: 'pram', isThin: false, impliedBy: 'linearizability' });
+});
+
+test('faults that never struck come first', () => {
+  expect(faultRows(tally)).toEqual([
+    { kind: 'partition', struck: 0, operations: 0 },
+    { kind: 'kill', struck: 12, operations: 7 },
+  ]);
+  expect(faultWords(tally)).toBe('partition 0×, kill 12×');
+});

@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest';
+import { readRunData } from '../../../reports/html/app/run-data.js';
+import { explanationSection } from '../../../reports/html/run/charts.js';
+import { renderReport } from '../../../reports/html/run/page.js';
+import { explanationWords } from '../../../reports/model/causality.js';
+import { renderExplanation } from '../../../reports/terminal/causality.js';
+import { plainText } from '../../../src/base/sentence.js';
+import type { Decision } from '../../../src/search/causality/decision.js';
+import { type Explanation, explanationSchema } from '../../../src/search/causality/explanation.js';
+import { hostileStrings } from '../hostile-strings.js';
+import { sampleRun } from '../sample-run.js';
+
+const { history } = sampleRun();
+const message = { kind: 'message', message: 'message', from: 'n1', to: 'n2', type: 'copy' } as const;
+
+const explained = (decision: Decision): Explanation => ({
+  version: 1,
+  eventHash: 'a',
+  failure: { guarantee: 'linearizability', kind: 'stale-read' },
+  futures: 300,
+  curve: [
+    { at: 0, failed: 3, of: 100 },
+    { at: 1e9, failed: 2, of: 100 },
+    { at: 1e9, failed: 71, of: 100 },
+    { at: 2e9, failed: 100, of: 100 },
+  ],
+  steps: [{ at: 1e9, before: { failed: 2, of: 100 }, after: { failed: 71, of: 100 }, decision }],
+});
+
+test.each<[Decision, string]>([
+  [{ ...message, lost: 'dropped' }, 'n1 sent copy to n2, which was lost'],
+  [{ ...message, arrivedAt: 1.002e9 }, 'n1 sent copy to n2, which arrived 2 ms later'],
+  [{ ...message, arrivedAt: 1.002e9, lost: 'cut' }, 'n1 sent copy to n2, which met a cut link 2 ms later'],
+  [{ ...message, arrivedAt: 1.002e9, lost: 'down' }, 'n1 sent copy to n2, which found n2 down 2 ms later'],
+  [{ ...message, again: true }, 'n1 sent copy to n2, and the network doubled it'],
+  [
+    { ...message, message: 'reply', to: 'c3', arrivedAt: 1.002e9 },
+    'n1 answered client 3, and the answer arrived 2 ms later',
+  ],
+  [{ ...message, message: 'request', from: 'c3' }, 'client 3 sent a request to n2, which never arrived'],
+  [{ kind: 'sync', node: 'n3', tookNs: 9e6 }, 'the disk of n3 needed 9 ms to sync'],
+  [{ kind: 'timer', node: 'n3', tookNs: 212e6 }, 'n3 drew at random how long to wait: 212 ms'],
+  [
+    { kind: 'pace', from: 'n1', to: 'n2', factor: 7.25 },
+    'the link from n1 to n2 was first used; it takes 7.3 times the usual latency',
+  ],
+])('a moment is told by what happened then: %o', (decision, words) => {
+  const explanation = explained(decision);
+  expect(explanationSchema.parse(explanation)).toEqual(explanation);
+  const { answer, details } = explanationWords(explanation, history);
+  expect(plainText(answer)).toBe(`It became likely at 1.000 s, when ${words}.`);
+  expect(plainText(details[0] ?? [])).toBe(
+    'Until then 2 of 100 futures failed in this way, from then on 71 of 100.',
+  );
+});
+
+test('the terminal shows the curve, with a mark below the moment', () => {
+  const lines = renderExplanation(explained(message), history, { color: false }).split('\n');
+  const [top = '', mark = ''] = [lines.at(-5), lines.at(-1)];
+  expect(mark.trim()).toBe('▲ 1.000 s');
+  expect(top).toMatch(/^ 100 % +[▁-█]+$/);
+  expect(top.search(/[▁-█]/)).toBeGreaterThanOrEqual(mark.indexOf('▲'));
+});
+
+test('the page marks the moment on its timeline', async () => {
+  const page = renderReport({ ...sampleRun(), explanation: explained(message) });
+  expect(page).toContain('id="explanation"');
+  const [, base64 = ''] = /id="run-data">([^<]*)</.exec(page) ?? [];
+  expect((await readRunData(base64)).turns).toEqual([1e9]);
+});
+
+test('names from elsewhere are text on the page', () => {
+  const tagsOf = (from: string): readonly string[] =>
+    explanationSection(explained({ ...message, from, type: from }), history).text.match(/<[a-z!/][^>]*>/gi) ??
+    [];
+  for (const name of hostileStrings) expect(tagsOf(name)).toEqual(tagsOf('n1'));
+});

@@ -1,0 +1,178 @@
+import fc from 'fast-check';
+import { describe, expect, it, test } from 'vitest';
+import type { Markup } from '../../../reports/html/base/markup.js';
+import { logsSection } from '../../../reports/html/run/logs.js';
+import {
+  logsDuring,
+  type ReplicaMetric,
+  rivalLeaders,
+  takenBackAmong,
+  takenBackByNode,
+  takenBackIn,
+} from '../../../reports/model/logs.js';
+import type { FaultWindow } from '../../../src/history/operation.js';
+import { makeHistory, r, w } from '../../check/make-history.js';
+
+const MS = 1e6;
+const { operations } = makeHistory(w(1, 'x', 1, 100 * MS, 200 * MS), r(2, 'x', 1, 300 * MS, 310 * MS));
+
+describe('logsDuring', () => {
+  it('returns the lines between the first invocation and the last completion, except those for programs', () => {
+    const logs = [
+      {
+        node: 'n1',
+        text: '99.999 before\n100.000 begins\n150.000 tells leads=3\n160.000 probe 2: rare\nno time\n',
+      },
+      { node: 'n2', text: '310.000 ends\n310.001 after\n' },
+    ];
+    expect(logsDuring(operations, logs, { most: 9 })).toEqual({
+      lines: [
+        { node: 'n1', at: 100 * MS, text: 'begins' },
+        { node: 'n2', at: 310 * MS, text: 'ends' },
+      ],
+      left: 0,
+    });
+    expect(logsDuring(operations, logs, { most: 9, until: 311 * MS }).lines.at(-1)?.text).toBe('after');
+  });
+
+  it('ends before the reads of the final phase, unless there are no other operations', () => {
+    const logs = [{ node: 'n1', text: '150.000 early\n9000.000 late\n' }];
+    const [write, read] = operations;
+    if (!write || !read) throw new Error('The history has lost its operations.');
+    const look = { ...read, invokedAt: 8_000 * MS, endedAt: 9_500 * MS, final: true as const };
+    const words = (those: readonly (typeof read)[]): string[] =>
+      logsDuring(those, logs, { most: 9 }).lines.map(({ text }) => text);
+    expect(words([write, look])).toEqual(['early']);
+    expect(words([look])).toEqual(['late']);
+  });
+
+  it('keeps the first and the last of many lines, in order, and counts the others', () => {
+    const times = fc.array(fc.integer({ min: 50, max: 350 }), { maxLength: 30 });
+    fc.assert(
+      fc.property(times, times, fc.integer({ min: 2, max: 12 }), (one, two, most) => {
+        const log = (node: string, ms: readonly number[]) => ({
+          node,
+          text: ms.map((at) => `${at}.000 at ${at}\n`).join(''),
+        });
+        const all = [...one, ...two].filter((at) => at >= 100 && at <= 310).sort((a, b) => a - b);
+        const { lines, left } = logsDuring(operations, [log('n1', one), log('n2', two)], { most });
+        expect(lines.length + left).toBe(all.length);
+        expect(lines.length).toBe(Math.min(most, all.length));
+        const first = Math.ceil(lines.length / 2);
+        const rest = lines.length - first;
+        expect(lines.map(({ at }) => at / MS)).toEqual([
+          ...all.slice(0, first),
+          ...all.slice(all.length - rest),
+        ]);
+      }),
+    );
+  });
+});
+
+const leads = (at: number, node: string, value: number | null): ReplicaMetric => ({
+  at,
+  node,
+  name: 'leads',
+  value,
+});
+const kill = (from: number, node: string): FaultWindow => ({
+  id: `kill-${from}`,
+  kind: 'kill',
+  value: { nodes: [node] },
+  from,
+  to: Infinity,
+});
+const { operations: overlapping } = makeHistory(w(1, 'x', 1, 101, 150), r(2, 'x', 1, 301, 310));
+const moment = (ns: number): string => `${ns} ns`;
+const rivals = (metrics: readonly ReplicaMetric[], faults: readonly FaultWindow[] = []) =>
+  rivalLeaders(overlapping, metrics, faults, moment);
+
+describe('rivalLeaders', () => {
+  it('names nodes that believed to lead at the same time, since when and for how long', () => {
+    expect(rivals([leads(10, 'n1', 1), leads(120, 'n2', 2), leads(220, 'n1', null)])).toBe(
+      'From 120 ns on 2 nodes believed to lead at once: n1 (term 1) and n2 (term 2), for 100 ns.',
+    );
+    expect(rivals([leads(10, 'n1', 1), leads(120, 'n2', 2)])).toBe(
+      'From 120 ns on 2 nodes believed to lead at once: n1 (term 1) and n2 (term 2).',
+    );
+  });
+
+  it('returns undefined for successive leaders, other times, and leaders that are down', () => {
+    expect(rivals([leads(10, 'n1', 1), leads(110, 'n1', null), leads(120, 'n2', 2)])).toBeUndefined();
+    expect(rivals([leads(10, 'n1', 1), leads(20, 'n2', 2), leads(90, 'n1', null)])).toBeUndefined();
+    expect(rivals([leads(10, 'n1', 1), leads(400, 'n2', 2)])).toBeUndefined();
+    expect(rivals([leads(10, 'n1', 1), leads(120, 'n2', 2)], [kill(110, 'n1')])).toBeUndefined();
+  });
+
+  it('returns a sentence exactly when two nodes lead at the same time', () => {
+    // Changes have even times, and the period has odd ends, so nothing happens exactly at an end.
+    const turn = fc.record({
+      at: fc.nat(200).map((half) => half * 2),
+      node: fc.constantFrom('n1', 'n2', 'n3'),
+      value: fc.option(fc.nat(9)),
+      dies: fc.boolean(),
+    });
+    fc.assert(
+      fc.property(fc.uniqueArray(turn, { selector: ({ at }) => at, maxLength: 10 }), (drawn) => {
+        const turns = drawn.sort((a, b) => a.at - b.at);
+        const metrics = turns
+          .filter(({ dies }) => !dies)
+          .map(({ at, node, value }) => leads(at, node, value));
+        const faults = turns.filter(({ dies }) => dies).map(({ at, node }) => kill(at, node));
+        const isLeading = (node: string, ns: number): boolean => {
+          const last = turns.findLast((turn) => turn.node === node && turn.at < ns);
+          return last !== undefined && !last.dies && last.value !== null;
+        };
+        let everTwo = false;
+        for (let ns = 101; ns <= 301; ns += 2)
+          everTwo ||= ['n1', 'n2', 'n3'].filter((node) => isLeading(node, ns)).length > 1;
+        expect(rivals(metrics, faults) !== undefined).toBe(everTwo);
+      }),
+    );
+  });
+});
+
+const line = (ms: number, key: string, value: number, at: number): string =>
+  `${ms} takes back "${key}" = ${value}, place ${at} of term 1`;
+const logs = [
+  {
+    node: 'n1',
+    text: [
+      '3010.5 takes back 2 entries from 5 of term 1 on',
+      line(3010.5, 'x', 2, 5),
+      line(3010.5, 'y', 3, 6),
+    ].join('\n'),
+  },
+  { node: 'n2', text: '12 leads in term 2' },
+];
+const inSeconds = (ns: number): string => `${ns / 1e9} s`;
+
+test('takenBackAmong names only writes of the anomaly that a node took back', () => {
+  const { operations } = makeHistory(w(1, 'x', 2, 0, 5), w(1, 'y', 2, 10, 15), r(2, 'x', null, 20, 25));
+  expect(takenBackAmong(operations, takenBackIn(logs), inSeconds)).toBe(
+    'n1 took x=2 back at 3.0105 s: place 5 of term 1 of its log now has something else.',
+  );
+  expect(takenBackAmong(operations.slice(1), takenBackIn(logs), inSeconds)).toBeUndefined();
+});
+
+test('a write that a node took back repeatedly is named once', () => {
+  const { operations } = makeHistory(w(1, 'x', 2, 0, 5));
+  const text = Array.from({ length: 1200 }, (_, index) => line(3010 + index, 'x', 2, 5)).join('\n');
+  expect(takenBackAmong(operations, takenBackIn([{ node: 'n1', text }]), inSeconds)).toBe(
+    'n1 took x=2 back 1,200 times, first at 3.01 s: place 5 of term 1 of its log then had something else.',
+  );
+});
+
+test('takenBackByNode lists the writes that each node took back', () => {
+  expect(takenBackByNode(takenBackIn(logs))).toEqual([
+    'n1 took back 2 writes: x=2 (place 5 of term 1), y=3 (place 6 of term 1).',
+  ]);
+  expect((logsSection(logs) as Markup).text).toContain('n1 took back 2 writes: x=2');
+});
+
+test('only the first ten of many writes are named', () => {
+  const text = Array.from({ length: 12 }, (_, index) => line(index, 'x', index, index + 1)).join('\n');
+  expect(takenBackByNode(takenBackIn([{ node: 'n1', text }]))[0]).toMatch(
+    /x=9 \(place 10 of term 1\) and 2 more\.$/,
+  );
+});

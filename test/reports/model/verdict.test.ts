@@ -1,0 +1,158 @@
+import { describe, expect, test } from 'vitest';
+import { renderReport } from '../../../reports/html/run/page.js';
+import { renderRunJunit } from '../../../reports/junit.js';
+import { renderRunMarkdown } from '../../../reports/markdown.js';
+import { answer, headline } from '../../../reports/model/verdict.js';
+import type { RunRecord } from '../../../reports/run/record.js';
+import { renderVerdict } from '../../../reports/terminal/run.js';
+import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
+import { checkClaims } from '../../../src/check/pipeline/judge.js';
+import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
+import type { Operation } from '../../../src/history/operation.js';
+import { sampleRun } from '../sample-run.js';
+
+test('answer speaks of a required level of isolation although a weaker one is violated, too', () => {
+  const guarantee = 'strong-session-snapshot-isolation';
+  const claim = { guarantee, because: 'this run requires it', required: true } as const;
+  const checked = (name: string, more: object): GuaranteeResult =>
+    ({ guarantee: name, holds: false, anomalies: [], ...more }) as unknown as GuaranteeResult;
+  const verdict = {
+    valid: false,
+    results: [checked('strong-session-read-atomic', {}), checked(guarantee, { claim })],
+    lattice: { strongestHeld: [], weakestBroken: ['strong-session-read-atomic'] },
+    faults: [],
+  } as unknown as Verdict;
+  expect(answer(verdict)).toBe('A required guarantee is violated');
+});
+
+const plain = (text: string): string => text.replace(/\s+/g, ' ');
+/** All reports of a run. */
+const shown: readonly (readonly [string, (run: RunRecord) => string])[] = [
+  ['the terminal', (run) => renderVerdict(run, { color: false })],
+  ['HTML', renderReport],
+  ['Markdown', renderRunMarkdown],
+  ['JUnit', renderRunJunit],
+];
+
+describe('where nothing promised was broken, but other guarantees were violated', () => {
+  const run = sampleRun({ claims: [{ guarantee: 'integrity', because: 'nobody invents values' }] });
+
+  test.each(shown)('%s says both first, and does not say that every promise held', (_where, render) => {
+    expect(run.verdict.valid).toBe(true);
+    const text = plain(render(run));
+    expect(text).toMatch(/Nothing promised was broken\. Not promised, and violated: read your writes, /);
+    expect(text).not.toContain('Every promise held');
+    expect(text).not.toContain('✅');
+  });
+
+  test('the headline names a few guarantees and counts the others', () => {
+    const beside = violatedBeside(run.verdict).length;
+    const named = /violated: (.*) and (\d+) others\.$/.exec(headline(run, { most: 2 }));
+    expect(named?.[1]?.split(', ')).toHaveLength(2);
+    expect(Number(named?.[2])).toBe(beside - 2);
+  });
+});
+
+test.each(shown)('%s says that nothing was promised', (_where, render) => {
+  const text = render(sampleRun({ claims: [] }));
+  expect(text).toContain('Nothing was promised under these options');
+});
+
+test.each(shown)('%s says why no promise counts, if all were suspended', (_where, render) => {
+  const run = sampleRun({ claims: [] });
+  const suspended = [
+    { fault: 'standstill', guarantees: ['convergence'], because: 'the machine was too busy' },
+  ];
+  const verdict = checkClaims(run.history, {
+    claims: [],
+    suspended,
+    guarantees: [],
+    minEvidence: 1,
+    maxAnomalies: 1,
+  });
+  const text = render({ ...run, verdict });
+  expect(text).toContain('No promise counts in this run');
+  expect(text).not.toContain('Nothing was promised');
+  expect(verdict.reasons).toEqual(['All promises are suspended, because the machine was too busy.']);
+});
+
+test.each(shown)('%s distinguishes required guarantees from promises', (_where, render) => {
+  const required = {
+    guarantee: 'read-your-writes',
+    because: 'this run requires it',
+    required: true,
+  } as const;
+  const text = plain(render(sampleRun({ claims: [required] })));
+  expect(text).toContain('A required guarantee is violated');
+  expect(text).not.toMatch(/promise was broken|Promised because/);
+});
+
+describe('where most operations were not served', () => {
+  const refuse = (operation: Operation, at: number): Operation =>
+    operation.final || at % 5 === 0
+      ? operation
+      : {
+          ...operation,
+          type: at % 5 === 1 ? 'info' : 'fail',
+          error:
+            at % 5 === 1
+              ? { kind: 'timeout' }
+              : { kind: 'error-11', text: 'too few replicas answered; nothing was written' },
+        };
+  const sample = sampleRun({ staleEvery: 0 });
+  const history = { ...sample.history, operations: sample.history.operations.map(refuse) };
+  const run: RunRecord = { ...sample, history, verdict: { ...sample.verdict, valid: 'unknown' } };
+
+  test.each(shown)('%s says so first, with the reasons', (where, render) => {
+    const text = plain(render(run));
+    expect(text).toMatch(/Most operations were not served \(\d+ of \d+\)\. (Not enough|No broken promise)/);
+    if (where === 'JUnit') return;
+    expect(text).toMatch(/Why: too few replicas answered \(\d+×\), no answer came in time \(\d+×\)/);
+    expect(text).toContain('(--faults, --fault-duration)');
+  });
+
+  test('the headline does not say so if the others tested all that was promised, and there were enough', () => {
+    const tested: RunRecord = { ...run, verdict: { ...run.verdict, valid: true } };
+    expect(headline(tested)).not.toContain('not served');
+    const refuseMost = (operation: Operation, at: number): Operation =>
+      at % 25 === 0 ? operation : { ...operation, type: 'fail', error: { kind: 'refused' } };
+    const few = { ...history, operations: sample.history.operations.map(refuseMost) };
+    expect(headline({ ...tested, history: few })).toContain('Most operations were not served');
+    const stalls = { controller: { longestMs: 1_500, totalMs: 1_500 } };
+    const busy: RunRecord = { ...tested, clusterKind: 'processes', environment: { stalls } };
+    expect(headline(busy)).toContain('Most operations were not served');
+  });
+
+  test('the reasons include a busy machine, if that was measured', () => {
+    const stood = (longestMs: number) => ({ longestMs, totalMs: longestMs });
+    const stalls = { controller: stood(1_500), nodes: { n2: stood(3_200), n3: stood(4) } };
+    const real = renderVerdict({ ...run, clusterKind: 'docker', environment: { stalls } }, { color: false });
+    expect(plain(real)).toContain(
+      'The machine was too busy: n2 for 3.2 s, the controller for 1.5 s stood still.',
+    );
+    expect(plain(real)).toContain('--operation-timeout');
+  });
+
+  test.each(shown)('%s says that no operation of one name succeeded', (where, render) => {
+    const { operations } = sample.history;
+    const broken = operations.map((operation): Operation =>
+      operation.f !== 'write' || operation.final
+        ? operation
+        : { ...operation, type: 'fail', error: { kind: 'ReferenceError', text: 'url is not defined' } },
+    );
+    const text = plain(render({ ...run, history: { ...sample.history, operations: broken } }));
+    expect(text).toMatch(/None of the \d+ write operations succeeded\./);
+    if (where !== 'JUnit') expect(text).toMatch(/Why: url is not defined \(\d+×\)/);
+    expect(plain(render(sample))).not.toContain('None of');
+  });
+
+  test('operations that were refused for a reason count as served', () => {
+    const held = (operation: Operation): Operation => ({
+      ...operation,
+      type: 'fail',
+      error: { kind: 'held' },
+    });
+    const busy = { ...run, history: { ...history, operations: history.operations.map(held) } };
+    expect(headline(busy)).not.toContain('Hardly');
+  });
+});
