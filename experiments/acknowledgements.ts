@@ -45,8 +45,8 @@ export const acknowledgementExperiments: readonly Experiment[] = [
     id: 'SL2-any',
     design: 'synchronous replication to all followers, and any follower may be promoted',
     description: 'The leader dies, and whoever is promoted has every write that was acknowledged: all have.',
-    options: { copies: 3, candidate: 'any' },
-    optionsOn: (nodes) => ({ copies: nodes }),
+    options: { acks: 3, candidate: 'any' },
+    optionsOn: (nodes) => ({ acks: nodes }),
     never: sound,
     script: {
       clients: [[write(600, 'n1', 'x', 1), write(1_100, 'n1', 'x', 2)], [read(3_000, 'n3', 'x')]],
@@ -61,7 +61,7 @@ export const acknowledgementExperiments: readonly Experiment[] = [
     id: 'SL3b-standin',
     design: 'semi-synchronous replication: one follower must have a write, whichever it is',
     description: 'The follower that confirmed the writes goes down, and the other takes its place at once.',
-    options: { copies: 2 },
+    options: { acks: 2 },
     shows: writesGoOn,
     never: sound,
     script: {
@@ -80,9 +80,9 @@ export const acknowledgementExperiments: readonly Experiment[] = [
     description:
       'One transaction waits for its copies, and another that does not is acknowledged and shown at the leader. There a reader sees only the second, at a standby only the first.',
     options: {
-      waits: 'even-sessions',
-      leaderShows: 'acknowledged',
-      followerShows: 'received',
+      synchronousCommit: 'even-sessions',
+      leaderVisibility: 'acknowledged',
+      followerVisibility: 'received',
       leaderReads: 'local',
       reads: 'any',
       failover: 'manual',

@@ -40,7 +40,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     design: 'an external consumer rebuilds the data from a log of rows, with a position of its own',
     description:
       'It goes down, the leader goes down, the log is dropped behind a snapshot; in the end it has what the replicas have.',
-    options: { consumers: 1, copies: 2, snapshotEvery: 16, retain: 4 },
+    options: { consumers: 1, acks: 2, snapshotEvery: 16, retain: 4 },
     shows: agrees,
     never: sound,
     script: outages,
@@ -52,7 +52,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     design: 'the same with asynchronous replication, and the consumer’s position is (term, position)',
     description:
       'The consumer took over a write that the next leader never had. It is told so, and starts again from a snapshot.',
-    options: { consumers: 1, copies: 1, votes: 'majority' },
+    options: { consumers: 1, acks: 1, votes: 'majority' },
     shows: {
       what: 'the consumer starts again from a snapshot, and holds what all replicas hold',
       isSeen: (history, { logs }) =>
@@ -69,7 +69,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     id: 'RL2-capture',
     design: 'an external consumer of a log that holds pages',
     description: 'Only the storage engine that wrote them can read them: the consumer has nothing.',
-    options: { consumers: 1, copies: 2, logForm: 'pages' },
+    options: { consumers: 1, acks: 2, logFormat: 'pages' },
     shows: {
       what: 'the consumer says that it cannot read the log, and has nothing',
       isSeen: (history, { logs }) =>
@@ -86,7 +86,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
       'triggers number changes in a table, and a process asks for numbers greater than the last it has seen',
     description:
       'A transaction takes a number and commits only after one with a greater number, which the process has seen by then. It never asks for the smaller one again.',
-    options: { consumers: 1, copies: 2, capture: 'id-order', transactionMs: 150 },
+    options: { consumers: 1, acks: 2, capture: 'id-order', transactionMs: 150 },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
     never: ['durability', 'linearizability', 'integrity'],
     script: calm,
@@ -98,7 +98,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     design: 'triggers note changes in a table, and a process takes those of one table only',
     description:
       'Replication inside the store copies everything. Outside it the process chooses what it needs.',
-    options: { consumers: 1, copies: 2, capture: 'commit-order', consumerKeys: 'k4' },
+    options: { consumers: 1, acks: 2, capture: 'commit-order', consumerPrefix: 'k4' },
     shows: {
       what: 'the consumer holds k4 as the replicas do, and nothing else',
       isSeen: (history) => {
@@ -117,7 +117,7 @@ export const changeCaptureExperiments: readonly Experiment[] = [
     design:
       'triggers note changes in a table, and a process asks for what committed after the last it has seen',
     description: 'Whatever numbers the transactions took, nothing commits behind where the process is.',
-    options: { consumers: 1, copies: 2, capture: 'commit-order', transactionMs: 150 },
+    options: { consumers: 1, acks: 2, capture: 'commit-order', transactionMs: 150 },
     shows: agrees,
     never: sound,
     script: calm,

@@ -4,7 +4,7 @@ import { act, apart, read, type Script } from '../src/api/script.js';
 const three = { target: 'single-leader', nodes: 3 } as const;
 
 /** Asynchronous replication: the leader does not wait for followers, and any node with a majority of votes may lead. */
-const asynchronous = { copies: 1, votes: 'majority' } as const;
+const asynchronous = { acks: 1, votes: 'majority' } as const;
 
 /** The leader is cut off from its followers, and clients still reach it; then another node is elected. */
 const cutOff = [apart(1_000, 3_000, ['n1'], ['n2', 'n3'])];

@@ -125,7 +125,7 @@ export const dataCenterExperiments: readonly Experiment[] = [
     workload: 'register',
     design: 'one leader for users on two continents',
     description: 'Whoever is far from the leader waits for the ocean with every write.',
-    options: { copies: 1, votes: 'majority' },
+    options: { acks: 1, votes: 'majority' },
     shows: areSlow('write', 80),
     never: ['convergence', 'integrity'],
     script: writesInBoth,
@@ -197,7 +197,7 @@ export const dataCenterExperiments: readonly Experiment[] = [
     workload: 'register',
     design: 'a leader waits for followers on all continents',
     description: 'Each write takes as long as the way to the farthest follower and back.',
-    options: { copies: 4 },
+    options: { acks: 4 },
     shows: areSlow('write', 150),
     never: ['convergence', 'integrity'],
     script: {

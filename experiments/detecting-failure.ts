@@ -78,7 +78,7 @@ const slowMessages: Script = {
   untilMs: 5_000,
 };
 
-const asynchronous = { copies: 1, votes: 'majority' } as const;
+const asynchronous = { acks: 1, votes: 'majority' } as const;
 /** Few writes and many keys: a lost write is only found where nobody has overwritten its key. */
 const cutsOnly = {
   faults: ['partition', 'kill'],

@@ -93,7 +93,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     design: 'the same, and another leader takes the bookings while the home is down',
     description:
       'The home has a booking that nobody else has heard of when it fails. The next leader takes another one for the same time.',
-    options: { writes: 'home-or-next' },
+    options: { writes: 'home-with-failover' },
     shows: doubleBooking,
     never: ['convergence'],
     script: {
@@ -115,7 +115,7 @@ export const hiddenConflictExperiments: readonly Experiment[] = [
     design: 'new rows get the next id after all that the leader knows',
     description:
       'Two users sign up at two leaders, and get the same id. One of them is shown the other’s page.',
-    options: { ids: 'next' },
+    options: { ids: 'sequential' },
     shows: { guarantee: 'own-row', kinds: ['foreign-row'] },
     never: ['convergence'],
     script: twoUsers,

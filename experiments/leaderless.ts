@@ -58,7 +58,7 @@ export const leaderlessExperiments: readonly Experiment[] = [
     design: 'a fourth node is added to three, and quorums stay at two',
     description:
       'Two of three always met two of three. Of four, two can have the write, and the other two answer: the new node and the one that had missed it.',
-    options: { ...pairs, join: 'at-once' },
+    options: { ...pairs, join: 'immediate' },
     shows: stale,
     never: ['integrity'],
     script: added,
@@ -69,7 +69,7 @@ export const leaderlessExperiments: readonly Experiment[] = [
     id: 'LL14-sized',
     design: 'quorums are chosen for the four that there may be: w=3, r=2',
     description: 'Any two of four meet any three of them, whoever knows already that there are four.',
-    options: { ...pairs, w: 3, join: 'at-once' },
+    options: { ...pairs, w: 3, join: 'immediate' },
     never: ['regular-register', 'durability', 'integrity'],
     script: addedAndWritten,
     campaign,
@@ -92,7 +92,7 @@ export const leaderlessExperiments: readonly Experiment[] = [
     description:
       'It knows nothing of what was written before it came, and with one more that has missed it is a quorum.',
     options: pairs,
-    bugs: ['join-without-copying'],
+    bugs: ['join-without-bootstrap'],
     shows: stale,
     never: ['integrity'],
     script: replaced,

@@ -153,7 +153,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     workload: 'counter',
     design: 'leaders send each other additions, which count whenever they arrive',
     description: 'The network is slow, a leader hears no answer and sends again: one addition counts twice.',
-    options: { counters: 'additions', tags: 'off' },
+    options: { counters: 'deltas', tags: 'off' },
     shows: { guarantee: 'counter-total', kinds: ['surplus-increment'] },
     never: [],
     script: { ...counting, network: slowNetwork },
@@ -165,7 +165,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     workload: 'counter',
     design: 'the same, and each leader remembers which writes it has had',
     description: 'What arrives twice counts once.',
-    options: { counters: 'additions' },
+    options: { counters: 'deltas' },
     never: ['counter-total', 'convergence'],
     script: { ...counting, network: slowNetwork },
     campaign: { seeds: 100 },
@@ -213,7 +213,7 @@ export const mergingDataExperiments: readonly Experiment[] = [
     design: 'a document is locked while somebody edits it',
     description:
       'All leaders must agree that nobody else is writing. Whoever types at the same moment is refused, and while one leader cannot be asked nobody can type.',
-    options: { writes: 'agreed' },
+    options: { writes: 'unanimous' },
     shows: observationOf(
       'a user may not type, because another one does or a leader is cut off',
       ({ operations }) => operations.filter(({ f, type }) => f === 'type' && type === 'fail'),

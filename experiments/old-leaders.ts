@@ -30,7 +30,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     design: 'no fencing: whoever takes itself for the leader leads',
     description:
       'Split brain: two leaders acknowledge writes at the same time, and neither ever follows the other.',
-    options: { ...asynchronous, votes: 'alone', fencing: 'none', demoteMs: 0, leaderReads: 'local' },
+    options: { ...asynchronous, votes: 'self', fencing: 'none', demoteMs: 0, leaderReads: 'local' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
     never: ['integrity'],
     script: bothWrite,
@@ -114,7 +114,7 @@ export const oldLeaderExperiments: readonly Experiment[] = [
     design: 'an old leader rejoins and keeps the effects of its tail',
     description:
       'It takes the new leader’s log, but not back what only it had done: its data differs for ever.',
-    options: { ...asynchronous, rejoin: 'keep', leaderShows: 'appended', leaderReads: 'local' },
+    options: { ...asynchronous, rejoin: 'keep', leaderVisibility: 'appended', leaderReads: 'local' },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
     never: ['integrity'],
     script: {

@@ -68,7 +68,7 @@ export const promotionExperiments: readonly Experiment[] = [
     design: 'semi-synchronous replication, and any follower may be promoted',
     description:
       'One follower has the write and one has not. The leader dies, and the one that has not is promoted: the acknowledged write is lost.',
-    options: { copies: 2, candidate: 'any' },
+    options: { acks: 2, candidate: 'any' },
     shows: durability,
     never: ['integrity'],
     script: leaderDies(promoted(1_200, 'n3')),
@@ -79,7 +79,7 @@ export const promotionExperiments: readonly Experiment[] = [
     id: 'SL3b',
     design: 'semi-synchronous replication; who is promoted has the newest (term, position) of a quorum',
     description: 'The follower that lacks the write asks to lead, and the one that has it refuses.',
-    options: { copies: 2 },
+    options: { acks: 2 },
     never: ['durability', 'linearizability', 'convergence', 'integrity'],
     script: leaderDies(promoted(1_200, 'n3'), promoted(1_400, 'n2')),
     campaign: { seeds: 200 },
@@ -90,7 +90,7 @@ export const promotionExperiments: readonly Experiment[] = [
     design: 'semi-synchronous replication; who has the longest log is promoted',
     description:
       'A leader of an older term comes back with a long tail that nobody acknowledged. It beats the follower that has the newer term’s acknowledged write, which is lost.',
-    options: { copies: 2, candidate: 'longest' },
+    options: { acks: 2, candidate: 'longest' },
     shows: durability,
     never: ['integrity'],
     script: longTail,
@@ -117,7 +117,7 @@ export const promotionExperiments: readonly Experiment[] = [
     design: 'a leader counts entries of older terms as committed once they have their copies',
     description:
       'Figure 8 of the paper on Raft: an old entry gets its copies and is read; then a node with an entry of a newer term is elected, and replaces it.',
-    options: { commitRule: 'copies', failover: 'manual', demoteMs: 0 },
+    options: { commitRule: 'replica-count', failover: 'manual', demoteMs: 0 },
     shows: { guarantee: 'linearizability', kinds: ['non-linearizable', 'stale-read', 'new-old-inversion'] },
     never: ['integrity'],
     script: figure8,

@@ -102,7 +102,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     id: 'LA2',
     design: 'clients read at the leader what they have written, and anything else anywhere',
     description: 'The client finds its own write. What others wrote it reads at a follower that lags.',
-    options: { reads: 'own-at-leader' },
+    options: { reads: 'own-writes-at-leader' },
     shows: stale,
     never: ['read-your-writes', 'durability', 'convergence', 'integrity'],
     script: {
@@ -190,7 +190,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     design: 'tokens are positions without terms, and replication is asynchronous',
     description:
       'After a failover something else stands at the token’s position. The replica takes that for what the client saw, and answers without its write.',
-    options: { reads: 'position-token', copies: 1, votes: 'majority' },
+    options: { reads: 'position-token', acks: 1, votes: 'majority' },
     shows: ownWriteMissed,
     never: ['convergence', 'integrity'],
     script: lostToken,
@@ -202,7 +202,7 @@ export const replicationLagExperiments: readonly Experiment[] = [
     design: 'tokens are (term, position), and replication is asynchronous',
     description:
       'The replica sees that another term stands at the token’s position, and says that the write was lost.',
-    options: { reads: 'token', copies: 1, votes: 'majority' },
+    options: { reads: 'token', acks: 1, votes: 'majority' },
     shows: { guarantee: 'durability', kinds: ['lost-write'] },
     never: ['read-your-writes', 'convergence', 'integrity'],
     script: lostToken,

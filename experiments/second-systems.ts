@@ -56,7 +56,7 @@ const freedLock: Script = {
 /** Clients are paused for longer than the lock lasts more often than by default. */
 const stalls = { workloadOptions: { stalls: 0.4, stallMs: 800 } } as const;
 
-const asynchronous = { copies: 1, votes: 'majority', leaderReads: 'local' } as const;
+const asynchronous = { acks: 1, votes: 'majority', leaderReads: 'local' } as const;
 
 /** Returns the writes that the resource refused because of their fencing token. */
 function refusedWrites({ operations }: History): readonly Operation[] {
@@ -73,7 +73,7 @@ export const secondSystemExperiments: readonly Experiment[] = [
     design: 'a lock that times out, and a resource that trusts whoever believes to hold it',
     description:
       'A holder stands still for longer than the lock lasts. Another gets it and writes; then the first one goes on, and overwrites what the second wrote.',
-    options: { lockTtlMs: 300, resource: 'trusts-holders' },
+    options: { lockTtlMs: 300, resource: 'unfenced' },
     shows: { guarantee: 'fencing', kinds: ['stale-token-accepted'] },
     never: [],
     script: stalledHolder,

@@ -95,7 +95,7 @@ export const siblingExperiments: readonly Experiment[] = [
     design: 'one version vector for all versions of a page',
     description:
       'It cannot say that a user has seen the own last version, but not that of somebody else. So every save adds a version, and none ever goes.',
-    options: { versions: 'whole', antiEntropyMs: 100 },
+    options: { versions: 'single-vector', antiEntropyMs: 100 },
     shows: pilesUp,
     never: ['convergence'],
     script: inTurn,
@@ -120,7 +120,7 @@ export const siblingExperiments: readonly Experiment[] = [
     design: 'a version number for each page, which the client sends back',
     description:
       'That suffices where one server has the page. Of three replicas two give the same number to different versions. They compare what they have, find nothing to do, and never agree.',
-    options: { versions: 'numbers', antiEntropyMs: 100 },
+    options: { versions: 'counter', antiEntropyMs: 100 },
     shows: { guarantee: 'convergence', kinds: ['diverged-replicas'] },
     never: [],
     script: atOnce,
@@ -134,7 +134,7 @@ export const siblingExperiments: readonly Experiment[] = [
     design: 'clients number their own writes, from 1 when they connect',
     description:
       'After a timeout a client connects again. Its next save has a number that was there before, and is taken for an old one that came twice.',
-    options: { versions: 'clients' },
+    options: { versions: 'client-ids' },
     shows: lostUpdate,
     never: [],
     script: connectedAgain,
@@ -146,7 +146,7 @@ export const siblingExperiments: readonly Experiment[] = [
     workload: 'wiki',
     design: 'clients do not say which versions they have seen',
     description: 'So nothing is ever replaced, and the page has more and more versions.',
-    options: { context: 'forgotten', antiEntropyMs: 100 },
+    options: { context: 'omitted', antiEntropyMs: 100 },
     shows: pilesUp,
     never: ['convergence'],
     script: inTurn,

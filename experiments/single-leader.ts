@@ -34,7 +34,7 @@ const powerCuts = {
 };
 
 /** Asynchronous replication: the leader does not wait for followers, and any node with a majority of votes may lead. */
-export const asynchronous = { copies: 1, votes: 'majority' } as const;
+export const asynchronous = { acks: 1, votes: 'majority' } as const;
 
 /** The anomaly of a lost acknowledged write. */
 export const durability = { guarantee: 'durability', kinds: ['lost-write'] } as const;
@@ -98,8 +98,8 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     design: 'synchronous replication to all followers, on disk before the acknowledgement',
     description:
       'Whoever is promoted has everything; but while one follower is down, no write is acknowledged.',
-    options: { copies: 3 },
-    optionsOn: (nodes) => ({ copies: nodes }),
+    options: { acks: 3 },
+    optionsOn: (nodes) => ({ acks: nodes }),
     shows: observationOf('writes wait while a follower is down', waitingWrites),
     never: ['durability', 'linearizability', 'convergence', 'integrity'],
     script: {
@@ -115,7 +115,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     design: 'semi-synchronous replication that goes on alone after a while',
     description:
       'Nobody confirms the write for 100 ms, so the leader acknowledges it alone. Then a follower is promoted without it.',
-    options: { copies: 2, degradeMs: DEGRADE_MS },
+    options: { acks: 2, degradeMs: DEGRADE_MS },
     shows: durability,
     never: ['convergence', 'integrity', inSyncLost],
     script: cutOff,
@@ -126,7 +126,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     id: 'SL5',
     design: 'writes are acknowledged before disks have them',
     description: 'The power of all nodes fails before the disks have synced what was acknowledged.',
-    options: { ack: 'received' },
+    options: { ackOn: 'receipt' },
     shows: durability,
     never: [],
     script: powerLoss,
@@ -150,7 +150,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     design: 'the leader shows writes before followers have them',
     description:
       'A client reads a write at a leader that is cut off. The next leader never had it: what was read is gone.',
-    options: { leaderShows: 'appended', leaderReads: 'local' },
+    options: { leaderVisibility: 'appended', leaderReads: 'local' },
     shows: { guarantee: 'monotonic-reads', kinds: ['non-monotonic-read'] },
     never: ['convergence'],
     script: {
@@ -168,7 +168,7 @@ export const singleLeaderExperiments: readonly Experiment[] = [
     id: 'SL7-standby',
     design: 'followers show what they receive before it is committed',
     description: 'A follower shows a write that has no quorum, and takes it back under the next leader.',
-    options: { followerShows: 'received', reads: 'any' },
+    options: { followerVisibility: 'received', reads: 'any' },
     shows: { guarantee: 'monotonic-reads', kinds: ['non-monotonic-read'] },
     never: ['durability', 'convergence'],
     script: {

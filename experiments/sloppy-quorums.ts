@@ -9,8 +9,8 @@ const ring = {
   onlyNodes: 'which nodes have a key depends on how many there are',
 } as const;
 
-const sloppy = { copies: 3, w: 2, r: 2, standIns: 'quorum', repair: 'none' } as const;
-const strict = { ...sloppy, standIns: 'none' } as const;
+const sloppy = { replicationFactor: 3, w: 2, r: 2, handoff: 'sloppy-quorum', repair: 'none' } as const;
+const strict = { ...sloppy, handoff: 'none' } as const;
 
 const stale = { guarantee: 'regular-register', kinds: ['stale-read'] } as const;
 const faults = { faults: ['partition', 'kill'], faultIntervalMs: 400, rate: 400 } as const;
@@ -130,7 +130,7 @@ export const sloppyQuorumExperiments: readonly Experiment[] = [
     design: 'what was kept for a replica replaces what it has',
     description: 'It comes late. The replica has got something newer meanwhile, and loses it.',
     options: sloppy,
-    bugs: ['replay-blindly'],
+    bugs: ['hint-overwrites'],
     shows: stale,
     never: [],
     script: writtenAfterCut,

@@ -79,7 +79,7 @@ export const topologyExperiments: readonly Experiment[] = [
     id: 'ML6',
     design: 'writes travel in a circle, and name the leaders that they have passed',
     description: 'Each leader sends a write on unless the next one has had it: after one round it ends.',
-    options: { topology: 'circle' },
+    options: { topology: 'ring' },
     never: [
       'convergence',
       { ...endless, checked: ({ operations }) => operations.filter(({ f }) => f === 'write').length },
@@ -92,7 +92,7 @@ export const topologyExperiments: readonly Experiment[] = [
     id: 'ML6-endless',
     design: 'writes travel in a circle, and do not say where they have been',
     description: 'Nobody notices that it has had this write before, so a single one keeps all leaders busy.',
-    options: { topology: 'circle', tags: 'off' },
+    options: { topology: 'ring', tags: 'off' },
     shows: endless,
     never: ['integrity'],
     script: aWrite,
@@ -104,7 +104,7 @@ export const topologyExperiments: readonly Experiment[] = [
     design: 'writes travel in a circle, and one leader fails',
     description:
       'Whatever comes before it in the circle no longer reaches those behind it, although they all run.',
-    options: { topology: 'circle' },
+    options: { topology: 'ring' },
     shows: stale,
     maxStaleMs,
     never: ['integrity', 'convergence'],
@@ -117,7 +117,7 @@ export const topologyExperiments: readonly Experiment[] = [
     id: 'ML7-around',
     design: 'the same, and an operator leads the circle around the dead leader',
     description: 'The leader before it gets another successor, and sends that what it has missed.',
-    options: { topology: 'circle' },
+    options: { topology: 'ring' },
     maxStaleMs,
     never: ['bounded-staleness', 'integrity', 'convergence'],
     script: {

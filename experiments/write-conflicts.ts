@@ -122,7 +122,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
       'a leader saves only when all others have agreed, and refuses whoever has not seen the last version',
     description:
       'The conflict is detected before it happens, as by a single leader. But now each save waits for every leader, and while one is cut off nobody saves: nothing is left of what several leaders were for.',
-    options: { writes: 'agreed', staleSaves: 'refused' },
+    options: { writes: 'unanimous', staleSaves: 'rejected' },
     never: ['informed-overwrites', 'convergence'],
     script: {
       ...twoTitles,
@@ -140,7 +140,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     workload: 'wiki',
     design: 'all saves of a page go to one leader, which refuses whoever has not seen the last version',
     description: 'The second user is told at once, and can look at what the first one has written.',
-    options: { writes: 'home', staleSaves: 'refused' },
+    options: { writes: 'home', staleSaves: 'rejected' },
     shows: observationOf('a save is refused because somebody else has saved', ({ operations }) =>
       operations.filter(({ f, type }) => f === 'save' && type === 'fail'),
     ),
@@ -309,7 +309,7 @@ export const writeConflictExperiments: readonly Experiment[] = [
     design: 'texts are merged by what each user has changed, as Git does, in the order in which they arrive',
     description:
       'Three users change the same text. There is no conflict that anybody would be asked about, but two leaders merge the changes in another order, and get another text.',
-    options: { conflicts: 'three-way-as-arrived' },
+    options: { conflicts: 'three-way-by-arrival' },
     shows: diverged,
     never: [],
     script: threeEdits,

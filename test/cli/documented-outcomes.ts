@@ -24,12 +24,12 @@ const cas = 'check examples/histories/cas-register.edn';
 /** Outcomes by command, without `npx splitbrain`. */
 export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'exhaust --operations write x, read x --crashes 1': { shows: '✓ No violation in all' },
-  'exhaust --operations write x, read x --crashes 1 --bug ack-before-sync': violated(
+  'exhaust --operations write x, read x --crashes 1 --bug ack-before-fsync': violated(
     'The shortest schedule that breaks a promise has 10 steps:',
   ),
-  'exhaust --target single-leader -o copies=1 -o votes=majority --operations write x, read x --crashes 1 --require linearizability':
+  'exhaust --target single-leader -o acks=1 -o votes=majority --operations write x, read x --crashes 1 --require linearizability':
     violated('The shortest schedule that breaks a promise has 7 steps:'),
-  'test --target single-leader --bug ack-before-copies --faults partition --rate 30 --concurrency 3 --time-limit 2s --seed 101':
+  'test --target single-leader --bug ack-before-replication --faults partition --rate 30 --concurrency 3 --time-limit 2s --seed 101':
     violated('Stale read of k5'),
   'explain store/latest': {
     shows:

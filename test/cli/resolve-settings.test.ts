@@ -9,8 +9,8 @@ test('what the config file says about its target does not count for another', ()
     target: 'single-leader',
     nodes: 4,
     workload: 'session',
-    options: { copies: 'all' },
-    bugs: ['ack-before-copies'],
+    options: { acks: 'all' },
+    bugs: ['ack-before-replication'],
   };
   expect(resolveSettings({}, config, catalog)).toMatchObject(config);
   expect(resolveSettings({ target: 'single-leader' }, config, catalog)).toMatchObject(config);
@@ -34,13 +34,13 @@ test('options of a config file that names no target are for whatever is tested',
 
 test('a preset goes before the config file, and what is typed before both', () => {
   const config = { target: 'multi-leader', nodes: 4, options: { followers: 1, retryMs: 50 } };
-  const preset = resolveSettings({ preset: 'data-centres' }, config, catalog);
+  const preset = resolveSettings({ preset: 'data-centers' }, config, catalog);
   expect(preset).toMatchObject({
     nodes: 6,
     regions: { eu: 3, us: 3 },
     options: { followers: 2, retryMs: 50 },
   });
-  const typed = resolveSettings({ preset: 'data-centres', nodes: 2 }, config, catalog);
+  const typed = resolveSettings({ preset: 'data-centers', nodes: 2 }, config, catalog);
   expect(typed).toMatchObject({ nodes: 2, options: { followers: 2 } });
   expect(typed.regions).toBeUndefined();
 });

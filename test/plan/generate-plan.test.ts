@@ -128,7 +128,7 @@ describe('drawPlan and parsePlan refuse', () => {
     expect(refused({ workload: 'regster' })).toContain('register, session');
     expect(refused({ faults: ['meteor'] })).toContain('Available faults: partition, ');
     expect(refused({ bugs: ['typo'] })).toContain('ack-before-quorum');
-    expect(refused({ options: { ww: 3 } })).toContain('There are: copies, w, r, quorums');
+    expect(refused({ options: { ww: 3 } })).toContain('There are: replicationFactor, w, r, quorums');
     expect(refused({ workloadOptions: { color: 1 } })).toContain('There are: keys, reads');
   });
 

@@ -150,7 +150,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     seed: 'c14-15',
     workloadOptions: { hot: 0.9 },
     options: {
-      leaderShows: 'appended',
+      leaderVisibility: 'appended',
       leaderReads: 'local',
       topology: 'chain',
       electionTimeoutMs: 80,
@@ -199,7 +199,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     options: {
       partitions: 8,
       candidate: 'any',
-      commitRule: 'copies',
+      commitRule: 'replica-count',
       leaderReads: 'local',
       demoteMs: 150,
       snapshotEvery: 2,
@@ -212,7 +212,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     rate: 238,
     concurrency: 8,
     seed: 'planted 0-42',
-    options: { copies: 3, standIns: 'quorum', repair: 'none', phaseTimeoutMs: 150 },
+    options: { replicationFactor: 3, handoff: 'sloppy-quorum', repair: 'none', phaseTimeoutMs: 150 },
     workloadOptions: { keys: 200 },
   },
 };

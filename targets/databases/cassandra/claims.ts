@@ -1,6 +1,6 @@
 import type { Claim } from 'splitbrain';
 import { withImplied } from 'splitbrain/checkers';
-import { majorityOf } from '../../reference/parts/majority.js';
+import { majorityOf } from '../../reference/parts/cluster.js';
 import { dataCenterSizes } from './data-centres.js';
 import type { CassandraOptions } from './options.js';
 

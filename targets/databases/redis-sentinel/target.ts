@@ -1,5 +1,5 @@
 import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
-import { majorityOf } from '../../reference/parts/majority.js';
+import { majorityOf } from '../../reference/parts/cluster.js';
 import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { optionsFor, type RedisOptions } from './options.js';

@@ -7,7 +7,7 @@ const definitions = [
     causes: ['stale-read', 'under-replicated-write', 'read-your-writes-violation', 'new-old-inversion'],
   },
   {
-    name: 'ack-before-sync',
+    name: 'ack-before-fsync',
     summary: 'a replica shows and acknowledges a write before its disk has synced it',
     causes: ['stale-read', 'under-replicated-write', 'lost-write', 'new-old-inversion', 'non-monotonic-read'],
   },
@@ -68,12 +68,12 @@ const definitions = [
     causes: ['thin-air-read', 'stale-read', 'non-linearizable', 'new-old-inversion', 'diverged-replicas'],
   },
   {
-    name: 'ask-too-few',
+    name: 'contact-too-few',
     summary: 'a coordinator asks only as many replicas as must answer, always the same ones',
     causes: ['stuck-operation'],
   },
   {
-    name: 'join-without-copying',
+    name: 'join-without-bootstrap',
     summary: 'a node that becomes a member answers before it has copied what the others hold',
     causes: ['stale-read', 'lost-write', 'under-replicated-write', 'new-old-inversion', 'non-monotonic-read'],
     options: { spares: 2, w: 2, r: 2 },
@@ -87,17 +87,17 @@ const definitions = [
     faults: ['members'],
   },
   {
-    name: 'skip-base',
+    name: 'skip-checkpoint',
     summary: 'a replica that restarts reads the lines of its log, but not the state with which that begins',
     causes: ['lost-write', 'stale-read', 'under-replicated-write', 'new-old-inversion', 'non-monotonic-read'],
     workload: 'register',
     workloadOptions: { keys: 100 },
   },
   {
-    name: 'own-ring',
+    name: 'inconsistent-ring',
     summary: 'each coordinator looks for the replicas of a key from its own place on the ring on',
     causes: ['stale-read', 'lost-write', 'under-replicated-write', 'read-your-writes-violation'],
-    options: { copies: 3 },
+    options: { replicationFactor: 3 },
   },
   {
     name: 'first-branch',
@@ -112,7 +112,7 @@ const definitions = [
     workload: 'wiki',
   },
   {
-    name: 'reuse-number',
+    name: 'reuse-dot',
     summary: 'a replica numbers a write by the versions that it holds, also if it has used the number before',
     causes: ['lost-element', 'resurrected-element', 'missing-element'],
     workload: 'cart',
@@ -124,7 +124,7 @@ const definitions = [
     workload: 'cart',
   },
   {
-    name: 'add-to-others',
+    name: 'double-count',
     summary: 'a replica takes over what the others have counted, and it counts twice',
     causes: ['surplus-increment', 'lost-increment'],
     workload: 'counter',
@@ -135,7 +135,7 @@ const definitions = [
     causes: ['lost-element', 'resurrected-element'],
     workload: 'cart',
     workloadOptions: { keys: 200 },
-    options: { copies: 3, standIns: 'quorum', repair: 'none' },
+    options: { replicationFactor: 3, handoff: 'sloppy-quorum', repair: 'none' },
   },
   {
     name: 'hint-once',
@@ -143,15 +143,15 @@ const definitions = [
     causes: ['lost-element', 'resurrected-element'],
     workload: 'cart',
     workloadOptions: { keys: 200 },
-    options: { copies: 3, standIns: 'quorum', repair: 'none' },
+    options: { replicationFactor: 3, handoff: 'sloppy-quorum', repair: 'none' },
   },
   {
-    name: 'replay-blindly',
+    name: 'hint-overwrites',
     summary: 'what was kept for a node replaces whatever that has got since',
     causes: ['lost-element', 'resurrected-element'],
     workload: 'cart',
     workloadOptions: { keys: 200 },
-    options: { copies: 3, standIns: 'quorum', repair: 'none' },
+    options: { replicationFactor: 3, handoff: 'sloppy-quorum', repair: 'none' },
   },
 ] as const satisfies readonly PlantedBug[];
 

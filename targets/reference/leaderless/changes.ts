@@ -15,7 +15,7 @@ export interface Change {
   readonly f: string;
   readonly value: unknown;
   readonly context?: Context;
-  /** With `versions=clients`: the identity that the client gives to its write. */
+  /** With `versions=client-ids`: the identity that the client gives to its write. */
   readonly id?: WriteId;
 }
 
@@ -44,8 +44,8 @@ export interface Changed {
 export function changed(object: Siblings, change: Change, rules: Rules): Changed | undefined {
   const { node, versions, bugs } = rules;
   const { f, value } = change;
-  const origin = versions === 'numbers' ? '' : node;
-  const last = bugs.has('reuse-number') ? object.siblings.length : (object.seen[origin] ?? 0);
+  const origin = versions === 'counter' ? '' : node;
+  const last = bugs.has('reuse-dot') ? object.siblings.length : (object.seen[origin] ?? 0);
   const id = change.id ?? { origin, number: last + 1 };
   // Numbers of clients that count from 1 again are taken for writes that came twice.
   if (change.id && includes(object.seen, id)) return { object, id };
@@ -66,12 +66,12 @@ function replacedBy(
   { seen }: Siblings,
   { node, versions, bugs }: Rules,
 ): (sibling: Sibling) => boolean {
-  if (f === 'increment') return ({ origin }) => bugs.has('add-to-others') || origin === node;
+  if (f === 'increment') return ({ origin }) => bugs.has('double-count') || origin === node;
   if (f !== 'save') return (sibling) => sibling.value === value;
   if (!context) return () => false;
   const { own } = context;
   // One vector for all versions cannot say that the client has seen its own last write, but not those before it.
-  if (versions === 'whole') return () => includesAll(context.seen, seen);
+  if (versions === 'single-vector') return () => includesAll(context.seen, seen);
   return (sibling) =>
     includes(context.seen, sibling) || (sibling.origin === own?.origin && sibling.number === own.number);
 }

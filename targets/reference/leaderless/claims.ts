@@ -23,7 +23,7 @@ function copiesAfterRead({ repair, w, r }: LeaderlessOptions): number {
 }
 
 /** Returns whether no two replicas give the same number to different changes. */
-const hasOwnNumbers = ({ versions }: LeaderlessOptions): boolean => versions !== 'numbers';
+const hasOwnNumbers = ({ versions }: LeaderlessOptions): boolean => versions !== 'counter';
 
 /** Returns whether replicas compare all their keys. */
 const comparesAll = ({ antiEntropyMs, antiEntropyKeys, spares, tombstoneMs }: LeaderlessOptions): boolean =>
@@ -31,7 +31,7 @@ const comparesAll = ({ antiEntropyMs, antiEntropyKeys, spares, tombstoneMs }: Le
 
 /** Returns whether the last reads find what any read has returned, also if the change was never acknowledged. */
 const staysRead = (options: LeaderlessOptions): boolean =>
-  copiesAfterRead(options) >= options.copies - options.r + 1 || comparesAll(options);
+  copiesAfterRead(options) >= options.replicationFactor - options.r + 1 || comparesAll(options);
 
 /** A promise about objects that are not registers, which is kept if no acknowledged change gets lost. */
 interface ObjectPromise {
@@ -67,7 +67,7 @@ const objects: Readonly<Record<string, readonly ObjectPromise[]>> = {
     {
       guarantee: 'informed-overwrites',
       because: 'a save replaces only what its client has seen, and all other versions stay',
-      isKept: (options) => hasOwnNumbers(options) && options.versions !== 'clients',
+      isKept: (options) => hasOwnNumbers(options) && options.versions !== 'client-ids',
     },
   ],
 };
@@ -87,16 +87,17 @@ export function claims(
   workload = '',
   roundTripMs = 0,
 ): readonly Claim[] {
-  const options = { ...given, copies: copiesOn(given, nodeCount) };
+  const options = { ...given, replicationFactor: copiesOn(given, nodeCount) };
   const aboutObject = objects[workload];
   const kept = aboutObject ? [] : registerClaims(options, nodeCount, workload === DELETING);
   // What was kept for a node that was away is there in the end.
-  const { copies, w, r, quorums, spares, hintTtlMs, phaseTimeoutMs } = options;
+  const { replicationFactor, w, r, quorums, spares, hintTtlMs, phaseTimeoutMs } = options;
   const hearsReplicas = phaseTimeoutMs >= ROUND_TRIP_MS + roundTripMs;
   // A sloppy read that gives up on replicas too soon is answered by fallback nodes, which hold nothing in the end.
-  const readsReplicas = options.standIns !== 'quorum' || copies === nodeCount || hearsReplicas;
+  const readsReplicas =
+    options.handoff !== 'sloppy-quorum' || replicationFactor === nodeCount || hearsReplicas;
   const isThereInTheEnd =
-    quorums === 'all' && w + r > copies && hintTtlMs === 0 && spares === 0 && readsReplicas;
+    quorums === 'all' && w + r > replicationFactor && hintTtlMs === 0 && spares === 0 && readsReplicas;
   if (aboutObject && isThereInTheEnd) {
     const now = aboutObject.filter(({ isKept }) => isKept(options));
     kept.push(...now.map(({ guarantee, because }) => ({ guarantee, because })));
@@ -108,7 +109,7 @@ export function claims(
     });
   }
   const canJoin =
-    !aboutObject || (hasOwnNumbers(options) && !(workload === 'wiki' && options.versions === 'clients'));
+    !aboutObject || (hasOwnNumbers(options) && !(workload === 'wiki' && options.versions === 'client-ids'));
   if (comparesAll(options) && canJoin) {
     kept.push({
       guarantee: 'convergence',
@@ -119,8 +120,8 @@ export function claims(
 }
 
 function registerClaims(options: LeaderlessOptions, nodeCount: number, deletes: boolean): Claim[] {
-  const { w, r, order, quorums, standIns } = options;
-  const n = Math.min(options.copies, mostMembers(options, nodeCount));
+  const { w, r, order, quorums, handoff } = options;
+  const n = Math.min(options.replicationFactor, mostMembers(options, nodeCount));
   const kept: Claim[] = [
     {
       guarantee: 'integrity',
@@ -130,23 +131,24 @@ function registerClaims(options: LeaderlessOptions, nodeCount: number, deletes: 
   // A replica that has forgotten a deletion shows whatever comes next, older or not.
   if (deletes && options.tombstoneMs > 0) return kept;
   // A node that has handed over what it kept for others forgets it.
-  if (standIns === 'none' || options.copies === nodeCount) {
+  if (handoff === 'none' || options.replicationFactor === nodeCount) {
     kept.push({
       guarantee: 'strong-eventual-consistency',
       because:
         'a replica keeps the newest of what it has received, and of two different versions one is newer',
     });
   }
-  if (quorums !== 'all' || (standIns === 'quorum' && options.copies < nodeCount)) return kept;
-  const copies = copiesAfterRead(options);
-  const visible = `a read leaves its value on ${copies} ≥ n − r + 1 = ${n - r + 1} replicas, so no later read misses it`;
+  if (quorums !== 'all' || (handoff === 'sloppy-quorum' && options.replicationFactor < nodeCount))
+    return kept;
+  const replicationFactor = copiesAfterRead(options);
+  const visible = `a read leaves its value on ${replicationFactor} ≥ n − r + 1 = ${n - r + 1} replicas, so no later read misses it`;
   if (w + r > n) {
     kept.push({
       guarantee: 'terry-read-your-writes',
       because: `w + r = ${w} + ${r} > n = ${n}: every read quorum meets every write quorum`,
     });
   }
-  if (copies >= n - r + 1) kept.push({ guarantee: 'terry-monotonic-reads', because: visible });
+  if (replicationFactor >= n - r + 1) kept.push({ guarantee: 'terry-monotonic-reads', because: visible });
   if (order !== 'counter' || w + r <= n) return kept;
 
   const overlap = `w + r = ${w} + ${r} > n = ${n}: every read quorum meets every write quorum, and a write first asks a read quorum for the newest version`;
@@ -168,7 +170,7 @@ function registerClaims(options: LeaderlessOptions, nodeCount: number, deletes: 
       because: `a write is acknowledged when ${w} replicas have synced it`,
     },
   );
-  if (copies < n - r + 1) return kept;
+  if (replicationFactor < n - r + 1) return kept;
 
   kept.push(
     { guarantee: 'monotonic-reads', because: visible },

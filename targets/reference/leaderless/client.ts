@@ -72,7 +72,7 @@ export function connect(session: Session): Client {
       case 'save': {
         const context = options.context === 'sent' ? contexts.get(key as string) : undefined;
         const id = { origin: `c${session.client}`, number: ++numbered };
-        return { type: f, key, value, context, ...(options.versions === 'clients' && { id }) };
+        return { type: f, key, value, context, ...(options.versions === 'client-ids' && { id }) };
       }
       default:
         return key === undefined ? { type: f, value } : { type: f, key, value };
@@ -97,7 +97,9 @@ export function connect(session: Session): Client {
   };
 
   const carts =
-    session.workload === 'cart' && options.carts !== 'observed' ? cartClient(options.carts) : undefined;
+    session.workload === 'cart' && options.carts !== 'observed-remove'
+      ? cartClient(options.carts)
+      : undefined;
   return {
     invoke(operation, ask, done: (completion: Completion) => void) {
       if (carts?.(operation, (...request) => send(ask, ...request), done)) return;

@@ -22,9 +22,9 @@ export function firstConfiguration(
 
 /** Returns the maximum number of members. If quorums overlap at the start, it is low enough that they always will. */
 export function mostMembers(
-  { w, r, join = 'copy', spares = 0 }: Pick<LeaderlessOptions, 'w' | 'r'> & Partial<LeaderlessOptions>,
+  { w, r, join = 'bootstrap', spares = 0 }: Pick<LeaderlessOptions, 'w' | 'r'> & Partial<LeaderlessOptions>,
   nodeCount: number,
 ): number {
   const overlaps = w + r > nodeCount - spares;
-  return join === 'copy' && overlaps ? Math.min(nodeCount, w + r - 1) : nodeCount;
+  return join === 'bootstrap' && overlaps ? Math.min(nodeCount, w + r - 1) : nodeCount;
 }

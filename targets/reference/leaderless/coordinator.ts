@@ -125,7 +125,7 @@ export class Coordinator {
     const whom = (): Asked => {
       const plain = quorums.toRead(key, need);
       const asked = plain.standIns && isLastResort ? { ...plain, isLastResort } : plain;
-      return bugs.has('ask-too-few') ? { ...asked, nodes: asked.nodes.slice(0, need) } : asked;
+      return bugs.has('contact-too-few') ? { ...asked, nodes: asked.nodes.slice(0, need) } : asked;
     };
     const body = { type: 'query', key, epoch: this.#around.epoch(), msg_id: undefined };
     gather.ask(whom(), body, options.phaseTimeoutMs, whom, (answers) => {
@@ -137,8 +137,8 @@ export class Coordinator {
   /** Stores a cell on the replicas of its key, and calls back when `need` of them have it, or time is up. */
   spread(key: string, cell: Cell, need: number, done: (stored: boolean) => void): void {
     const { options, quorums, keepFor, probe } = this.#around;
-    const whom = (copies: number): Asked => {
-      const asked = quorums.toWrite(key, copies);
+    const whom = (replicationFactor: number): Asked => {
+      const asked = quorums.toWrite(key, replicationFactor);
       return keepFor ? { ...asked, onSilent: (nodes) => keepFor(nodes, key, cell) } : asked;
     };
     const anew = (): Asked => whom(options.w);
@@ -201,7 +201,7 @@ export class Coordinator {
         if (!holders.includes(owner)) holders.push(owner);
       } else if (owner === from) stale.push(from);
     }
-    const copies = (need: number) => (): Asked => quorums.toWrite(key, need);
+    const replicationFactor = (need: number) => (): Asked => quorums.toWrite(key, need);
     if (stale.length > 0) probe?.('the replicas of a read quorum disagree');
     if (haveOneCounter(newest, found)) probe?.('two writes have the same counter');
     const nothingWritten = newest === NOTHING || counterOf(newest) === 0;
@@ -209,15 +209,15 @@ export class Coordinator {
       done(true);
     } else if (repair === 'async') {
       if (stale.length > 0)
-        this.#store({ nodes: stale, need: stale.length }, key, newest, copies(r), () => {});
+        this.#store({ nodes: stale, need: stale.length }, key, newest, replicationFactor(r), () => {});
       done(true);
     } else if (repair === 'responders') {
-      this.#store({ nodes: stale, need: stale.length }, key, newest, copies(r), done);
+      this.#store({ nodes: stale, need: stale.length }, key, newest, replicationFactor(r), done);
     } else {
       const asked = quorums.toRead(key, w - holders.length);
       if (holders.length < w) probe?.('a read writes back');
       const nodes = asked.nodes.filter((node) => !holders.includes(node));
-      this.#store({ ...asked, nodes }, key, newest, copies(w), done);
+      this.#store({ ...asked, nodes }, key, newest, replicationFactor(w), done);
     }
   }
 }

@@ -111,7 +111,7 @@ export class Hints {
     if (this.#sent.has(name)) return;
     this.#sent.add(name);
     const to = { nodes: [owner], need: 1 };
-    const isBlind = this.#bugs.has('replay-blindly');
+    const isBlind = this.#bugs.has('hint-overwrites');
     const body = { type: 'store', key, cell, epoch: this.#epoch(), ...(isBlind && { isBlind }) };
     this.#gather.ask(
       to,

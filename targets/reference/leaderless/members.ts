@@ -38,7 +38,7 @@ export class Members {
     });
     lastEpoch = this.membership.epoch;
     this.#joining = new Joining(host, options, this.membership, storage);
-    if (host.id === host.nodes[0] && options.join !== 'at-once') {
+    if (host.id === host.nodes[0] && options.join !== 'immediate') {
       this.#registrar = new Registrar(host, options, this.membership);
     }
     this.#joining.review();
@@ -95,7 +95,7 @@ export class Members {
 
   #order(body: Body, reply: (answer: Body) => void): void {
     const { nodes, number } = body as unknown as { nodes: readonly string[]; number: number };
-    if (this.#options.join === 'at-once') {
+    if (this.#options.join === 'immediate') {
       const since = Object.fromEntries(nodes.map((node) => [node, number]));
       this.membership.adopt({ epoch: number, since, before: this.membership.members });
       reply({ type: 'members_ok' });

@@ -57,7 +57,7 @@ export class Membership {
   /** True if this node has everything that was written before it became a member, and so may answer requests. */
   get isReady(): boolean {
     const since = this.configuration.since[this.#host.id];
-    if (this.#joinsAtOnce || this.#bugs.has('join-without-copying')) return true;
+    if (this.#joinsAtOnce || this.#bugs.has('join-without-bootstrap')) return true;
     return since === undefined || since === this.#now.readyFor;
   }
 
@@ -94,7 +94,7 @@ export class Membership {
   }
 
   get #joinsAtOnce(): boolean {
-    return this.#options.join === 'at-once';
+    return this.#options.join === 'immediate';
   }
 
   /** Sends the current configuration to a node. */

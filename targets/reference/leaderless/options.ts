@@ -3,7 +3,7 @@ import type { LeaderlessBug } from './bugs.js';
 /** The options of the leaderless store, with all defaults filled in. */
 export type LeaderlessOptions = {
   /** Number of replicas of each key; 0: every node has every key. */
-  readonly copies: number;
+  readonly replicationFactor: number;
   /** Number of replicas that must have stored a write before it is acknowledged. */
   readonly w: number;
   /** Number of replicas that must answer a read, and the query phase of a write. */
@@ -11,7 +11,7 @@ export type LeaderlessOptions = {
   /** The replicas that count: all, those in the coordinator's place, or for writes `w` in each place. */
   readonly quorums: 'all' | 'local' | 'each';
   /** Nodes that take a write in the place of replicas that do not answer. */
-  readonly standIns: 'none' | 'hints' | 'quorum';
+  readonly handoff: 'none' | 'hints' | 'sloppy-quorum';
   /** Time after which a hint is thrown away, in milliseconds; 0 for never. */
   readonly hintTtlMs: number;
   /** Pause between two comparisons of a replica with another one, in milliseconds; 0 for none. */
@@ -26,11 +26,11 @@ export type LeaderlessOptions = {
   /** Method by which a read of several keys reads them. */
   readonly snapshot: 'double-collect' | 'single-collect';
   /** Rule by which one version of an object replaces another one. */
-  readonly versions: 'dotted' | 'whole' | 'numbers' | 'clients';
+  readonly versions: 'dotted' | 'single-vector' | 'counter' | 'client-ids';
   /** Whether a client sends the versions that it has read along with its next write. */
-  readonly context: 'sent' | 'forgotten';
+  readonly context: 'sent' | 'omitted';
   /** Who merges carts, and how. */
-  readonly carts: 'observed' | 'union' | 'tombstones';
+  readonly carts: 'observed-remove' | 'union' | 'tombstones';
   /** Time after which a replica forgets that a record was deleted, in milliseconds; 0 for never. */
   readonly tombstoneMs: number;
   /** Number of nodes, counted from the last, that are not members at the start. */
@@ -38,14 +38,16 @@ export type LeaderlessOptions = {
   /**
    * Method by which the members change: one at a time, each copying what a read quorum holds before it counts; or at once.
    */
-  readonly join: 'copy' | 'at-once';
+  readonly join: 'bootstrap' | 'immediate';
   /** Maximum time for which the coordinator waits for a quorum in each phase. */
   readonly phaseTimeoutMs: number;
 };
 
 /** Returns the number of replicas of each key. */
-export const copiesOn = ({ copies }: Pick<LeaderlessOptions, 'copies'>, nodeCount: number): number =>
-  copies || nodeCount;
+export const copiesOn = (
+  { replicationFactor }: Pick<LeaderlessOptions, 'replicationFactor'>,
+  nodeCount: number,
+): number => replicationFactor || nodeCount;
 
 /** Options with which a replica is started. */
 export type ReplicaOptions = LeaderlessOptions & { readonly bugs: readonly LeaderlessBug[] };

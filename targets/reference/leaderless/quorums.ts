@@ -23,7 +23,7 @@ export class Quorums {
     this.#place = placeOf(near);
     this.#salt = salt;
     this.#onRing = members();
-    this.#ring = new Ring(this.#onRing, options.copies, salt);
+    this.#ring = new Ring(this.#onRing, options.replicationFactor, salt);
   }
 
   /** Returns the nodes that have a key, and those that may stand in for them. */
@@ -31,7 +31,7 @@ export class Quorums {
     const members = this.#members();
     if (members !== this.#onRing) {
       this.#onRing = members;
-      this.#ring = new Ring(members, this.#options.copies, this.#salt);
+      this.#ring = new Ring(members, this.#options.replicationFactor, this.#salt);
     }
     return this.#ring.placementOf(key);
   }
@@ -55,6 +55,6 @@ export class Quorums {
   }
 
   #withStandIns(asked: Asked, standIns: readonly string[]): Asked {
-    return this.#options.standIns === 'quorum' ? { ...asked, standIns } : asked;
+    return this.#options.handoff === 'sloppy-quorum' ? { ...asked, standIns } : asked;
   }
 }

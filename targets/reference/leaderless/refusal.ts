@@ -11,9 +11,9 @@ export function refusal(
   orders: readonly string[],
 ): string | undefined {
   const { w, r, quorums } = options;
-  const copies = copiesOn(options, nodes.length);
-  if (copies < nodes.length && orders.includes('members')) {
-    return 'Members change only where every node has every key: leave out the option copies, or the fault members.';
+  const replicationFactor = copiesOn(options, nodes.length);
+  if (replicationFactor < nodes.length && orders.includes('members')) {
+    return 'Members change only where every node has every key: leave out the option replicationFactor, or the fault members.';
   }
   if (quorums === 'all') return undefined;
   const regions = [...new Set(nodes.map(placeOf))];
@@ -24,7 +24,9 @@ export function refusal(
     const inPlace = nodes.filter((node) => placeOf(node) === place).length;
     // Copies are spread evenly, unless every node has one.
     const replicas =
-      copies === nodes.length ? inPlace : Math.min(inPlace, Math.floor(copies / regions.length));
+      replicationFactor === nodes.length
+        ? inPlace
+        : Math.min(inPlace, Math.floor(replicationFactor / regions.length));
     for (const [name, size] of Object.entries({ w, r })) {
       if (size > replicas) {
         return `With quorums=${quorums} ${name} counts replicas in one place. It is ${size}, but a key has only ${replicas} in ${place}.`;

@@ -59,11 +59,11 @@ class LeaderlessReplica implements Replica {
       options,
       () => membership.members,
       host.id,
-      bugs.has('own-ring') ? host.id : '',
+      bugs.has('inconsistent-ring') ? host.id : '',
     );
     const epoch = (): number => membership.epoch;
     this.#hints =
-      options.standIns === 'none'
+      options.handoff === 'none'
         ? undefined
         : new Hints(host, options, bugs, this.#storage, this.#gather, this.#quorums, epoch);
     let writes = 0;
@@ -77,7 +77,7 @@ class LeaderlessReplica implements Replica {
       nextTag: () => (bugs.has('reuse-writer') ? host.id : `${host.id}.${life}.${++writes}`),
       wallMs: () => host.clock.wall(),
       probe: (name) => host.probe?.(name),
-      ...(options.standIns === 'hints' && { keepFor: this.#keepFor.bind(this) }),
+      ...(options.handoff === 'hints' && { keepFor: this.#keepFor.bind(this) }),
     });
     this.#changing = new Changing(host.id, options, bugs, this.#storage, this.#coordinator);
     this.#antiEntropy = new AntiEntropy(

@@ -33,7 +33,7 @@ const pointsOf = (nodes: readonly string[], salt: string): readonly (readonly [a
  */
 export class Ring {
   readonly #nodes: readonly string[];
-  readonly #copies: number;
+  readonly #replicationFactor: number;
   /** Points of all nodes on the ring, in order; empty if every node has every key. */
   readonly #points: readonly (readonly [at: number, node: string])[];
   readonly #placements = new Map<string, Placement>();
@@ -43,11 +43,11 @@ export class Ring {
    * @param copies number of replicas of each key; 0: every node has every key
    * @param salt for a planted bug: a text with which the ring is another one
    */
-  constructor(nodes: readonly string[], copies: number, salt = '') {
+  constructor(nodes: readonly string[], replicationFactor: number, salt = '') {
     this.#nodes = nodes;
-    this.#copies = copies;
+    this.#replicationFactor = replicationFactor;
     this.#everywhere = { homes: nodes, standIns: [] };
-    const isEverywhere = copies === 0 || copies >= nodes.length;
+    const isEverywhere = replicationFactor === 0 || replicationFactor >= nodes.length;
     this.#points = isEverywhere ? [] : pointsOf(nodes, salt);
   }
 
@@ -70,7 +70,7 @@ export class Ring {
     const homes: string[] = [];
     const inPlaceOf = (node: string): number =>
       homes.filter((home) => placeOf(home) === placeOf(node)).length;
-    while (homes.length < this.#copies) {
+    while (homes.length < this.#replicationFactor) {
       const left = walk.filter((node) => !homes.includes(node));
       const fewest = Math.min(...left.map(inPlaceOf));
       homes.push(left.find((node) => inPlaceOf(node) === fewest) as string);

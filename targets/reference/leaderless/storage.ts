@@ -36,7 +36,8 @@ export class Storage {
     this.#log = new CompactedLog(host, 'registers', { ignoresErrors: bugs.has('ignore-disk-error') });
     const { base = {}, records } = this.#log.recover();
     if (!bugs.has('amnesia')) {
-      if (!bugs.has('skip-base')) for (const [key, cell] of Object.entries(base)) this.#apply({ key, cell });
+      if (!bugs.has('skip-checkpoint'))
+        for (const [key, cell] of Object.entries(base)) this.#apply({ key, cell });
       for (const record of records) this.#apply(record);
     }
     this.#recorded = records.length;
@@ -65,7 +66,7 @@ export class Storage {
     }
     const record: StoredRecord = isBlind ? { key, cell, isBlind } : { key, cell };
     this.#append(record);
-    if (this.#bugs.has('ack-before-sync')) {
+    if (this.#bugs.has('ack-before-fsync')) {
       this.#apply(record);
       done();
       return;

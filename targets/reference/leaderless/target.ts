@@ -10,7 +10,7 @@ import { start } from './replica.js';
 const HOUR_MS = 3_600_000;
 
 /** Each key on three nodes, two of which must answer. */
-const threeCopies = { copies: 3, w: 2, r: 2 } as const;
+const threeCopies = { replicationFactor: 3, w: 2, r: 2 } as const;
 
 /**
  * A Dynamo-style leaderless store of registers. Any node coordinates reads and writes over all replicas; w, r, the
@@ -54,7 +54,7 @@ export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
         'Amazon’s Dynamo: three replicas on a ring of five, stand-ins that count, comparisons by Merkle trees, and carts that clients join',
       options: {
         ...threeCopies,
-        standIns: 'quorum',
+        handoff: 'sloppy-quorum',
         repair: 'async',
         antiEntropyMs: 1_000,
         carts: 'union',
@@ -69,7 +69,7 @@ export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
         ...threeCopies,
         order: 'last-write-wins',
         repair: 'responders',
-        standIns: 'hints',
+        handoff: 'hints',
         hintTtlMs: 3 * HOUR_MS,
         tombstoneMs: 240 * HOUR_MS,
       },
@@ -78,31 +78,35 @@ export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
       name: 'riak',
       summary:
         'Riak KV: stand-ins that count, versions side by side with dotted version vectors, and active anti-entropy',
-      options: { ...threeCopies, standIns: 'quorum', repair: 'async', antiEntropyMs: 1_000 },
+      options: { ...threeCopies, handoff: 'sloppy-quorum', repair: 'async', antiEntropyMs: 1_000 },
       workload: 'wiki',
     },
     {
       name: 'voldemort',
       summary:
         'Project Voldemort: clients ask the replicas themselves, with one version vector for each value; only reads repair',
-      options: { ...threeCopies, coordinator: 'client', repair: 'async', versions: 'whole' },
+      options: { ...threeCopies, coordinator: 'client', repair: 'async', versions: 'single-vector' },
       workload: 'wiki',
     },
   ],
   claims: perWorkload(claims),
-  settling: ({ antiEntropyMs, standIns }) => ({
-    withinMs: 1_000 + 12 * antiEntropyMs + (standIns === 'none' ? 0 : 1_000),
+  settling: ({ antiEntropyMs, handoff }) => ({
+    withinMs: 1_000 + 12 * antiEntropyMs + (handoff === 'none' ? 0 : 1_000),
     because:
       antiEntropyMs > 0
         ? `replicas compare their keys with one other every ${antiEntropyMs} ms`
         : 'nodes deliver what they have kept for others',
   }),
-  quorum: ({ w, r, copies }, nodeCount) => ({ n: copiesOn({ copies }, nodeCount), w, r }),
+  quorum: ({ w, r, replicationFactor }, nodeCount) => ({
+    n: copiesOn({ replicationFactor }, nodeCount),
+    w,
+    r,
+  }),
   plainQuorums: { repair: 'none', order: 'last-write-wins', coordinator: 'client' },
   // Wherever a key is, enough of its replicas must be among those that are left.
-  quorumSize: ({ copies, w, r, spares, quorums }, nodeCount) =>
+  quorumSize: ({ replicationFactor, w, r, spares, quorums }, nodeCount) =>
     spares === 0 && quorums === 'all'
-      ? nodeCount - copiesOn({ copies }, nodeCount) + Math.max(w, r)
+      ? nodeCount - copiesOn({ replicationFactor }, nodeCount) + Math.max(w, r)
       : undefined,
   start,
   module: new URL('./replica.js', import.meta.url),

@@ -2,17 +2,17 @@ import type { PlantedBug } from 'splitbrain';
 
 const definitions = [
   {
-    name: 'send-before-sync',
+    name: 'send-before-fsync',
     summary: 'a write is sent to others before the disk of its leader has synced it',
     causes: ['diverged-replicas'],
   },
   {
-    name: 'forget-waiting',
+    name: 'drop-buffered-writes',
     summary: 'a write that must wait for others is dropped',
     causes: ['diverged-replicas'],
   },
   {
-    name: 'count-anew',
+    name: 'reset-sequence',
     summary: 'a leader that restarts numbers its writes from 1 again',
     causes: ['diverged-replicas'],
   },
@@ -41,7 +41,7 @@ const definitions = [
     workload: 'wiki',
   },
   {
-    name: 'forget-others',
+    name: 'drop-counter-entry',
     summary: 'a counter drops the total of one leader when that of another one grows',
     causes: ['lost-increment', 'diverged-replicas'],
     workload: 'counter',
@@ -53,32 +53,32 @@ const definitions = [
     workload: 'cart',
   },
   {
-    name: 'step-too-short',
+    name: 'id-increment-too-small',
     summary: 'ids grow by one less than there are leaders, so that two of them give out the same',
     causes: ['duplicate-id', 'foreign-row'],
     workload: 'auto-increment',
   },
   {
-    name: 'book-blindly',
+    name: 'skip-booking-check',
     summary: 'a leader books a room without looking at its bookings',
     causes: ['double-booking'],
     options: { writes: 'home' },
     workload: 'bookings',
   },
   {
-    name: 'erase-short',
+    name: 'partial-erase',
     summary: 'of an erased word the first letter stays',
     causes: ['broken-word', 'returned-word'],
     workload: 'text',
   },
   {
-    name: 'answer-before-sync',
+    name: 'ack-before-fsync',
     summary: 'a leader acknowledges a write before its disk has synced it',
     causes: ['causality-violation', 'divergent-order', 'lost-increment', 'lost-element'],
     workload: 'counter',
   },
   {
-    name: 'clock-alone',
+    name: 'ignore-remote-clocks',
     summary: 'the hybrid clock does not learn from the writes of others',
     causes: ['causality-violation', 'divergent-order', 'disordered-memory', 'non-monotonic-writes'],
     faults: ['clock'],
@@ -91,7 +91,7 @@ const definitions = [
     workload: 'wiki',
   },
   {
-    name: 'add-to-others',
+    name: 'double-count',
     summary: 'a leader adds to the total of whoever counted last, and not to its own',
     causes: ['surplus-increment', 'lost-increment', 'diverged-replicas'],
     workload: 'counter',
@@ -106,7 +106,7 @@ const definitions = [
     name: 'one-hop',
     summary: 'a leader in a circle sends on only what comes from the one before it',
     causes: ['diverged-replicas'],
-    options: { topology: 'circle' },
+    options: { topology: 'ring' },
   },
   {
     name: 'forget-followers',
@@ -115,10 +115,10 @@ const definitions = [
     options: { followers: 1 },
   },
   {
-    name: 'one-consent',
+    name: 'single-approval',
     summary: 'a leader writes as soon as one other has agreed',
     causes: ['double-booking'],
-    options: { writes: 'agreed' },
+    options: { writes: 'unanimous' },
     workload: 'bookings',
   },
 ] as const satisfies readonly PlantedBug[];

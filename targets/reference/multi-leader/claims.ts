@@ -16,7 +16,7 @@ const countsOnce: Agreeing = ({ tags, exchange }) => tags === 'on' || exchange =
 const addsOnce: Agreeing = (options) => options.counters === 'totals' || countsOnce(options);
 
 /** Returns whether a key has one leader at a time. */
-const hasOneLeader: Agreeing = ({ writes }) => writes === 'home' || writes === 'agreed';
+const hasOneLeader: Agreeing = ({ writes }) => writes === 'home' || writes === 'unanimous';
 
 /** Returns whether leaders agree on values that are written and read, whatever becomes of concurrent ones. */
 const valuesAgree: Agreeing = (options) => {
@@ -31,7 +31,7 @@ const valuesAgree: Agreeing = (options) => {
 
 /** Returns whether clients save at the leader where they opened, which then has all that they have seen. */
 const savesWhereOpened: Agreeing = ({ reads, writes }) =>
-  reads === 'home' ? writes === 'home' : writes === 'anywhere' || writes === 'agreed';
+  reads === 'home' ? writes === 'home' : writes === 'anywhere' || writes === 'unanimous';
 
 /** The promises about the objects of a workload. */
 interface ObjectPromise {
@@ -116,7 +116,7 @@ const objects: Readonly<Record<string, ObjectPromise>> = {
     guarantees: (['unique-ids', 'own-row'] as const).map((guarantee) => ({
       guarantee,
       because: 'no two leaders give out the same id',
-      isKept: ({ ids, writes }) => ids === 'steps' || writes === 'home',
+      isKept: ({ ids, writes }) => ids === 'interleaved' || writes === 'home',
     })),
   },
   bookings: {
@@ -138,7 +138,7 @@ const objects: Readonly<Record<string, ObjectPromise>> = {
         because: 'a save replaces only what its client has opened',
         isKept: (options) =>
           (options.conflicts === 'keep-all' && isCausal(options) && countsOnce(options)) ||
-          (options.staleSaves === 'refused' && options.clock === 'hybrid' && hasOneLeader(options)),
+          (options.staleSaves === 'rejected' && options.clock === 'hybrid' && hasOneLeader(options)),
       },
     ],
   },
@@ -179,13 +179,13 @@ export function claims(
     kept.push({ guarantee: 'convergence', because });
   }
   const isCausalStore = conflicts === 'last-write-wins' && clock === 'hybrid' && isCausal(options);
-  const isNear = reads === 'near' && followers === 0;
+  const isNear = reads === 'local' && followers === 0;
   // Reads of several keys go to one leader, which is not home to all of them.
   const readsOneByOne = workload === STICKY || workload === 'devices';
   if (readsOneByOne && isCausalStore && reads === 'home' && writes === 'home') {
     kept.push({ guarantee: 'linearizability', because: 'each key is written and read at one leader' });
   }
-  if (workload === STICKY && isCausalStore && isNear && (writes === 'anywhere' || writes === 'agreed')) {
+  if (workload === STICKY && isCausalStore && isNear && (writes === 'anywhere' || writes === 'unanimous')) {
     kept.push({
       guarantee: 'causal-convergence',
       because:

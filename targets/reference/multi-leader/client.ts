@@ -56,13 +56,18 @@ export function connect({ options, nodes }: Session): Client {
       const isRead = reading.has(f);
       const isAtHome = isRead
         ? reads === 'home' && f !== 'inspect'
-        : writes === 'home' || writes === 'home-or-next';
+        : writes === 'home' || writes === 'home-with-failover';
       const near = isRead ? node : leaderOf(node, nodes, followers);
       const homes = isAtHome ? homesOf(key, leaders) : [near];
-      askFirst(writes === 'home-or-next' ? homes : homes.slice(0, 1), requestOf(operation), ask, (answer) => {
-        remember(operation, answer);
-        done(completionOf(operation, answer));
-      });
+      askFirst(
+        writes === 'home-with-failover' ? homes : homes.slice(0, 1),
+        requestOf(operation),
+        ask,
+        (answer) => {
+          remember(operation, answer);
+          done(completionOf(operation, answer));
+        },
+      );
     },
   };
 }

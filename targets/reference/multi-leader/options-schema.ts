@@ -8,7 +8,7 @@ const ruleNames = Object.keys(conflictRules) as [ConflictRuleName, ...ConflictRu
 export const options: z.ZodType<MultiLeaderOptions> = z
   .strictObject({
     topology: z
-      .enum(['all-to-all', 'circle', 'star', 'tree'])
+      .enum(['all-to-all', 'ring', 'star', 'tree'])
       .default('all-to-all')
       .describe(
         'paths on which writes travel between leaders. circle: from each to the next; star: through the first; tree: between a leader and up to two below it',
@@ -45,14 +45,14 @@ export const options: z.ZodType<MultiLeaderOptions> = z
         'clock that gives writes their times. hybrid: the wall clock, but later than all that the leader has seen; wall: the wall clock alone',
       ),
     writes: z
-      .enum(['anywhere', 'home', 'home-or-next', 'agreed'])
+      .enum(['anywhere', 'home', 'home-with-failover', 'unanimous'])
       .default('anywhere')
       .describe(
-        'leader that takes a write. anywhere: the client’s own; home: always the same one for a key; home-or-next: another one while that cannot be reached; agreed: the client’s own, once all others have agreed',
+        'leader that takes a write. anywhere: the client’s own; home: always the same one for a key; home-with-failover: another one while that cannot be reached; agreed: the client’s own, once all others have agreed',
       ),
     reads: z
-      .enum(['near', 'home'])
-      .default('near')
+      .enum(['local', 'home'])
+      .default('local')
       .describe('where clients read. near: at their own node; home: at the leader that is home to the key'),
     conflicts: z
       .enum(['last-write-wins', 'last-arrival', ...ruleNames])
@@ -61,7 +61,7 @@ export const options: z.ZodType<MultiLeaderOptions> = z
         `what a register holds after writes that did not know of each other. last-write-wins: the one with the latest time; last-arrival: whatever came last, which differs between leaders; ${ruleNames.map((name) => `${name}: ${conflictRules[name].summary}`).join('; ')}`,
       ),
     staleSaves: z
-      .enum(['accepted', 'refused'])
+      .enum(['accepted', 'rejected'])
       .default('accepted')
       .describe('whether a leader takes a save although somebody else has saved since its client opened'),
     sets: z
@@ -76,7 +76,7 @@ export const options: z.ZodType<MultiLeaderOptions> = z
       .default(0)
       .describe('with sets=last-write-wins: time after which a removal is forgotten; 0 for never'),
     counters: z
-      .enum(['totals', 'additions'])
+      .enum(['totals', 'deltas'])
       .default('totals')
       .describe(
         'what a write of a counter carries: the total of its leader, which may come twice, or the addition, which may not',
@@ -88,8 +88,8 @@ export const options: z.ZodType<MultiLeaderOptions> = z
         'how typed letters find their place. fugue: what is typed together stays together; logoot: letters typed at one place are mixed; transformed: by positions, which each leader transforms by itself, so that leaders may differ',
       ),
     ids: z
-      .enum(['steps', 'next'])
-      .default('steps')
+      .enum(['interleaved', 'sequential'])
+      .default('interleaved')
       .describe(
         'ids of new rows. steps: each leader has numbers of its own; next: the next one after all that it knows',
       ),
@@ -106,19 +106,20 @@ export const options: z.ZodType<MultiLeaderOptions> = z
       .describe('maximum pause between two attempts to reach another leader, in milliseconds'),
   })
   .refine(({ exchange, counters }) => exchange === 'writes' || counters === 'totals', {
-    message: 'counters=additions needs exchange=writes: joined states would count additions twice',
+    message: 'counters=deltas needs exchange=writes: joined states would count additions twice',
     path: ['counters'],
   })
-  .refine(({ tags, topology }) => tags === 'on' || topology === 'circle' || topology === 'all-to-all', {
+  .refine(({ tags, topology }) => tags === 'on' || topology === 'ring' || topology === 'all-to-all', {
     message:
-      'tags=off needs topology=circle or all-to-all: in a star or a tree each write would become more at every turn',
+      'tags=off needs topology=ring or all-to-all: in a star or a tree each write would become more at every turn',
     path: ['tags'],
   })
-  .refine(({ writes, topology }) => writes !== 'agreed' || topology === 'all-to-all', {
-    message: 'writes=agreed needs topology=all-to-all: a leader must hear of every other that it has a write',
+  .refine(({ writes, topology }) => writes !== 'unanimous' || topology === 'all-to-all', {
+    message:
+      'writes=unanimous needs topology=all-to-all: a leader must hear of every other that it has a write',
     path: ['writes'],
   })
-  .refine(({ writes, followers }) => writes !== 'agreed' || followers === 0, {
-    message: 'writes=agreed needs followers=0: followers take no part in the agreement',
+  .refine(({ writes, followers }) => writes !== 'unanimous' || followers === 0, {
+    message: 'writes=unanimous needs followers=0: followers take no part in the agreement',
     path: ['writes'],
   });

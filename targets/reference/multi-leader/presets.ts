@@ -6,7 +6,7 @@ const latestWins = { conflicts: 'last-write-wins', clock: 'wall', delivery: 'arr
 /** Use cases of several leaders, and systems that have them, as their documentation describes them. */
 export const presets: readonly Preset[] = [
   {
-    name: 'data-centres',
+    name: 'data-centers',
     summary: 'a leader with two followers on each of two continents; the leaders exchange their writes later',
     options: { followers: 2 },
     regions: { eu: 3, us: 3 },

@@ -74,7 +74,7 @@ class Leader implements Replica {
     this.#agreement = new Agreement(
       host,
       () => this.#exchange.isEverywhere(before),
-      bugs.has('one-consent') ? 1 : host.nodes.length - 1,
+      bugs.has('single-approval') ? 1 : host.nodes.length - 1,
     );
     this.#members = new Members(host, (members) => this.#exchange.connect(members));
     this.#isReady = true;
@@ -88,8 +88,8 @@ class Leader implements Replica {
     const reply = (answer: Answer): void => {
       if (body.msg_id !== undefined) this.#host.send(from, answering(body, answer));
     };
-    if (body.type === 'members' && this.#options.writes === 'agreed') {
-      const why = 'with writes=agreed every leader must have each write, so none can be left out';
+    if (body.type === 'members' && this.#options.writes === 'unanimous') {
+      const why = 'with writes=unanimous every leader must have each write, so none can be left out';
       reply(refusal(ErrorCode.notSupported, why));
       return;
     }
@@ -144,7 +144,7 @@ class Leader implements Replica {
       answered(answer);
       finish();
     };
-    if (this.#options.writes !== 'agreed') {
+    if (this.#options.writes !== 'unanimous') {
       this.#write(body, reply, (_write, answer) => reply(answer));
       return;
     }
@@ -192,7 +192,7 @@ class Leader implements Replica {
     const held = this.#objects.held(key as string);
     const isStale =
       f === 'save' && !held.every((write) => (seen as readonly string[]).includes(nameOf(write)));
-    if (isStale && this.#options.staleSaves === 'refused') {
+    if (isStale && this.#options.staleSaves === 'rejected') {
       refused(refusal(ErrorCode.preconditionFailed, 'somebody else has saved it meanwhile'));
       return;
     }
@@ -243,7 +243,7 @@ class Leader implements Replica {
   }
 
   #applied({ f, key, value, stamp, origin, number }: Write): void {
-    if (!this.#options.bugs.includes('clock-alone')) this.#stamps.see(stamp);
+    if (!this.#options.bugs.includes('ignore-remote-clocks')) this.#stamps.see(stamp);
     const { conflicts, triggers } = this.#options;
     if (f === 'insert' && triggers !== 'none' && (triggers === 'everywhere' || origin === this.#host.id)) {
       this.#count(key);

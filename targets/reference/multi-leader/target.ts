@@ -46,7 +46,7 @@ export const multiLeader: ReplicatedTarget<MultiLeaderOptions> = {
     because: 'a leader waits that long before it tries again to reach another one',
   }),
   // A request that must go to the home of its key needs that node, and any node may be a home.
-  quorumSize: ({ writes, reads }, nodeCount) => (writes === 'anywhere' && reads === 'near' ? 1 : nodeCount),
+  quorumSize: ({ writes, reads }, nodeCount) => (writes === 'anywhere' && reads === 'local' ? 1 : nodeCount),
   start,
   module: new URL('./replica.js', import.meta.url),
   connect,

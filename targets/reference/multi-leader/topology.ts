@@ -29,7 +29,7 @@ export function neighborsOf(node: string, members: readonly string[], topology: 
   switch (topology) {
     case 'all-to-all':
       return members.filter((other) => other !== node);
-    case 'circle':
+    case 'ring':
       return [members[(index + 1) % members.length] as string];
     case 'star':
       return index === 0 ? members.slice(1) : members.slice(0, 1);

@@ -29,11 +29,11 @@ export class WriteExchange implements Exchange {
     this.#host = host;
     this.#options = options;
     const { bugs } = options;
-    this.#log = new WriteLog(host, bugs.includes('send-before-sync'));
+    this.#log = new WriteLog(host, bugs.includes('send-before-fsync'));
     this.#delivery = new CausalDelivery(
       options.delivery === 'causal',
       apply,
-      bugs.includes('forget-waiting'),
+      bugs.includes('drop-buffered-writes'),
     );
     for (const { write } of this.#log.entries) {
       if (write.f !== 'remove' || !bugs.includes('forget-removals')) this.#delivery.deliver(write);
@@ -47,7 +47,7 @@ export class WriteExchange implements Exchange {
   }
 
   get lastNumber(): number {
-    return this.#options.bugs.includes('count-anew') ? 0 : (this.#log.received[this.#host.id] ?? 0);
+    return this.#options.bugs.includes('reset-sequence') ? 0 : (this.#log.received[this.#host.id] ?? 0);
   }
 
   connect(members: readonly string[]): void {
@@ -57,8 +57,8 @@ export class WriteExchange implements Exchange {
 
   take(write: Write, done: () => void): void {
     this.#log.append({ write, via: [this.#host.id], hops: 0 });
-    if (this.#options.bugs.includes('send-before-sync')) this.#replicator.send();
-    if (this.#options.bugs.includes('answer-before-sync')) {
+    if (this.#options.bugs.includes('send-before-fsync')) this.#replicator.send();
+    if (this.#options.bugs.includes('ack-before-fsync')) {
       this.#delivery.deliver(write);
       this.#log.sync(() => this.#replicator.send());
       done();
@@ -100,9 +100,9 @@ export class WriteExchange implements Exchange {
         if (!this.#delivery.deliver(write)) this.#host.probe?.('a write waits for others');
       }
       this.#replicator.send();
-      // With writes=agreed the answer means that the write is shown here. Without one, the sender tries again.
+      // With writes=unanimous the answer means that the write is shown here. Without one, the sender tries again.
       const isShown = (): boolean => carried.every(({ write }) => includes(this.seen, write));
-      if (this.#options.writes !== 'agreed' || isShown()) done(received);
+      if (this.#options.writes !== 'unanimous' || isShown()) done(received);
     });
   }
 

@@ -134,7 +134,7 @@ export class Applying {
     const { applied, snapshot } = this.store;
     if (snapshotEvery === 0 || applied.at < snapshot.position.at + snapshotEvery) return;
     if (applied.at > committed || !this.isSound) return;
-    if (this.#bugs.has('truncate-too-early')) {
+    if (this.#bugs.has('compact-without-snapshot')) {
       this.#log.dropUpTo(applied.at - retain);
       return;
     }

@@ -2,7 +2,7 @@ import type { PlantedBug } from 'splitbrain';
 
 const definitions = [
   {
-    name: 'ack-before-copies',
+    name: 'ack-before-replication',
     summary: 'a write is acknowledged as soon as it is in the leader’s log, whatever copies says',
     causes: ['lost-write', 'stale-read', 'read-your-writes-violation'],
   },
@@ -32,7 +32,7 @@ const definitions = [
     causes: ['diverged-replicas', 'lost-write'],
   },
   {
-    name: 'truncate-too-early',
+    name: 'compact-without-snapshot',
     summary: 'the log is dropped although no snapshot holds what was in it',
     causes: ['diverged-replicas', 'lost-write'],
   },
@@ -57,13 +57,13 @@ const definitions = [
     causes: ['diverged-replicas', 'stuck-operation'],
   },
   {
-    name: 'commit-without-own-disk',
+    name: 'commit-before-leader-fsync',
     summary: 'a leader counts itself among the copies of an entry that its own disk has not synced',
     causes: ['lost-write', 'stale-read', 'diverged-replicas'],
-    options: { copies: 1 },
+    options: { acks: 1 },
   },
   {
-    name: 'count-trial-votes',
+    name: 'count-pre-votes',
     summary: 'a candidate takes the answers to its trial for votes, so two may lead in a term',
     causes: ['lost-write', 'stale-read', 'diverged-replicas', 'non-linearizable'],
   },
@@ -78,7 +78,7 @@ const definitions = [
     causes: ['failed-write-visible'],
   },
   {
-    name: 'answer-after-wait',
+    name: 'read-after-token-timeout',
     summary: 'a replica that waited in vain for what a session saw answers its read all the same',
     causes: [
       'read-your-writes-violation',
@@ -111,7 +111,7 @@ const definitions = [
     options: { reads: 'token' },
   },
   {
-    name: 'execute-on-shown',
+    name: 'execute-on-applied',
     summary: 'a leader carries a statement out on the data that it shows, without what it has appended since',
     causes: [
       'lost-increment',
@@ -123,10 +123,10 @@ const definitions = [
     ],
   },
   {
-    name: 'cut-too-little',
+    name: 'truncate-too-little',
     summary: 'a node takes back all of a tail but its first entry',
     causes: ['diverged-replicas', 'lost-write'],
-    options: { copies: 1, votes: 'majority' },
+    options: { acks: 1, votes: 'majority' },
   },
   {
     name: 'ignore-heartbeat-commit',
@@ -134,7 +134,7 @@ const definitions = [
     causes: ['diverged-replicas'],
   },
   {
-    name: 'count-itself-twice',
+    name: 'count-leader-twice',
     summary: 'a leader counts itself twice among the copies of an entry',
     causes: ['lost-write', 'stale-read', 'under-replicated-write', 'diverged-replicas'],
   },
@@ -145,7 +145,7 @@ const definitions = [
     options: { consumers: 1 },
   },
   {
-    name: 'id-before-copies',
+    name: 'id-before-replication',
     summary: 'an id is given out as soon as its row is in the leader’s log',
     causes: ['duplicate-id', 'foreign-row'],
   },
@@ -168,7 +168,7 @@ const definitions = [
     options: { topology: 'chain', reads: 'tail' },
   },
   {
-    name: 'hasty-chain',
+    name: 'evict-during-lease',
     summary: 'a chain leaves out a silent node before its lease to answer reads is over',
     causes: ['stale-read', 'read-your-writes-violation', 'non-monotonic-read', 'new-old-inversion'],
     options: { topology: 'chain', reads: 'tail' },
@@ -192,7 +192,7 @@ const definitions = [
     options: { partitions: 2, placement: 'key', reads: 'token', dependencies: 'tracked' },
   },
   {
-    name: 'lag-from-hearing',
+    name: 'lag-from-receipt',
     summary:
       'a follower counts its lag from when it heard its leader, not from when the leader knew what it said',
     causes: ['too-stale-read'],
@@ -213,14 +213,14 @@ const definitions = [
     faults: ['members'],
   },
   {
-    name: 'first-quorums',
+    name: 'stale-quorum-size',
     summary: 'quorums are as large as they were at the start, however many members there are',
     causes: ['lost-write', 'stale-read', 'diverged-replicas', 'non-linearizable'],
     faults: ['members'],
     options: { spares: 2 },
   },
   {
-    name: 'change-at-once',
+    name: 'multi-node-change',
     summary:
       'all nodes of an order are added and removed in one change, so quorums before and after need not meet',
     causes: ['lost-write', 'stale-read', 'diverged-replicas', 'non-linearizable'],
@@ -240,7 +240,7 @@ const definitions = [
     options: { snapshotEvery: 4, retain: 2 },
   },
   {
-    name: 'apply-out-of-turn',
+    name: 'apply-out-of-order',
     summary:
       'where a follower applies several entries at once, every fourth is shown without waiting for earlier ones',
     causes: ['prefix-violation', 'long-fork'],

@@ -125,7 +125,7 @@ export class Chain implements Topology {
    */
   #isHeard(node: string): boolean {
     const { heardAt } = this.#followers.get(node) as Progress;
-    const patienceMs = this.#options.electionTimeoutMs / (this.#bugs.has('hasty-chain') ? 4 : 1);
+    const patienceMs = this.#options.electionTimeoutMs / (this.#bugs.has('evict-during-lease') ? 4 : 1);
     return this.#host.clock.monotonic() - heardAt < patienceMs;
   }
 

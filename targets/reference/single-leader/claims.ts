@@ -21,7 +21,7 @@ export function claims(
 }
 
 function ownClaims(options: SingleLeaderOptions, n: number, roundTripMs: number): readonly Claim[] {
-  const { copies } = options;
+  const { acks } = options;
   const votes = votesNeeded(options, n);
   const kept: Claim[] = [
     {
@@ -33,15 +33,15 @@ function ownClaims(options: SingleLeaderOptions, n: number, roundTripMs: number)
     options.fencing === 'epochs' &&
     options.rejoin === 'truncate' &&
     votes > n / 2 &&
-    options.firstChange === 'own-term' &&
-    options.ack === 'synced' &&
+    options.firstChange === 'current-term' &&
+    options.ackOn === 'fsync' &&
     isSameEverywhere(options, n) &&
     consumersMissNothing(options) &&
     (options.snapshots === 'exact' || options.snapshots === 'fuzzy') &&
-    options.appliedPosition === 'atomic';
-  // With commitRule=copies a new leader appends no entry of its own. Until a client writes, nothing truncates a follower's
+    options.appliedIndex === 'atomic';
+  // With commitRule=replica-count a new leader appends no entry of its own. Until a client writes, nothing truncates a follower's
   // longer log, so the follower may keep showing entries that the leader lacks.
-  if (isOneHistory && options.commitRule === 'own-term') {
+  if (isOneHistory && options.commitRule === 'current-term') {
     kept.push({
       guarantee: 'convergence',
       because:
@@ -66,19 +66,19 @@ function ownClaims(options: SingleLeaderOptions, n: number, roundTripMs: number)
   const isDurable =
     isOneHistory &&
     options.candidate === 'newest' &&
-    options.commitRule === 'own-term' &&
+    options.commitRule === 'current-term' &&
     options.degradeMs === 0 &&
-    options.waits === 'always' &&
-    votes + copies > n;
+    options.synchronousCommit === 'always' &&
+    votes + acks > n;
   if (!isDurable) return kept;
 
-  const overlap = `a write is acknowledged when it is on the disks of ${copies} of ${n} nodes, and ${votes} must agree to a new leader: one of them has it, and lets nobody lead who has not`;
+  const overlap = `a write is acknowledged when it is on the disks of ${acks} of ${n} nodes, and ${votes} must agree to a new leader: one of them has it, and lets nobody lead who has not`;
   kept.push(
     { guarantee: 'durability', because: overlap },
-    { guarantee: 'write-quorum', copies, because: overlap },
+    { guarantee: 'write-quorum', copies: acks, because: overlap },
   );
   kept.push(...objectClaims(options, overlap));
-  if (options.leaderShows !== 'committed' || options.followerShows !== 'committed') return kept;
+  if (options.leaderVisibility !== 'committed' || options.followerVisibility !== 'committed') return kept;
 
   const prefix = 'every node shows what a beginning of the one log makes of the data';
   kept.push({ guarantee: 'log-prefix', because: prefix });
@@ -98,13 +98,13 @@ function ownClaims(options: SingleLeaderOptions, n: number, roundTripMs: number)
  * are executed exactly once.
  */
 function objectClaims(
-  { ids, lockTtlMs, resource, leaderShows, followerShows }: SingleLeaderOptions,
+  { ids, lockTtlMs, resource, leaderVisibility, followerVisibility }: SingleLeaderOptions,
   because: string,
 ): Claim[] {
   return [
     { guarantee: 'counter-total', because },
     // An element that a read has shown must stay, but an entry that is shown before it commits may be rolled back.
-    ...(leaderShows === 'appended' || followerShows === 'received'
+    ...(leaderVisibility === 'appended' || followerVisibility === 'received'
       ? []
       : [{ guarantee: 'set-full' as const, because }]),
     { guarantee: 'record-total', because },
@@ -112,7 +112,7 @@ function objectClaims(
     ...(lockTtlMs === 0
       ? [{ guarantee: 'mutual-exclusion' as const, because: `${because}; locks do not time out` }]
       : []),
-    ...(resource === 'checks-tokens'
+    ...(resource === 'fenced'
       ? [{ guarantee: 'fencing' as const, because: `${because}; the resource refuses older tokens` }]
       : []),
   ];
@@ -163,10 +163,10 @@ function canBeFresh(
 
 /** Returns whether every entry of the log has the same effect on all nodes, whatever statement it comes from. */
 function isSameEverywhere(
-  { logForm, upgraded, rowIdentity, sequences }: SingleLeaderOptions,
+  { logFormat, upgraded, rowIdentity, sequences }: SingleLeaderOptions,
   n: number,
 ): boolean {
-  switch (logForm) {
+  switch (logFormat) {
     case 'rows':
       return rowIdentity === 'key' && sequences === 'shipped';
     case 'pages':
@@ -180,9 +180,14 @@ function isSameEverywhere(
 }
 
 /** Returns whether consumers of changes take and can read all changes, and get them in an order in which none is skipped. */
-function consumersMissNothing({ consumers, capture, logForm, consumerKeys }: SingleLeaderOptions): boolean {
-  if (consumers > 0 && consumerKeys !== '') return false;
-  return consumers === 0 || capture === 'commit-order' || (capture === 'log' && logForm === 'rows');
+function consumersMissNothing({
+  consumers,
+  capture,
+  logFormat,
+  consumerPrefix,
+}: SingleLeaderOptions): boolean {
+  if (consumers > 0 && consumerPrefix !== '') return false;
+  return consumers === 0 || capture === 'commit-order' || (capture === 'log' && logFormat === 'rows');
 }
 
 /** Returns the guarantees of reads, if every node shows a prefix of one log that is never rolled back. */
@@ -219,7 +224,7 @@ function readClaims(options: SingleLeaderOptions, overlap: string): Claim[] {
           because: `${overlap}; a session reads only where all that it has written and seen is there, so it moves forward along one log`,
         },
       ];
-    case 'own-at-leader':
+    case 'own-writes-at-leader':
       if (!leaderIsSure) return [];
       return [
         {

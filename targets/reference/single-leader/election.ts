@@ -250,7 +250,7 @@ export class Election {
       this.outdatedBy(term);
       return;
     }
-    const isTrial = trial && !(this.#bugs.has('count-trial-votes') && this.#role === 'candidate');
+    const isTrial = trial && !(this.#bugs.has('count-pre-votes') && this.#role === 'candidate');
     const isCurrent = isTrial
       ? this.#role === 'follower' && term === this.#terms.term + 1
       : this.#role === 'candidate' && term === this.#terms.term;

@@ -1,6 +1,6 @@
 import type { Host } from 'splitbrain/replica';
+import { majorityOf } from '../parts/cluster.js';
 import type { PlacedConfiguration } from '../parts/configuration.js';
-import { majorityOf } from '../parts/majority.js';
 import type { SingleLeaderBug } from './bugs.js';
 import type { Membership } from './membership.js';
 import { BATCH, type Progress, reachedBy } from './progress.js';

@@ -76,7 +76,7 @@ export class Following {
     }
     const { match, news } = taken;
     // Entries of an earlier message may still be on their way to the disk.
-    if (this.#options.ack === 'received') {
+    if (this.#options.ackOn === 'receipt') {
       if (news) this.#log.sync(() => {});
       this.#confirm(leader, request, term, match);
     } else if (this.#log.durable >= match) this.#confirm(leader, request, term, match);
@@ -103,7 +103,7 @@ export class Following {
    * wrote them.
    */
   #canRead(leader: string, request: AppendRequest | SnapshotRequest): boolean {
-    if (this.#options.logForm !== 'pages') return true;
+    if (this.#options.logFormat !== 'pages') return true;
     const own = storageVersion(this.#options, this.#host);
     if (request.type === 'snapshot') {
       return storageVersion(this.#options, { id: leader, nodes: this.#host.nodes }) === own;
@@ -163,7 +163,7 @@ export class Following {
           this.#needsSnapshot = true;
           return 'needs-snapshot';
         }
-        const isKept = this.#bugs.has('cut-too-little');
+        const isKept = this.#bugs.has('truncate-too-little');
         this.#events.discarded(this.#log.cutAfter(isKept ? entry.at : entry.at - 1));
         if (isKept) continue;
       }

@@ -61,7 +61,7 @@ export class LagMonitor {
     if (!isShown) return;
     this.#shownWallMs = wallMs;
     if (echo?.life !== this.#life) return;
-    const sinceMs = this.#bugs.has('lag-from-hearing') ? this.#host.clock.monotonic() : echo.atMs;
+    const sinceMs = this.#bugs.has('lag-from-receipt') ? this.#host.clock.monotonic() : echo.atMs;
     this.#shownAtMs = Math.max(this.#shownAtMs, sinceMs);
   }
 

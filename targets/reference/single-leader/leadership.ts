@@ -140,7 +140,7 @@ export class Leadership {
    * committed (Raft, section 8).
    */
   get isReady(): boolean {
-    return this.#options.commitRule === 'copies' || this.#log.termAt(this.#committed) === this.term;
+    return this.#options.commitRule === 'replica-count' || this.#log.termAt(this.#committed) === this.term;
   }
 
   /**
@@ -277,13 +277,13 @@ export class Leadership {
     const at = Math.min(this.#topology.held(own), this.#log.last.at);
     // Even enough copies of an older term's entry do not prevent a later leader from replacing it (Raft, section
     // 5.4.2).
-    if (commitRule === 'own-term' && this.#log.termAt(at) !== this.term) return;
+    if (commitRule === 'current-term' && this.#log.termAt(at) !== this.term) return;
     this.#commit(at);
   }
 
   /** True if the leader counts its own copy of an entry before its disk has it. */
   get #countsUnsynced(): boolean {
-    return this.#options.ack === 'received' || this.#bugs.has('commit-without-own-disk');
+    return this.#options.ackOn === 'receipt' || this.#bugs.has('commit-before-leader-fsync');
   }
 
   #commit(at: number): void {

@@ -23,7 +23,7 @@ export function payloadOf(
   { statement, surroundings, changes, rows }: Execution,
 ): Payload {
   const { now, sysdate, random, uuid } = surroundings;
-  switch (options.logForm) {
+  switch (options.logFormat) {
     case 'rows':
       return rowsOf(options, changes, rows);
     case 'pages': {

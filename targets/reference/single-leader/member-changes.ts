@@ -89,7 +89,7 @@ export class MemberChanges {
   #mayChange(lastChangeAt: number): boolean {
     const { term } = this.#leadership;
     if (!this.#leadership.isSettled(lastChangeAt)) return false;
-    if (this.#options.firstChange === 'at-once' || this.#leadership.isTermSettled()) return true;
+    if (this.#options.firstChange === 'immediate' || this.#leadership.isTermSettled()) return true;
     if (this.#log.last.term !== term) this.#append({ kind: 'no-op' });
     return false;
   }
@@ -97,7 +97,7 @@ export class MemberChanges {
   /** Returns the next members; undefined if no change is possible now, or none is needed. */
   #next({ nodes, number }: Order, joining: readonly string[]): readonly string[] | undefined {
     const { members, order } = this.#membership.now;
-    if (this.#bugs.has('change-at-once')) return isSame(members, nodes) ? undefined : nodes;
+    if (this.#bugs.has('multi-node-change')) return isSame(members, nodes) ? undefined : nodes;
     const ready = joining.find((node) => this.#leadership.isTaught(node));
     if (ready !== undefined) {
       this.#host.log(`${ready} has caught up and becomes a member`);

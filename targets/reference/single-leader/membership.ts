@@ -67,7 +67,7 @@ export class Membership {
   }
 
   get #count(): number {
-    return (this.#bugs.has('first-quorums') ? this.#first : this.now).members.length;
+    return (this.#bugs.has('stale-quorum-size') ? this.#first : this.now).members.length;
   }
 
   #before(at: number): Configuration {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { majorityOf } from '../parts/majority.js';
+import { majorityOf } from '../parts/cluster.js';
 
 /**
  * Returns the schema of the single-leader store's options. The defaults make it a consensus-grade configuration.
@@ -8,7 +8,7 @@ import { majorityOf } from '../parts/majority.js';
 export function optionsFor(n: number) {
   const majority = majorityOf(n);
   return z.strictObject({
-    copies: z
+    acks: z
       .int()
       .min(1)
       .max(n)
@@ -42,7 +42,7 @@ export function optionsFor(n: number) {
       .describe(
         'the way of the log to the followers. star: the leader sends it to all; chain: each follower passes it on to the next, and a write needs every node in the chain, which is never shorter than copies',
       ),
-    waits: z
+    synchronousCommit: z
       .enum(['always', 'even-sessions'])
       .default('always')
       .describe(
@@ -55,19 +55,19 @@ export function optionsFor(n: number) {
       .describe(
         'time, in milliseconds, after which a write that waits for copies is acknowledged by the leader alone; 0: never',
       ),
-    ack: z
-      .enum(['synced', 'received'])
-      .default('synced')
+    ackOn: z
+      .enum(['fsync', 'receipt'])
+      .default('fsync')
       .describe(
         'moment at which a node counts as having a write. synced: once its disk has synced the write; received: at once',
       ),
-    leaderShows: z
+    leaderVisibility: z
       .enum(['committed', 'acknowledged', 'appended'])
       .default('committed')
       .describe(
         'writes that reads at the leader return. committed: those that have their copies; acknowledged: also those that were acknowledged without waiting for copies; appended: all in the leader’s log',
       ),
-    followerShows: z
+    followerVisibility: z
       .enum(['committed', 'received'])
       .default('committed')
       .describe(
@@ -99,7 +99,7 @@ export function optionsFor(n: number) {
         'time, in milliseconds, after which a silent leader counts as dead; each follower draws its own, up to twice as long',
       ),
     votes: z
-      .enum(['intersecting', 'majority', 'alone'])
+      .enum(['intersecting', 'majority', 'self'])
       .default('intersecting')
       .describe(
         'votes that a new leader needs. intersecting: as many as guarantee that one of the voters has each acknowledged write and that there is only one leader per term; majority: more than half of the nodes; alone: only its own',
@@ -123,8 +123,8 @@ export function optionsFor(n: number) {
         'treatment of entries that a returning node has and the leader lacks. truncate: back to the last common term and position; position: only positions are compared; keep: the new log replaces the old, but the effects of the entries remain',
       ),
     commitRule: z
-      .enum(['own-term', 'copies'])
-      .default('own-term')
+      .enum(['current-term', 'replica-count'])
+      .default('current-term')
       .describe(
         'moment at which entries of earlier terms count as committed. own-term: once a later entry of the leader’s own term is committed; copies: once they have enough copies',
       ),
@@ -160,7 +160,7 @@ export function optionsFor(n: number) {
       .enum([
         'leader',
         'any',
-        'own-at-leader',
+        'own-writes-at-leader',
         'leader-after-write',
         'token',
         'position-token',
@@ -172,7 +172,7 @@ export function optionsFor(n: number) {
       ])
       .default('leader')
       .describe(
-        'node at which clients read. leader; any; own-at-leader: the leader for keys that the client wrote, otherwise any; leader-after-write: the leader for a while after a write; token: any that has what the client saw, by term and position; position-token: the same by position alone; wall-clock-token: the same by wall clock; central-token: the same for all devices of a user, whose newest position the leader knows; sticky: always the same node, while it answers; fresh: any that is at most maxLagMs behind; tail: the end of the chain',
+        'node at which clients read. leader; any; own-writes-at-leader: the leader for keys that the client wrote, otherwise any; leader-after-write: the leader for a while after a write; token: any that has what the client saw, by term and position; position-token: the same by position alone; wall-clock-token: the same by wall clock; central-token: the same for all devices of a user, whose newest position the leader knows; sticky: always the same node, while it answers; fresh: any that is at most maxLagMs behind; tail: the end of the chain',
       ),
     tailReads: z
       .enum(['lease', 'local'])
@@ -216,7 +216,7 @@ export function optionsFor(n: number) {
       .min(0)
       .default(0)
       .describe('maximum difference between wall clocks, in milliseconds, that wall-clock tokens allow for'),
-    logForm: z
+    logFormat: z
       .enum(['rows', 'pages', 'statements', 'seeded-statements', 'fixed-statements'])
       .default('rows')
       .describe(
@@ -246,7 +246,7 @@ export function optionsFor(n: number) {
       .describe(
         'source of changes for consumers. log: the log; commit-order: a table in which triggers note each change, read in the order of commits; id-order: the same table, read by numbers that transactions take before they commit',
       ),
-    consumerKeys: z
+    consumerPrefix: z
       .string()
       .default('')
       .describe('beginning of the keys whose changes consumers take; empty for all'),
@@ -264,8 +264,8 @@ export function optionsFor(n: number) {
       .default(0)
       .describe('number of nodes, counted from the last, that are not members until an operator adds them'),
     firstChange: z
-      .enum(['own-term', 'at-once'])
-      .default('own-term')
+      .enum(['current-term', 'immediate'])
+      .default('current-term')
       .describe(
         'moment at which a new leader may change the members. own-term: once an entry of its own term is committed; at-once: immediately, as in Raft until 2015',
       ),
@@ -291,10 +291,10 @@ export function optionsFor(n: number) {
         'time, in milliseconds by the leader’s clock, after which a lock that was not released is free again; 0: never',
       ),
     resource: z
-      .enum(['checks-tokens', 'trusts-holders'])
-      .default('checks-tokens')
+      .enum(['fenced', 'unfenced'])
+      .default('fenced')
       .describe(
-        'behaviour of the resource that locks protect. checks-tokens: it refuses a fencing token that is older than one that it has seen; trusts-holders: it accepts all',
+        'behaviour of the resource that locks protect. fenced: it refuses a fencing token that is older than one that it has seen; unfenced: it accepts all',
       ),
     snapshotEvery: z
       .int()
@@ -309,19 +309,19 @@ export function optionsFor(n: number) {
         'number of entries that stay in the log after a snapshot; a follower that lacks older ones gets the snapshot',
       ),
     snapshots: z
-      .enum(['exact', 'early', 'late', 'fuzzy', 'fuzzy-shown'])
+      .enum(['exact', 'early', 'late', 'fuzzy', 'fuzzy-visible'])
       .default('exact')
       .describe(
-        'snapshot that a follower gets. exact: the data at one position of the log; early, late: the same data, but marked with the first or the last position of the log; fuzzy: rows that were copied during writes, visible after the log from the beginning to the end of the copy was replayed; fuzzy-shown: the same, visible at once',
+        'snapshot that a follower gets. exact: the data at one position of the log; early, late: the same data, but marked with the first or the last position of the log; fuzzy: rows that were copied during writes, visible after the log from the beginning to the end of the copy was replayed; fuzzy-visible: the same, visible at once',
       ),
-    appliedPosition: z
-      .enum(['atomic', 'apart'])
+    appliedIndex: z
+      .enum(['atomic', 'separate'])
       .default('atomic')
       .describe(
         'storage of the position up to which a node has applied the log. atomic: in one record with the data; apart: after the data',
       ),
     followers: z
-      .enum(['redirect', 'refuse'])
+      .enum(['redirect', 'reject'])
       .default('redirect')
       .describe('answer of a follower to a write. redirect: the name of the leader; refuse: a refusal only'),
   });

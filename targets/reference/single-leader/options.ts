@@ -1,6 +1,6 @@
-import type { optionsFor } from './options-schema.js';
-import { majorityOf } from '../parts/majority.js';
+import { majorityOf } from '../parts/cluster.js';
 import type { SingleLeaderBug } from './bugs.js';
+import type { optionsFor } from './options-schema.js';
 
 /** The options of the single-leader store, with all defaults filled in. */
 export type SingleLeaderOptions = ReturnType<ReturnType<typeof optionsFor>['parse']>;
@@ -9,14 +9,14 @@ export type SingleLeaderOptions = ReturnType<ReturnType<typeof optionsFor>['pars
  * Returns how many of `m` members must store a write, where `copies` refers to all `n` nodes. If `copies` is a majority
  * of all nodes, each node that is not a member lowers it by one, but never below a majority of the members.
  */
-export function copiesNeeded({ copies }: SingleLeaderOptions, m: number, n: number): number {
-  return copies < majorityOf(n) ? Math.min(copies, m) : Math.max(majorityOf(m), copies - (n - m));
+export function copiesNeeded({ acks }: SingleLeaderOptions, m: number, n: number): number {
+  return acks < majorityOf(n) ? Math.min(acks, m) : Math.max(majorityOf(m), acks - (n - m));
 }
 
 /** Returns how many of `m` members, of `n` nodes in all, must vote for a new leader. */
 export function votesNeeded(options: SingleLeaderOptions, m: number, n = m): number {
   switch (options.votes) {
-    case 'alone':
+    case 'self':
       return 1;
     case 'majority':
       return majorityOf(m);
@@ -40,12 +40,12 @@ export function holdersNeeded(options: SingleLeaderOptions, m: number, n = m): n
  * configuration.
  */
 export function whyFixed(options: SingleLeaderOptions, n: number): string | undefined {
-  const { topology, votes, copies, candidate, partitions } = options;
+  const { topology, votes, acks, candidate, partitions } = options;
   if (partitions > 1) return 'an operator speaks of the nodes, and each partition has members of its own';
   if (topology === 'chain') return 'a chain has the members that it began with';
   if (candidate !== 'newest') return `with candidate=${candidate} a leader need not know the newest members`;
-  if (votes === 'intersecting' && copies < majorityOf(n)) {
-    return `with copies=${copies}, less than a majority, and votes that meet them, quorums before and after a change need not meet`;
+  if (votes === 'intersecting' && acks < majorityOf(n)) {
+    return `with copies=${acks}, less than a majority, and votes that meet them, quorums before and after a change need not meet`;
   }
   return undefined;
 }
@@ -69,12 +69,12 @@ export function usesLeases({ leaderReads, reads, topology, tailReads }: SingleLe
  * store claims no such number.
  */
 export function quorumSize(options: SingleLeaderOptions, n: number): number | undefined {
-  const { copies, failover, followers, votes, fencing, rejoin, upgraded, consumers, spares } = options;
+  const { acks, failover, followers, votes, fencing, rejoin, upgraded, consumers, spares } = options;
   // The quorum is a number of nodes, not certain ones, but consumers and spares do not count.
   if (consumers > 0 || spares > 0) return undefined;
-  const isSound = votes !== 'alone' && fencing === 'epochs' && rejoin === 'truncate' && upgraded === 0;
+  const isSound = votes !== 'self' && fencing === 'epochs' && rejoin === 'truncate' && upgraded === 0;
   if (!isSound || failover !== 'automatic' || followers !== 'redirect') return undefined;
-  return Math.max(copies, votesNeeded(options, n), holdersNeeded(options, n));
+  return Math.max(acks, votesNeeded(options, n), holdersNeeded(options, n));
 }
 
 /** Options with which a replica is started. */

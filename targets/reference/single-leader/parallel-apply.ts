@@ -134,7 +134,7 @@ export class ParallelApply {
 
   /** Returns whether an entry becomes visible only after all earlier ones. */
   #waitsForTurn({ at }: Entry): boolean {
-    if (this.#bugs.has('apply-out-of-turn') && at % 4 === 0) return false;
+    if (this.#bugs.has('apply-out-of-order') && at % 4 === 0) return false;
     return this.#options.apply === 'commit-order';
   }
 

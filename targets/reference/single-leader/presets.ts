@@ -1,12 +1,12 @@
 import type { Preset } from 'splitbrain';
 
 /** A replica set in which the primary answers reads by itself, from what it has and not from what is committed. */
-const answersAlone = { leaderShows: 'appended', leaderReads: 'local' } as const;
+const answersAlone = { leaderVisibility: 'appended', leaderReads: 'local' } as const;
 
 /** A primary and a standby, of which an operator makes the primary by hand. */
 const byHand = {
-  copies: 2,
-  votes: 'alone',
+  acks: 2,
+  votes: 'self',
   candidate: 'any',
   failover: 'manual',
   demoteMs: 0,
@@ -27,7 +27,7 @@ export const presets: readonly Preset[] = [
     name: 'mongodb-4',
     summary: 'MongoDB before 5.0: the primary alone acknowledges a write',
     source: 'MongoDB manual 4.4, “Default MongoDB Read Concerns/Write Concerns”',
-    options: { ...answersAlone, copies: 1, votes: 'majority' },
+    options: { ...answersAlone, acks: 1, votes: 'majority' },
     nodes: 3,
   },
   {
@@ -61,7 +61,7 @@ export const presets: readonly Preset[] = [
     summary:
       'DRBD with protocol C: both disks have a block before it is acknowledged, until the nodes lose each other; then each can go on alone',
     source: 'DRBD User’s Guide 8.3, “Dealing with node failure”',
-    options: { ...byHand, degradeMs: 500, logForm: 'pages', fencing: 'none' },
+    options: { ...byHand, degradeMs: 500, logFormat: 'pages', fencing: 'none' },
     minRecovery: 0,
     nodes: 2,
   },
@@ -70,7 +70,7 @@ export const presets: readonly Preset[] = [
     summary:
       'LinkedIn’s Espresso: partitions with a master each, which waits for one slave, and which alone serves clients',
     source: 'Qiao and others, “On Brewing Fresh Espresso”, SIGMOD 2013',
-    options: { partitions: 4, copies: 2, leaderReads: 'local' },
+    options: { partitions: 4, acks: 2, leaderReads: 'local' },
     nodes: 3,
   },
   {

@@ -42,7 +42,7 @@ export class ReadingPolicy {
         return { at: this.#options.reads };
       case 'any':
         return { at: node };
-      case 'own-at-leader':
+      case 'own-writes-at-leader':
         return keys.some((key) => this.#written.has(key)) ? { at: 'leader' } : { at: node };
       case 'leader-after-write':
         return nowMs() - this.#wroteAtMs < this.#options.leaderForMs ? { at: 'leader' } : { at: node };
@@ -65,7 +65,9 @@ export class ReadingPolicy {
   /** Returns a request to write, which says whether it waits for enough copies. */
   asWrite(request: Body): Body {
     const { options, process } = this.#session;
-    return options['waits'] === 'even-sessions' && process % 2 === 1 ? { ...request, waits: false } : request;
+    return options['synchronousCommit'] === 'even-sessions' && process % 2 === 1
+      ? { ...request, waits: false }
+      : request;
   }
 
   /** Returns what a replica of a partition must have before the session reads there. */

@@ -60,7 +60,7 @@ export class SingleLeaderReplica implements Replica {
     this.#applying = new Applying(host, options, this.#bugs, this.#log, () => this.#advanced());
     this.#store = this.#applying.store;
     // If only committed entries are ever shown, everything that was applied is committed.
-    if (options.leaderShows === 'committed' && options.followerShows === 'committed') {
+    if (options.leaderVisibility === 'committed' && options.followerVisibility === 'committed') {
       this.#committed = this.#store.applied.at;
     }
     const state = { terms: this.#terms, log: this.#log, membership: this.#membership };
@@ -102,7 +102,7 @@ export class SingleLeaderReplica implements Replica {
     host.log(
       `recovered the log up to ${this.#log.last.at}, ${applied.at} of it applied, and term ${this.#terms.term}`,
     );
-    if (options.followerShows === 'received') this.#show(this.#log.last.at);
+    if (options.followerVisibility === 'received') this.#show(this.#log.last.at);
     this.#election.start();
   }
 
@@ -183,7 +183,7 @@ export class SingleLeaderReplica implements Replica {
         break;
       default:
         this.#writing.receive(from, body);
-        if (this.#work && this.#options.leaderShows === 'appended') this.#show(this.#log.last.at);
+        if (this.#work && this.#options.leaderVisibility === 'appended') this.#show(this.#log.last.at);
     }
   }
 
@@ -191,7 +191,7 @@ export class SingleLeaderReplica implements Replica {
 
   #lead(): void {
     if (this.#terms.term > 1) this.#host.probe?.('a leader after the first is elected');
-    if (this.#options.leaderShows === 'appended') this.#show(this.#log.last.at);
+    if (this.#options.leaderVisibility === 'appended') this.#show(this.#log.last.at);
     this.#applying.lead();
     const work = new LeaderWork(
       this.#host,
@@ -211,7 +211,7 @@ export class SingleLeaderReplica implements Replica {
     );
     this.#work = work;
     const { leadership } = work;
-    if (this.#options.commitRule === 'own-term') {
+    if (this.#options.commitRule === 'current-term') {
       this.#log.append({ term: leadership.term, at: this.#log.last.at + 1, payload: { kind: 'no-op' } });
     }
     leadership.ship();
@@ -274,7 +274,7 @@ export class SingleLeaderReplica implements Replica {
     const isHeldByAll = this.#link.hasPassedAll(request) && this.#log.termAt(match) === term;
     const reached = isHeldByAll ? match : Math.min(commit, match);
     this.#committed = Math.max(this.#committed, reached);
-    this.#show(this.#options.followerShows === 'received' ? match : reached);
+    this.#show(this.#options.followerVisibility === 'received' ? match : reached);
     this.#link.shows(match, request);
     const isShown = this.#store.applied.at >= commit;
     this.#lag.heard(request, isShown);

@@ -25,7 +25,7 @@ export class SecondSystem {
 
   constructor(host: Host, { resource, bugs }: Pick<ReplicaOptions, 'resource' | 'bugs'>) {
     this.#host = host;
-    this.#checksTokens = resource === 'checks-tokens';
+    this.#checksTokens = resource === 'fenced';
     this.#log = new RecordLog(host, 'second-system');
     for (const one of this.#log.recover()) {
       const { token: _, ...forgetful } = one;

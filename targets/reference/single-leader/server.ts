@@ -26,7 +26,7 @@ function startStore(host: Host, options: ReplicaOptions): Replica {
   const replicas = host.nodes.slice(0, replicaCount(options, host.nodes.length));
   return replicas.includes(host.id)
     ? startReplica(hostAmong(host, replicas), options)
-    : new Consumer(host, replicas, options.consumerKeys);
+    : new Consumer(host, replicas, options.consumerPrefix);
 }
 
 const startReplica = (host: Host, options: ReplicaOptions): Replica =>

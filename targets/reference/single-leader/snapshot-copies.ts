@@ -47,7 +47,7 @@ export class SnapshotCopies {
         then({ ...snapshot, position: last, terms: this.#log.termsUpTo(last.at) });
         break;
       case 'fuzzy':
-      case 'fuzzy-shown':
+      case 'fuzzy-visible':
         this.#copyRows(then);
     }
   }

@@ -40,12 +40,12 @@ export class Store implements RowSource {
   readonly #isSorted: boolean;
   #configuration: PlacedConfiguration | undefined;
 
-  constructor(host: Host, options: Pick<SingleLeaderOptions, 'appliedPosition' | 'upgraded'>) {
-    const { appliedPosition } = options;
+  constructor(host: Host, options: Pick<SingleLeaderOptions, 'appliedIndex' | 'upgraded'>) {
+    const { appliedIndex } = options;
     this.#host = host;
     this.#isSorted = storageVersion(options, host) > 1;
     this.#data = new CompactedLog(host, 'data');
-    if (appliedPosition === 'apart') this.#positions = new RecordLog(host, 'applied');
+    if (appliedIndex === 'separate') this.#positions = new RecordLog(host, 'applied');
     const { base = EMPTY, records } = this.#data.recover();
     this.#become(base);
     for (const { position, rows, configuration } of records) {

@@ -19,8 +19,7 @@ export const singleLeader: ReplicatedTarget<SingleLeaderOptions> = {
   options: cachedByNodeCount((n) =>
     optionsFor(n)
       .refine(
-        ({ copies, consumers, partitions }) =>
-          copies <= n - consumers && (consumers === 0 || partitions === 1),
+        ({ acks, consumers, partitions }) => acks <= n - consumers && (consumers === 0 || partitions === 1),
         {
           path: ['consumers'],
           error: `consumers hold no copies, and take changes from one log: copies and consumers are at most ${n} together, and partitions is 1`,

@@ -42,7 +42,7 @@ export class TokenReads {
     this.#host.probe?.('a read waits for what its session saw');
     const timer = this.#host.after(this.#options.waitMs, () => {
       this.#waiting = this.#waiting.filter((one) => one !== read);
-      done(this.#bugs.has('answer-after-wait') ? undefined : 'too-far-behind');
+      done(this.#bugs.has('read-after-token-timeout') ? undefined : 'too-far-behind');
     });
     const read: WaitingRead = { token, timer, done };
     this.#waiting.push(read);

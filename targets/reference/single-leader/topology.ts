@@ -51,7 +51,7 @@ export class Star implements Topology {
   }
 
   held(own: number): number {
-    const counted = this.#bugs.has('count-itself-twice') ? 1 : 0;
+    const counted = this.#bugs.has('count-leader-twice') ? 1 : 0;
     return this.#followers.heldBy(Math.max(1, this.#membership.copies - counted), own);
   }
 

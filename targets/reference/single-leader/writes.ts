@@ -100,7 +100,7 @@ export class Writes {
     const command = commands[statement.type];
     if (!command)
       throw new Error(`Expected one of ${Object.keys(commands).join(', ')}, not ${statement.type}.`);
-    const rows = this.#bugs.has('execute-on-shown') ? new UnshownRows(this.#store) : this.#rows;
+    const rows = this.#bugs.has('execute-on-applied') ? new UnshownRows(this.#store) : this.#rows;
     const surroundings = surroundingsOf(this.#host, this.#leadership.term);
     const { changes: made, result } = command(statement, rows, surroundings);
     const forgets = statement.type === 'release' && this.#bugs.has('forget-token');
@@ -114,8 +114,8 @@ export class Writes {
     this.#log.append(entry);
     this.#keep(entry, changes);
     const write = { at: entry.at, result, done };
-    const isHasty = statement.type.startsWith('insert') && this.#bugs.has('id-before-copies');
-    if (isHasty || this.#bugs.has('ack-before-copies')) this.#acknowledge(write);
+    const isHasty = statement.type.startsWith('insert') && this.#bugs.has('id-before-replication');
+    if (isHasty || this.#bugs.has('ack-before-replication')) this.#acknowledge(write);
     else this.#pending.push(write);
     this.#leadership.ship();
     if (!waits) this.#log.sync(() => this.#acknowledgeAlone(at));
@@ -168,7 +168,7 @@ export class Writes {
   }
 
   #acknowledgeAlone(at: number): void {
-    if (this.#options.leaderShows === 'acknowledged' && this.#pending.some((write) => write.at === at)) {
+    if (this.#options.leaderVisibility === 'acknowledged' && this.#pending.some((write) => write.at === at)) {
       for (const { key, row } of this.#executed.get(at) ?? []) this.#acknowledged.set(key, { row, at });
     }
     this.#acknowledgeThose((write) => write.at === at);

@@ -2,7 +2,7 @@ import type { PlantedBug } from 'splitbrain';
 
 const definitions = [
   {
-    name: 'keep-positions',
+    name: 'skip-transform',
     summary: 'the server does not move edits by what others have typed before them',
     causes: ['broken-word', 'diverged-replicas', 'returned-word'],
   },

@@ -51,7 +51,7 @@ export class Order {
     if (isKnown && !this.#bugs.includes('accept-twice')) return;
     const others: Edit[] = [];
     for (const one of all.slice(revision)) for (const edit of one.edits) others.push(edit);
-    const moved = this.#bugs.includes('keep-positions') ? edits : transformedLists(edits, others)[0];
+    const moved = this.#bugs.includes('skip-transform') ? edits : transformedLists(edits, others)[0];
     all.push({ from, number, edits: moved });
     this.#log.append({ key, from, number, edits: moved });
   }

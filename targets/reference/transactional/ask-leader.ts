@@ -6,14 +6,14 @@ export function askLeader(
   gather: Gather,
   leader: string,
   request: { readonly type: string },
-  patienceMs: number,
+  requestTimeoutMs: number,
   done: (answer: Body | undefined) => void,
 ): void {
   const asked = { nodes: [leader], need: 1 };
   gather.ask(
     asked,
     request,
-    patienceMs,
+    requestTimeoutMs,
     () => asked,
     (answers) => done(answers?.[0]?.body),
   );

@@ -2,13 +2,13 @@ import type { PlantedBug } from 'splitbrain';
 
 const definitions = [
   {
-    name: 'show-uncommitted',
+    name: 'expose-uncommitted',
     summary: 'a read shows changes of transactions that have not ended',
     causes: ['aborted-read', 'intermediate-read', 'circular-information'],
     options: { isolation: 'read-committed' },
   },
   {
-    name: 'keep-half',
+    name: 'partial-abort',
     summary: 'of a transaction that gave way to an older one the first change stays',
     causes: ['aborted-read'],
     options: { isolation: 'read-committed' },
@@ -19,7 +19,7 @@ const definitions = [
     causes: ['lost-update'],
   },
   {
-    name: 'new-snapshots',
+    name: 'snapshot-per-step',
     summary: 'a transaction takes a new snapshot for each of its steps',
     causes: ['read-skew', 'non-repeatable-read'],
     options: { isolation: 'snapshot' },
@@ -31,7 +31,7 @@ const definitions = [
     options: { isolation: 'snapshot' },
   },
   {
-    name: 'commit-piecemeal',
+    name: 'non-atomic-commit',
     summary: 'the rows of a commit are changed one after the other, while others read',
     causes: ['read-skew'],
     options: { isolation: 'snapshot' },
@@ -42,7 +42,7 @@ const definitions = [
     causes: ['write-skew', 'read-skew', 'lost-update'],
   },
   {
-    name: 'upgrade-alone',
+    name: 'unchecked-lock-upgrade',
     summary: 'a transaction that has read something may change it although others have read it too',
     causes: ['lost-update', 'read-skew'],
   },
@@ -53,18 +53,18 @@ const definitions = [
     workload: 'predicate',
   },
   {
-    name: 'trust-reads',
+    name: 'skip-read-validation',
     summary: 'a commit is not refused when what the transaction has read has changed',
     causes: ['write-skew'],
     options: { conflicts: 'validation' },
   },
   {
-    name: 'answer-early',
+    name: 'ack-before-fsync',
     summary: 'a client is told that its transaction is committed before the disk has synced that',
     causes: ['read-skew', 'read-skew-in-time', 'write-cycle-in-time'],
   },
   {
-    name: 'count-anew',
+    name: 'reset-sequence',
     summary: 'a leader that restarts numbers its commits from 1 again',
     causes: ['read-skew-in-time'],
     options: { conflicts: 'validation' },
@@ -76,25 +76,25 @@ const definitions = [
     options: { partitions: 2 },
   },
   {
-    name: 'ask-one',
+    name: 'prepare-one',
     summary: 'of several leaders only one is asked whether it can commit a transaction',
     causes: ['lost-update', 'write-skew'],
     options: { partitions: 2, conflicts: 'validation' },
   },
   {
-    name: 'read-undecided',
+    name: 'ignore-prepared',
     summary: 'a snapshot is read although a transaction that may be part of it has not ended everywhere',
     causes: ['read-skew', 'non-repeatable-read', 'lost-update'],
     options: { partitions: 2, isolation: 'snapshot' },
   },
   {
-    name: 'read-on',
+    name: 'follower-without-snapshot',
     summary: 'a follower takes over commits between two reads of one transaction',
     causes: ['read-skew', 'non-repeatable-read'],
     options: { isolation: 'snapshot', reads: 'followers' },
   },
   {
-    name: 'never-ask',
+    name: 'skip-read-index',
     summary: 'a follower does not ask how far it must be before it answers',
     causes: ['read-skew-in-time'],
     options: { reads: 'followers' },

@@ -58,7 +58,8 @@ export class Coordinator {
 
   /** Repeats a record of an earlier life. */
   recover(record: JournalRecord): void {
-    if ('at' in record && !this.#has('count-anew')) this.#lastCommit = Math.max(this.#lastCommit, record.at);
+    if ('at' in record && !this.#has('reset-sequence'))
+      this.#lastCommit = Math.max(this.#lastCommit, record.at);
     if ('decided' in record) this.#decided.set(record.decided, record.at);
   }
 
@@ -154,7 +155,7 @@ export class Coordinator {
         this.#end(run, at);
         done();
       };
-      const isEarly = this.#has('answer-early');
+      const isEarly = this.#has('ack-before-fsync');
       this.#journal.write({ decided: id, at }, isEarly ? undefined : finish);
       if (isEarly) finish();
     });
@@ -175,7 +176,7 @@ export class Coordinator {
 
   /** Asks all leaders to be ready for a commit, and calls back when they are, or with the reason why one is not. */
   #prepare({ transaction, steps }: Run, done: (refused?: string) => void): void {
-    const asked = this.#has('ask-one') ? new Map([...steps].slice(0, 1)) : steps;
+    const asked = this.#has('prepare-one') ? new Map([...steps].slice(0, 1)) : steps;
     let missing = asked.size;
     for (const [leader, count] of asked) {
       this.#ask(leader, { type: 'prepare', transaction, steps: count, msg_id: undefined }, (answer) => {
@@ -191,7 +192,7 @@ export class Coordinator {
   }
 
   #ask(leader: string, request: Body, done: (answer: Answer) => void): void {
-    askLeader(this.#gather, leader, request, this.#options.patienceMs, (body) =>
+    askLeader(this.#gather, leader, request, this.#options.requestTimeoutMs, (body) =>
       done((body?.['answer'] as Answer | undefined) ?? { refused: `${leader} does not answer` }),
     );
   }

@@ -58,12 +58,12 @@ export class Copies {
 
   /** Runs a transaction that changes nothing on these copies. */
   run(procedure: Procedure, reply: Reply): void {
-    if (this.#options.isolation !== 'strict-serializable' || this.#options.bugs.includes('never-ask')) {
+    if (this.#options.isolation !== 'strict-serializable' || this.#options.bugs.includes('skip-read-index')) {
       this.#begin(procedure, reply);
       return;
     }
     const [leader = ''] = this.#copies.keys();
-    askLeader(this.#gather, leader, { type: 'position' }, this.#options.patienceMs, (answer) => {
+    askLeader(this.#gather, leader, { type: 'position' }, this.#options.requestTimeoutMs, (answer) => {
       if (!answer) {
         reply({ type: 'error', code: ErrorCode.temporarilyUnavailable, text: `${leader} does not answer` });
         return;
@@ -78,7 +78,8 @@ export class Copies {
   }
 
   #begin(procedure: Procedure, reply: Reply): void {
-    const seesSnapshot = readsOneMoment(this.#options) && !this.#options.bugs.includes('read-on');
+    const seesSnapshot =
+      readsOneMoment(this.#options) && !this.#options.bugs.includes('follower-without-snapshot');
     const snapshot = new Map([...this.#copies].map(([leader, { puller }]) => [leader, puller.position]));
     const done: Step[] = [];
     const goOn = (): void => {

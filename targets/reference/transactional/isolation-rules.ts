@@ -30,10 +30,10 @@ const optimistic: IsolationRules = { ...locking, reads: 'snapshot', locksChanges
 
 /** Planted bugs by which transactions break a rule. */
 const broken: Readonly<Partial<Record<TransactionalBug, Partial<IsolationRules>>>> = {
-  'show-uncommitted': { reads: 'uncommitted' },
+  'expose-uncommitted': { reads: 'uncommitted' },
   'read-without-lock': { locksReads: false },
   'lock-rows-only': { locksConditions: false },
-  'trust-reads': { validatesReads: false },
+  'skip-read-validation': { validatesReads: false },
 };
 
 type Level = Pick<ReplicaOptions, 'isolation' | 'conflicts'>;

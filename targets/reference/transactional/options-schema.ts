@@ -51,7 +51,7 @@ export const options = cachedByNodeCount((nodeCount): z.ZodType<TransactionalOpt
         .min(1)
         .default(20)
         .describe('mean time between two requests of a follower for new commits, in milliseconds'),
-      patienceMs: z
+      requestTimeoutMs: z
         .number()
         .min(1)
         .default(300)

@@ -23,7 +23,7 @@ export type TransactionalOptions = {
   /** Mean time, in milliseconds, between two requests of a follower for new commits. */
   readonly pullMs: number;
   /** Time, in milliseconds, after which a transaction gives up on a partition that does not answer. */
-  readonly patienceMs: number;
+  readonly requestTimeoutMs: number;
 };
 
 /** Options with which a replica is started. */

@@ -145,7 +145,7 @@ export class Partition {
       return;
     }
     const [first] = party.changes;
-    if (first && at === undefined && this.#bugs.has('keep-half')) {
+    if (first && at === undefined && this.#bugs.has('partial-abort')) {
       party.changes.length = 1;
       this.#end(id, Math.max(party.transaction.snapshot, this.table.lastChangeOfRow(rowOf(first))));
     }
@@ -163,7 +163,7 @@ export class Partition {
     if (!party || at === undefined) return undefined;
     const commit = { at, rows: this.table.after(party.changes) };
     const stamp = [at, this.#host.id] as const;
-    if (this.#bugs.has('commit-piecemeal')) {
+    if (this.#bugs.has('non-atomic-commit')) {
       for (const [number, row] of commit.rows.entries()) {
         this.#host.after(number * 2, () => addTo(this.table, { at, rows: [row] }, stamp, this.#host));
       }
@@ -217,7 +217,7 @@ export class Partition {
   /** Returns the value of a key as a transaction sees it. */
   #read({ transaction, changes }: Party, key: string): Value {
     const { reads } = this.#rules;
-    const isSnapshot = reads === 'snapshot' && !this.#bugs.has('new-snapshots');
+    const isSnapshot = reads === 'snapshot' && !this.#bugs.has('snapshot-per-step');
     const seen =
       reads === 'uncommitted' ? [...this.#parties.values()].flatMap((party) => party.changes) : changes;
     return this.table.read(key, isSnapshot ? transaction.snapshot : Infinity, seen);
@@ -230,7 +230,8 @@ export class Partition {
   #lock(party: Party, lock: string, mode: LockMode): 'held' | Answer | undefined {
     const { id, age } = party.transaction;
     const rivals = this.#locks.rivals(id, lock, mode);
-    const takesAnyway = this.#bugs.has('upgrade-alone') && mode === 'exclusive' && party.reads.has(lock);
+    const takesAnyway =
+      this.#bugs.has('unchecked-lock-upgrade') && mode === 'exclusive' && party.reads.has(lock);
     if (rivals.length === 0 || takesAnyway) {
       this.#locks.take(id, lock, mode);
       return 'held';
@@ -249,7 +250,7 @@ export class Partition {
 
   /** Returns whether another transaction that changes this key may or may not be part of a snapshot. */
   #isUndecided({ transaction: { id } }: Party, key: string): boolean {
-    if (this.#bugs.has('read-undecided')) return false;
+    if (this.#bugs.has('ignore-prepared')) return false;
     return [...this.#parties.values()].some(
       (other) =>
         other.isPrepared &&

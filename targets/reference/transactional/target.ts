@@ -12,7 +12,7 @@ export const transactional: ReplicatedTarget<TransactionalOptions> = {
   summary: 'transactions of several keys at each level of isolation, from none to strict serializability',
   options,
   swarmOptions: { pauseMs: [0, 1, 2, 5], pullMs: [5, 20, 100] },
-  timeouts: ['patienceMs'],
+  timeouts: ['requestTimeoutMs'],
   operations: ['txn', 'transfer', 'multi-read', 'inspect'],
   bugs,
   probes: [
@@ -21,9 +21,9 @@ export const transactional: ReplicatedTarget<TransactionalOptions> = {
     'an incomplete record is cut off after a crash',
   ],
   claims: perWorkload(claims),
-  settling: ({ pullMs, pauseMs, patienceMs }) => ({
-    withinMs: 1_000 + 4 * pullMs + 20 * pauseMs + 2 * patienceMs,
-    because: `transactions may still be running (pauseMs=${pauseMs}, patienceMs=${patienceMs}), and followers pull their commits every ${pullMs} ms`,
+  settling: ({ pullMs, pauseMs, requestTimeoutMs }) => ({
+    withinMs: 1_000 + 4 * pullMs + 20 * pauseMs + 2 * requestTimeoutMs,
+    because: `transactions may still be running (pauseMs=${pauseMs}, requestTimeoutMs=${requestTimeoutMs}), and followers pull their commits every ${pullMs} ms`,
   }),
   quorumSize: ({ leaders }, nodeCount) => (leaders === 'all' ? 1 : nodeCount),
   defaults: { workload: 'txn-list-append' },

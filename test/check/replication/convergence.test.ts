@@ -144,7 +144,7 @@ describe('convergence of objects other than registers', () => {
       ...defaultSettings,
       target: 'single-leader',
       workload: 'statements',
-      options: { logForm: 'statements' },
+      options: { logFormat: 'statements' },
       faults: [],
       seed: 'statements',
       timeLimitMs: 2_000,

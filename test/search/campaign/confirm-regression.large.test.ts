@@ -73,7 +73,7 @@ function confirm(regression: Regression, { catalog = builtIn, ...options }: Part
 test('after a harmless change, all of ten unfixed bugs still fail', async () => {
   const bugs = [
     'ack-before-quorum',
-    'ack-before-sync',
+    'ack-before-fsync',
     'skip-write-back',
     'read-one',
     'no-tie-break',

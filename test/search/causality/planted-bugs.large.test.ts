@@ -14,24 +14,30 @@ test.each([
   // A leader that answers before its followers have the write.
   [
     'single-leader',
-    'ack-before-copies',
+    'ack-before-replication',
     'partition',
     '101',
     /when n1 sent append to n5 \(.*\), which was lost/,
   ],
   [
     'single-leader',
-    'ack-before-copies',
+    'ack-before-replication',
     'partition',
     '20',
     /when n1 sent append to n2 \(.*\), which arrived 55\.2 ms later/,
   ],
   // A follower that stands for election just after a crash.
-  ['single-leader', 'ack-before-copies', 'kill', '404', /when n3 drew at random how long to wait: 329 ms/],
+  [
+    'single-leader',
+    'ack-before-replication',
+    'kill',
+    '404',
+    /when n3 drew at random how long to wait: 329 ms/,
+  ],
   // A node that crashes after it has passed a write on, and before its own disk has it.
   [
     'multi-leader',
-    'send-before-sync',
+    'send-before-fsync',
     'kill',
     '121',
     /write k4=37 was sent to n1, and arrived 3\.32 ms later/,

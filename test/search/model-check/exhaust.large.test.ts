@@ -21,7 +21,7 @@ const planted: readonly (readonly [bug: string, operations: string, crashes: num
   ['skip-write-back', 'write x, read x then read x', 0],
   ['local-counter', 'write x then write x, write x then read x', 0],
   ['overwrite-newer', 'write x, write x then read x', 0],
-  ['ack-before-sync', 'write x, read x', 1],
+  ['ack-before-fsync', 'write x, read x', 1],
   ['amnesia', 'write x, read x', 1],
 ];
 
@@ -43,7 +43,7 @@ describe('exhaust', () => {
   });
 
   test('finds that a new leader lacks a write that only the old one had', async () => {
-    const options = { copies: 1, votes: 'majority' };
+    const options = { acks: 1, votes: 'majority' };
     const plan = planOf('write x, read x', undefined, { target: 'single-leader', options });
     const { system, violation = [] } = await exhaust(
       { ...plan, required: ['linearizability'] },

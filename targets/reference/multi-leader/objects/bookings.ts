@@ -15,7 +15,7 @@ export const bookings = ({ bugs }: KindContext): ObjectKind => ({
   changes: ['book'],
   prepare(held, _f, value) {
     const isTaken = held.some((write) => overlap(bookingOf(write), value as Booking));
-    if (isTaken && !bugs.has('book-blindly')) {
+    if (isTaken && !bugs.has('skip-booking-check')) {
       return refusal(ErrorCode.keyAlreadyExists, 'it is taken');
     }
     return { value };

@@ -55,7 +55,7 @@ export const conflictRules = {
   merge: pairwise('their values are joined, in alphabetical order', (one, other) =>
     [...new Set([...partsOf(one), ...partsOf(other)])].sort().join('/'),
   ),
-  join: pairwise(
+  concatenate: pairwise(
     'their values are joined as they arrive, which differs between leaders',
     (one, other) => `${textOf(one)}/${textOf(other)}`,
   ),
@@ -71,7 +71,7 @@ export const conflictRules = {
     summary: 'their changes since the common version are merged, in the order of their times',
     resolve: (concurrent) => mergedTexts([...concurrent].sort(compareWrites)),
   },
-  'three-way-as-arrived': {
+  'three-way-by-arrival': {
     summary: 'the same in the order in which they arrive, on which the text may depend',
     resolve: mergedTexts,
   },

@@ -11,7 +11,7 @@ export function counter({ node, options, bugs }: KindContext): ObjectKind {
   const amountOf = (value: unknown): number => (typeof value === 'number' ? value : 1);
   const value = (held: readonly Write[]): number =>
     held.reduce((sum, write) => sum + (write.value as number), 0);
-  if (options.counters === 'additions') {
+  if (options.counters === 'deltas') {
     return {
       changes,
       prepare: (_held, _f, amount) => ({ value: amountOf(amount) }),
@@ -22,14 +22,14 @@ export function counter({ node, options, bugs }: KindContext): ObjectKind {
   return {
     changes,
     prepare: (held, _f, amount) => {
-      const own = bugs.has('add-to-others') ? held.at(-1) : held.find(({ origin }) => origin === node);
+      const own = bugs.has('double-count') ? held.at(-1) : held.find(({ origin }) => origin === node);
       return { value: ((own?.value as number | undefined) ?? 0) + amountOf(amount) };
     },
     take: (held, write) => {
       const before = held.find(({ origin }) => origin === write.origin);
       if (before && before.number >= write.number) return held;
       const others = held.filter((one) => one !== before);
-      return bugs.has('forget-others') ? [...others.slice(1), write] : [...others, write];
+      return bugs.has('drop-counter-entry') ? [...others.slice(1), write] : [...others, write];
     },
     value,
   };

@@ -10,9 +10,9 @@ interface Row {
 const rowOf = ({ value }: Write): Row => value as Row;
 
 /**
- * A table whose rows get the next free number as their id. With `ids=steps` each leader has numbers of its own: with three
+ * A table whose rows get the next free number as their id. With `ids=interleaved` each leader has numbers of its own: with three
  * leaders the second one gives out 2, 5, 8 (`auto_increment_offset` and `auto_increment_increment` of MySQL). With
- * `ids=next` it takes the next number after those that it knows.
+ * `ids=sequential` it takes the next number after those that it knows.
  */
 export function rows({ node, nodes, options, bugs }: KindContext): ObjectKind {
   const offset = nodes.indexOf(node) + 1;
@@ -22,9 +22,9 @@ export function rows({ node, nodes, options, bugs }: KindContext): ObjectKind {
     prepare(held, _f, row) {
       const known = held.reduce((most, write) => Math.max(most, rowOf(write).id), 0);
       const last = bugs.has('ids-in-memory') ? given : known;
-      const step = bugs.has('step-too-short') ? Math.max(1, nodes.length - 1) : nodes.length;
+      const step = bugs.has('id-increment-too-small') ? Math.max(1, nodes.length - 1) : nodes.length;
       const next = Math.max(0, Math.ceil((last + 1 - offset) / step));
-      const id = options.ids === 'next' ? last + 1 : offset + next * step;
+      const id = options.ids === 'sequential' ? last + 1 : offset + next * step;
       given = id;
       return { value: { id, row }, answer: id };
     },

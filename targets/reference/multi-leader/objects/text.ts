@@ -44,7 +44,7 @@ export function text(context: KindContext): ObjectKind {
       const letters = characters.slice(word.start, word.end).filter(({ id }) => !erased.has(id));
       const ids = letters.map(({ id }) => id);
       return {
-        value: { ids: bugs.has('erase-short') ? ids.slice(1) : ids },
+        value: { ids: bugs.has('partial-erase') ? ids.slice(1) : ids },
         answer: letters.map(({ letter }) => letter).join(''),
       };
     },

@@ -18,7 +18,7 @@ const settings: RunSettings = {
 const faultsFor: Readonly<Record<string, readonly string[]>> = {
   'ignore-disk-error': ['disk-error', 'kill'],
   'skip-checksum': ['corrupt'],
-  'ask-too-few': ['minority'],
+  'contact-too-few': ['minority'],
 };
 
 /** Bugs of membership have their own test. */

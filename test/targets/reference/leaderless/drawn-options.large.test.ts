@@ -5,7 +5,7 @@ import { brokenClaims } from '../../broken-promises.js';
 test('whatever the options are, what the store promises with them is kept', async () => {
   expect(
     await brokenClaims(leaderless, {
-      copies: [0, 3],
+      replicationFactor: [0, 3],
       w: [0, 1, 2, 3],
       r: [0, 1, 2, 3],
       antiEntropyMs: [0, 50, 300],

@@ -16,7 +16,7 @@ test.each([
   ['as many as quorums overlap in', 5, { spares: 2, w: 2, r: 2 }, 3],
   ['as many as quorums overlap in, but not more than there are', 4, { spares: 1, w: 4, r: 3 }, 4],
   ['all, where quorums never overlapped', 5, { w: 1, r: 1 }, 5],
-  ['all, where nobody looks', 4, { spares: 1, w: 2, r: 2, join: 'at-once' }, 4],
+  ['all, where nobody looks', 4, { spares: 1, w: 2, r: 2, join: 'immediate' }, 4],
 ])('the maximum number of members is %s', (_, nodes, given, most) => {
   expect(mostMembers(parsed(nodes, given), nodes)).toBe(most);
 });
@@ -25,8 +25,8 @@ test('promises follow from the maximum number of members', () => {
   const claimed = (given: object) =>
     claims(parsed(4, { spares: 1, w: 2, r: 2, ...given }), 4).map(({ guarantee }) => guarantee);
   expect(claimed({})).toContain('linearizability');
-  expect(claimed({ join: 'at-once' })).not.toContain('durability');
-  expect(claimed({ join: 'at-once', w: 3 })).toContain('linearizability');
+  expect(claimed({ join: 'immediate' })).not.toContain('durability');
+  expect(claimed({ join: 'immediate', w: 3 })).toContain('linearizability');
 });
 
 const settings: RunSettings = {

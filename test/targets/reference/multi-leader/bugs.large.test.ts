@@ -29,7 +29,7 @@ describe('every planted bug breaks a promise within the budget of seeds, with an
   });
 });
 
-test.each([{}, { topology: 'circle' }, { topology: 'star' }, { topology: 'tree', delivery: 'arrival' }])(
+test.each([{}, { topology: 'ring' }, { topology: 'star' }, { topology: 'tree', delivery: 'arrival' }])(
   'without a bug no promise is broken with the options %j',
   async (options) => {
     for (const keys of [5, 200]) {

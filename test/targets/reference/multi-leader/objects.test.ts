@@ -114,7 +114,7 @@ const sound: readonly (readonly [string, Partial<MultiLeaderOptions>])[] = [
   ['sets', { sets: 'union' }],
   ['lists', {}],
   ['tables', {}],
-  ['tables', { ids: 'next' }],
+  ['tables', { ids: 'sequential' }],
   ['rooms', {}],
   ['texts', {}],
   ['texts', { texts: 'logoot' }],

@@ -4,7 +4,7 @@ import { forwards, neighborsOf, receiversOf } from '../../../../targets/referenc
 
 type Topology = MultiLeaderOptions['topology'];
 
-const topologies = ['all-to-all', 'circle', 'star', 'tree'] as const satisfies readonly Topology[];
+const topologies = ['all-to-all', 'ring', 'star', 'tree'] as const satisfies readonly Topology[];
 
 /** Returns the nodes that a write of a node reaches, if each node sends on what it gets. */
 function reached(from: string, members: readonly string[], topology: Topology): Set<string> {

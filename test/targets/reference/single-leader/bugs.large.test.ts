@@ -18,10 +18,10 @@ const settings: RunSettings = {
 const over: Readonly<Record<string, Partial<RunSettings>>> = {
   'ignore-disk-error': { faults: ['disk-error', 'kill'] },
   'campaign-once': { faults: ['partition', 'minority'] },
-  'commit-without-own-disk': { faults: ['kill'], rate: 800 },
-  'count-trial-votes': { options: { electionTimeoutMs: 20 }, faults: ['partition', 'pause', 'slow-link'] },
-  'execute-on-shown': { workload: 'counter' },
-  'id-before-copies': { workload: 'auto-increment', faults: ['partition'], faultDurationMs: 1_500 },
+  'commit-before-leader-fsync': { faults: ['kill'], rate: 800 },
+  'count-pre-votes': { options: { electionTimeoutMs: 20 }, faults: ['partition', 'pause', 'slow-link'] },
+  'execute-on-applied': { workload: 'counter' },
+  'id-before-replication': { workload: 'auto-increment', faults: ['partition'], faultDurationMs: 1_500 },
   'forget-token': { workload: 'lock' },
   'token-in-memory': {
     workload: 'lock',

@@ -28,7 +28,7 @@ const ofChains = bugs.filter(({ options }) => options?.['topology'] === 'chain')
 /** Faults that reveal a bug soon: tails of chains that are cut off, or come back. */
 const faultsFor: Readonly<Record<string, readonly string[]>> = {
   'ack-before-tail': ['slow-link'],
-  'hasty-chain': ['partition'],
+  'evict-during-lease': ['partition'],
   'tail-joins-behind': ['kill', 'pause', 'disk-full'],
 };
 const BUDGET = 250;

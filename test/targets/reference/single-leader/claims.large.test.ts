@@ -7,7 +7,7 @@ const claimed = (given: object): readonly string[] =>
 
 test.each([
   ['the defaults', {}, true],
-  ['members that a new leader changes at once', { firstChange: 'at-once' }, false],
+  ['members that a new leader changes at once', { firstChange: 'immediate' }, false],
   ['a lease', { leaderReads: 'lease' }, true],
   ['a lease as long as an election timeout', { leaderReads: 'lease', leaseMs: 300 }, true],
   ['a longer lease', { leaderReads: 'lease', leaseMs: 301 }, false],
@@ -15,7 +15,7 @@ test.each([
   ['a lease by the wall clock', { leaderReads: 'lease', leaseClock: 'wall' }, false],
   ['reads of what the leader has', { leaderReads: 'local' }, false],
   ['reads anywhere', { reads: 'any' }, false],
-  ['asynchronous replication', { copies: 1, votes: 'majority' }, false],
+  ['asynchronous replication', { acks: 1, votes: 'majority' }, false],
 ])('linearizability with %s', (_name, given, expected) => {
   expect(claimed(given).includes('linearizability')).toBe(expected);
 });
@@ -45,7 +45,7 @@ test('with parallel apply a token keeps guarantees about single keys, and the ta
 test.each([
   ['the defaults', {}, true],
   ['manual failover', { failover: 'manual' }, false],
-  ['followers that do not say who leads', { followers: 'refuse' }, false],
+  ['followers that do not say who leads', { followers: 'reject' }, false],
   ['no fencing', { fencing: 'none' }, false],
   ['a lag that heartbeats can prove', { reads: 'fresh', maxLagMs: 300 }, true],
   ['a lag that they cannot', { reads: 'fresh', maxLagMs: 299 }, false],

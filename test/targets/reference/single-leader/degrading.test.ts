@@ -20,7 +20,7 @@ const shortCut: Script = {
 
 /** Returns how long each write took, in milliseconds, and the leader's log lines about continuing alone. */
 async function run(degradeMs: number, more: Partial<Script> = {}) {
-  const options = singleLeader.options(3).parse({ copies: 2, degradeMs });
+  const options = singleLeader.options(3).parse({ acks: 2, degradeMs });
   const context = { id: 'degrading', target: 'single-leader', workload: 'register', nodes: 3, options };
   const alone: string[] = [];
   const { events } = await simulate(planOf({ ...shortCut, ...more }, context), singleLeader, {

@@ -108,6 +108,6 @@ test('reads of replicas with a small lag by echoes are never older than that lag
 const BUDGET = 60;
 
 test("a lag that counts from the leader's message is found within the budget of seeds", async () => {
-  const bug = bugs.find(({ name }) => name === 'lag-from-hearing') as PlantedBug;
+  const bug = bugs.find(({ name }) => name === 'lag-from-receipt') as PlantedBug;
   await expectFound(bug, settings, BUDGET);
 });

@@ -93,22 +93,22 @@ test('contains all rows of a page', () => {
 
 test.each([
   [{}, true],
-  [{ logForm: 'fixed-statements' }, false],
-  [{ logForm: 'seeded-statements' }, false],
+  [{ logFormat: 'fixed-statements' }, false],
+  [{ logFormat: 'seeded-statements' }, false],
   [{ rowIdentity: 'values' }, false],
   [{ sequences: 'local' }, false],
   [{ consumers: 1 }, true],
   [{ consumers: 1, capture: 'commit-order' }, true],
   [{ consumers: 1, capture: 'id-order' }, false],
-  [{ consumers: 1, logForm: 'pages' }, false],
-  [{ logForm: 'statements' }, false],
-  [{ logForm: 'pages' }, true],
-  [{ logForm: 'pages', upgraded: 3 }, true],
-  [{ logForm: 'pages', upgraded: 1 }, false],
+  [{ consumers: 1, logFormat: 'pages' }, false],
+  [{ logFormat: 'statements' }, false],
+  [{ logFormat: 'pages' }, true],
+  [{ logFormat: 'pages', upgraded: 3 }, true],
+  [{ logFormat: 'pages', upgraded: 1 }, false],
   [{ upgraded: 1 }, true],
   [{ snapshots: 'fuzzy' }, true],
   [{ snapshots: 'late' }, false],
-  [{ appliedPosition: 'apart' }, false],
+  [{ appliedIndex: 'separate' }, false],
 ])('whether replicas converge with %o: %s', (given, converge) => {
   const claimed = claims(optionsFor(3).parse(given), 3).map(({ guarantee }) => guarantee);
   expect(claimed.includes('convergence')).toBe(converge);

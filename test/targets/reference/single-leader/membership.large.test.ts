@@ -21,7 +21,7 @@ const NODES = [1, 2, 3, 4, 5, 6, 7];
 /** Returns all options on `n` nodes with which the members can change and acknowledged writes must last. */
 function changeable(n: number): SingleLeaderOptions[] {
   return NODES.slice(0, n)
-    .map((copies) => optionsFor(n).parse({ copies }))
+    .map((acks) => optionsFor(n).parse({ acks }))
     .filter((options) => whyFixed(options, n) === undefined);
 }
 
@@ -55,8 +55,8 @@ describe('quorums overlap, within one configuration and between two successive o
 test.each([
   [{ topology: 'chain' }, 'a chain has the members'],
   [{ candidate: 'any' }, 'candidate=any'],
-  [{ copies: 1 }, 'copies=1'],
-  [{ copies: 1, votes: 'majority' }, undefined],
+  [{ acks: 1 }, 'acks=1'],
+  [{ acks: 1, votes: 'majority' }, undefined],
   [{}, undefined],
 ])('whether members can change with %o: %s', (given, why) => {
   const answer = whyFixed(optionsFor(5).parse(given), 5);
@@ -108,13 +108,13 @@ async function checkScript(script: Script, firstChange: SingleLeaderOptions['fir
 
 describe('a leader that changes members before an entry of its own term is committed', () => {
   test('loses acknowledged writes', async () => {
-    const { verdict } = await checkScript(twoLeadersChangeMembers, 'at-once');
+    const { verdict } = await checkScript(twoLeadersChangeMembers, 'immediate');
     const kinds = verdict.results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
     expect(kinds).toContain('lost-write');
   });
 
   test('waits, and nothing is lost', async () => {
-    const { verdict } = await checkScript(twoLeadersChangeMembers, 'own-term');
+    const { verdict } = await checkScript(twoLeadersChangeMembers, 'current-term');
     expect(verdict.results.filter(({ holds }) => holds === false)).toEqual([]);
   });
 });

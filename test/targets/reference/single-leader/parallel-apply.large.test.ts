@@ -131,8 +131,8 @@ describe('promises of followers with parallel apply are kept', () => {
     ['lag by echoes', { apply: 'parallel', reads: 'fresh', lag: 'echoes' }, 'bounded-staleness'],
     ['commit order', { apply: 'commit-order', reads: 'any' }, 'consistent-prefix'],
     ['commit order and tokens', { apply: 'commit-order', reads: 'token' }, 'sequential-consistency'],
-    ['a log of statements', { apply: 'parallel', logForm: 'statements', reads: 'any' }, 'integrity'],
-    ['a log of pages', { apply: 'commit-order', logForm: 'pages', reads: 'any' }, 'consistent-prefix'],
+    ['a log of statements', { apply: 'parallel', logFormat: 'statements', reads: 'any' }, 'integrity'],
+    ['a log of pages', { apply: 'commit-order', logFormat: 'pages', reads: 'any' }, 'consistent-prefix'],
   ])('%s', async (_, options, claimed) => {
     const all = { ...settings, options: { applyMs: 80, ...options } };
     for await (const { seed, verdict } of checkedSeeds(all, 8, { claimedOnly: true })) {

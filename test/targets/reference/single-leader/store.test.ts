@@ -4,19 +4,19 @@ import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk
 import { damagedForm, Store } from '../../../../targets/reference/single-leader/store.js';
 
 /** Returns a store on a disk whose syncs end at once, or never. */
-function opened(appliedPosition: 'atomic' | 'apart', syncs = true) {
+function opened(appliedIndex: 'atomic' | 'separate', syncs = true) {
   const disk = new SimulatedDisk((done) => {
     if (syncs) done();
   });
   const host = { id: 'n1', nodes: ['n1'], disk, log: () => {} } as unknown as Host;
-  return { disk, open: () => new Store(host, { appliedPosition, upgraded: 0 }) };
+  return { disk, open: () => new Store(host, { appliedIndex, upgraded: 0 }) };
 }
 
 const put = (store: Store, at: number, row: number) => store.apply({ term: 1, at }, [{ key: 'x', row }]);
 
-describe.each(['atomic', 'apart'] as const)('position %s', (appliedPosition) => {
+describe.each(['atomic', 'separate'] as const)('position %s', (appliedIndex) => {
   test('recovers what it had applied', () => {
-    const { open } = opened(appliedPosition);
+    const { open } = opened(appliedIndex);
     const store = open();
     put(store, 1, 10);
     store.takeSnapshot([{ term: 1, at: 1 }], () => {});
@@ -27,7 +27,7 @@ describe.each(['atomic', 'apart'] as const)('position %s', (appliedPosition) => 
   });
 
   test('goes back to its snapshot permanently', () => {
-    const { open } = opened(appliedPosition);
+    const { open } = opened(appliedIndex);
     const store = open();
     put(store, 1, 10);
     store.takeSnapshot([{ term: 1, at: 1 }], () => {});
@@ -40,15 +40,15 @@ describe.each(['atomic', 'apart'] as const)('position %s', (appliedPosition) => 
 });
 
 test('a position that is stored after the data is behind them after a crash; one stored with them is not', () => {
-  const after = (appliedPosition: 'atomic' | 'apart') => {
-    const { disk, open } = opened(appliedPosition, false);
+  const after = (appliedIndex: 'atomic' | 'separate') => {
+    const { disk, open } = opened(appliedIndex, false);
     put(open(), 1, 10);
     disk.crash('kept', () => 0);
     const store = open();
     return [store.value('x'), store.applied.at];
   };
   expect(after('atomic')).toEqual([10, 1]);
-  expect(after('apart')).toEqual([10, 0]);
+  expect(after('separate')).toEqual([10, 0]);
 });
 
 test.each([

@@ -81,7 +81,7 @@ const cutOff: Script = {
 async function logOf(script: Script, more: object = {}): Promise<NodeLog> {
   const options = singleLeader
     .options(3)
-    .parse({ copies: 1, votes: 'majority', leaderReads: 'local', ...more });
+    .parse({ acks: 1, votes: 'majority', leaderReads: 'local', ...more });
   const context = { id: 'back', target: 'single-leader', workload: 'register', nodes: 3, options };
   const lines: string[] = [];
   await simulate(planOf(script, context), singleLeader, {
