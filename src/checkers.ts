@@ -30,7 +30,8 @@ export {
   type Staleness,
   type StalenessOptions,
 } from './check/staleness/measure-staleness.js';
-export { type Legs, missProbability, type Quorum, simulateVisibility } from './check/staleness/prediction.js';
+export { type Legs, missProbability, simulateVisibility } from './check/staleness/prediction.js';
+export { type Quorum } from './api/target.js';
 export type { Claim, GuaranteeResult, Verdict } from './api/verdict.js';
 export { withImplied } from './check/pipeline/implied-promises.js';
 export { RECOVERY_MS } from './check/system/liveness.js';

@@ -1,10 +1,11 @@
 // Functions that define systems, workloads, faults and guarantees. They are bundled with replicas, so nothing here may import code that runs these.
 export { default as fc } from 'fast-check';
 export { z } from 'zod';
-export { defineTarget, type TargetDefinition } from './api/define-target.js';
-export { plainClient } from './api/plain-client.js';
-export type { SendRequest, Client, Completion, PlantedBug, Session, Settling, Target } from './api/target.js';
-export { defineWorkload, type WorkloadDefinition } from './api/define-workload.js';
+export { defineTarget, type TargetDefinition } from './api/target.js';
+export { defaultClient } from './api/client.js';
+export type { SendRequest, Client, Completion, ClientSession } from './api/client.js';
+export type { PlantedBug, ConvergenceBound, Target } from './api/target.js';
+export { defineWorkload, type WorkloadDefinition } from './api/workload.js';
 export type { Workload, WorkloadContext } from './api/workload.js';
 export type { Checker, CheckSettings } from './api/checker.js';
 export type { Findings, FoundAnomaly } from './api/define-checker.js';
@@ -39,7 +40,7 @@ export {
 export { defineConfig } from './define-config.js';
 export { defineFault, type FaultDefinition } from './api/define-fault.js';
 export type { Fault, Heal, Later, MayBreak } from './api/fault.js';
-export type { OperationDraft, StepDraft } from './plan/generate-plan.js';
+export type { OperationDraft, StepDraft } from './api/workload.js';
 export type { PlannedOperation } from './api/plan.js';
 export type { AppliedWrite, Clock, Disk, Host, Replica, StartReplica, Timer } from './api/host.js';
 export { type Body, type ErrorBody, ErrorCode } from './api/message.js';
@@ -57,7 +58,7 @@ export {
 export { type Value, MALFORMED_ANSWER } from './history/event.js';
 export { findNamed } from './base/collections.js';
 export { type Claim } from './api/verdict.js';
-export { perWorkload } from './api/per-workload.js';
+export { whereCheckable } from './api/target.js';
 export { shippedFolder } from './base/compiled-file.js';
 export { type Guarantee } from './api/checker.js';
 export { type OperationFunction } from './api/client-functions.js';
@@ -69,6 +70,6 @@ export { topologyNames } from './cluster/maelstrom/topologies.js';
 export { type Inabilities } from './api/capabilities.js';
 export { type ClusterKind } from './api/cluster.js';
 export { findProgram } from './cluster/maelstrom/find-program.js';
-export { completionOf } from './api/completion-of.js';
-export { cachedByNodeCount } from './api/cached-by-node-count.js';
+export { completionOf } from './api/client.js';
+export { cachedByNodeCount } from './api/target.js';
 export { type FinalRound } from './api/plan.js';

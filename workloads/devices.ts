@@ -4,7 +4,6 @@ import { z } from 'zod';
 import { mixed } from './mixed.js';
 import { session } from './session.js';
 import { uniqueValue } from './unique-value.js';
-import { userNumber } from './users.js';
 
 type DevicesOptions = {
   readonly keys: number;
@@ -36,7 +35,7 @@ export const devices: Workload<DevicesOptions> = {
   devices: DEVICES,
   guarantees: ['user-read-your-writes', ...session.guarantees.filter((name) => name !== 'consistent-prefix')],
   step: ({ client, nodeCount, keys, options }) => {
-    const ownKey = keys[userNumber(client, DEVICES) % keys.length] as string;
+    const ownKey = keys[Math.floor(client / DEVICES) % keys.length] as string;
     const key = mixed(options.own, fc.constant(ownKey), fc.constantFrom(...keys));
     const node = fc.nat({ max: nodeCount - 1 });
     const single = (f: string, value: OperationDraft['value'] = null) =>

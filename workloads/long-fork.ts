@@ -22,7 +22,7 @@ export const longFork: Workload<LongForkOptions> = {
   }),
   operations: ['txn', 'inspect'],
   guarantees: ['convergence', ...isolationGuarantees],
-  onRequest: sessionGuarantees,
+  optionalGuarantees: sessionGuarantees,
   final: [{ f: 'inspect', each: 'node' }],
   step: ({ nodeCount, keys, options }) => {
     const node = fc.nat({ max: nodeCount - 1 });

@@ -17,7 +17,7 @@ export const writeSkew: Workload<WriteSkewOptions> = {
   }),
   operations: ['txn', 'inspect'],
   guarantees: ['convergence', ...isolationGuarantees],
-  onRequest: sessionGuarantees,
+  optionalGuarantees: sessionGuarantees,
   keyNames: (plain) => plain.flatMap((name) => [`${name}/alice`, `${name}/bob`]),
   final: [{ f: 'inspect', each: 'node' }],
   step: ({ nodeCount, keys }) =>

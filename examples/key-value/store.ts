@@ -1,4 +1,4 @@
-import { type Body, defineTarget, type Host, plainClient, type Replica } from 'splitbrain';
+import { type Body, defaultClient, defineTarget, type Host, type Replica } from 'splitbrain';
 
 /** A node. The first is the primary: it has every write on its disk, and the others ask it before they answer a read. */
 function start(host: Host, { bugs }: { readonly bugs: readonly string[] }): Replica {
@@ -49,7 +49,7 @@ export default defineTarget({
   // Writes go to the primary, reads to any node.
   connect: ({ nodes }) => ({
     invoke: (operation, ask, done) =>
-      plainClient().invoke(
+      defaultClient().invoke(
         operation.f === 'write' ? { ...operation, node: nodes[0] as string } : operation,
         ask,
         done,

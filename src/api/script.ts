@@ -1,10 +1,10 @@
-import { userName } from '../../workloads/users.js';
 import type { Value } from '../history/event.js';
 import { builtIn } from '../run/catalog.js';
 import { defaultSettings, type RunSettings } from '../run/settings.js';
 import type { UnsyncedFate } from './cluster.js';
 import type { ClockPlan, NetworkPlan, Plan, PlannedFault, PlannedOperation } from './plan.js';
 import { placesWith } from './regions.js';
+import { userName } from './workload.js';
 
 /** A directed schedule: the operations of each client and the faults, with their times. */
 export interface Script {

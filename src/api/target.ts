@@ -1,198 +1,240 @@
-import type { ZodType } from 'zod';
-import type { Quorum } from '../check/staleness/prediction.js';
-import type { OperationError, Value } from '../history/event.js';
-import type { AnomalyKind } from './checker.js';
-import type { OpenClient } from './client-functions.js';
-import type { RequestResult } from './cluster.js';
+// A target is a system under test: a name, options, the guarantees that it claims, one kind of node, and a client.
+
+import { z, type ZodType } from 'zod';
+import type { Value } from '../history/event.js';
+import type { AnomalyKind, Guarantee } from './checker.js';
+import { type OpenClient, operationsOf } from './client-functions.js';
+import { type Client, type ClientSession, defaultClient, functionClient } from './client.js';
 import type { ForeignNodes } from './foreign-nodes.js';
-import type { StartReplica } from './host.js';
-import type { Body } from './message.js';
-import type { PlannedOperation } from './plan.js';
+import type { Host, Replica, StartReplica } from './host.js';
 import type { Claim } from './verdict.js';
 
-/** A switch that breaks one mechanism of a target, to test whether the harness notices. */
+/** A switch that deliberately breaks one mechanism of a target, to test whether the harness detects it. */
 export interface PlantedBug {
   readonly name: string;
-  /** The mechanism that it breaks, and how. */
+  /** One-line description of the defect. */
   readonly summary: string;
-  /** Anomalies that reveal the bug; a campaign must find at least one of them. */
+  /** Anomalies that the bug causes. A campaign must find at least one of them. */
   readonly causes: readonly AnomalyKind[];
-  /** Options under which the broken mechanism exists. They are defaults: options that a user sets take precedence. */
+  /** Target options that enable the broken mechanism. The user's options take precedence. */
   readonly options?: Readonly<Record<string, Value>>;
-  /**
-   * Faults without which the bug has no effect, and which a run would not have by default. They are used if the user
-   * names none.
-   */
+  /** Faults that trigger the bug, if the default faults do not. Used unless the user selects faults. */
   readonly faults?: readonly string[];
-  /** Workload without which the bug has no effect. It is used if the user names none. */
+  /** Workload that triggers the bug. Used unless the user selects a workload. */
   readonly workload?: string;
-  /** Knobs of that workload under which it has an effect. They are defaults, like `options`. */
+  /** Workload options that trigger the bug. The user's options take precedence. */
   readonly workloadOptions?: Readonly<Record<string, Value>>;
 }
 
-/** Settings of a target's runs that have a name, such as a use case. */
+/** A named set of run settings for a target, selected with `--preset`. The user's settings take precedence. */
 export interface Preset {
   readonly name: string;
-  /** Description in one line, for `splitbrain list targets NAME`. */
+  /** One-line description for `splitbrain list targets NAME`. */
   readonly summary: string;
-  /** Title of the documentation or paper that describes the system, if it behaves as an existing one. */
+  /** Title of the manual or paper that describes the real system that the preset models, if any. */
   readonly source?: string;
-  /** Options of the target. Those that a user sets take precedence, and so do all other settings. */
+  /** Target options. */
   readonly options?: Readonly<Record<string, Value>>;
   readonly workload?: string;
-  /** Number of nodes; absent if there are `places`. */
+  /** Number of nodes. Omit it if `regions` is set. */
   readonly nodes?: number;
-  /** Number of nodes in each place. */
+  /** Number of nodes per region. */
   readonly regions?: Readonly<Record<string, number>>;
-  /** Kinds of faults. */
   readonly faults?: readonly string[];
-  /** Mean pause between two faults of one kind, and mean duration of a fault, in milliseconds. */
+  /** Mean interval between two faults of the same kind, in milliseconds. */
   readonly faultIntervalMs?: number;
+  /** Mean duration of a fault, in milliseconds. */
   readonly faultDurationMs?: number;
-  /** Share of final reads that a pass needs; 0 for a system that does not recover without an operator. */
+  /** Fraction of final reads that must succeed; 0 for a system that needs an operator to recover. */
   readonly minRecovery?: number;
 }
 
-/** The end of an operation, as its client understood the answer. */
-export interface Completion {
-  readonly type: 'ok' | 'fail' | 'info';
-  readonly value: Value;
-  readonly error?: OperationError;
-}
-
-/** Sends a request to a node. A client may do so as often as it needs, within the operation's time limit. */
-export type SendRequest = (node: string, body: Body, done: (result: RequestResult) => void) => void;
-
-/**
- * Turns operations into requests and answers into completions. Each process has its own client, which may therefore
- * keep a session's state.
- */
-export interface Client {
-  invoke(operation: PlannedOperation, ask: SendRequest, done: (completion: Completion) => void): void;
-}
-
-/**
- * The time after which all replicas of a target hold the same data, once all faults have healed and writes have ended.
- */
-export interface Settling {
-  /** Maximum time, in milliseconds; Infinity if the replicas may never agree. */
+/** An upper bound on the time that replicas take to converge after all faults have healed and writes have stopped. */
+export interface ConvergenceBound {
+  /** The bound, in milliseconds; Infinity if the replicas may never converge. */
   readonly withinMs: number;
-  /** The reason for this time, as a clause that follows "because". */
+  /** Justification, as a clause that follows "because". */
   readonly because: string;
 }
 
-/** Context of a client: the system to which it speaks, and its own process. */
-export interface Session {
-  /** The target's options, with all defaults filled in. */
-  readonly options: Readonly<Record<string, Value>>;
-  readonly nodes: readonly string[];
-  /** Names of all keys that the run's operations are about. */
-  readonly keys?: readonly string[];
-  /** Name of the workload whose operations the client will carry out. */
-  readonly workload?: string;
-  /** Number of the client's process, which no other client has. */
-  readonly process: number;
-  /** Number of the client. It keeps it when an operation is not answered and the next process takes its place. */
-  readonly client: number;
-  /** Returns milliseconds by the client's own clock, which never runs backwards. */
-  readonly nowMs: () => number;
+/** Dynamo-style quorum sizes: of `n` replicas, `w` must acknowledge a write and `r` must respond to a read. */
+export interface Quorum {
+  readonly n: number;
+  readonly w: number;
+  readonly r: number;
 }
 
-/** Defaults for runs of a target, where the general ones do not suit it. */
-export interface TargetDefaults {
-  readonly workload?: string;
-  /** Number of nodes. */
-  readonly nodes?: number;
-  /** Kinds of faults. */
-  readonly faults?: readonly string[];
-  /** Time, in milliseconds, that a client waits for an answer. */
+/** Run settings that a target uses instead of the global defaults. */
+export interface TargetDefaults extends Pick<Preset, 'workload' | 'nodes' | 'faults' | 'faultIntervalMs'> {
+  /** Time that a client waits for a response, in milliseconds. */
   readonly operationTimeoutMs?: number;
-  /** Duration of the operations, in milliseconds. */
+  /** Duration of the workload, in milliseconds. */
   readonly timeLimitMs?: number;
-  /** Mean pause between two faults of a kind, in milliseconds. Nodes that start slowly need a long one. */
-  readonly faultIntervalMs?: number;
-  /** Regular expressions, such as `panic`; a log line that matches one fails the run. */
+  /** Regular expressions, such as `panic`. A matching log line fails the run. */
   readonly failOnLog?: readonly string[];
 }
 
-/** A system under test. */
+/** A system under test, as `defineTarget` returns it. */
 export interface Target<Options extends Record<string, Value> = Record<string, Value>> {
+  /** Name on the command line, in plans and in reports. */
   readonly name: string;
-  /** Description in one line, for `splitbrain list targets`. */
+  /** One-line description for `splitbrain list targets`. */
   readonly summary: string;
-  /**
-   * Returns the schema of its options for this number of nodes, with defaults and descriptions. It refuses unknown
-   * names and impossible values.
-   */
+  /** Returns the options schema for a cluster size, with defaults and descriptions. It must reject unknown options. */
   options(nodeCount: number): ZodType<Options>;
   /**
-   * Options that change how the target behaves, such as timeouts, each with the values that a swarm may draw if the
-   * user does not set it. A draw that would change the target's promises is not used.
+   * Candidate values for options that swarm testing may vary, such as timeouts, unless the user sets them. A combination
+   * that would change the target's claims is skipped.
    */
   readonly swarmOptions?: Readonly<Record<string, readonly Value[]>>;
   /**
-   * Options for timeouts of replicas that answer each other within 30 ms. On a slower real cluster they become longer in
-   * proportion, unless the user set any of them.
+   * Names of the options that are timeouts, tuned for round trips of up to 30 ms. They are scaled up on a slower real
+   * cluster, unless the user sets one of them.
    */
   readonly timeouts?: readonly string[];
-  /** Names of the operations that its clients support. Workloads with other operations are refused. */
+  /** Operations that the client supports. Workloads that use other operations are rejected. */
   readonly operations: readonly string[];
   readonly bugs: readonly PlantedBug[];
-  /** Rare states that its replicas mark (`Host.probe`). A campaign reports which of them it never reached. */
+  /** Rare states that replicas report with `Host.probe`. A campaign lists those that it never reached. */
   readonly probes?: readonly string[];
-  /** Requests of an operator that its replicas support, such as `promote`. Faults make them. */
+  /** Admin commands that the replicas support, such as `promote`. Faults issue them. */
   readonly adminCommands?: readonly string[];
   /**
-   * Returns why it cannot run with these options on these nodes, as a sentence; undefined if it can. Where nodes have places,
-   * their names begin with them.
-   * @param orders requests of an operator that the run will make
-   * @param operations names of the workload's operations
+   * Returns an error message if the target cannot run with these settings, and undefined otherwise.
+   * @param nodes node names, each prefixed with its region if the run has regions
+   * @param adminCommands admin commands that the run will issue
+   * @param operations operations of the workload
    */
-  refusal?(
+  validate?(
     options: Options,
     nodes: readonly string[],
-    orders: readonly string[],
+    adminCommands: readonly string[],
     operations: readonly string[],
   ): string | undefined;
   /**
-   * Returns the guarantees that it promises to clients of this workload, under these options and with this many nodes.
-   * @param roundTripMs longest round trip between the regions of the nodes; 0 or absent without regions
+   * Returns the guarantees that the target claims with these settings.
+   * @param roundTripMs longest round-trip time between regions; 0 or undefined without regions
    */
   claims(options: Options, nodeCount: number, workload?: string, roundTripMs?: number): readonly Claim[];
   /**
-   * Returns how soon its replicas agree under these options after faults of these kinds. Final reads that come earlier
-   * cannot fail a run, and replicas that disagree are polled for twice as long, at least 10 s. If absent: within the
-   * default quiescence period.
-   * @param roundTripMs as for `promises`
+   * Returns how long replicas may take to converge after these kinds of faults. Earlier final reads cannot fail a run, and
+   * divergent replicas are polled for twice the bound, or 10 s if that is longer. Default: the default quiescence period.
+   * @param roundTripMs see `claims`
    */
-  settling?(options: Options, faultKinds: readonly string[], roundTripMs?: number): Settling;
-  /** Returns how many replicas answer for a write and for a read; only for targets whose staleness depends on it. */
+  convergenceBound?(options: Options, faultKinds: readonly string[], roundTripMs?: number): ConvergenceBound;
+  /** Returns the read and write quorum sizes, for targets whose staleness depends on them. */
   quorum?(options: Options, nodeCount: number): Quorum;
-  /** Options under which the sizes of quorums alone decide what clients get, so that they can be compared. */
-  readonly plainQuorums?: Readonly<Record<string, Value>>;
-  /**
-   * Returns the number of nodes that suffice to serve clients, however the others fail. Absent or undefined if it does
-   * not claim to.
-   */
+  /** Options under which only the quorum sizes determine what clients read, for comparing quorum sizes. */
+  readonly quorumOnlyOptions?: Readonly<Record<string, Value>>;
+  /** Returns how many healthy nodes keep the target available, or undefined if it claims no fault tolerance. */
   quorumSize?(options: Options, nodeCount: number): number | undefined;
-  /** Its presets (`--preset`). */
   readonly presets?: readonly Preset[];
-  /** Defaults for its runs, where they differ from those of all runs. */
   readonly defaults?: TargetDefaults;
-  /** Starts a replica; `options` also holds `bugs: string[]`. Absent if there are `nodes`. */
+  /** Starts a replica; `options` also contains `bugs: string[]`. A target has either `start` or `nodes`. */
   readonly start?: StartReplica;
-  /** Its nodes, if they are not replicas on `Host`: programs in any language, or machines that already run. */
+  /** Nodes that do not run on `Host`: servers in any language, or an existing cluster. */
   readonly nodes?: ForeignNodes | undefined;
-  /** Makes clients from ordinary functions, if the nodes are servers of their own. */
+  /** Opens a client that is an object of async functions, for use with `nodes`. */
   readonly client?: OpenClient | undefined;
   /**
-   * File URL of the compiled module that exports `start`, which real clusters run in separate processes. If absent, the
-   * module from which the target was loaded is bundled for them.
+   * File URL of the compiled module that exports `start`, which real clusters run in separate processes. Default: a bundle
+   * of the module that the target was loaded from.
    */
   readonly module?: URL;
-  connect(session: Session): Client;
+  /**
+   * Creates the client of one process. Default: each operation is sent to its node as `{ type, key, value }`, and the
+   * `value` of the response is its result.
+   */
+  connect(session: ClientSession): Client;
 }
 
 /** A target whose nodes are replicas on `Host`. */
 export type ReplicatedTarget<Options extends Record<string, Value> = Record<string, Value>> =
   Target<Options> & { readonly start: StartReplica };
+
+/** The argument of `defineTarget`. It needs a name and either `start` or `nodes`; everything else is optional. */
+export interface TargetDefinition<
+  Options extends Record<string, Value> = Record<string, Value>,
+> extends Partial<Omit<Target<Options>, 'start' | 'options' | 'claims'>> {
+  readonly name: string;
+  /** Starts a replica on a host and recovers its state from disk. It is called again after every crash. */
+  readonly start?: (host: Host, options: Options & { readonly bugs: readonly string[] }) => Replica;
+  /** The options schema, or a function that builds it for a cluster size. Default: no options. */
+  readonly options?: ZodType<Options> | ((nodeCount: number) => ZodType<Options>);
+  /** The claimed guarantees, or a function that derives claims from the run's settings. Default: none. */
+  readonly claims?: readonly Guarantee[] | Target<Options>['claims'];
+}
+
+/** Thrown when a target's `start` function does not return a replica. */
+export class TargetError extends Error {
+  override readonly name = 'TargetError';
+}
+
+function requiringReplica(name: string, start: StartReplica): StartReplica {
+  return (host, options) => {
+    const replica = start(host, options) as Replica | undefined;
+    if (typeof replica?.receive === 'function') return replica;
+    throw new TargetError(
+      `The start function of target ${name} must return a replica synchronously: start(host) { return { receive(from, body) { … } }; }.`,
+    );
+  };
+}
+
+/** Memoizes a schema factory. zod compiles a schema on first use, and a campaign generates thousands of plans. */
+export function cachedByNodeCount<Schema>(
+  build: (nodeCount: number) => Schema,
+): (nodeCount: number) => Schema {
+  const schemas = new Map<number, Schema>();
+  return (nodeCount) => {
+    let schema = schemas.get(nodeCount);
+    if (schema === undefined) schemas.set(nodeCount, (schema = build(nodeCount)));
+    return schema;
+  };
+}
+
+/**
+ * Defines a system under test: `export default defineTarget({ name: 'kv', start, claims: ['linearizability'] })`.
+ * @throws TypeError if it has no name, or neither `start` nor `nodes`
+ */
+export function defineTarget<Options extends Record<string, Value> = Record<string, Value>>(
+  definition: TargetDefinition<Options> & Required<Pick<TargetDefinition<Options>, 'start'>>,
+): ReplicatedTarget<Options>;
+export function defineTarget<Options extends Record<string, Value> = Record<string, Value>>(
+  definition: TargetDefinition<Options>,
+): Target<Options>;
+export function defineTarget<Options extends Record<string, Value>>(
+  definition: TargetDefinition<Options>,
+): Target<Options> {
+  const { name, start, client, options, claims = [] } = definition;
+  const { connect = client ? functionClient : defaultClient } = definition;
+  if (typeof name !== 'string' || (typeof start !== 'function' && definition.nodes === undefined)) {
+    throw new TypeError(
+      'A target needs a name and a function that starts a replica: defineTarget({ name: "kv", start(host) { … } }).',
+    );
+  }
+  const schema = options ?? (z.strictObject({}) as unknown as ZodType<Options>);
+  return {
+    summary: '',
+    operations: client && !definition.operations ? operationsOf(client) : ['read', 'write'],
+    bugs: [],
+    adminCommands: definition.nodes?.orders ?? [],
+    ...(definition as Omit<typeof definition, 'start'>),
+    ...(start && { start: requiringReplica(name, start as unknown as StartReplica) }),
+    connect,
+    options: typeof schema === 'function' ? cachedByNodeCount(schema) : () => schema,
+    claims:
+      typeof claims === 'function'
+        ? claims
+        : () => claims.map((guarantee) => ({ guarantee, because: `${name} claims it` })),
+  };
+}
+
+/**
+ * Wraps a `claims` function so that each claim applies only to the workloads that can check it. Use it for a target with
+ * several data types: by default, a claim that the workload cannot check makes the verdict UNKNOWN.
+ */
+export function whereCheckable<Args extends unknown[]>(
+  claims: (...args: Args) => readonly Claim[],
+): (...args: Args) => readonly Claim[] {
+  return (...args) => claims(...args).map((claim) => ({ ...claim, ifCheckable: true }));
+}

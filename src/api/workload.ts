@@ -1,48 +1,94 @@
+// A workload generates the operations of clients and lists the guarantees that its histories can test.
+
 import type { Arbitrary } from 'fast-check';
-import type { ZodType } from 'zod';
-import type { StepDraft } from '../plan/generate-plan.js';
+import { z, type ZodType } from 'zod';
+import type { Value } from '../history/event.js';
 import type { Guarantee } from './checker.js';
 import type { FinalRound } from './plan.js';
 
-/** The information with which a workload draws a client's operations. */
+/** An operation as a workload generates it. The planner assigns its invocation time. */
+export interface OperationDraft {
+  readonly f: string;
+  /** The key that it acts on. Omit it for operations on several keys. */
+  readonly key?: string;
+  /** Index of the node that receives it. */
+  readonly node: number;
+  /**
+   * Its argument; `null` by default. A function is called with a small integer that is unique within the plan and grows
+   * roughly with time.
+   */
+  readonly value?: Value | ((unique: number) => Value);
+  /** Delay before this operation within a multi-operation step, in milliseconds. */
+  readonly afterMs?: number;
+  /** Skips the operation unless the previous one returned a result. */
+  readonly ifFound?: true;
+}
+
+/** One step of a client: an operation, or a sequence of related operations. */
+export type StepDraft = OperationDraft | readonly OperationDraft[];
+
+/** The argument of `Workload.step`. */
 export interface WorkloadContext<Options> {
-  /** Number of this client, from 0. */
+  /** Client index, starting at 0. */
   readonly client: number;
   readonly nodeCount: number;
   readonly keys: readonly string[];
   readonly options: Options;
 }
 
-/** The behaviour of clients, and the guarantees that it tests. */
+/** A generator of client operations, as `defineWorkload` returns it. */
 export interface Workload<Options extends object = { readonly keys: number }> {
   readonly name: string;
-  /** Description in one line, for `splitbrain list workloads`. */
+  /** One-line description for `splitbrain list workloads`. */
   readonly summary: string;
-  /** Schema of its knobs, with defaults and descriptions: number of keys, share of reads and so on. */
+  /** The options schema, with defaults and descriptions. Default: only `keys`, the number of keys (3). */
   readonly options: ZodType<Options>;
-  /** Names of all operations that its histories may contain (`Operation.f`). A target must support each of them. */
+  /** All operations (`Operation.f`) that its histories may contain. A target must support each of them. */
   readonly operations: readonly string[];
   /**
-   * Name of the model of its objects (`splitbrain list models`), by which linearizability is judged. Absent for registers
-   * whose written values are unique, and for objects that only checkers of their own know.
+   * The sequential model for checking linearizability (`splitbrain list models`). Omit it for registers with unique
+   * written values, and for data types that have dedicated checkers.
    */
   readonly model?: string;
-  /** Returns the names of the keys, where they are made from plain ones; absent where the plain names are used. */
-  keyNames?(plain: readonly string[]): readonly string[];
-  /** Name of the only target that supports it, where others have operations with the same names and other meanings. */
-  readonly servedBy?: string;
-  /** Rounds of the final phase. By default each node is asked for its state, if it can tell it, and then for each key. */
+  /** Derives the workload's keys from the default key names. */
+  keyNames?(defaults: readonly string[]): readonly string[];
+  /** The only target that supports it, if other targets use the same operation names with different semantics. */
+  readonly onlyTarget?: string;
+  /** Rounds of the final phase. Default: inspect every node, if the target supports that, then read every key from it. */
   readonly final?: readonly FinalRound[];
-  /** Default pause between healing and the final reads, in milliseconds. */
+  /** Default quiescence period between healing and the final reads, in milliseconds. */
   readonly quiescenceMs?: number;
-  /** Reason why its histories cannot be judged, as a sentence; absent where they can. */
+  /** A sentence that explains why its histories cannot be checked, if that is the case. */
   readonly notCheckable?: string;
-  /** Number of consecutive clients that belong to one user; absent where clients have no users. */
+  /** Number of devices (consecutive clients) per user. Omit it if clients do not belong to users. */
   readonly devices?: number;
-  /** Guarantees that this workload's histories can test. */
+  /** Guarantees that its histories can test. */
   readonly guarantees: readonly Guarantee[];
-  /** Further guarantees that they can test, which are checked only if a user requires or claims them. */
-  readonly onRequest?: readonly Guarantee[];
-  /** Draws a client's next step: an operation, or several that belong together. */
+  /** Additional guarantees that are checked only if they are required or claimed explicitly. */
+  readonly optionalGuarantees?: readonly Guarantee[];
+  /** Returns the fast-check arbitrary that generates the steps of one client. */
   step(context: WorkloadContext<Options>): Arbitrary<StepDraft>;
+}
+
+type KeysOption = { readonly keys: number };
+
+/** The argument of `defineWorkload`: a `Workload` whose `summary` and `options` are optional. */
+export type WorkloadDefinition<Options extends object = KeysOption> = Omit<
+  Workload<Options>,
+  'summary' | 'options'
+> &
+  Partial<Pick<Workload<Options>, 'summary' | 'options'>>;
+
+const defaultOptions = z.strictObject({ keys: z.int().min(1).default(3).describe('number of keys') });
+
+/** Defines a workload: `export default defineWorkload({ name, operations, guarantees, step })`. */
+export function defineWorkload<Options extends KeysOption = KeysOption>(
+  definition: WorkloadDefinition<Options>,
+): Workload<Options> {
+  return { summary: '', options: defaultOptions as unknown as ZodType<Options>, ...definition };
+}
+
+/** Returns the name of the user who owns a client. `user-1` owns the first `devices` clients. */
+export function userName(client: number, devices: number): string {
+  return `user-${Math.floor(client / devices) + 1}`;
 }

@@ -13,30 +13,9 @@ import {
 } from '../api/plan.js';
 import { nodesByPlace } from '../api/regions.js';
 import { requirementsIn } from '../api/requirements.js';
+import type { OperationDraft, StepDraft } from '../api/workload.js';
 import { stream } from '../base/random.js';
-import type { Value } from '../history/event.js';
 import { builtInFaults } from '../nemesis/registry.js';
-
-/** An operation as a workload draws it; the plan adds its time. */
-export interface OperationDraft {
-  readonly f: string;
-  /** Key of the object that it acts on; absent for operations on several objects. */
-  readonly key?: string;
-  /** Position of the node that the client sends it to. */
-  readonly node: number;
-  /**
-   * Argument of the operation, `null` by default. A function receives a number that no other operation of the plan gets:
-   * a small one, which grows roughly with time.
-   */
-  readonly value?: Value | ((unique: number) => Value);
-  /** Milliseconds that the client waits before this operation, when it belongs to a step of several. */
-  readonly afterMs?: number;
-  /** Present when the operation is skipped unless the one just before it returned a result. */
-  readonly ifFound?: true;
-}
-
-/** One step of a client: an operation, or several that belong together and are invoked one after the other. */
-export type StepDraft = OperationDraft | readonly OperationDraft[];
 
 /** The input of `generatePlan`: everything in a plan that is not drawn, and how to draw operations. */
 export interface PlanRequest

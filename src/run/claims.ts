@@ -68,7 +68,8 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalog: Catalog):
     } else if (suitsOperations(guarantee)) {
       // Liveness is tested only by a minority of nodes that stays broken to the end.
       if (guarantee === 'liveness' && !plan.faults.some(({ kind }) => kind === 'minority')) continue;
-      if (checkable.includes(guarantee) && !workload.onRequest?.includes(guarantee)) claims.push(claim);
+      if (checkable.includes(guarantee) && !workload.optionalGuarantees?.includes(guarantee))
+        claims.push(claim);
       // A required guarantee is checked, or makes the run unknown, whatever the target claims.
       else if (!plan.required?.includes(guarantee)) unchecked.push(guarantee);
     }
@@ -95,7 +96,7 @@ export function whyUnsupported({ guarantee, required }: Claim, plan: Plan, catal
   const { operations, name: target } = catalog.target(plan.target);
   const others = catalog.workloads.filter(
     (workload) =>
-      (workload.servedBy ?? target) === target &&
+      (workload.onlyTarget ?? target) === target &&
       workload.operations.every((f) => knows({ operations }, f)) &&
       guaranteesShownBy(workload, catalog).includes(guarantee),
   );

@@ -1,11 +1,10 @@
 import type { z } from 'zod';
-import { userName } from '../../workloads/users.js';
 import type { ClusterKind } from '../api/cluster.js';
 import { defaultFinalRounds, type Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
 import { requirementsIn } from '../api/requirements.js';
-import type { Settling, Target } from '../api/target.js';
-import type { Workload } from '../api/workload.js';
+import type { ConvergenceBound, Target } from '../api/target.js';
+import { userName, type Workload } from '../api/workload.js';
 import { findNamed } from '../base/collections.js';
 import { guaranteesNamed } from '../check/pipeline/registry.js';
 import { interned } from '../history/interned.js';
@@ -95,7 +94,7 @@ const completed = new WeakMap<
 const LONGEST_QUIET_MS = 60_000;
 
 /** Returns the pause before the final reads: that of the settings, or a longer one if the target's options need it. */
-function quietFor({ quiescenceMs }: RunSettings, settling: Settling | undefined): number {
+function quietFor({ quiescenceMs }: RunSettings, settling: ConvergenceBound | undefined): number {
   const needed = settling?.withinMs ?? 0;
   return needed <= LONGEST_QUIET_MS ? Math.max(quiescenceMs, needed) : quiescenceMs;
 }
@@ -138,14 +137,17 @@ export function drawPlan(settings: RunSettings, catalog: Catalog = builtIn): Pla
     ? Object.keys(regions.nodes)
     : Array.from({ length: settings.nodes }, (_, index) => interned(nameOf(index)));
   const orders = settings.faults.flatMap((kind) => catalog.fault(kind).adminCommand ?? []);
-  const refused = target.refusal?.(given, nodes, orders, workload.operations);
+  const refused = target.validate?.(given, nodes, orders, workload.operations);
   if (refused !== undefined) throw new SettingsError(refused);
   // The only object of some workloads has no name.
   const plain = keyNames((workloadOptions as { readonly keys?: number }).keys ?? 0);
   const keys = workload.keyNames?.(plain) ?? plain;
   // Replicas that are far apart need longer timeouts.
   const hasFinalReads = workload.final?.length !== 0;
-  const usualMs = quietFor(settings, hasFinalReads ? target.settling?.(given, settings.faults) : undefined);
+  const usualMs = quietFor(
+    settings,
+    hasFinalReads ? target.convergenceBound?.(given, settings.faults) : undefined,
+  );
   const patience = replicaPatience(
     target,
     { nodes, options: given, quiescenceMs: usualMs },

@@ -1,10 +1,16 @@
-import type { MaelstromOptions } from '../../targets/maelstrom/options-schema.js';
 import type { Cluster } from '../api/cluster.js';
 import type { NetworkPlan, Plan } from '../api/plan.js';
 import { findProgram } from '../cluster/maelstrom/find-program.js';
 import { createMaelstromCluster } from '../cluster/maelstrom/maelstrom-cluster.js';
 import type { Carried } from '../cluster/maelstrom/message-network.js';
 import { topologyOf } from '../cluster/maelstrom/topologies.js';
+
+/** The target options that configure a Maelstrom cluster. */
+interface MaelstromOptions extends Pick<NetworkPlan, 'loss' | 'duplication'> {
+  readonly bin: string;
+  readonly topology: Parameters<typeof topologyOf>[0];
+  readonly latency: number | null;
+}
 
 /** Workload whose nodes receive a list of their neighbours. */
 const WITH_TOPOLOGY = 'broadcast';

@@ -85,9 +85,9 @@ export function requireStartable({ nodes }: Target, options: Plan['options']): v
 /** Returns whether the clients of a target support all operations of a workload. `inspect` is optional. */
 export function serves(
   { name, operations }: Pick<Target, 'name' | 'operations'>,
-  workload: Pick<Workload, 'operations' | 'servedBy'>,
+  workload: Pick<Workload, 'operations' | 'onlyTarget'>,
 ): boolean {
-  if (workload.servedBy !== undefined && workload.servedBy !== name) return false;
+  if (workload.onlyTarget !== undefined && workload.onlyTarget !== name) return false;
   return workload.operations.every((f) => f === INSPECT || operations.includes(f));
 }
 

@@ -3,7 +3,7 @@ import type { AnomalyKind, Checker } from '../api/checker.js';
 import type { DefinedChecker } from '../api/define-checker.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
-import type { Settling } from '../api/target.js';
+import type { ConvergenceBound } from '../api/target.js';
 import { logAnomalyWords } from '../check/log/anomaly-words.js';
 import { QUORUM_READERS } from '../history/event.js';
 import type { History } from '../history/operation.js';
@@ -27,7 +27,7 @@ const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
 ]);
 
 /** Returns how long after healing the replicas of a plan may need to catch up. */
-export function convergenceBound(plan: Plan, catalog: Catalog): Settling {
+export function convergenceBound(plan: Plan, catalog: Catalog): ConvergenceBound {
   if (plan.capacity !== undefined) {
     const because = `nodes process only ${plan.capacity} messages per second, and more may still be queued`;
     return { withinMs: Infinity, because };
@@ -36,13 +36,13 @@ export function convergenceBound(plan: Plan, catalog: Catalog): Settling {
   return (
     catalog
       .target(plan.target)
-      .settling?.(plan.options, kinds, plan.regions && longestRoundTripMs(plan.regions)) ??
+      .convergenceBound?.(plan.options, kinds, plan.regions && longestRoundTripMs(plan.regions)) ??
     defaultBound(plan, catalog)
   );
 }
 
 /** Returns the convergence bound for a target that declares none. */
-function defaultBound({ workload }: Plan, catalog: Catalog): Settling {
+function defaultBound({ workload }: Plan, catalog: Catalog): ConvergenceBound {
   return {
     withinMs: catalog.workload(workload).quiescenceMs || defaultSettings.quiescenceMs,
     because: 'the target declares no bound of its own (settling)',
@@ -59,7 +59,11 @@ function waitedMs({ operations }: History, plan: Plan): number | undefined {
 }
 
 /** Returns why lag may explain what the final reads saw, if they came before the convergence bound. */
-function whyTooEarly(history: History, plan: Plan, { withinMs, because }: Settling): string | undefined {
+function whyTooEarly(
+  history: History,
+  plan: Plan,
+  { withinMs, because }: ConvergenceBound,
+): string | undefined {
   const waited = plan.quiescenceMs >= withinMs ? undefined : waitedMs(history, plan);
   if (waited === undefined || waited >= withinMs) return undefined;
   const need = Number.isFinite(withinMs)

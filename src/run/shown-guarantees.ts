@@ -10,14 +10,14 @@ import type { Catalog } from './catalog.js';
 export function guaranteesShownBy(
   {
     guarantees: checks,
-    onRequest = [],
+    optionalGuarantees = [],
     operations,
-  }: Pick<Workload, 'guarantees' | 'onRequest' | 'operations'>,
+  }: Pick<Workload, 'guarantees' | 'optionalGuarantees' | 'operations'>,
   { checkers }: Pick<Catalog, 'checkers'>,
 ): readonly Guarantee[] {
   const others = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee) && !checks.includes(guarantee));
   const able = others.filter((checker) => operations.every((f) => knows(checker, f)));
-  return [...checks, ...onRequest, ...able.map(({ guarantee }) => guarantee)];
+  return [...checks, ...optionalGuarantees, ...able.map(({ guarantee }) => guarantee)];
 }
 
 /**

@@ -1,6 +1,5 @@
 import type { Arbitrary } from 'fast-check';
-import type { Workload, WorkloadContext } from '../api/workload.js';
-import type { StepDraft } from '../plan/generate-plan.js';
+import type { StepDraft, Workload, WorkloadContext } from '../api/workload.js';
 
 /** Thrown if a workload draws an impossible operation. The message shows a possible one. */
 export class WorkloadError extends Error {

@@ -1,10 +1,10 @@
-import type { Client, Session } from 'splitbrain';
+import type { Client, ClientSession } from 'splitbrain';
 import { failureOf } from './answers.js';
 import { kafkaClient } from './kafka-client.js';
 import { requestsOf } from './requests.js';
 
 /** Makes a client that sends the requests of Maelstrom's own clients in the same workload. */
-export function connect({ workload = '' }: Session): Client {
+export function connect({ workload = '' }: ClientSession): Client {
   if (workload === 'kafka') return kafkaClient();
   const requests = requestsOf(workload);
   return {

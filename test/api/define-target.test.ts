@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { defineTarget, type TargetDefinition } from '../../src/api/define-target.js';
 import type { Host, Replica } from '../../src/api/host.js';
+import { defineTarget, type TargetDefinition } from '../../src/api/target.js';
 import type { Value } from '../../src/history/event.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { drawPlan } from '../../src/run/draw-plan.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { defineTarget } from '../../src/api/define-target.js';
 import { type MemberCommands, server } from '../../src/api/server.js';
+import { defineTarget } from '../../src/api/target.js';
 import { builtIn } from '../../src/run/catalog.js';
 import { defaultFaults, requireFaults } from '../../src/run/possible-faults.js';
 

@@ -32,8 +32,8 @@ export default defineFault({ kind: 'odd', inject: (port) => (port.pause(['n9']),
 // Each names the file, its line and what it threw, or what is right: never the insides of splitbrain.
 test.concurrent.each([
   ['--target', 'start', /\.\/start\.ts threw an error: Error: boom\n +at .*start\.ts:2:/],
-  ['--target', 'nothing', /start of the target own must return a replica/],
-  ['--target', 'later', /start of the target own must return a replica, at once/],
+  ['--target', 'nothing', /start function of target own must return a replica/],
+  ['--target', 'later', /start function of target own must return a replica synchronously/],
   ['--target', 'connect', /\.\/connect\.ts threw an error: Error: boom\n/],
   ['--target', 'invoke', /\.\/invoke\.ts threw an error: TypeError: .*boom/],
   ['--target', 'elsewhere', /\.\/elsewhere\.ts threw an error: Error: There is no node boom\. Nodes: n1, /],

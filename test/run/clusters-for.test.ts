@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
 import type { ClusterKind } from '../../src/api/cluster.js';
-import { defineTarget } from '../../src/api/define-target.js';
 import { existing } from '../../src/api/existing.js';
 import { server } from '../../src/api/server.js';
-import type { Target } from '../../src/api/target.js';
+import { defineTarget, type Target } from '../../src/api/target.js';
 import { commandLine, resolveSettings } from '../../src/cli/resolve-settings.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { clustersFor, needsFaultyDisks } from '../../src/run/clusters-for.js';

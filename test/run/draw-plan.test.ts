@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineTarget } from '../../src/api/define-target.js';
+import { defineTarget } from '../../src/api/target.js';
 import { resolveSettings } from '../../src/cli/resolve-settings.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defineTarget } from '../../src/api/define-target.js';
+import { defineTarget } from '../../src/api/target.js';
 import { faults } from '../../src/nemesis/registry.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';

@@ -39,7 +39,7 @@ export async function brokenClaims<Options extends Record<string, Value>>(
     .filter(({ options, nodes }) => {
       const { success, data } = target.options(nodes).safeParse(options);
       const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-      return success && target.refusal?.(data, names, [], []) === undefined;
+      return success && target.validate?.(data, names, [], []) === undefined;
     });
   const broken: string[] = [];
   for (const [index, drawn] of fc.sample(settings, { seed: 1, numRuns: RUNS }).entries()) {

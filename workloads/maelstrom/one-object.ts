@@ -29,7 +29,7 @@ export const aboutOneObject = ({ change, value, ...workload }: OneObject): Workl
   ...workload,
   options: oneObjectOptions,
   operations: [change, 'read'],
-  servedBy: 'maelstrom',
+  onlyTarget: 'maelstrom',
   final: readEachNode,
   quiescenceMs: RECOVERY_MS,
   step: (context) => readOrChange(context, change, value),

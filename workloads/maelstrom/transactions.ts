@@ -38,7 +38,7 @@ const transactions = (name: string, summary: string, change: string): Workload<T
   operations: ['txn'],
   guarantees: change === 'append' ? guaranteesOfLists : isolationGuarantees,
   // Convergence needs final reads, which the final phase adds on request.
-  onRequest: [...(change === 'append' ? [] : sessionGuarantees), 'transactional-convergence'],
+  optionalGuarantees: [...(change === 'append' ? [] : sessionGuarantees), 'transactional-convergence'],
   final: [],
   quiescenceMs: 0,
   step: ({ client, nodeCount, keys, options }) =>

@@ -1,9 +1,10 @@
 import { operationsBeside } from '../../api/define-checker.js';
+import type { Quorum } from '../../api/target.js';
 import type { History } from '../../history/operation.js';
 import { registerOperations } from '../register/define-register-checker.js';
 import { type Registers, registersOf } from '../register/registers.js';
 import { type Distributions, distributions } from './distributions.js';
-import { type Legs, missProbability, type Quorum, simulateVisibility } from './prediction.js';
+import { type Legs, missProbability, simulateVisibility } from './prediction.js';
 import { smallestDelta } from './smallest-delta.js';
 import { smallestGamma } from './smallest-gamma.js';
 import { type Bounds, smallestK } from './smallest-k.js';

@@ -1,11 +1,5 @@
+import type { Quorum } from '../../api/target.js';
 import { countUpTo } from './ranks.js';
-
-/** The quorums of a leaderless store: of `n` replicas `w` must acknowledge a write, and `r` must answer a read. */
-export interface Quorum {
-  readonly n: number;
-  readonly w: number;
-  readonly r: number;
-}
 
 /** Durations of messages, in milliseconds, as samples to draw from (WARS: write, acknowledgment, read, response). */
 export interface Legs {

@@ -4,9 +4,9 @@ import {
   type ClientFunctions,
   type OpenClient,
 } from '../../api/client-functions.js';
+import type { Completion } from '../../api/client.js';
 import type { RequestResult } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
-import type { Completion } from '../../api/target.js';
 import type { OperationError, Value } from '../../history/event.js';
 import type { RealTime } from '../real-time.js';
 

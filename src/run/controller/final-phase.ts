@@ -35,7 +35,7 @@ const SIMULATED_PATIENCE_MS = 60_000;
 const MAX_POLLING_MS = 120_000;
 
 /** What the final phase needs to know about a target. Without claims there is nothing to wait for. */
-export type PolledTarget = Partial<Pick<Target, 'claims' | 'settling'>>;
+export type PolledTarget = Partial<Pick<Target, 'claims' | 'convergenceBound'>>;
 
 /** Everything that the final phase works with. */
 export interface FinalPhase {
@@ -89,9 +89,10 @@ export function runFinalPhase(phase: FinalPhase, done: () => void): void {
 
 /** Returns how long replicas that disagree may go without any change before polling stops, in milliseconds. */
 function patienceOf({ plan: { options, faults, regions }, target, cluster }: FinalPhase): number {
-  if (!target.settling && cluster.kind === 'simulation') return SIMULATED_PATIENCE_MS;
+  if (!target.convergenceBound && cluster.kind === 'simulation') return SIMULATED_PATIENCE_MS;
   const kinds = [...new Set(faults.map(({ kind }) => kind))];
-  const withinMs = target.settling?.(options, kinds, regions && longestRoundTripMs(regions)).withinMs ?? 0;
+  const withinMs =
+    target.convergenceBound?.(options, kinds, regions && longestRoundTripMs(regions)).withinMs ?? 0;
   return Math.max(MIN_PATIENCE_MS, Number.isFinite(withinMs) ? 2 * withinMs : 0);
 }
 
@@ -136,7 +137,7 @@ function polledRounds(
   const waitsForReads =
     claimed.has('eventual-visibility') ||
     claimed.has('convergence') ||
-    (dependsOnFinalReads && !target.settling);
+    (dependsOnFinalReads && !target.convergenceBound);
   const readRound = inspects ? 1 : 0;
   return waitsForReads && rounds[readRound]?.f === 'read' ? rounds.slice(0, readRound + 1) : [];
 }

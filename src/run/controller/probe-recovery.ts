@@ -2,9 +2,9 @@
 // a history cannot tell a system that was rightly unavailable from one that is stuck for good. If a kind of operation had
 // stopped working, it is therefore tried again after the final reads. These retries come after everything that checkers look
 // at, so the history records only their outcome.
+import type { Client, Completion } from '../../api/client.js';
 import type { Cluster } from '../../api/cluster.js';
 import type { Plan, PlannedOperation } from '../../api/plan.js';
-import type { Client, Completion } from '../../api/target.js';
 import { type HistoryEvent, NEMESIS, QUORUM_READERS, RECOVERY_PROBE } from '../../history/event.js';
 import type { RecoveryProbe } from '../../history/operation.js';
 import { kindOf, showsProgress } from '../../history/served.js';

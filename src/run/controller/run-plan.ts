@@ -1,7 +1,8 @@
+import type { Client, Completion } from '../../api/client.js';
 import type { Cluster } from '../../api/cluster.js';
 import type { KnownFaults } from '../../api/fault.js';
 import type { Plan, PlannedOperation } from '../../api/plan.js';
-import type { Client, Completion, Target } from '../../api/target.js';
+import type { Target } from '../../api/target.js';
 import { type HistoryEvent, QUORUM_READERS } from '../../history/event.js';
 import { builtInFaults } from '../../nemesis/registry.js';
 import { askQuorum, type QuorumQuestions } from './ask-quorum.js';

@@ -1,6 +1,6 @@
+import type { Client, Completion } from '../../api/client.js';
 import type { Cluster } from '../../api/cluster.js';
 import type { PlannedOperation } from '../../api/plan.js';
-import type { Client, Completion } from '../../api/target.js';
 import { clientName } from './client-name.js';
 import type { Recorder } from './recorder.js';
 

@@ -40,7 +40,7 @@ export function preconditionsOf(
     // The user required the guarantee of this configuration. Nothing says that another one should provide it.
     if (original.required?.includes(guarantee) || guarantee === 'availability') return false;
     if (fixedOptions.some((name) => plan.options[name] !== original.options[name])) return false;
-    if (target.refusal?.(optionsOf(plan), plan.nodes, orders, operations) !== undefined) return false;
+    if (target.validate?.(optionsOf(plan), plan.nodes, orders, operations) !== undefined) return false;
     const kept = claimsOf(plan);
     return claims.every((claim) => kept.includes(claim));
   });

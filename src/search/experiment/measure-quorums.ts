@@ -70,7 +70,7 @@ export async function measureQuorums(
     const reads: Operation[] = [];
     let stale = 0;
     for (let seed = 0; seed < seeds; seed++) {
-      const options = { ...target.plainQuorums, ...settings.options, w, r };
+      const options = { ...target.quorumOnlyOptions, ...settings.options, w, r };
       const plan = drawPlan({ ...settings, options, seed: `${settings.seed}-${seed}` }, catalog);
       const { events } = await simulate(plan, target, { signal, faults: catalog });
       const history = pair(events);

@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { areTogether, openClient } from './client.js';
 import { type BucardoOptions, options } from './options.js';
@@ -10,7 +10,7 @@ export const bucardo = defineTarget<BucardoOptions>({
     'PostgreSQL 17 with Bucardo 5.6: all nodes take writes, and changed rows are copied a little later',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { workload: 'register', nodes: 3, faults: [] },
   nodes: server({
     clusters: ['docker'],

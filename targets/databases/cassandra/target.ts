@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { slowStart } from '../slow-start.js';
 import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
@@ -14,7 +14,7 @@ export const cassandra = defineTarget<CassandraOptions>({
   summary:
     'Cassandra 5 at its consistency levels, with the latest timestamp winning or lightweight transactions',
   options,
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: slowStart,
   nodes: server({
     clusters: ['docker'],

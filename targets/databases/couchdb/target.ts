@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { type CouchOptions, options } from './options.js';
@@ -10,7 +10,7 @@ export const couchdb = defineTarget<CouchOptions>({
   summary:
     'CouchDB 3.3: every node takes writes and copies those of the others; conflicts stay until a client merges them',
   options,
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { workload: 'wiki', nodes: 3 },
   nodes: server({
     clusters: ['docker'],

@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { isJoined, openClient, serves } from './client.js';
 import { members, peerUrl } from './members.js';
@@ -9,7 +9,7 @@ export const etcd = defineTarget<EtcdOptions>({
   name: 'etcd',
   summary: 'etcd 3.5: registers with linearizable or serializable reads, and locks whose leases end',
   options,
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { nodes: 3, faults: ['partition', 'kill', 'pause'] },
   nodes: server({
     clusters: ['docker'],

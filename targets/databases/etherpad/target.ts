@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { isConnected, openClient } from './client.js';
 import { type EtherpadOptions, options } from './options.js';
@@ -9,7 +9,7 @@ export const etherpad = defineTarget<EtherpadOptions>({
   summary:
     'Etherpad 1.8: pads that several users edit in their browsers at once, with a server that puts edits in order',
   options,
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   // Kills would mostly show how long the server takes to start.
   defaults: {
     workload: 'text',
@@ -17,7 +17,10 @@ export const etherpad = defineTarget<EtherpadOptions>({
     operationTimeoutMs: 5_000,
     faults: ['partition', 'pause', 'slow-link'],
   },
-  settling: () => ({ withinMs: 5_000, because: 'pages look every 3 s whether there is something to send' }),
+  convergenceBound: () => ({
+    withinMs: 5_000,
+    because: 'pages look every 3 s whether there is something to send',
+  }),
   nodes: server({
     clusters: ['docker'],
     cwd: shippedFolder('targets/databases/etherpad/image'),

@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { serves } from '../mariadb/ask.js';
 import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
@@ -11,7 +11,7 @@ export const galera = defineTarget<GaleraOptions>({
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
   // Nodes that forget the commits of the last second may forget different ones.
-  claims: perWorkload(({ flush }) => (flush === 'commit' ? claims : [])),
+  claims: whereCheckable(({ flush }) => (flush === 'commit' ? claims : [])),
   defaults: { workload: 'txn-list-append', nodes: 3, faults: [] },
   nodes: server({
     clusters: ['docker'],

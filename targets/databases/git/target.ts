@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { agree, openClient } from './client.js';
 import { type GitOptions, options } from './options.js';
@@ -12,7 +12,7 @@ export const git = defineTarget<GitOptions>({
   summary:
     'Git: logs in files, to which users append in clones of their own, which are merged again and again',
   options,
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { workload: 'append-log', nodes: 3, operationTimeoutMs: 5_000 },
   nodes: server({
     cwd: shippedFolder('targets/databases/git/image'),

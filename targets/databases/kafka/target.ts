@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { slowStart } from '../slow-start.js';
 import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
@@ -10,14 +10,14 @@ export const kafka = defineTarget<KafkaOptions>({
   summary: 'Kafka 4: logs of messages, acknowledged by their leader or by all replicas in sync',
   options,
   operations: ['send', 'poll'],
-  refusal({ acks, producer, minInSync, replicas }) {
+  validate({ acks, producer, minInSync, replicas }) {
     if (minInSync > replicas)
       return `No more replicas can be in sync than there are: use -o minInSync=${replicas}.`;
     if (acks === 'leader' && (producer === 'idempotent' || producer === 'transactional'))
       return `Kafka allows producer=${producer} only with acks=all.`;
     return undefined;
   },
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { workload: 'kafka', ...slowStart },
   nodes: server({
     clusters: ['docker'],

@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { failoverRefusal } from '../sql/failover.js';
 import { serves } from './ask.js';
 import { claims } from './claims.js';
@@ -21,14 +21,14 @@ export const mariadb = defineTarget<MariadbOptions>({
   summary: 'MariaDB 11.8 at each isolation level of InnoDB, as MySQL has them too, with replicas if wanted',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect', ...Object.keys(computedWrites)],
-  refusal(given, _, orders, operations) {
+  validate(given, _, orders, operations) {
     if (given.binlog === 'statement' && given.isolation.startsWith('read-'))
       return `InnoDB logs no statements under ${given.isolation}: use binlog=row, or isolation=repeatable-read.`;
     if (given.failover !== 'none' && operations.includes('insert'))
       return 'This workload runs on the first node only: use failover=none, or --workload append-log.';
     return failoverRefusal(given, orders);
   },
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   // Any fault would stop the only server, and fewer transactions would run at the same time.
   defaults: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({

@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { type MongoOptions, options } from './options.js';
@@ -10,7 +10,7 @@ export const mongodb = defineTarget<MongoOptions>({
   summary: 'MongoDB 8: a replica set, with its write concerns, read concerns and transactions',
   options,
   operations: ['read', 'write', 'append', 'add', 'remove', 'txn', 'inspect'],
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill', 'pause'] },
   nodes: server({
     clusters: ['docker'],

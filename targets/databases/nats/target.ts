@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { hasJoined, openClient } from './client.js';
 import { type NatsOptions, options } from './options.js';
@@ -12,7 +12,7 @@ export const nats = defineTarget<NatsOptions>({
   summary: 'NATS 2.10: a key-value bucket of JetStream, which all replicas answer for, or only the leader',
   options,
   operations: ['read', 'write'],
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { nodes: 3 },
   nodes: server({
     clusters: ['docker'],

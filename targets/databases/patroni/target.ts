@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { openClient } from './client.js';
 import { configurationOf } from './configuration.js';
@@ -11,7 +11,7 @@ export const patroni = defineTarget<PatroniOptions>({
   summary: 'PostgreSQL 17 with Patroni 4, which makes a standby the leader when that is gone',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
     clusters: ['docker'],

@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { failoverRefusal } from '../sql/failover.js';
 import { claims } from './claims.js';
 import { openClient, serves } from './client.js';
@@ -12,7 +12,7 @@ export const postgres = defineTarget<PostgresOptions>({
   summary: 'PostgreSQL 17 at each of its isolation levels, with standbys if there are several nodes',
   options,
   operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  refusal(options, _, orders) {
+  validate(options, _, orders) {
     const { writes, replication, failover } = options;
     if (replication !== 'logical' && writes === 'anywhere')
       return 'Standbys take no writes: writes=anywhere needs replication=logical.';
@@ -20,7 +20,7 @@ export const postgres = defineTarget<PostgresOptions>({
       return 'Only a standby can replace the primary: failover needs another replication than logical.';
     return failoverRefusal(options, orders);
   },
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   // Any fault would stop the only server, and fewer transactions would run at the same time.
   defaults: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({

@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { slowStart } from '../slow-start.js';
 import { claims } from './claims.js';
 import { isJoined, openClient, serves } from './client.js';
@@ -10,14 +10,14 @@ export const rabbitmq = defineTarget<RabbitmqOptions>({
   summary: 'RabbitMQ 4: queues that are replicated with Raft or on one node each, and streams',
   options,
   operations: ['enqueue', 'dequeue', 'drain', 'append', 'read'],
-  refusal({ queues }, _nodes, _orders, operations) {
+  validate({ queues }, _nodes, _orders, operations) {
     if (queues === 'stream' && operations.includes('dequeue'))
       return 'Nothing can be taken out of a stream: use queues=stream with --workload append-log.';
     if (queues !== 'stream' && operations.includes('read'))
       return 'Only a stream keeps what is read: add -o queues=stream, or use --workload queue.';
     return undefined;
   },
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   // A queue without a leader answers when it has one again.
   defaults: { workload: 'queue', ...slowStart, operationTimeoutMs: 5_000 },
   nodes: server({

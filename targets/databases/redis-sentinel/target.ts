@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { majorityOf } from '../../reference/parts/cluster.js';
 import { claims } from './claims.js';
 import { openClient } from './client.js';
@@ -11,7 +11,7 @@ export const redisSentinel = defineTarget<RedisOptions>({
   summary: 'Redis 8 or Valkey 8 with replicas, and Sentinels that choose another master when it fails',
   options: optionsFor,
   operations: ['read', 'write', 'append', 'add', 'remove', 'increment', 'inspect'],
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   defaults: { workload: 'append-log', nodes: 3 },
   nodes: server({
     clusters: ['docker'],

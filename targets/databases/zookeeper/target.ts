@@ -1,4 +1,4 @@
-import { defineTarget, perWorkload, server, shippedFolder } from 'splitbrain';
+import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
 import { claims } from './claims.js';
 import { isJoined, openClient } from './client.js';
 import { options, type ZookeeperOptions } from './options.js';
@@ -9,7 +9,7 @@ export const zookeeper = defineTarget<ZookeeperOptions>({
   summary:
     'ZooKeeper 3.9: registers that are read at any node, with sync or a write before it if that is wanted',
   options,
-  claims: perWorkload(claims),
+  claims: whereCheckable(claims),
   // It takes seconds to find a leader. With all kinds of faults it would hardly ever have one.
   defaults: { nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({

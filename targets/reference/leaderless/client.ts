@@ -1,11 +1,11 @@
 import {
   type Client,
+  type ClientSession,
   type Completion,
   completionOf,
   type PlannedOperation,
   type RequestResult,
   type SendRequest,
-  type Session,
   type Value,
 } from 'splitbrain';
 import { type Body, isError } from 'splitbrain/replica';
@@ -34,7 +34,7 @@ export const operations = [
 ] as const;
 
 /** Makes a client of the leaderless store. It knows where keys are, and remembers what it has seen of pages. */
-export function connect(session: Session): Client {
+export function connect(session: ClientSession): Client {
   const options = session.options as LeaderlessOptions;
   const { nodes } = session;
   const contexts = new Map<string, Context>();
@@ -115,7 +115,7 @@ export function connect(session: Session): Client {
  * Returns a function that reads and writes registers as their coordinator, by asking all replicas itself. It returns false for
  * requests that only a node can carry out.
  */
-function coordinatorOf({ nodes, process, nowMs }: Session, options: LeaderlessOptions) {
+function coordinatorOf({ nodes, process, nowMs }: ClientSession, options: LeaderlessOptions) {
   const near = new Map<string, Quorums>();
   let writes = 0;
   return (ask: SendRequest, node: string, request: Body, done: (answer: RequestResult) => void): boolean => {

@@ -1,4 +1,4 @@
-import { cachedByNodeCount, perWorkload, type ReplicatedTarget } from 'splitbrain';
+import { cachedByNodeCount, type ReplicatedTarget, whereCheckable } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { claims } from './claims.js';
 import { connect, operations } from './client.js';
@@ -46,7 +46,7 @@ export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
     'a deletion is forgotten',
   ],
   adminCommands: ['members'],
-  refusal,
+  validate: refusal,
   presets: [
     {
       name: 'dynamo',
@@ -89,8 +89,8 @@ export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
       workload: 'wiki',
     },
   ],
-  claims: perWorkload(claims),
-  settling: ({ antiEntropyMs, handoff }) => ({
+  claims: whereCheckable(claims),
+  convergenceBound: ({ antiEntropyMs, handoff }) => ({
     withinMs: 1_000 + 12 * antiEntropyMs + (handoff === 'none' ? 0 : 1_000),
     because:
       antiEntropyMs > 0
@@ -102,7 +102,7 @@ export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
     w,
     r,
   }),
-  plainQuorums: { repair: 'none', order: 'last-write-wins', coordinator: 'client' },
+  quorumOnlyOptions: { repair: 'none', order: 'last-write-wins', coordinator: 'client' },
   // Wherever a key is, enough of its replicas must be among those that are left.
   quorumSize: ({ replicationFactor, w, r, spares, quorums }, nodeCount) =>
     spares === 0 && quorums === 'all'

@@ -1,10 +1,10 @@
 import {
   type Client,
+  type ClientSession,
   type Completion,
   completionOf,
   type PlannedOperation,
   type RequestResult,
-  type Session,
   type Value,
 } from 'splitbrain';
 import { type Body, isError } from 'splitbrain/replica';
@@ -17,7 +17,7 @@ import { leaderOf } from './topology.js';
 const reading: ReadonlySet<string> = new Set(['read', 'multi-read', 'open', 'look-up', 'inspect']);
 
 /** Makes a client of the multi-leader store. It remembers what it has opened, and the ids of its rows. */
-export function connect({ options, nodes }: Session): Client {
+export function connect({ options, nodes }: ClientSession): Client {
   const { writes, reads, followers } = options as MultiLeaderOptions;
   const leaders = nodes.filter((node) => leaderOf(node, nodes, followers) === node);
   const opened = new Map<string, { readonly seen: readonly string[]; readonly base: Value }>();

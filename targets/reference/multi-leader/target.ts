@@ -1,4 +1,4 @@
-import { perWorkload, type ReplicatedTarget } from 'splitbrain';
+import { type ReplicatedTarget, whereCheckable } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { claims } from './claims.js';
 import { connect } from './client.js';
@@ -40,8 +40,8 @@ export const multiLeader: ReplicatedTarget<MultiLeaderOptions> = {
   ],
   adminCommands: ['members'],
   presets,
-  claims: perWorkload(claims),
-  settling: ({ retryMs }) => ({
+  claims: whereCheckable(claims),
+  convergenceBound: ({ retryMs }) => ({
     withinMs: 1_000 + 5 * retryMs,
     because: 'a leader waits that long before it tries again to reach another one',
   }),

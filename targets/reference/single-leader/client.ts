@@ -1,11 +1,11 @@
 import {
   type Client,
+  type ClientSession,
   type Completion,
   completionOf,
   type PlannedOperation,
   type RequestResult,
   type SendRequest,
-  type Session,
   type Value,
 } from 'splitbrain';
 import { type Body, ErrorCode, isError } from 'splitbrain/replica';
@@ -21,7 +21,7 @@ import { NO_TOKEN, type Seen, type Token } from './token.js';
 const MAX_REDIRECTIONS = 3;
 
 /** Makes a client of the single-leader store. It writes at the leader, and reads where the options say. */
-export function connect(session: Session): Client {
+export function connect(session: ClientSession): Client {
   return new SingleLeaderClient(session);
 }
 
@@ -64,7 +64,7 @@ class SingleLeaderClient implements Client {
   /** For each partition, the node that last answered as its leader, and as the tail of its chain. */
   readonly #known: Record<'leader' | 'tail', (string | undefined)[]> = { leader: [], tail: [] };
 
-  constructor(session: Session) {
+  constructor(session: ClientSession) {
     this.#options = session.options as SingleLeaderOptions;
     this.#policy = new ReadingPolicy(session);
     this.#beside = new SecondSystemClient(session, complete);

@@ -1,4 +1,4 @@
-import type { PlannedOperation, Session } from 'splitbrain';
+import type { ClientSession, PlannedOperation } from 'splitbrain';
 import type { Body } from 'splitbrain/replica';
 import type { SingleLeaderOptions } from './options.js';
 import { joined, NO_TOKEN, type Seen, type Token } from './token.js';
@@ -19,7 +19,7 @@ export type Route =
  * replication lag.
  */
 export class ReadingPolicy {
-  readonly #session: Session;
+  readonly #session: ClientSession;
   readonly #options: SingleLeaderOptions;
   readonly #written = new Set<string>();
   #wroteAtMs = -Infinity;
@@ -28,7 +28,7 @@ export class ReadingPolicy {
   /** Number of times that a sticky session has moved on to the next node. */
   #moved = 0;
 
-  constructor(session: Session) {
+  constructor(session: ClientSession) {
     this.#session = session;
     this.#options = session.options as SingleLeaderOptions;
   }

@@ -1,4 +1,11 @@
-import type { Completion, PlannedOperation, RequestResult, SendRequest, Session, Value } from 'splitbrain';
+import type {
+  ClientSession,
+  Completion,
+  PlannedOperation,
+  RequestResult,
+  SendRequest,
+  Value,
+} from 'splitbrain';
 import { type Body, isError } from 'splitbrain/replica';
 import { rowKey } from './commands.js';
 import type { SingleLeaderOptions } from './options.js';
@@ -26,13 +33,13 @@ const usesSecondSystem = (f: string): f is SecondSystemOperation =>
  * sends to the protected resource.
  */
 export class SecondSystemClient {
-  readonly #session: Session;
+  readonly #session: ClientSession;
   readonly #options: SingleLeaderOptions;
   readonly #complete: Complete;
   readonly #ids = new Map<string, string | number>();
   readonly #tokens = new Map<string, number>();
 
-  constructor(session: Session, complete: Complete) {
+  constructor(session: ClientSession, complete: Complete) {
     this.#session = session;
     this.#options = session.options as SingleLeaderOptions;
     this.#complete = complete;

@@ -1,4 +1,4 @@
-import type { Settling } from 'splitbrain';
+import type { ConvergenceBound } from 'splitbrain';
 import { HEARTBEATS } from './leadership.js';
 import type { SingleLeaderOptions } from './options.js';
 
@@ -29,7 +29,7 @@ export function settling(
   options: SingleLeaderOptions,
   faultKinds: readonly string[],
   roundTripMs = 0,
-): Settling {
+): ConvergenceBound {
   const { failover, demoteMs, electionTimeoutMs, consumers, capture, transactionMs } = options;
   if (failover === 'manual' && (demoteMs > 0 || faultKinds.length > 0)) {
     return {

@@ -1,4 +1,4 @@
-import { cachedByNodeCount, perWorkload, type ReplicatedTarget } from 'splitbrain';
+import { cachedByNodeCount, type ReplicatedTarget, whereCheckable } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { claims } from './claims.js';
 import { connect, operations } from './client.js';
@@ -69,8 +69,8 @@ export const singleLeader: ReplicatedTarget<SingleLeaderOptions> = {
   ],
   adminCommands: ['promote', 'members', 'damage'],
   presets,
-  claims: perWorkload(claims),
-  settling,
+  claims: whereCheckable(claims),
+  convergenceBound: settling,
   quorumSize,
   start,
   module: new URL('./server.js', import.meta.url),

@@ -1,4 +1,4 @@
-import { perWorkload, plainClient, type ReplicatedTarget } from 'splitbrain';
+import { defaultClient, type ReplicatedTarget, whereCheckable } from 'splitbrain';
 import { z } from 'zod';
 import { bugs } from './bugs.js';
 import { start } from './replica.js';
@@ -16,7 +16,7 @@ export const textServer: ReplicatedTarget = {
   operations: ['read', 'type', 'erase', 'inspect'],
   defaults: { workload: 'text' },
   bugs,
-  claims: perWorkload(() => [
+  claims: whereCheckable(() => [
     { guarantee: 'convergence', because },
     { guarantee: 'intention-preservation', because },
     { guarantee: 'liveness', because: 'a node needs no other to show an edit' },
@@ -24,5 +24,5 @@ export const textServer: ReplicatedTarget = {
   quorumSize: () => 1,
   start,
   module: new URL('./replica.js', import.meta.url),
-  connect: plainClient,
+  connect: defaultClient,
 };

@@ -1,4 +1,4 @@
-import { type Client, completionOf, type Session, type Value } from 'splitbrain';
+import { type Client, type ClientSession, completionOf, type Value } from 'splitbrain';
 import { type Body, isReadStep, type Step } from 'splitbrain/replica';
 import type { TransactionalOptions } from './options.js';
 
@@ -6,7 +6,7 @@ import type { TransactionalOptions } from './options.js';
 const procedures: Readonly<Record<string, string>> = { 'write-skew': 'shift', predicate: 'selection' };
 
 /** Makes a client, which sends each operation as one transaction. */
-export function connect({ options, nodes, workload }: Session): Client {
+export function connect({ options, nodes, workload }: ClientSession): Client {
   const { reads, leaders } = options as TransactionalOptions;
   const [first = ''] = nodes;
   const onlyReads = (f: string, value: Value): boolean =>

@@ -1,4 +1,4 @@
-import { perWorkload, type ReplicatedTarget } from 'splitbrain';
+import { type ReplicatedTarget, whereCheckable } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { claims } from './claims.js';
 import { connect } from './client.js';
@@ -20,8 +20,8 @@ export const transactional: ReplicatedTarget<TransactionalOptions> = {
     'a transaction that was ready to commit outlives a crash',
     'an incomplete record is cut off after a crash',
   ],
-  claims: perWorkload(claims),
-  settling: ({ pullMs, pauseMs, requestTimeoutMs }) => ({
+  claims: whereCheckable(claims),
+  convergenceBound: ({ pullMs, pauseMs, requestTimeoutMs }) => ({
     withinMs: 1_000 + 4 * pullMs + 20 * pauseMs + 2 * requestTimeoutMs,
     because: `transactions may still be running (pauseMs=${pauseMs}, requestTimeoutMs=${requestTimeoutMs}), and followers pull their commits every ${pullMs} ms`,
   }),

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { OpenClient } from '../../../src/api/client-functions.js';
+import type { Completion } from '../../../src/api/client.js';
 import { CLIENTS, type Cluster } from '../../../src/api/cluster.js';
 import { existing, type FaultCommands } from '../../../src/api/existing.js';
-import type { Completion } from '../../../src/api/target.js';
 import { createExistingCluster } from '../../../src/cluster/existing/existing-cluster.js';
 
 let dir: string;

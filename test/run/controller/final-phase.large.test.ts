@@ -10,7 +10,7 @@ interface Store {
   /** Returns when a node applies the nth write, in milliseconds after it was acknowledged; Infinity for never. */
   readonly lagMs: (node: string, write: number) => number;
   readonly claim?: Guarantee;
-  readonly settling?: TargetDefinition['settling'];
+  readonly settling?: TargetDefinition['convergenceBound'];
   /** Returns what a node reports in place of a value, at a time in milliseconds. */
   readonly garble?: (node: string, value: number, nowMs: number) => number;
   readonly operations?: readonly string[];
@@ -23,7 +23,7 @@ async function run(store: Store, settings: Partial<RunSettings> = {}) {
     name: 'lagging',
     claims: [claim],
     operations: store.operations ?? ['read', 'write', 'increment', 'inspect'],
-    ...(settling && { settling }),
+    ...(settling && { convergenceBound: settling }),
     connect: () => ({
       invoke({ f, node, key, value }, ask, done) {
         const isRead = f === 'read' || f === 'inspect';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { defaultClient } from '../../../src/api/client.js';
 import type { StartReplica } from '../../../src/api/host.js';
-import { plainClient } from '../../../src/api/plain-client.js';
 import type { Plan } from '../../../src/api/plan.js';
 import type { Target } from '../../../src/api/target.js';
 import { loadVisible } from '../../../src/search/model-check/load-visible.js';
@@ -35,7 +35,7 @@ const systemOf = (program: Program, crashes: number, isPlain: boolean, replica =
     ...{ operationTimeoutMs: 1000, quiescenceMs: 100 },
     clients: nodes.map((node) => ({ operations: [{ atMs: 0, node, f: 'read', key: 'x', value: null }] })),
   } as unknown as Plan;
-  return new System({ plan, target: { connect: plainClient }, start: replica, crashes, isPlain });
+  return new System({ plan, target: { connect: defaultClient }, start: replica, crashes, isPlain });
 };
 
 /** Maximum number of schedules that are followed one by one. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import type { Completion } from '../../../src/api/client.js';
 import type { RequestResult } from '../../../src/api/cluster.js';
 import type { Body } from '../../../src/api/message.js';
-import type { Completion } from '../../../src/api/target.js';
 import type { Value } from '../../../src/history/event.js';
 import { connect } from '../../../targets/maelstrom/client.js';
 

@@ -14,7 +14,7 @@ const EVERY_MS = 200;
 
 /** One client writes again and again, and each of ten others reads a little later after each write than the one before. */
 async function observed(w: number, r: number) {
-  const options = leaderless.options(3).parse({ ...leaderless.plainQuorums, w, r });
+  const options = leaderless.options(3).parse({ ...leaderless.quorumOnlyOptions, w, r });
   const readers = Array.from({ length: 10 }, (_, index) =>
     repeated(510 + 3 * index, EVERY_MS, CYCLES, (atMs) => read(atMs, 'n1', 'x')),
   );
