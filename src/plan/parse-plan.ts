@@ -7,6 +7,7 @@ import { distinctFileNamesSchema, fileNameSchema } from '../base/file-name.js';
 import { guarantees } from '../check/pipeline/registry.js';
 import { parseJson } from '../history/parse-json.js';
 import { builtInFaults } from '../nemesis/registry.js';
+import { migrate } from './migrate.js';
 
 /** Thrown when a file is not a plan; the message names the fields that are wrong. */
 export class PlanError extends Error {
@@ -133,7 +134,7 @@ export type KnownToPlans = KnownFaults & {
 export function parsePlan(text: string, known: KnownToPlans = builtInFaults): Plan {
   let json: unknown;
   try {
-    json = parseJson(text);
+    json = migrate('settings', parseJson(text));
   } catch (error) {
     throw new PlanError(`A plan must be JSON: ${(error as Error).message}`);
   }

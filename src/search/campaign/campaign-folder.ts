@@ -12,6 +12,7 @@ import { z } from 'zod';
 import { fileNameFor } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parse-json.js';
+import { migrate } from '../../plan/migrate.js';
 import { folderInside } from '../../run/folder-inside.js';
 import { datedName, newFolder } from '../../run/new-folder.js';
 import { type Blob, blobSchema, type CampaignFile, fileSchema } from './campaign-files.js';
@@ -181,7 +182,7 @@ export class CampaignFolder {
     if (!existsSync(file)) return undefined;
     let json: unknown;
     try {
-      json = parseJson(readFileSync(file, 'utf8'));
+      json = migrate('campaign', parseJson(readFileSync(file, 'utf8')));
     } catch (error) {
       throw new CampaignFolderError(`${file} is not JSON: ${(error as Error).message}`);
     }

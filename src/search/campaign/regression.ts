@@ -8,6 +8,7 @@ import { findNamed } from '../../base/collections.js';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parse-json.js';
+import { migrate } from '../../plan/migrate.js';
 import { parsePlan, PlanError } from '../../plan/parse-plan.js';
 import { settingsSchema } from '../../run/settings.js';
 import type { Origin } from './origin.js';
@@ -78,7 +79,7 @@ const schema = z.looseObject({
 export function readRegression(file: string, known?: KnownFaults): Regression {
   let json: unknown;
   try {
-    json = parseJson(readFileSync(file, 'utf8'));
+    json = migrate('regression', parseJson(readFileSync(file, 'utf8')));
   } catch (error) {
     throw new RegressionError(`${file} cannot be read as JSON: ${(error as Error).message}`);
   }

@@ -1,0 +1,94 @@
+// Reads files that earlier versions wrote, by renaming their fields and values before they are validated. Anything
+// unexpected is passed through unchanged, so that the file's schema reports it.
+
+import {
+  OLD_SETTINGS_MARKER,
+  renamedBugs,
+  renamedFaultFields,
+  renamedFaults,
+  renamedFields,
+  renamedOptions,
+  renamedOptionValues,
+  renamedWorkloadOptions,
+  renamedWorkloads,
+  type Renames,
+} from './old-terminology.js';
+
+/** A kind of stored file. A plan is of the kind `settings`. */
+export type FileKind = keyof typeof renamedFields;
+
+/** Paths at which files contain run settings. */
+const settingsPaths = ['origin.settings', 'campaign.cells.*.settings'];
+
+/** Returns the parsed JSON of a file with current names. Current files are returned unchanged. */
+export function migrate(kind: FileKind, json: unknown): unknown {
+  if (kind === 'settings') return migrateSettings(json);
+  const renamed = renameFields(json, renamedFields[kind]);
+  return settingsPaths.reduce((result, path) => update(result, path, migrateSettings), renamed);
+}
+
+function migrateSettings(json: unknown): unknown {
+  if (!isRecord(json) || !(OLD_SETTINGS_MARKER in json)) return json;
+  const target = String(json['target']);
+  const workload = renameValue(json['workload'], renamedWorkloads);
+  const renameWorkloadOptions = (options: unknown) =>
+    renameFields(options, lookUp(renamedWorkloadOptions, workload));
+  const steps: Record<string, (value: unknown, name: string) => unknown> = {
+    workload: () => workload,
+    workloadOptions: renameWorkloadOptions,
+    'settings.workloadOptions': renameWorkloadOptions,
+    options: (options) => renameFields(options, lookUp(renamedOptions, target)),
+    'options.*': (value, name) => renameValue(value, lookUp(renamedOptionValues, `${target}.${name}`)),
+    'bugs.*': (bug) => renameValue(bug, lookUp(renamedBugs, target)),
+    'faults.*': migrateFault,
+    'settings.faults.*': migrateFault,
+  };
+  return Object.entries(steps).reduce(
+    (result, [path, change]) => update(result, path, change),
+    renameFields(json, renamedFields.settings),
+  );
+}
+
+/** Migrates a planned fault, or the name of a kind of fault. */
+function migrateFault(fault: unknown): unknown {
+  if (!isRecord(fault)) return renameValue(fault, renamedFaults);
+  const kind = renameValue(fault['kind'], renamedFaults);
+  return renameFields({ ...fault, kind }, lookUp(renamedFaultFields, kind));
+}
+
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const lookUp = <T>(table: Readonly<Record<string, T>>, key: unknown): T | undefined =>
+  typeof key === 'string' && Object.hasOwn(table, key) ? table[key] : undefined;
+
+const renameValue = (value: unknown, renames: Renames = {}): unknown => lookUp(renames, value) ?? value;
+
+/** Renames fields and preserves their order. */
+function renameFields(json: unknown, renames: Renames = {}): unknown {
+  return Object.entries(renames).reduce((result, [path, newName]) => {
+    const dot = path.lastIndexOf('.');
+    const oldName = path.slice(dot + 1);
+    return update(result, path.slice(0, Math.max(0, dot)), (parent) => {
+      if (!isRecord(parent)) return parent;
+      const entries = Object.entries(parent);
+      return Object.fromEntries(entries.map(([name, value]) => [name === oldName ? newName : name, value]));
+    });
+  }, json);
+}
+
+/** Returns a copy of `json` in which `change` has been applied to every value at a dotted path. */
+function update(
+  json: unknown,
+  path: string,
+  change: (value: unknown, name: string) => unknown,
+  name = '',
+): unknown {
+  if (path === '') return change(json, name);
+  const [step, ...rest] = path.split('.');
+  const visit = (value: unknown, key: string): unknown =>
+    step === '*' || step === key ? update(value, rest.join('.'), change, key) : value;
+  if (Array.isArray(json)) return json.map((value, index) => visit(value, String(index)));
+  if (!isRecord(json)) return json;
+  return Object.fromEntries(Object.entries(json).map(([key, value]) => [key, visit(value, key)]));
+}

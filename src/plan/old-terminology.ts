@@ -1,0 +1,59 @@
+// Names that files written by earlier versions use, and their replacements. `migrate.ts` applies these tables.
+
+/** New names by old name. */
+export type Renames = Readonly<Record<string, string>>;
+
+/** The field by which a plan or a set of run settings is recognized as old. Every old one has it. */
+export const OLD_SETTINGS_MARKER = 'quietMs';
+
+/** The old name of `ground-truth.jsonl`. */
+export const OLD_GROUND_TRUTH_FILE = 'truth.jsonl';
+
+/**
+ * Renamed fields of each kind of file. A key is the path of the old field, in which `*` matches every element. Entries
+ * apply in order, so a path uses the new names of the entries above it.
+ */
+export const renamedFields = {
+  /** Plans, and the run settings in regressions and campaigns. */
+  settings: {
+    places: 'regions',
+    knobs: 'workloadOptions',
+    'settings.knobs': 'workloadOptions',
+    quietMs: 'quiescenceMs',
+  },
+  verdict: {
+    judgements: 'results',
+    'results.*.promise': 'claim',
+    'results.*.evidence.chances': 'checked',
+    subject: 'dataType',
+    places: 'sourcePositions',
+  },
+  environment: {},
+  regression: {},
+  failure: {},
+  campaign: {},
+  seedReport: {},
+} satisfies Record<string, Renames>;
+
+/** Renamed workloads. */
+export const renamedWorkloads: Renames = {};
+
+/** Renamed workload options, by the new name of the workload. */
+export const renamedWorkloadOptions: Readonly<Record<string, Renames>> = {};
+
+/** Renamed target options, by target. */
+export const renamedOptions: Readonly<Record<string, Renames>> = {
+  cassandra: { dataCentres: 'dataCenters' },
+};
+
+/** Renamed values of target options, by target and new option name, such as `'leaderless.repair'`. */
+export const renamedOptionValues: Readonly<Record<string, Renames>> = {};
+
+/** Renamed planted bugs, by target. */
+export const renamedBugs: Readonly<Record<string, Renames>> = {};
+
+/** Renamed kinds of faults. */
+export const renamedFaults: Renames = {};
+
+/** Renamed fields of planned faults, by the new kind of the fault. */
+export const renamedFaultFields: Readonly<Record<string, Renames>> = {};
