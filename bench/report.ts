@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { renderReport } from '../reports/html/run/page.js';
-import { checkClaims } from '../src/check/pipeline/judge.js';
+import { checkClaims } from '../src/check/pipeline/pipeline.js';
 import { pair } from '../src/history/pair.js';
 import type { Group, Measurement } from './group.js';
 import { recordedEvents } from './histories/recorded-events.js';

@@ -1,7 +1,7 @@
 import type { GuaranteeResult } from '../src/api/verdict.js';
 import { codeBlock, escapeMarkdown } from '../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../src/base/format.js';
-import { violatedBeside } from '../src/check/pipeline/violated-beside.js';
+import { violatedBeside } from '../src/check/pipeline/hierarchy.js';
 import { formatHistoryDuration } from '../src/history/operation.js';
 import { campaignVerdict, type Tally } from '../src/search/campaign/tally.js';
 import type { CampaignRecord, KeptFailure } from './campaign/record.js';

@@ -1,23 +1,15 @@
 export { type GivenEvent, HistoryError, pair } from './history/pair.js';
 export type { HistoryEvent, Value } from './history/event.js';
 export type { FaultWindow, History, Operation } from './history/operation.js';
-export type {
-  Anomaly,
-  AnomalyKind,
-  Checker,
-  CheckResult,
-  CheckSettings,
-  Deadline,
-  Guarantee,
-  Reason,
-  Relation,
-} from './api/checker.js';
-export type { Cause } from './api/cause.js';
-export { ContradictionError } from './check/core/contradiction.js';
-export { AmbiguousHistoryError } from './check/pipeline/ambiguous-history.js';
-export type { HistoryOptions } from './check/pipeline/judge-history.js';
-export { check, type CheckOptions } from './check/pipeline/judge-with-own.js';
-export { latticeOf, weakerThan, type Lattice } from './check/pipeline/lattice.js';
+export type { Anomaly, AnomalyKind, Reason, Relation } from './api/anomaly.js';
+export type { Checker, CheckResult, CheckSettings, Deadline, Guarantee } from './api/checker.js';
+export type { Cause } from './api/verdict.js';
+export { ContradictionError } from './api/checker.js';
+export { AmbiguousHistoryError } from './check/pipeline/ambiguities.js';
+export type { HistoryOptions } from './check/pipeline/pipeline.js';
+export { check, type CheckOptions } from './check/pipeline/pipeline.js';
+export { latticeOf, weakerThan } from './check/pipeline/hierarchy.js';
+export { type Lattice } from './api/verdict.js';
 export {
   checkerOf,
   checkers,
@@ -25,14 +17,11 @@ export {
   guarantees,
   guaranteesNamed,
 } from './check/pipeline/registry.js';
-export {
-  measureStaleness,
-  type Staleness,
-  type StalenessOptions,
-} from './check/staleness/measure-staleness.js';
+export { measureStaleness, type StalenessOptions } from './check/staleness/measure-staleness.js';
+export { type Staleness } from './api/staleness.js';
 export { type Legs, missProbability, simulateVisibility } from './check/staleness/prediction.js';
-export { type Quorum } from './api/target.js';
+export { type Quorum } from './api/staleness.js';
 export type { Claim, GuaranteeResult, Verdict } from './api/verdict.js';
-export { withImplied } from './check/pipeline/implied-promises.js';
+export { withImplied } from './check/pipeline/hierarchy.js';
 export { RECOVERY_MS } from './check/system/liveness.js';
 export { isolationCheckers, perKeyLinearizability, sessionCheckers } from './check/transaction/checkers.js';

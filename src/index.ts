@@ -8,7 +8,7 @@ export type { PlantedBug, ConvergenceBound, Target } from './api/target.js';
 export { defineWorkload, type WorkloadDefinition } from './api/workload.js';
 export type { Workload, WorkloadContext } from './api/workload.js';
 export type { Checker, CheckSettings } from './api/checker.js';
-export type { Findings, FoundAnomaly } from './api/define-checker.js';
+export type { Findings, FoundAnomaly } from './api/checker.js';
 export {
   defineOwnChecker as defineChecker,
   type OwnCheckerDefinition as CheckerDefinition,

@@ -1,7 +1,6 @@
 import { explainAnomaly } from '../reports/model/anomalies.js';
 import type { Checker } from './api/checker.js';
-import type { HistoryOptions } from './check/pipeline/judge-history.js';
-import { type Checked, checkWithOwn, historyOf } from './check/pipeline/judge-with-own.js';
+import { type Checked, checkWithOwn, historyOf, type HistoryOptions } from './check/pipeline/pipeline.js';
 import { checkerOf, guaranteesNamed } from './check/pipeline/registry.js';
 import { deadlineIn } from './run/deadline-in.js';
 

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../src/api/checker.js';
+import type { Anomaly } from '../../src/api/anomaly.js';
 import { Explainer } from '../../src/api/explainer.js';
 import { groupBy } from '../../src/base/collections.js';
 import { showName, truncate } from '../../src/base/escape.js';

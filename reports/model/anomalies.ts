@@ -1,13 +1,13 @@
-import type { Anomaly, Guarantee, Relation } from '../../src/api/checker.js';
-import { violationOf } from '../../src/api/define-checker.js';
+import type { Anomaly, Relation } from '../../src/api/anomaly.js';
+import { type Guarantee, violationOf } from '../../src/api/checker.js';
 import { Explainer, type Narrative } from '../../src/api/explainer.js';
 import type { Claim, GuaranteeResult, Verdict } from '../../src/api/verdict.js';
 import { groupBy } from '../../src/base/collections.js';
 import { showText } from '../../src/base/escape.js';
 import { humanize } from '../../src/base/format.js';
 import { enumerate, plainText, say, type Sentence, strong } from '../../src/base/sentence.js';
+import { withoutVariants } from '../../src/check/pipeline/hierarchy.js';
 import { anomalyWords } from '../../src/check/pipeline/registry.js';
-import { withoutVariants } from '../../src/check/pipeline/variants.js';
 import { keysOf } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
 import { showKey } from '../../src/history/show-value.js';
@@ -83,13 +83,13 @@ function reasonFor({ from, to, reason }: Relation, explainer: Explainer): Senten
   switch (reason) {
     case 'session order':
       return say`Same client: ${explainer.whose(first)} came before its ${explainer.what(second)}.`;
-    case 'reads from':
+    case 'wr':
       return say`${explainer.whose(second)} returned what ${explainer.whose(first)} had written.`;
     case 'real time':
       return say`${explainer.whose(first)} ended (${explainer.at(first.completedAt)}) before ${explainer.whose(second)} began (${explainer.at(second.invokedAt)}).`;
-    case 'older version':
+    case 'rw':
       return say`${explainer.whose(first)} shows a version older than that of ${explainer.whose(second)}.`;
-    case 'conflict':
+    case 'ww':
       return say`A client that had to know ${explainer.whose(first)} returned ${explainer.whose(second)}: so that came later.`;
     case 'same read':
       return say`${explainer.what(first)} and ${explainer.what(second)} are seen by one read.`;

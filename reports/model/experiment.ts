@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../src/api/checker.js';
+import type { Anomaly } from '../../src/api/anomaly.js';
 import type { ClusterKind } from '../../src/api/cluster.js';
 import type { Experiment, Never, Shows } from '../../src/api/experiment.js';
 import { showName } from '../../src/base/escape.js';

@@ -2,7 +2,7 @@ import { type Guarantee, NOT_LOOKED_FOR } from '../../src/api/checker.js';
 import type { GuaranteeResult, SuspendedClaims, Verdict } from '../../src/api/verdict.js';
 import { showText } from '../../src/base/escape.js';
 import { formatCount, humanize } from '../../src/base/format.js';
-import { latticeOf } from '../../src/check/pipeline/lattice.js';
+import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
 import { builtInChecker } from '../../src/check/pipeline/registry.js';
 import type { IsolationGuarantee } from '../../src/check/transaction/levels.js';
 

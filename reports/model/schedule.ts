@@ -1,7 +1,7 @@
 import type { Plan } from '../../src/api/plan.js';
 import { showName, showText } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
-import { latticeOf } from '../../src/check/pipeline/lattice.js';
+import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
 import { pair } from '../../src/history/describe-operation.js';
 import { type HistoryEvent, NEMESIS } from '../../src/history/event.js';
 import type { Exhausted } from '../../src/search/model-check/exhaust.js';

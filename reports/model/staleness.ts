@@ -1,5 +1,5 @@
+import type { KeyStaleness, Staleness } from '../../src/api/staleness.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
-import type { KeyStaleness, Staleness } from '../../src/check/staleness/measure-staleness.js';
 import { showKey } from '../../src/history/show-value.js';
 
 const NS_PER_MS = 1e6;

@@ -1,8 +1,7 @@
 import type { GuaranteeResult, Verdict } from '../../src/api/verdict.js';
 import { showText } from '../../src/base/escape.js';
 import { pluralize } from '../../src/base/format.js';
-import { worthTelling } from '../../src/check/pipeline/variants.js';
-import { violatedBeside } from '../../src/check/pipeline/violated-beside.js';
+import { violatedBeside, worthTelling } from '../../src/check/pipeline/hierarchy.js';
 import { NOT_JOINED, REPLICA_CRASH } from '../../src/history/event.js';
 import type { RunRecord } from '../run/record.js';
 import { mostlyUnserved } from './activity.js';

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { parameters, type ParameterValues } from '../../src/check/pipeline/registry.js';
+import type { ParameterValues } from '../../src/api/checker.js';
+import { parameters } from '../../src/check/pipeline/registry.js';
 
 /**
  * Version of `verdict.json` that the schema describes. Within a version fields are added, but never removed or changed.
@@ -29,14 +30,7 @@ const anomaly = z.object({
       z.object({
         from: index,
         to: index,
-        reason: z.enum([
-          'session order',
-          'reads from',
-          'real time',
-          'older version',
-          'same read',
-          'conflict',
-        ]),
+        reason: z.enum(['session order', 'wr', 'real time', 'rw', 'same read', 'ww']),
       }),
     )
     .describe('The argument step by step: why one operation is tied to another.'),

@@ -1,7 +1,7 @@
 import type { Guarantee } from '../../src/api/checker.js';
 import { showName } from '../../src/base/escape.js';
 import { pluralize } from '../../src/base/format.js';
-import type { Aspect, LatticePart } from '../../src/check/pipeline/lattices-of-parts.js';
+import type { Aspect, LatticePart } from '../../src/check/pipeline/breakdown.js';
 import { titleOf } from '../model/guarantees.js';
 import { indent, type Palette, terminalOf, type TerminalOptions, wrap } from './text.js';
 

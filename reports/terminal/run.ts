@@ -1,13 +1,13 @@
-import type { Anomaly, Guarantee } from '../../src/api/checker.js';
+import type { Anomaly } from '../../src/api/anomaly.js';
+import type { Guarantee } from '../../src/api/checker.js';
 import { Explainer } from '../../src/api/explainer.js';
 import type { GuaranteeResult, Verdict } from '../../src/api/verdict.js';
 import { groupBy } from '../../src/base/collections.js';
 import { showName, showText } from '../../src/base/escape.js';
 import { formatCount, pluralize } from '../../src/base/format.js';
-import { describeFailedFault } from '../../src/check/pipeline/describe-failed-fault.js';
-import { ownFailures } from '../../src/check/pipeline/own-failures.js';
-import { worthTelling } from '../../src/check/pipeline/variants.js';
-import { isSeen, violatedBeside } from '../../src/check/pipeline/violated-beside.js';
+import { ownFailures } from '../../src/check/pipeline/causes.js';
+import { describeFailedFault } from '../../src/check/pipeline/evidence.js';
+import { isSeen, violatedBeside, worthTelling } from '../../src/check/pipeline/hierarchy.js';
 import { formatHistoryDuration } from '../../src/history/operation.js';
 import {
   activityWords,

@@ -1,5 +1,5 @@
+import type { Staleness } from '../../src/api/staleness.js';
 import { pluralize } from '../../src/base/format.js';
-import type { Staleness } from '../../src/check/staleness/measure-staleness.js';
 import {
   feltStaleness,
   isFresh,

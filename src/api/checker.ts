@@ -1,7 +1,10 @@
-import type { DataTypeName } from '../check/data-types/subjects.js';
+import { z } from 'zod';
+import { memoize } from '../base/memoize.js';
 import type { Value } from '../history/event.js';
 import type { GroundTruthEvent } from '../history/ground-truth.js';
-import type { History } from '../history/operation.js';
+import { type History, INSPECT, type Operation } from '../history/operation.js';
+import type { Anomaly, AnomalyKind } from './anomaly.js';
+import type { AnomalyDescription } from './explainer.js';
 
 /** Name of a guarantee. `registry.ts` has those of splitbrain; a project may have checkers of its own. */
 export type Guarantee = string;
@@ -13,46 +16,6 @@ const LONGEST_NAME = 60;
 /** Returns whether a value can be the name of a guarantee or of a kind of anomaly. */
 export function isName(text: unknown): text is string {
   return typeof text === 'string' && text.length <= LONGEST_NAME && NAME.test(text);
-}
-
-/** The reason why two operations of an anomaly are related. */
-export type Reason =
-  | 'session order'
-  | 'reads from'
-  | 'real time'
-  /** The first operation's value is older than the second's in the version order. */
-  | 'older version'
-  | 'same read'
-  /** A read had both writes in its past and returned the second, which must therefore be the later one. */
-  | 'conflict';
-
-/** One step in the proof of an anomaly. Both ends are an `Operation.index`. */
-export interface Relation {
-  readonly from: number;
-  readonly to: number;
-  readonly reason: Reason;
-}
-
-/** Name of a kind of anomaly. The definitions of guarantees say how each is told. */
-export type AnomalyKind = string;
-
-/** A contradiction between a history and a guarantee, as data. Reports put it into words, unless it has its own. */
-export interface Anomaly {
-  readonly kind: AnomalyKind;
-  readonly guarantee: Guarantee;
-  readonly key?: string;
-  /** The operations that prove it (`Operation.index`), in the order in which they are explained. */
-  readonly operations: readonly number[];
-  readonly relations: readonly Relation[];
-  /** Source of the version order on which the proof is based, if it is based on one. */
-  readonly versionOrder?: 'real time' | 'session order' | 'causality' | 'replicas';
-  /** Additional figures for its description, such as `staleForMs` or `copies`. */
-  readonly facts: { readonly [name: string]: Value };
-  /**
-   * Description of what happened and why it is impossible, in one or a few sentences. Present if a project's own
-   * checker found it.
-   */
-  readonly text?: string;
 }
 
 /** The evidence of a guarantee that was not checked, because the history has another subject. */
@@ -125,8 +88,227 @@ export interface Checker {
   /** Names of the operations that it judges (`Operation.f`); absent if it judges all. */
   readonly operations?: readonly string[];
   /** Subjects of the histories that it judges; absent if it judges all. */
-  readonly dataTypes?: readonly DataTypeName[];
+  readonly dataTypes?: readonly string[];
   /** Returns whether a history with one of these subjects has anything for it to judge. Default: true. */
   readonly suits?: (history: History) => boolean;
   check(history: History, settings: CheckSettings): CheckResult;
+}
+
+/** The name of a guarantee in a file: one of splitbrain's, or one of a project's own. */
+export const guaranteeSchema = z.custom<Guarantee>(isName, {
+  error: 'expected the name of a guarantee, in small letters with hyphens',
+});
+
+/** A parameter of a guarantee. The command line, the schema of verdicts and the types of promises come from it. */
+export interface Parameter {
+  readonly schema: z.ZodType;
+  /** The option of the command line, with its placeholder. */
+  readonly option: string;
+  /** Notation of its value on the command line; absent if the option has no value. */
+  readonly notation?: 'count' | 'whole' | 'share' | 'duration';
+  /** Description for `--help`. */
+  readonly help: string;
+  /** True if the guarantee can be judged without it. Otherwise one of the guarantee's parameters must be given. */
+  readonly isOptional?: true;
+}
+
+/** The parameters of a guarantee, by name. */
+export type Parameters = { readonly [name: string]: Parameter };
+
+/** Values of parameters. */
+export type ValuesOf<Known extends Parameters> = {
+  readonly [name in keyof Known]?: z.output<Known[name]['schema']>;
+};
+
+/** Values of the guarantees' parameters, by name. */
+export interface ParameterValues {
+  readonly copies?: number;
+  readonly maxStaleMs?: number;
+  readonly maxStaleVersions?: number;
+  readonly minAvailability?: number;
+  readonly negativeBalances?: boolean;
+}
+
+/** An anomaly as a checker returns it. */
+export interface FoundAnomaly extends Partial<Omit<Anomaly, 'guarantee' | 'operations'>> {
+  /** The operations that prove it, or their indexes, in the order in which they are explained. */
+  readonly operations: readonly (Operation | number)[];
+}
+
+/** The result of a search for anomalies. */
+export interface Findings<Found extends FoundAnomaly = Anomaly> {
+  /** Anomalies, in any order. */
+  readonly anomalies: readonly Found[];
+  /** Number of all anomalies, if `anomalies` does not contain all. */
+  readonly count?: number;
+  /** Number of times that the guarantee could have been violated. */
+  readonly checked: number;
+  /** Additional figures of the whole history. */
+  readonly facts?: CheckResult['facts'];
+  /** The reason why the absence of anomalies proves nothing, if that is so. */
+  readonly why?: string;
+  /** Present if that reason is the deadline. */
+  readonly timedOut?: true;
+}
+
+/** The definition of a guarantee. All that splitbrain knows about the guarantee comes from here. */
+export interface CheckerDefinition<
+  Name extends Guarantee = Guarantee,
+  Kind extends AnomalyKind = AnomalyKind,
+  Known extends Parameters = Parameters,
+> extends Omit<Checker, 'guarantee' | 'summary' | 'check'> {
+  /** Name of the guarantee, in small letters with hyphens: `read-your-writes`. */
+  readonly guarantee: Name;
+  /** Name for people: `Read your writes`. */
+  readonly title: string;
+  /** Place in the picture of guarantees: column and row, the strongest at the top. Absent if it is not drawn there. */
+  readonly position?: readonly [column: number, row: number];
+  /** True if it depends on the state of replicas in the end, so that they must have had time to settle. */
+  readonly needsQuiescence?: true;
+  /** Guarantee of which it is a stricter variant. Reports tell its result only where that says more. */
+  readonly variantOf?: Guarantee;
+  /** Meaning of the guarantee in a sentence, for somebody who has forgotten it. */
+  readonly meaning: string;
+  /** Description for `splitbrain list checkers`, where it can be more exact than the meaning. */
+  readonly summary?: string;
+  /** Its parameters, such as the number of copies that a write must have. */
+  readonly parameters?: Known;
+  /** Noun phrase for chances to fail, in the plural: `reads after an own acknowledged write`. */
+  readonly what: string;
+  /** Searches a whole history for anomalies. It must be pure: the same history gives the same answer. */
+  readonly find: (history: History, settings: CheckSettings & ValuesOf<Known>) => Findings<FoundAnomaly>;
+  /** How each kind of its anomalies is told, unless another guarantee has anomalies of that kind and tells them. */
+  readonly anomalies?: { readonly [kind in Kind]: AnomalyDescription };
+}
+
+/** A checker with the words for its guarantee. */
+export type DefinedChecker<
+  Name extends Guarantee = Guarantee,
+  Kind extends AnomalyKind = AnomalyKind,
+  Known extends Parameters = Parameters,
+> = Checker &
+  Pick<
+    CheckerDefinition<Name, Kind, Known>,
+    | 'guarantee'
+    | 'title'
+    | 'position'
+    | 'needsQuiescence'
+    | 'variantOf'
+    | 'meaning'
+    | 'parameters'
+    | 'anomalies'
+  >;
+
+/**
+ * Makes a checker. It sorts anomalies, the smallest first, limits their number, and answers `unknown` if there is too
+ * little evidence.
+ */
+export function defineChecker<
+  const Name extends Guarantee,
+  Kind extends AnomalyKind = never,
+  Known extends Parameters = Record<never, never>,
+>(definition: CheckerDefinition<Name, Kind, Known>): DefinedChecker<Name, Kind, Known> {
+  const { what, find, ...words } = definition;
+  const { guarantee, meaning, operations } = words;
+  return {
+    ...words,
+    summary: words.summary ?? meaning.charAt(0).toLowerCase() + meaning.slice(1).replace(/\.$/, ''),
+    check(history, settings): CheckResult {
+      const foreign = operations ? operationsBeside(operations, history) : [];
+      const findings: Findings<FoundAnomaly> =
+        operations && foreign.length > 0
+          ? { anomalies: [], checked: 0, why: doesNotKnow(foreign, operations) }
+          : find(history, settings as CheckSettings & ValuesOf<Known>);
+      const { checked, facts } = findings;
+      const anomalies = findings.anomalies.map((anomaly) => completed(anomaly, guarantee));
+      const found = {
+        guarantee,
+        anomalies: limited(smallestFirst(anomalies), settings.maxAnomalies),
+        anomalyCount: findings.count ?? anomalies.length,
+        evidence: { checked, what: foreign.length > 0 ? NOT_LOOKED_FOR : what },
+        ...(facts && { facts }),
+      };
+      if (anomalies.length > 0 || found.anomalyCount > 0) return { ...found, holds: false };
+      const why = findings.why ?? tooLittle(checked, what, settings);
+      return why === undefined
+        ? { ...found, holds: true }
+        : { ...found, holds: 'unknown', why, ...(findings.timedOut && { timedOut: true }) };
+    },
+  };
+}
+
+/** Returns the kind of an anomaly to which its checker gives none. */
+export const violationOf = (guarantee: Guarantee): AnomalyKind => `${guarantee}-violation`;
+
+function completed(found: FoundAnomaly, guarantee: Guarantee): Anomaly {
+  return {
+    ...found,
+    kind: found.kind ?? violationOf(guarantee),
+    guarantee,
+    operations: found.operations.map(indexOf),
+    relations: found.relations ?? [],
+    facts: found.facts ?? {},
+  };
+}
+
+/** Returns the index of an operation; an index is returned unchanged. */
+export const indexOf = (operation: Operation | number): number =>
+  typeof operation === 'number' ? operation : operation?.index;
+
+/**
+ * Returns whether a checker judges operations of this name. Every checker accepts inspections of replicas, although
+ * they are not its own operations.
+ */
+export function knows({ operations }: Pick<Checker, 'operations'>, name: string): boolean {
+  return !operations || name === INSPECT || operations.includes(name);
+}
+
+const namesIn = memoize((history: History): readonly string[] => {
+  const all = new Set<string>();
+  for (const { f, type } of history.operations) if (type !== 'fail' && f !== INSPECT) all.add(f);
+  return [...all];
+});
+
+/**
+ * Returns the names of a history's other operations, except for those that certainly had no effect. Inspections of
+ * replicas do not count, because they exist for all objects.
+ */
+export function operationsBeside(known: readonly string[], history: History): readonly string[] {
+  return namesIn(history).filter((name) => !known.includes(name));
+}
+
+function doesNotKnow(foreign: readonly string[], known: readonly string[]): string {
+  const list = new Intl.ListFormat('en-GB').format(known);
+  return `The history has operations that this checker does not know: ${foreign.join(', ')}. It knows ${list}.`;
+}
+
+/**
+ * Returns why there is too little evidence. Without any chance to fail a guarantee never holds, however small the
+ * required minimum is.
+ */
+function tooLittle(checked: number, what: string, { minEvidence }: CheckSettings): string | undefined {
+  const needed = Math.max(1, minEvidence);
+  return checked < needed ? `Too little evidence: ${checked} ${what}, but ${needed} are needed.` : undefined;
+}
+
+function smallestFirst(anomalies: readonly Anomaly[]): Anomaly[] {
+  const end = ({ operations }: Anomaly): number => operations.at(-1) ?? 0;
+  return [...anomalies].sort((a, b) => a.operations.length - b.operations.length || end(a) - end(b));
+}
+
+/** Keeps at most `max` anomalies, in order. The first of each kind takes precedence, so that a frequent kind hides no other. */
+function limited(anomalies: readonly Anomaly[], max: number): readonly Anomaly[] {
+  if (anomalies.length <= max) return anomalies;
+  const firsts = new Map<AnomalyKind, Anomaly>();
+  for (const anomaly of anomalies) if (!firsts.has(anomaly.kind)) firsts.set(anomaly.kind, anomaly);
+  const kept = new Set([...new Set([...firsts.values(), ...anomalies.slice(0, max)])].slice(0, max));
+  return anomalies.filter((anomaly) => kept.has(anomaly));
+}
+
+/**
+ * Thrown when a checker contradicts another, or the facts known from a simulation. This is a bug in splitbrain, which
+ * no verdict may hide, so it ends the check whatever the history contains.
+ */
+export class ContradictionError extends Error {
+  override readonly name = 'ContradictionError';
 }

@@ -1,6 +1,7 @@
 import type { History, Operation } from '../history/operation.js';
 import type { RunSettings } from '../run/settings.js';
-import type { AnomalyKind, Guarantee } from './checker.js';
+import type { AnomalyKind } from './anomaly.js';
+import type { Guarantee } from './checker.js';
 import type { Script } from './script.js';
 import type { Verdict } from './verdict.js';
 

@@ -1,7 +1,7 @@
 import type { Value } from '../history/event.js';
 import type { Guarantee } from './checker.js';
 import type { Regions } from './regions.js';
-import type { Requirements } from './requirements.js';
+import type { Requirements } from './verdict.js';
 
 /** One operation that a client will invoke. */
 export interface PlannedOperation {

@@ -1,8 +1,10 @@
 // A target is a system under test: a name, options, the guarantees that it claims, one kind of node, and a client.
 
 import { z, type ZodType } from 'zod';
+import type { Quorum } from './staleness.js';
 import type { Value } from '../history/event.js';
-import type { AnomalyKind, Guarantee } from './checker.js';
+import type { AnomalyKind } from './anomaly.js';
+import type { Guarantee } from './checker.js';
 import { type OpenClient, operationsOf } from './client-functions.js';
 import { type Client, type ClientSession, defaultClient, functionClient } from './client.js';
 import type { ForeignNodes } from './foreign-nodes.js';
@@ -55,13 +57,6 @@ export interface ConvergenceBound {
   readonly withinMs: number;
   /** Justification, as a clause that follows "because". */
   readonly because: string;
-}
-
-/** Dynamo-style quorum sizes: of `n` replicas, `w` must acknowledge a write and `r` must respond to a read. */
-export interface Quorum {
-  readonly n: number;
-  readonly w: number;
-  readonly r: number;
 }
 
 /** Run settings that a target uses instead of the global defaults. */

@@ -1,10 +1,8 @@
-import type { Lattice } from '../check/pipeline/lattice.js';
-import type { ParameterValues } from '../check/pipeline/registry.js';
-import type { Staleness } from '../check/staleness/measure-staleness.js';
+import { z } from 'zod';
 import type { SourcePosition } from '../history/event.js';
 import type { RecoveryProbe } from '../history/operation.js';
-import type { Cause } from './cause.js';
-import type { CheckResult, Guarantee } from './checker.js';
+import type { CheckResult, Guarantee, ParameterValues } from './checker.js';
+import type { Staleness } from './staleness.js';
 
 /** A guarantee that a target claims under its options, or that a run requires, with the guarantee's parameters. */
 export interface Claim extends ParameterValues {
@@ -115,4 +113,111 @@ export interface Verdict {
   /** What the run did, on which a pass rests; absent in verdicts of earlier versions. */
   readonly evidence?: RunEvidence;
   readonly faults: readonly FaultEvidence[];
+}
+
+/** The position of a history in the lattice of guarantees. */
+export interface Lattice {
+  /** Guarantees that hold, and do not follow from another one that holds. */
+  readonly strongestHeld: readonly Guarantee[];
+  /** Guarantees that are violated, and from which no other violated one follows. */
+  readonly weakestBroken: readonly Guarantee[];
+}
+
+/** A finding that makes a verdict false. Times are nanoseconds since the start of the history. */
+type Failure =
+  /** A guarantee that was claimed or requested is violated. */
+  | { readonly kind: 'violation'; readonly guarantee: Guarantee }
+  /** A node exited or threw although no fault stopped it. */
+  | { readonly kind: 'crash'; readonly nodes: readonly string[]; readonly time: number }
+  /** A node did not come back after all faults had healed. */
+  | { readonly kind: 'no-recovery'; readonly nodes: readonly string[] }
+  /** Nodes sent messages that the protocol forbids, first at `time`. */
+  | { readonly kind: 'protocol-violation'; readonly nodes: readonly string[]; readonly time: number }
+  /** The number of further protocol violations, which are not listed. */
+  | { readonly kind: 'more-protocol-violations'; readonly count: number };
+
+/** A gap in the evidence that makes a verdict unknown, unless there is also a failure. */
+type Gap =
+  /** Neither the guarantee nor a counterpart of it can be checked for this data type or workload. */
+  | { readonly kind: 'unsupported'; readonly guarantee: Guarantee }
+  /** The guarantee's checker found no violation, but too few operations could have shown one. */
+  | { readonly kind: 'too-little-evidence'; readonly guarantee: Guarantee }
+  /** The timeout stopped the guarantee's checker, or, without a guarantee, the checks of single keys or sessions. */
+  | { readonly kind: 'timeout'; readonly guarantee?: Guarantee }
+  /** The guarantee's checker could not decide for another reason, such as its search budget. */
+  | { readonly kind: 'undecided'; readonly guarantee: Guarantee }
+  /** The run needs modules that only its plan names, so they were not loaded. */
+  | { readonly kind: 'not-loaded' }
+  /** Too few operations were executed or succeeded; `Verdict.evidence` has the numbers. */
+  | { readonly kind: 'too-little-activity' }
+  /** After all faults had healed, final reads did not complete, or a kind of operation was still not served. */
+  | { readonly kind: 'recovery-not-shown' }
+  /** The response of a transaction has other writes than its request. */
+  | { readonly kind: 'altered-write' }
+  /** No guarantee was checked at all. */
+  | { readonly kind: 'nothing-checked' }
+  /** A kind of fault was planned, but no operation overlapped one. */
+  | { readonly kind: 'unmet-fault'; readonly fault: string };
+
+/** A reason why a verdict is not `true`: tagged data for programs, and `text` for people. */
+export type Cause = { readonly text: string } & (
+  | ({ readonly valid: false } & Failure)
+  | ({ readonly valid: 'unknown' } & Gap)
+);
+
+/**
+ * Returns the fields of a verdict that follow from its causes, failures first. Every verdict gets `valid` from here, so
+ * none is false or unknown without a cause. To add one: `{ ...verdict, ...outcomeOf([...verdict.causes, cause]) }`.
+ */
+export function outcomeOf(given: readonly Cause[]): {
+  readonly valid: boolean | 'unknown';
+  readonly reasons: readonly string[];
+  readonly causes: readonly Cause[];
+} {
+  const causes = [
+    ...given.filter(({ valid }) => valid === false),
+    ...given.filter(({ valid }) => valid === 'unknown'),
+  ];
+  return { valid: causes[0]?.valid ?? true, reasons: causes.map(({ text }) => text), causes };
+}
+
+const share = z.number().min(0).max(1);
+
+/** Returns why a text is not a regular expression; undefined if it is one. */
+export function patternProblem(pattern: string): string | undefined {
+  try {
+    return new RegExp(pattern).test('') ? 'it matches every line, even an empty one' : undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+const pattern = z.string().superRefine((text, context) => {
+  const problem = patternProblem(text);
+  if (problem !== undefined) context.addIssue(`expected a regular expression for log lines, but ${problem}`);
+});
+
+/** Schemas of what a run must achieve besides the claims of its target. Settings and plans share them. */
+export const requirementSchemas = {
+  /** Share of operations that must be served; less is a failure. */
+  minAvailability: share.optional(),
+  /** Regular expressions; a log line that matches one is a failure. */
+  failOnLog: z.array(pattern).readonly().optional(),
+  // Thresholds of the evidence that a pass needs, with defaults in run-evidence.ts.
+  minSuccess: share.optional(),
+  minExecuted: share.optional(),
+  minRecovery: share.optional(),
+  minDuringFaults: z.int().nonnegative().optional(),
+  maxOutageMs: z.number().nonnegative().optional(),
+};
+
+/** What a run must achieve besides the claims of its target. */
+export type Requirements = Readonly<z.infer<z.ZodObject<typeof requirementSchemas>>>;
+
+/** Returns the requirements that are set in settings, options or a plan, without any other field. */
+export function requirementsIn(given: Requirements): Requirements {
+  const names = Object.keys(requirementSchemas) as (keyof Requirements)[];
+  return Object.fromEntries(
+    names.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])),
+  );
 }

@@ -4,7 +4,7 @@ import { PortError } from '../../reports/serve/server.js';
 import { UnknownNameError } from '../base/collections.js';
 import { shortPath } from '../base/files.js';
 import { UnfitOperationError } from '../check/object/object-history.js';
-import { AmbiguousHistoryError } from '../check/pipeline/ambiguous-history.js';
+import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
 import { DockerError } from '../cluster/docker/docker-error.js';
 import { ExistingClusterError } from '../cluster/existing/existing-error.js';
 import { NodeStartError } from '../cluster/maelstrom/node-start-error.js';

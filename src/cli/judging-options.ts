@@ -1,20 +1,18 @@
 import { Option } from '@commander-js/extra-typings';
-import type { Checker } from '../api/checker.js';
-import type { Requirements } from '../api/requirements.js';
+import type { Checker, ParameterValues } from '../api/checker.js';
+import type { Requirements } from '../api/verdict.js';
 import { shellQuote } from '../base/escape.js';
-import { dataTypes } from '../check/data-types/subjects.js';
-import { AmbiguousHistoryError } from '../check/pipeline/ambiguous-history.js';
-import type { CheckedHistory } from '../check/pipeline/judge-history.js';
-import { checkWithOwn, type OwnHistoryOptions } from '../check/pipeline/judge-with-own.js';
+import { dataTypes } from '../check/data-types/data-types.js';
+import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
+import { thresholdOptions } from '../check/pipeline/evidence.js';
+import { type CheckedHistory, checkWithOwn, type OwnHistoryOptions } from '../check/pipeline/pipeline.js';
 import {
   guaranteeGroups,
   guaranteesNamed,
   isBuiltIn,
   parameters,
   parametersIn,
-  type ParameterValues,
 } from '../check/pipeline/registry.js';
-import { thresholdOptions } from '../check/pipeline/run-evidence.js';
 import type { History } from '../history/operation.js';
 import { configFileAt } from './config-place.js';
 import { DefinedOption } from './defined-option.js';

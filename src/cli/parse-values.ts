@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import { patternProblem } from '../api/requirements.js';
+import { patternProblem } from '../api/verdict.js';
 import type { Value } from '../history/event.js';
 import { parseJson } from '../history/parse-json.js';
 import type { Frequency } from '../search/campaign/regression.js';

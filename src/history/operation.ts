@@ -139,3 +139,6 @@ export const hasTimes = ({ endedAt, events }: Pick<History, 'endedAt' | 'events'
 /** Says how long a history lasted: `1.25 s`. */
 export const formatHistoryDuration = (history: Pick<History, 'endedAt' | 'events'>): string =>
   hasTimes(history) ? formatDuration(history.endedAt) : 'no times, so each event counts as 1 ns';
+
+/** Name of the operation that asks a replica for its own state, whatever kinds of objects it holds. */
+export const INSPECT = 'inspect';

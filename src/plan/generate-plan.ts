@@ -12,7 +12,7 @@ import {
   type PlanSettings,
 } from '../api/plan.js';
 import { nodesByPlace } from '../api/regions.js';
-import { requirementsIn } from '../api/requirements.js';
+import { requirementsIn } from '../api/verdict.js';
 import type { OperationDraft, StepDraft } from '../api/workload.js';
 import { stream } from '../base/random.js';
 import { builtInFaults } from '../nemesis/registry.js';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Checker } from '../api/checker.js';
 import type { KnownFaults } from '../api/fault.js';
 import { latencyPolicies, type Plan } from '../api/plan.js';
-import { requirementSchemas } from '../api/requirements.js';
+import { requirementSchemas } from '../api/verdict.js';
 import { distinctFileNamesSchema, fileNameSchema } from '../base/file-name.js';
 import { guarantees } from '../check/pipeline/registry.js';
 import { parseJson } from '../history/parse-json.js';

@@ -1,12 +1,9 @@
-import { type Cause, outcomeOf } from '../api/cause.js';
-import type { Deadline } from '../api/checker.js';
-import type { DefinedChecker } from '../api/define-checker.js';
+import type { Deadline, DefinedChecker, ParameterValues } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
-import type { Verdict } from '../api/verdict.js';
-import { AmbiguousHistoryError } from '../check/pipeline/ambiguous-history.js';
-import { checkHistory } from '../check/pipeline/judge-history.js';
-import { checkClaims } from '../check/pipeline/judge.js';
-import { checkers, isBuiltIn, parametersIn, type ParameterValues } from '../check/pipeline/registry.js';
+import { type Cause, outcomeOf, type Verdict } from '../api/verdict.js';
+import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
+import { checkClaims, checkHistory } from '../check/pipeline/pipeline.js';
+import { checkers, isBuiltIn, parametersIn } from '../check/pipeline/registry.js';
 import type { History } from '../history/operation.js';
 import { HistoryError } from '../history/pair.js';
 import type { Catalog } from './catalog.js';

@@ -2,14 +2,12 @@
  * Decides which of a target's claims and of the required guarantees a run checks. The same answer is printed before
  * the run and recorded in its verdict.
  */
-import type { Guarantee } from '../api/checker.js';
-import { knows } from '../api/define-checker.js';
+import { type Guarantee, knows } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
 import type { Claim } from '../api/verdict.js';
-import { withCounterparts } from '../check/pipeline/counterparts.js';
-import { checkerFor } from '../check/pipeline/judge.js';
-import { weakerThan } from '../check/pipeline/lattice.js';
+import { weakerThan, withCounterparts } from '../check/pipeline/hierarchy.js';
+import { checkerFor } from '../check/pipeline/pipeline.js';
 import type { Catalog } from './catalog.js';
 import { needsTruth, withRequired } from './required-guarantees.js';
 import { guaranteesShownBy } from './shown-guarantees.js';

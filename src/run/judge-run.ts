@@ -1,12 +1,11 @@
-import type { Guarantee } from '../api/checker.js';
+import { ContradictionError, type Guarantee } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import type { Verdict } from '../api/verdict.js';
 import { stream } from '../base/random.js';
-import { ContradictionError } from '../check/core/contradiction.js';
 import { knownTruth } from '../check/ground-truth/known-truth.js';
-import { withCounterparts } from '../check/pipeline/counterparts.js';
-import { checkClaims, type PipelineOptions } from '../check/pipeline/judge.js';
-import { withEvidence } from '../check/pipeline/run-evidence.js';
+import { withEvidence } from '../check/pipeline/evidence.js';
+import { withCounterparts } from '../check/pipeline/hierarchy.js';
+import { checkClaims, type PipelineOptions } from '../check/pipeline/pipeline.js';
 import type { GroundTruthEvent } from '../history/ground-truth.js';
 import type { History } from '../history/operation.js';
 import { builtIn, type Catalog } from './catalog.js';

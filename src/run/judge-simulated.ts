@@ -1,6 +1,6 @@
+import { ContradictionError } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import type { Verdict } from '../api/verdict.js';
-import { ContradictionError } from '../check/core/contradiction.js';
 import type { History } from '../history/operation.js';
 import { pair } from '../history/pair.js';
 import { builtIn } from './catalog.js';

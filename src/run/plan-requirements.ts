@@ -1,8 +1,8 @@
 import type { Guarantee } from '../api/checker.js';
 import { defaultFinalRounds, type Plan } from '../api/plan.js';
 import type { Claim } from '../api/verdict.js';
-import type { PipelineOptions } from '../check/pipeline/judge.js';
-import type { Expected } from '../check/pipeline/run-evidence.js';
+import type { Expected } from '../check/pipeline/evidence.js';
+import type { PipelineOptions } from '../check/pipeline/pipeline.js';
 import { firstFinalProcess } from './controller/client-name.js';
 
 /** Returns what a complete run of a plan does. Conditional operations do not count, because they may rightly be skipped. */

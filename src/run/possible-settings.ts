@@ -3,7 +3,7 @@ import type { Plan } from '../api/plan.js';
 import { placeNames, placesWith, type Regions } from '../api/regions.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
-import { INSPECT } from '../check/core/inspection.js';
+import { INSPECT } from '../history/operation.js';
 import type { Catalog } from './catalog.js';
 import { clustersFor } from './clusters-for.js';
 import { SettingsError } from './settings-error.js';

@@ -1,6 +1,6 @@
 // Final reads prove that something is lost or has diverged only if the replicas had time to catch up before them.
-import type { AnomalyKind, Checker } from '../api/checker.js';
-import type { DefinedChecker } from '../api/define-checker.js';
+import type { AnomalyKind } from '../api/anomaly.js';
+import type { Checker, DefinedChecker } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
 import type { ConvergenceBound } from '../api/target.js';

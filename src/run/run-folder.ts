@@ -1,10 +1,10 @@
 import { existsSync, lstatSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
-import type { AnomalyKind, Guarantee } from '../api/checker.js';
+import type { AnomalyKind } from '../api/anomaly.js';
+import { type Guarantee, guaranteeSchema } from '../api/checker.js';
 import { type ClusterKind, clusterKinds } from '../api/cluster.js';
 import type { KnownFaults } from '../api/fault.js';
-import { guaranteeSchema } from '../api/guarantee-schema.js';
 import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
 import type { Verdict } from '../api/verdict.js';

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { clusterKinds } from '../api/cluster.js';
 import { placeNames } from '../api/regions.js';
-import { requirementSchemas } from '../api/requirements.js';
+import { requirementSchemas } from '../api/verdict.js';
 import { fileNameSchema } from '../base/file-name.js';
-import { thresholdOptions } from '../check/pipeline/run-evidence.js';
+import { thresholdOptions } from '../check/pipeline/evidence.js';
 import { DEFAULT_MEMORY_MB, LEAST_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import type { Value } from '../history/event.js';
 

@@ -1,5 +1,4 @@
-import type { Checker, Guarantee } from '../api/checker.js';
-import { knows } from '../api/define-checker.js';
+import { type Checker, type Guarantee, knows } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';

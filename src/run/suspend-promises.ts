@@ -1,7 +1,7 @@
 import type { Guarantee } from '../api/checker.js';
 import type { Fault, MayBreak } from '../api/fault.js';
 import type { Claim, SuspendedClaims } from '../api/verdict.js';
-import { weakerThan } from '../check/pipeline/lattice.js';
+import { weakerThan } from '../check/pipeline/hierarchy.js';
 
 /**
  * Divides a target's promises, including implied ones, into those that count in a run with these faults, and those that one

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { defineOwnChecker } from '../../src/api/own-checker.js';
-import { check, type CheckOptions } from '../../src/check/pipeline/judge-with-own.js';
+import { check, type CheckOptions } from '../../src/check/pipeline/pipeline.js';
 import { NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../src/history/event.js';
 import type { History } from '../../src/history/operation.js';
 import { pair } from '../../src/history/pair.js';

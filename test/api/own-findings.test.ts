@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkClaims } from '../../src/check/pipeline/judge.js';
+import { checkClaims } from '../../src/check/pipeline/pipeline.js';
 import type { History } from '../../src/history/operation.js';
 import { type CheckerDefinition, defineChecker } from '../../src/index.js';
 import { makeHistory, r, w } from '../check/make-history.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkHistory, type HistoryOptions } from '../../src/check/pipeline/judge-history.js';
+import { checkHistory, type HistoryOptions } from '../../src/check/pipeline/pipeline.js';
 import { fromLines } from './data-types/from-lines.js';
 
 /**

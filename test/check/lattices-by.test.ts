@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { latticesOfParts } from '../../src/check/pipeline/lattices-of-parts.js';
+import { latticesOfParts } from '../../src/check/pipeline/breakdown.js';
 import { inspect, m, makeHistory, r, w } from './make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 1 };

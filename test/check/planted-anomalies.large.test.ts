@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Anomaly, Guarantee } from '../../src/api/checker.js';
+import type { Anomaly } from '../../src/api/anomaly.js';
+import type { Guarantee } from '../../src/api/checker.js';
 import type { LogAnomalyKind } from '../../src/check/log/log-anomaly.js';
-import { checkClaims } from '../../src/check/pipeline/judge.js';
+import { checkClaims } from '../../src/check/pipeline/pipeline.js';
 import { type BuiltInAnomalyKind, checkerOf, checkersFor } from '../../src/check/pipeline/registry.js';
 import { isolationPlantings } from './planting/isolation-plantings.js';
 import {

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { integrity } from '../../src/check/register/integrity.js';
 import { linearizability } from '../../src/check/register/linearizability.js';
-import { regularRegister } from '../../src/check/register/regular-register.js';
-import { safeRegister } from '../../src/check/register/safe-register.js';
-import { integrity } from '../../src/check/system/integrity.js';
+import { regularRegister, safeRegister } from '../../src/check/register/regular-register.js';
 import { type Draft, inspect, m, makeHistory, r, w } from './make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 10 };

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { monotonicReads } from '../../src/check/session/monotonic-reads.js';
-import { readYourWrites } from '../../src/check/session/read-your-writes.js';
-import { userReadYourWrites } from '../../src/check/session/user-read-your-writes.js';
+import { readYourWrites, userReadYourWrites } from '../../src/check/session/read-your-writes.js';
 import { type Draft, m, makeHistory, r, w } from './make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 10 };
@@ -21,8 +20,8 @@ describe('read-your-writes', () => {
         relations: [
           { from: 0, to: 2, reason: 'real time' },
           { from: 2, to: 4, reason: 'session order' },
-          { from: 0, to: 4, reason: 'reads from' },
-          { from: 4, to: 2, reason: 'older version' },
+          { from: 0, to: 4, reason: 'wr' },
+          { from: 4, to: 2, reason: 'rw' },
         ],
         versionOrder: 'real time',
         facts: { returned: 1, expected: 2 },
@@ -72,8 +71,8 @@ describe('user-read-your-writes', () => {
         relations: [
           { from: 0, to: 2, reason: 'real time' },
           { from: 2, to: 4, reason: 'real time' },
-          { from: 0, to: 4, reason: 'reads from' },
-          { from: 4, to: 2, reason: 'older version' },
+          { from: 0, to: 4, reason: 'wr' },
+          { from: 4, to: 2, reason: 'rw' },
         ],
         versionOrder: 'real time',
         facts: { user: 'ada', returned: 1, expected: 2 },

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { LatticePart } from '../../src/check/pipeline/lattices-of-parts.js';
+import type { LatticePart } from '../../src/check/pipeline/breakdown.js';
 import { type Ended, type SpawnOptions, splitbrain as run } from './splitbrain.js';
 
 let cwd: string;

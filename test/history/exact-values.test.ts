@@ -6,7 +6,7 @@ import { checkOperations } from 'porcupine-ts';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Guarantee } from '../../src/api/checker.js';
 import { objectHistory } from '../../src/check/object/object-history.js';
-import { checkClaims } from '../../src/check/pipeline/judge.js';
+import { checkClaims } from '../../src/check/pipeline/pipeline.js';
 import { formatJson } from '../../src/history/format-json.js';
 import { importHistory } from '../../src/history/formats/import-history.js';
 import type { History } from '../../src/history/operation.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ContradictionError } from '../../src/check/core/contradiction.js';
+import { ContradictionError } from '../../src/api/checker.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { checkRun } from '../../src/run/judge-run.js';
 import { checkSimulated } from '../../src/run/judge-simulated.js';

@@ -1,4 +1,4 @@
-import type { PipelineOptions } from '../../src/check/pipeline/judge.js';
+import type { PipelineOptions } from '../../src/check/pipeline/pipeline.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { type CheckedSimulation, checkSimulated } from '../../src/run/judge-simulated.js';
 import type { RunSettings } from '../../src/run/settings.js';

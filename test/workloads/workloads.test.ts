@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { Guarantee } from '../../src/api/checker.js';
-import { knows } from '../../src/api/define-checker.js';
+import { type Guarantee, knows } from '../../src/api/checker.js';
 import { defaultFinalRounds } from '../../src/api/plan.js';
-import { checkerFor } from '../../src/check/pipeline/judge.js';
+import { checkerFor } from '../../src/check/pipeline/pipeline.js';
 import { clustersFor } from '../../src/run/clusters-for.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { serves } from '../../src/run/possible-settings.js';

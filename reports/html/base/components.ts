@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../src/api/verdict.js';
 import type { Part, Sentence } from '../../../src/base/sentence.js';
-import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
+import { violatedBeside } from '../../../src/check/pipeline/hierarchy.js';
 import { type Content, html, type Markup } from './markup.js';
 
 const paths = {

@@ -1,4 +1,4 @@
-import type { Anomaly, Reason } from '../../../src/api/checker.js';
+import type { Anomaly, Reason } from '../../../src/api/anomaly.js';
 import type { Operation } from '../../../src/history/operation.js';
 import { html, type Markup } from '../base/markup.js';
 import { round } from './frame.js';
@@ -63,7 +63,7 @@ function alongRow(from: Box, to: Box, reason: Reason): Curve {
     const end = { x: to.left - 1, y: middle };
     return [start, start, end, end];
   }
-  const above = reason === 'older version';
+  const above = reason === 'rw';
   const edge = above ? from.top : from.bottom;
   const bulge = above ? -26 : 26;
   const start = { x: share(from, above ? 0.35 : 0.6), y: edge };
@@ -89,12 +89,12 @@ function acrossRows(from: Box, to: Box, reason: Reason): Curve {
 }
 
 const ports: { readonly [reason in Reason]: readonly [leave: number, arrive: number] } = {
-  'reads from': [0.7, 0.25],
+  wr: [0.7, 0.25],
   'real time': [0.95, 0.1],
   'session order': [0.85, 0.15],
-  'older version': [0.5, 0.5],
+  rw: [0.5, 0.5],
   'same read': [0.3, 0.3],
-  conflict: [0.6, 0.4],
+  ww: [0.6, 0.4],
 };
 
 function share({ left, right }: Box, part: number): number {

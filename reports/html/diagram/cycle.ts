@@ -1,4 +1,4 @@
-import type { Anomaly, Relation } from '../../../src/api/checker.js';
+import type { Anomaly, Relation } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
 import { truncate } from '../../../src/base/escape.js';
 import { actorOf, whatInLines } from '../../../src/history/describe-operation.js';

@@ -1,4 +1,4 @@
-import type { Anomaly, AnomalyKind } from '../../../src/api/checker.js';
+import type { Anomaly, AnomalyKind } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
 import { truncate } from '../../../src/base/escape.js';
 import type { TimeFormat } from '../../../src/base/format.js';

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../../src/api/checker.js';
+import type { Anomaly } from '../../../src/api/anomaly.js';
 import type { Experiment } from '../../../src/api/experiment.js';
 import type { SimulationRecord } from '../../../src/search/experiment/record-simulation.js';
 import type { ExperimentRun } from '../../../src/search/experiment/run-experiment.js';

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../../src/api/checker.js';
+import type { Anomaly } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize, timeFormat } from '../../../src/base/format.js';

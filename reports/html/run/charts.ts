@@ -1,5 +1,5 @@
+import type { KeyStaleness, Staleness } from '../../../src/api/staleness.js';
 import { formatCount, formatDuration, timeFormat } from '../../../src/base/format.js';
-import type { KeyStaleness, Staleness } from '../../../src/check/staleness/measure-staleness.js';
 import type { History } from '../../../src/history/operation.js';
 import { showKey } from '../../../src/history/show-value.js';
 import type { Explanation } from '../../../src/search/causality/explanation.js';

@@ -2,7 +2,7 @@ import type { Plan } from '../../../src/api/plan.js';
 import { groupBy } from '../../../src/base/collections.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize, timeFormat } from '../../../src/base/format.js';
-import { describeFailedFault } from '../../../src/check/pipeline/describe-failed-fault.js';
+import { describeFailedFault } from '../../../src/check/pipeline/evidence.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/operation.js';
 import { showValue } from '../../../src/history/show-value.js';

@@ -1,7 +1,8 @@
-import type { Anomaly, Guarantee } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import type { Guarantee } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import { Witness } from '../core/witness.js';
-import { impossibleRead } from '../register/impossible-read.js';
+import { impossibleRead } from '../register/register-checker.js';
 import type { CausalAnalysis, Overlooked } from './analysis.js';
 import { effectWithoutCause } from './causal-story.js';
 import { addCausalPath, addStep } from './causal-witness.js';
@@ -59,8 +60,8 @@ function causalityViolation(
   const witness = new Witness();
   if (returned !== INITIAL) addCausalPath(witness, trace, returned, newer);
   addCausalPath(witness, trace, newer, read);
-  if (returned !== INITIAL) addStep(witness, trace, returned, read, 'reads from');
-  addStep(witness, trace, read, newer, 'older version');
+  if (returned !== INITIAL) addStep(witness, trace, returned, read, 'wr');
+  addStep(witness, trace, read, newer, 'rw');
   const key = trace.operationOf(newer).key;
   return {
     ...witness.anomaly({

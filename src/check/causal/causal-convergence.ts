@@ -1,4 +1,5 @@
-import type { Anomaly, Guarantee } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import type { Guarantee } from '../../api/checker.js';
 import { memoize } from '../../base/memoize.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';
@@ -131,19 +132,19 @@ export function witnessOf(trace: Trace, cycle: readonly Edge[]): Witness {
   const witness = new Witness();
   for (const { from, to, label } of joinSessionSteps(cycle)) {
     if (label === SESSION_ORDER) addStep(witness, trace, from, to, 'session order');
-    else if (label === READS_FROM) addStep(witness, trace, from, to, 'reads from');
+    else if (label === READS_FROM) addStep(witness, trace, from, to, 'wr');
     else if (label === OVERWRITTEN_BY) {
       const returned = trace.source[from] as number;
       if (returned !== INITIAL) {
         addCausalPath(witness, trace, returned, to);
-        addStep(witness, trace, returned, from, 'reads from');
+        addStep(witness, trace, returned, from, 'wr');
       }
-      addStep(witness, trace, from, to, 'older version');
+      addStep(witness, trace, from, to, 'rw');
     } else {
       // The read had both writes in its past, and returned the later one.
       addCausalPath(witness, trace, from, label);
-      addStep(witness, trace, to, label, 'reads from');
-      addStep(witness, trace, from, to, 'conflict');
+      addStep(witness, trace, to, label, 'wr');
+      addStep(witness, trace, from, to, 'ww');
     }
   }
   return witness;

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
 import { theActor } from '../../api/explainer.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';
@@ -95,18 +95,18 @@ function disorder(trace: Trace, session: number, { edges, contradiction }: Happe
     told.add(number);
     const { from, to, label } = edges.at(number);
     addWay(from, label, number);
-    addStep(witness, trace, to, label, 'reads from');
-    addStep(witness, trace, from, to, 'conflict');
+    addStep(witness, trace, to, label, 'wr');
+    addStep(witness, trace, from, to, 'ww');
   };
   if (contradiction && 'cycle' in contradiction) {
     for (const { from, to, label } of joinSessionSteps(contradiction.cycle)) {
       if (label === SESSION_ORDER) addStep(witness, trace, from, to, 'session order');
-      else if (label === READS_FROM) addStep(witness, trace, from, to, 'reads from');
+      else if (label === READS_FROM) addStep(witness, trace, from, to, 'wr');
       else addConflict(label);
     }
   } else if (contradiction) {
     addWay(contradiction.newer, contradiction.read, edges.count);
-    addStep(witness, trace, contradiction.read, contradiction.newer, 'older version');
+    addStep(witness, trace, contradiction.read, contradiction.newer, 'rw');
   }
   const reader = trace.operationOf(trace.sessionStart[session] as number).process;
   return witness.anomaly({ kind: 'disordered-memory', guarantee: 'causal-memory', facts: { reader } });

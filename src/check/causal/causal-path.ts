@@ -1,4 +1,4 @@
-import type { Reason } from '../../api/checker.js';
+import type { Reason } from '../../api/anomaly.js';
 import type { EdgesByEnd } from './edges.js';
 import { INITIAL, type Trace } from './trace.js';
 
@@ -50,12 +50,12 @@ export function causalPath(
   const addSource = (event: number): boolean => {
     if (!isWrite[event]) {
       const write = source[event] as number;
-      return write !== INITIAL && reach({ from: write, to: event, reason: 'reads from' });
+      return write !== INITIAL && reach({ from: write, to: event, reason: 'wr' });
     }
     if (!conflicts) return false;
     const { last, before, from: start } = conflicts;
     for (let edge = last[event] as number; edge >= 0; edge = before[edge] as number) {
-      const step = { from: start[edge] as number, to: event, reason: 'conflict', conflict: edge } as const;
+      const step = { from: start[edge] as number, to: event, reason: 'ww', conflict: edge } as const;
       if (reach(step)) return true;
     }
     return false;

@@ -15,7 +15,7 @@ export function effectWithoutCause(explainer: Explainer): Narrative | undefined 
 
 /** Describes step by step how one operation became known where another was invoked. */
 function chain(explainer: Explainer, from: number, to: number): Sentence {
-  const steps = [...explainer.relations('reads from'), ...explainer.relations('session order')];
+  const steps = [...explainer.relations('wr'), ...explainer.relations('session order')];
   const sentences: Sentence[] = [];
   for (let at = from; at !== to && sentences.length < 8;) {
     const step = steps.find((step) => step.from === at);
@@ -23,7 +23,7 @@ function chain(explainer: Explainer, from: number, to: number): Sentence {
     if (!step || !first || !second) break;
     if (second.index !== to) {
       sentences.push(
-        step.reason === 'reads from'
+        step.reason === 'wr'
           ? say`${openingActor(second)} read it.`
           : say`It went on to ${explainer.what(second)}.`,
       );
@@ -34,7 +34,7 @@ function chain(explainer: Explainer, from: number, to: number): Sentence {
 }
 
 export function conflictsIn(explainer: Explainer): Sentence[] {
-  return explainer.relations('conflict').flatMap(({ from, to }) => {
+  return explainer.relations('ww').flatMap(({ from, to }) => {
     const [earlier, later] = [explainer.operation(from), explainer.operation(to)];
     return earlier && later
       ? [say`${explainer.whose(later)} must come after ${explainer.whose(earlier)}`]

@@ -1,4 +1,4 @@
-import type { Reason } from '../../api/checker.js';
+import type { Reason } from '../../api/anomaly.js';
 import { Witness } from '../core/witness.js';
 import { causalPath } from './causal-path.js';
 import type { Trace } from './trace.js';

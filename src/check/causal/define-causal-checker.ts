@@ -1,6 +1,6 @@
-import type { AnomalyKind, CheckSettings, Guarantee } from '../../api/checker.js';
-import type { DefinedChecker } from '../../api/define-checker.js';
-import { defineRegisterChecker, type RegisterCheckerDraft } from '../register/define-register-checker.js';
+import type { AnomalyKind } from '../../api/anomaly.js';
+import type { CheckSettings, DefinedChecker, Guarantee } from '../../api/checker.js';
+import { defineRegisterChecker, type RegisterCheckerDraft } from '../register/register-checker.js';
 import type { Registers } from '../register/registers.js';
 import { type CausalAnalysis, causalAnalysis } from './analysis.js';
 import { isPlainlySequential } from './plain-order.js';

@@ -1,7 +1,6 @@
-import type { Anomaly } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
 import { Witness } from '../core/witness.js';
-import { defineRegisterChecker } from '../register/define-register-checker.js';
-import { impossibleRead } from '../register/impossible-read.js';
+import { defineRegisterChecker, impossibleRead } from '../register/register-checker.js';
 import { causalAnalysis } from './analysis.js';
 import { isConvergent } from './causal-convergence.js';
 import { addStep } from './causal-witness.js';
@@ -125,8 +124,8 @@ function violation(trace: Trace, read: number, newer: number): Anomaly {
   const returned = trace.source[read] as number;
   if (returned !== INITIAL) addStep(witness, trace, returned, newer, 'session order');
   addSight(witness, trace, newer, read);
-  if (returned !== INITIAL) addStep(witness, trace, returned, read, 'reads from');
-  addStep(witness, trace, read, newer, 'older version');
+  if (returned !== INITIAL) addStep(witness, trace, returned, read, 'wr');
+  addStep(witness, trace, read, newer, 'rw');
   const key = trace.operationOf(newer).key;
   return {
     ...witness.anomaly({
@@ -163,7 +162,7 @@ function addSight(witness: Witness, trace: Trace, write: number, read: number): 
   }
   const from = source[seer] as number;
   if (from !== write) addStep(witness, trace, write, from, 'session order');
-  addStep(witness, trace, from, seer, 'reads from');
+  addStep(witness, trace, from, seer, 'wr');
   if (seer !== read) addStep(witness, trace, seer, read, 'session order');
 }
 
@@ -175,8 +174,8 @@ function disagreement(trace: Trace, cycle: readonly Edge[]): Anomaly {
       continue;
     }
     addSight(witness, trace, from, label);
-    addStep(witness, trace, to, label, 'reads from');
-    addStep(witness, trace, from, to, 'conflict');
+    addStep(witness, trace, to, label, 'wr');
+    addStep(witness, trace, from, to, 'ww');
   }
   return witness.anomaly({ kind: 'divergent-order', guarantee: 'pram', facts: {} });
 }

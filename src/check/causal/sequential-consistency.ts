@@ -1,5 +1,5 @@
 import { deltaDebug } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
@@ -158,7 +158,7 @@ function told(trace: Trace): Witness {
       witness.relate(operation[event - 1], operation[event], 'session order');
     }
     const from = source[event] as number;
-    if (!isWrite[event] && from !== INITIAL) witness.relate(operation[from], operation[event], 'reads from');
+    if (!isWrite[event] && from !== INITIAL) witness.relate(operation[from], operation[event], 'wr');
   }
   return witness;
 }

@@ -1,8 +1,8 @@
-import type { Anomaly, AnomalyKind, Guarantee } from '../../api/checker.js';
-import type { DefinedChecker } from '../../api/define-checker.js';
+import type { Anomaly, AnomalyKind } from '../../api/anomaly.js';
+import type { DefinedChecker, Guarantee } from '../../api/checker.js';
 import type { AnomalyDescription } from '../../api/explainer.js';
 import { Witness } from '../core/witness.js';
-import { impossibleRead } from '../register/impossible-read.js';
+import { impossibleRead } from '../register/register-checker.js';
 import type { CausalAnalysis } from './analysis.js';
 import { effectWithoutCause } from './causal-story.js';
 import { addCausalPath, addStep } from './causal-witness.js';
@@ -156,12 +156,12 @@ function violation(
   const returned = trace.source[read] as number;
   const seen = trace.source[seer] as number;
   if (returned !== INITIAL) addCausalPath(witness, trace, returned, missed.write);
-  if (missed.by !== missed.write) addStep(witness, trace, missed.write, missed.by, 'reads from');
+  if (missed.by !== missed.write) addStep(witness, trace, missed.write, missed.by, 'wr');
   addStep(witness, trace, missed.by, seen, 'session order');
-  addStep(witness, trace, seen, seer, 'reads from');
+  addStep(witness, trace, seen, seer, 'wr');
   if (seer !== read) addStep(witness, trace, seer, read, 'session order');
-  if (returned !== INITIAL && returned !== seen) addStep(witness, trace, returned, read, 'reads from');
-  addStep(witness, trace, read, missed.write, 'older version');
+  if (returned !== INITIAL && returned !== seen) addStep(witness, trace, returned, read, 'wr');
+  addStep(witness, trace, read, missed.write, 'rw');
   const key = trace.operationOf(missed.write).key;
   return {
     ...witness.anomaly({

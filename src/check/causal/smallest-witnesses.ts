@@ -1,10 +1,10 @@
 import { deltaDebug } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
-import type { Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import type { Findings } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import type { Operation } from '../../history/operation.js';
-import type { RegisterCheckerDraft } from '../register/define-register-checker.js';
+import type { RegisterCheckerDraft } from '../register/register-checker.js';
 import { buildRegisters, type Registers } from '../register/registers.js';
 
 /** Maximum number of checks of fewer operations for one anomaly; its witness never grows by one. */

@@ -1,8 +1,7 @@
 import { zeros } from '../../base/int-list.js';
 import { memoize } from '../../base/memoize.js';
 import type { Operation } from '../../history/operation.js';
-import type { Version } from '../register/register.js';
-import type { Read, Registers } from '../register/registers.js';
+import type { Read, Registers, Version } from '../register/registers.js';
 
 /** The source of a read that returned the initial value. */
 export const INITIAL = -1;

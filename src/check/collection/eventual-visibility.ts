@@ -1,12 +1,12 @@
-import type { Anomaly, CheckSettings } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { type CheckSettings, defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor } from '../../api/explainer.js';
 import { showName } from '../../base/escape.js';
 import { enumerate, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
+import { scalarOf } from '../core/values.js';
 import { counterOperations, readsOutOfBounds } from '../counter/counter-bounds.js';
-import { scalarOf } from '../object/values.js';
 import { knownBy, proofOfMiss } from './known-elements.js';
 import { adding, elementsOf, reading, removing, type SetElement, setsOf } from './set-elements.js';
 

@@ -45,7 +45,7 @@ export function proofOfMiss({ add, acknowledged, firstSeen }: SetElement, missed
   }
   return witness
     .add(add, firstSeen, missed)
-    .relate(add, firstSeen, 'reads from')
+    .relate(add, firstSeen, 'wr')
     .relate(firstSeen, missed, 'real time');
 }
 

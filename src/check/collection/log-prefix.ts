@@ -1,11 +1,11 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
+import { scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { scalarOf } from '../object/values.js';
 import { elementsOf, isSetHistory } from './set-elements.js';
 
 const appending = ['append'];

@@ -1,12 +1,12 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
+import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { isFields } from '../object/values.js';
 
 /** Time from `from` on and before `to`. */
 interface Period {

@@ -1,11 +1,11 @@
 import type { Scalar } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
+import { scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { scalarOf } from '../object/values.js';
 import { element } from './known-elements.js';
 import { adding, elementsOf, reading, removing, type SetHistory, setsOf } from './set-elements.js';
 

@@ -1,6 +1,6 @@
 import type { Scalar } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
@@ -8,8 +8,8 @@ import { formatJson } from '../../history/format-json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { HistoryError } from '../../history/pair.js';
 import { completionPositionOf } from '../../history/source-place.js';
+import { isFields, scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { isFields, scalarOf } from '../object/values.js';
 
 const INSERT = 'insert';
 const LOOK_UP = 'look-up';

@@ -4,7 +4,7 @@ import { formatJson } from '../../history/format-json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { HistoryError } from '../../history/pair.js';
 import { completionPositionOf, placeOf } from '../../history/source-place.js';
-import { isList, scalarOf } from '../object/values.js';
+import { isList, scalarOf } from '../core/values.js';
 
 export const enqueuing = ['enqueue', 'offer', 'put', 'send'];
 export const dequeuing = ['dequeue', 'poll', 'take', 'receive'];

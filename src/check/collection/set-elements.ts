@@ -4,7 +4,7 @@ import { formatJson } from '../../history/format-json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { HistoryError } from '../../history/pair.js';
 import { completionPositionOf } from '../../history/source-place.js';
-import { isList, scalarOf } from '../object/values.js';
+import { isList, scalarOf } from '../core/values.js';
 
 /** Names of operations that add an element. The order of a log is judged separately (`log-prefix`). */
 export const adding = ['add', 'append', 'broadcast'];

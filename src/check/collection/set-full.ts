@@ -1,10 +1,10 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { setOrLog } from '../object/object-in-words.js';
+import { setOrLog } from '../register/linearizability.js';
 import { becameKnown, element, isLookedFor, isLost, missedBy, proofOfMiss } from './known-elements.js';
 import {
   adding,

@@ -1,9 +1,9 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { theActor } from '../../api/explainer.js';
 import { formatDuration } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
-import { setOrLog } from '../object/object-in-words.js';
+import { setOrLog } from '../register/linearizability.js';
 import { becameKnown, element, isLookedFor, knownBy, missedBy, proofOfMiss } from './known-elements.js';
 import { adding, isSetHistory, reading, removing, setsOf } from './set-elements.js';
 

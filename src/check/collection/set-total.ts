@@ -1,5 +1,5 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { Witness } from '../core/witness.js';
 import { proofOfMiss } from './known-elements.js';
 import { adding, reading, removing, type SetHistory, setsOf } from './set-elements.js';

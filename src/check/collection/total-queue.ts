@@ -1,5 +1,5 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { type Explainer, openingActor, theActor } from '../../api/explainer.js';
 import { formatTimes } from '../../base/format.js';
 import { memoize } from '../../base/memoize.js';
@@ -236,7 +236,7 @@ function tooOften(
   const witness = new Witness();
   if (enqueues.length > 0) {
     witness.add(...enqueues, ...takers);
-    for (const taker of takers) witness.relate(enqueues[0], taker, 'reads from');
+    for (const taker of takers) witness.relate(enqueues[0], taker, 'wr');
     const facts = { item: value, enqueued: enqueues.length, taken: takers.length };
     return witness.anomaly({ kind: 'duplicate-item', guarantee: 'total-queue', ...about, facts });
   }

@@ -1,12 +1,12 @@
 import type { Scalar } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { formatTimes } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { History, Operation } from '../../history/operation.js';
+import { scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { scalarOf } from '../object/values.js';
 
 const generating = ['generate', 'insert'];
 /** Names of other operations in a history of rows that get ids. */

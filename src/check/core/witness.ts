@@ -1,6 +1,13 @@
-import type { Anomaly, Reason, Relation } from '../../api/checker.js';
+import type { Anomaly, Reason, Relation } from '../../api/anomaly.js';
 import type { Operation } from '../../history/operation.js';
-import type { Register, Version } from '../register/register.js';
+
+/** The part of a register's version that proves its position in real time. */
+interface Version {
+  readonly write: Operation | undefined;
+  readonly firstReader: Operation | undefined;
+  readonly invoked: number;
+  readonly acknowledged: number;
+}
 
 /**
  * Collects the operations of an anomaly, in the order in which they are explained, and the reasons why they are
@@ -47,7 +54,7 @@ export class Witness {
       return this.add(a.write, b.write).relate(a.write, b.write, 'real time');
     }
     return this.add(a.write, a.firstReader, b.write)
-      .relate(a.write, a.firstReader, 'reads from')
+      .relate(a.write, a.firstReader, 'wr')
       .relate(a.firstReader, b.write, 'real time');
   }
 
@@ -55,7 +62,9 @@ export class Witness {
   anomaly({
     register,
     ...claim
-  }: Omit<Anomaly, 'operations' | 'relations'> & { readonly register?: Register }): Anomaly {
+  }: Omit<Anomaly, 'operations' | 'relations'> & {
+    readonly register?: { readonly key: string | undefined };
+  }): Anomaly {
     const { relations } = this;
     const operations = this.operations.map(({ index }) => index);
     return { ...claim, ...(register?.key !== undefined && { key: register.key }), operations, relations };

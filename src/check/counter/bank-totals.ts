@@ -1,7 +1,7 @@
 import { isWhole, plus, type Whole } from 'porcupine-ts';
 import { z } from 'zod';
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { showName } from '../../base/escape.js';
 import { say, strong, valuePart } from '../../base/sentence.js';
@@ -9,8 +9,8 @@ import { formatJson } from '../../history/format-json.js';
 import type { Operation } from '../../history/operation.js';
 import { HistoryError } from '../../history/pair.js';
 import { completionPositionOf } from '../../history/source-place.js';
+import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { isFields } from '../object/values.js';
 
 const reading = ['read', 'multi-read'];
 

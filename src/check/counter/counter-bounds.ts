@@ -1,6 +1,6 @@
 import { isWhole, plus, type Whole } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { type Explainer, theActor } from '../../api/explainer.js';
 import { enumerate, say, type Sentence, strong } from '../../base/sentence.js';
 import type { SourcePosition } from '../../history/event.js';

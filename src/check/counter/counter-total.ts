@@ -1,6 +1,6 @@
 import type { Whole } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { type Explainer, type Narrative, theActor } from '../../api/explainer.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import { formatJson } from '../../history/format-json.js';

@@ -1,6 +1,5 @@
 import type { Guarantee } from '../../api/checker.js';
-import type { Register, Version } from '../register/register.js';
-import type { Read, Registers } from '../register/registers.js';
+import type { Read, Register, Registers, Version } from '../register/registers.js';
 import type { Ranks } from './true-order.js';
 
 /** Time `at` which a version of this rank was known to have taken effect, or was asked for. */

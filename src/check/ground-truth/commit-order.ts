@@ -1,11 +1,9 @@
-import type { CheckResult, Guarantee } from '../../api/checker.js';
+import { type CheckResult, ContradictionError, type Guarantee } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isReadStep, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
-import { ContradictionError } from '../core/contradiction.js';
-import { weakerThan } from '../pipeline/lattice.js';
 
 /** The value of a key from a commit on. */
 interface Version {
@@ -37,6 +35,7 @@ export function requireCommitOrder(
   history: History,
   results: readonly Pick<CheckResult, 'guarantee' | 'holds'>[],
   groundTruth: readonly GroundTruthEvent[],
+  weakerThan: (guarantee: Guarantee) => ReadonlySet<Guarantee>,
 ): void {
   const accused = new Set(results.flatMap(({ guarantee, holds }) => (holds === false ? [guarantee] : [])));
   const isAccused = (level: Guarantee): boolean =>

@@ -1,13 +1,11 @@
-import type { Anomaly, CheckResult, Guarantee, Relation } from '../../api/checker.js';
+import type { Anomaly, Relation } from '../../api/anomaly.js';
+import { type CheckResult, ContradictionError, type Guarantee } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import type { History, Operation } from '../../history/operation.js';
-import { ContradictionError } from '../core/contradiction.js';
-import { weakerThan } from '../pipeline/lattice.js';
-import { isOlder, type Register, type Version } from '../register/register.js';
-import { type Registers, registersOf } from '../register/registers.js';
-import { userOf } from '../session/user-read-your-writes.js';
+import { isOlder, type Register, type Registers, registersOf, type Version } from '../register/registers.js';
+import { userOf } from '../session/read-your-writes.js';
 import { certified, neverBack } from './certificates.js';
 import { type Ranks, trueOrder } from './true-order.js';
 
@@ -42,6 +40,7 @@ export function requireTruth(
   history: History,
   results: readonly Found[],
   groundTruth: readonly GroundTruthEvent[],
+  weakerThan: (guarantee: Guarantee) => ReadonlySet<Guarantee>,
 ): void {
   const registers = registersOf(history);
   const order = (): ReadonlyMap<Register, Ranks> => trueOrder(registers, groundTruth);
@@ -152,12 +151,12 @@ class Claims {
         return from.process === to.process && from.index < to.index;
       case 'real time':
         return from.completedIndex < to.index;
-      case 'reads from':
+      case 'wr':
         return from.f === 'write' && to.f !== 'write' && returned(to, from.key) === formatJson(from.input);
-      case 'older version':
+      case 'rw':
         return this.#isOlder(from, to, anomaly);
       case 'same read':
-      case 'conflict':
+      case 'ww':
         return true;
     }
   }

@@ -1,6 +1,5 @@
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
-import type { History, Operation } from '../../history/operation.js';
-import { INSPECT } from '../core/inspection.js';
+import { type History, INSPECT, type Operation } from '../../history/operation.js';
 
 /**
  * Returns what replicas revealed; undefined if they received writes and revealed none. Targets need not reveal anything,

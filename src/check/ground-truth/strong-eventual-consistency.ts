@@ -1,11 +1,11 @@
-import type { Anomaly } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
 import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import { Witness } from '../core/witness.js';
-import { defineRegisterChecker } from '../register/define-register-checker.js';
+import { defineRegisterChecker } from '../register/register-checker.js';
 import type { Registers } from '../register/registers.js';
 
 /**

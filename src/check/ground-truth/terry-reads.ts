@@ -1,10 +1,9 @@
-import type { Anomaly } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { defineReadChecker } from '../register/define-register-checker.js';
-import type { Register, Version } from '../register/register.js';
-import type { Read, Registers } from '../register/registers.js';
+import { defineReadChecker } from '../register/register-checker.js';
+import type { Read, Register, Registers, Version } from '../register/registers.js';
 import { trueOrder } from './true-order.js';
 
 /** The reason why nothing can be judged without a simulation. */
@@ -101,10 +100,10 @@ function violation(
 ): Anomaly {
   return new Witness()
     .add(returned.write, version.write, by, read)
-    .relate(version.write, by, 'reads from')
+    .relate(version.write, by, 'wr')
     .relate(by, read, 'session order')
-    .relate(returned.write, read, 'reads from')
-    .relate(read, by, 'older version')
+    .relate(returned.write, read, 'wr')
+    .relate(read, by, 'rw')
     .anomaly({
       kind: guarantee === 'terry-monotonic-reads' ? 'non-monotonic-read' : 'read-your-writes-violation',
       guarantee,

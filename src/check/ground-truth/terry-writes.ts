@@ -1,13 +1,12 @@
-import type { Anomaly } from '../../api/checker.js';
-import type { Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import type { Findings } from '../../api/checker.js';
 import { openingActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { defineRegisterChecker } from '../register/define-register-checker.js';
-import type { Register, Version } from '../register/register.js';
-import type { Registers } from '../register/registers.js';
+import { defineRegisterChecker } from '../register/register-checker.js';
+import type { Register, Registers, Version } from '../register/registers.js';
 import { NO_TRUTH } from './terry-reads.js';
 import { type Ranks, trueOrder } from './true-order.js';
 
@@ -175,7 +174,7 @@ function violation(
 ): Anomaly {
   return new Witness()
     .add(version.write, by, arrived.write)
-    .relate(version.write, by, 'reads from')
+    .relate(version.write, by, 'wr')
     .relate(by, arrived.write, 'session order')
     .anomaly({
       kind: 'incomplete-replica',

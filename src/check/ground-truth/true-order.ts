@@ -1,7 +1,6 @@
 import { memoize } from '../../base/memoize.js';
 import { compareVersions, type GroundTruthEvent } from '../../history/ground-truth.js';
-import type { Register, Version } from '../register/register.js';
-import type { Registers } from '../register/registers.js';
+import type { Register, Registers, Version } from '../register/registers.js';
 
 /** The position of each version of a key in the replicas' own order; the initial one has 0. */
 export type Ranks = ReadonlyMap<Version, number>;

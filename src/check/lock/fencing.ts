@@ -1,6 +1,6 @@
 import type { Whole } from 'porcupine-ts';
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import { formatJson } from '../../history/format-json.js';
@@ -8,8 +8,8 @@ import type { Operation } from '../../history/operation.js';
 import { HistoryError } from '../../history/pair.js';
 import { placeOf } from '../../history/source-place.js';
 import { inEventOrder } from '../core/event-order.js';
+import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { isFields } from '../object/values.js';
 import { doubtAbout, hasNoSmallerToken, type HoldPair, isToken, lockOperations, locksOf } from './holds.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { Whole } from 'porcupine-ts';
 import type { Operation } from '../../history/operation.js';
 import { inEventOrder } from '../core/event-order.js';
-import { isFields } from '../object/values.js';
+import { isFields } from '../core/values.js';
 
 const acquiring = ['acquire', 'lock'];
 const releasing = ['release', 'unlock'];

@@ -1,5 +1,5 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';

@@ -1,4 +1,4 @@
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { memoize } from '../../base/memoize.js';
 import type { History } from '../../history/operation.js';
 import { showKey, showValue } from '../../history/show-value.js';

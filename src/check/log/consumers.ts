@@ -13,7 +13,7 @@
 import { firstIndex } from '../../base/binary-search.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { isList } from '../object/values.js';
+import { isList } from '../core/values.js';
 import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
 import { type Batch, logName, type LogOperation, type LogRecord } from './log-history.js';
 import type { Log, LogIndex, Message } from './log-index.js';

@@ -28,7 +28,7 @@ function findInvalidPoll(key: string, message: Message): LogAnomaly | undefined 
   if (send && send.index < poll.completedIndex) return undefined;
   if (failedSend && (!send || failedSend.op.index < poll.completedIndex)) {
     const { op } = failedSend;
-    return logAnomaly('aborted-message', key, { send: op, poll }, facts, relate(op, poll, 'reads from'));
+    return logAnomaly('aborted-message', key, { send: op, poll }, facts, relate(op, poll, 'wr'));
   }
   if (!send) return logAnomaly('unexpected-message', key, { poll }, facts);
   return logAnomaly('future-message', key, { poll, send }, facts, relate(poll, send, 'real time'));

@@ -6,7 +6,7 @@
  * Real time takes a linear number of edges: each completion is a node that points to the next completion and to the
  * transactions invoked before that one. Each strongly connected component yields one cycle, by breadth-first search.
  */
-import type { Reason } from '../../api/checker.js';
+import type { Reason } from '../../api/anomaly.js';
 import { firstIndex } from '../../base/binary-search.js';
 import { Graph, stronglyConnected } from '../../base/graph.js';
 import type { Operation } from '../../history/operation.js';
@@ -17,8 +17,8 @@ import { type LogIndex, writerOf } from './log-index.js';
 const REAL_TIME: CycleEdge = { type: 'rt' };
 
 const reasons: Readonly<Record<DependencyType, Reason>> = {
-  ww: 'older version',
-  wr: 'reads from',
+  ww: 'ww',
+  wr: 'wr',
   rt: 'real time',
 };
 

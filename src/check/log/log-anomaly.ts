@@ -1,5 +1,5 @@
-import type { Reason, Relation } from '../../api/checker.js';
-import type { FoundAnomaly } from '../../api/define-checker.js';
+import type { Reason, Relation } from '../../api/anomaly.js';
+import type { FoundAnomaly } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import type { logAnomalyWords } from './anomaly-words.js';

@@ -13,8 +13,8 @@ import type { History, Operation } from '../../history/operation.js';
 import { HistoryError } from '../../history/pair.js';
 import { completionPositionOf } from '../../history/source-place.js';
 import { isLogTransaction, keyOfStep, type Step } from '../../history/steps.js';
-import { pollsByOffset } from '../data-types/signs.js';
-import { isFields, isList } from '../object/values.js';
+import { isFields, isList } from '../core/values.js';
+import { pollsByOffset } from '../data-types/heuristics.js';
 
 /** Names of all operations in histories of logs. */
 export const logOperations = [

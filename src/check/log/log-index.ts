@@ -1,7 +1,7 @@
 import type { Scalar } from 'porcupine-ts';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { scalarOf } from '../object/values.js';
+import { scalarOf } from '../core/values.js';
 import type { LogOperation, Send } from './log-history.js';
 
 /** Evidence that a message is at an offset: a committed send or a poll. */

@@ -112,7 +112,7 @@ export function findLosses(index: LogIndex, { ranges, polledAt, finallyPolledAt 
             send.key,
             { send: op, otherPoll: siblingPoll, poll: proof.op },
             { ...facts, otherMessage: sibling.message, otherKey: sibling.key },
-            relate(op, siblingPoll, 'reads from'),
+            relate(op, siblingPoll, 'wr'),
           ),
         );
       }

@@ -1,10 +1,10 @@
 import { checkOperations, type CheckResult, explain, type PartitionResult } from 'porcupine-ts';
-import type { Anomaly, Checker, Deadline } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { type Checker, type Deadline, defineChecker, type Findings } from '../../api/checker.js';
 import type { History, Operation } from '../../history/operation.js';
 import { linearizability } from '../register/linearizability.js';
+import { objectModelNamed } from './models.js';
 import { type ObjectHistory, objectHistory, type ObjectOptions } from './object-history.js';
-import { objectModelNamed } from './registry.js';
 
 /** Limits of the search that do not depend on the machine. */
 const LIMITS = { timeoutMs: Infinity, maxMemoryMb: 256, maxConfigurations: 512_000 };

@@ -1,6 +1,6 @@
 import * as porcupine from 'porcupine-ts';
 import type { Value } from '../../history/event.js';
-import { scalarOf } from './values.js';
+import { scalarOf } from '../core/values.js';
 
 type AnyModel = porcupine.Model<unknown, unknown, unknown>;
 

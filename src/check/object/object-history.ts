@@ -1,13 +1,11 @@
 import type { Keyed, Model, TimedOperation } from 'porcupine-ts';
 import type { SourcePosition, Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
-import type { History, Operation } from '../../history/operation.js';
+import { type History, INSPECT, type Operation } from '../../history/operation.js';
 import { completionPositionOf, describePosition, placeOf } from '../../history/source-place.js';
-import { INSPECT } from '../core/inspection.js';
 import { makeModel, type ModelName } from './make-model.js';
-import { type ObjectModel, type Understood, understoodBy } from './object-model.js';
-import { objectModelNamed, objectModels } from './registry.js';
-import { Unfit } from './unfit.js';
+import { type ObjectModel, type Understood, understoodBy, Unfit } from './model.js';
+import { objectModelNamed, objectModels } from './models.js';
 
 /**
  * Thrown when a model cannot judge an operation of a history; the message names the operation, and those that the model

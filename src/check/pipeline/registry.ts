@@ -1,7 +1,13 @@
-import type { AnomalyKind, Checker, Guarantee } from '../../api/checker.js';
-import type { DefinedChecker } from '../../api/define-checker.js';
+import type { AnomalyKind } from '../../api/anomaly.js';
+import type {
+  Checker,
+  DefinedChecker,
+  Guarantee,
+  Parameter,
+  Parameters,
+  ParameterValues,
+} from '../../api/checker.js';
 import type { AnomalyDescription } from '../../api/explainer.js';
-import type { Parameter, Parameters, ValuesOf } from '../../api/parameter.js';
 import { findNamed } from '../../base/collections.js';
 import type { History } from '../../history/operation.js';
 import { causalConsistency } from '../causal/causal-consistency.js';
@@ -25,8 +31,7 @@ import { uniqueIds } from '../collection/unique-ids.js';
 import { bankTotals } from '../counter/bank-totals.js';
 import { counterBounds } from '../counter/counter-bounds.js';
 import { counterTotal } from '../counter/counter-total.js';
-import { dataTypeOf } from '../data-types/recognise.js';
-import type { DataType } from '../data-types/subject.js';
+import { type DataType, dataTypeOf } from '../data-types/data-types.js';
 import { strongEventualConsistency } from '../ground-truth/strong-eventual-consistency.js';
 import { terryMonotonicReads, terryReadYourWrites } from '../ground-truth/terry-reads.js';
 import { terryMonotonicWrites, terryWritesFollowReads } from '../ground-truth/terry-writes.js';
@@ -34,22 +39,19 @@ import { fencing } from '../lock/fencing.js';
 import { mutualExclusion } from '../lock/mutual-exclusion.js';
 import { logIsolation, offsetLog } from '../log/checkers.js';
 import { informedOverwrites } from '../register/informed-overwrites.js';
+import { integrity } from '../register/integrity.js';
 import { linearizability } from '../register/linearizability.js';
-import { regularRegister } from '../register/regular-register.js';
-import { safeRegister } from '../register/safe-register.js';
+import { regularRegister, safeRegister } from '../register/regular-register.js';
 import { convergence } from '../replication/convergence.js';
 import { atLeastOnce, atMostOnce } from '../replication/delivery.js';
-import { durability } from '../replication/durability.js';
-import { writeQuorum } from '../replication/write-quorum.js';
+import { durability, writeQuorum } from '../replication/durability.js';
 import { consistentPrefix } from '../session/consistent-prefix.js';
 import { monotonicReads } from '../session/monotonic-reads.js';
-import { readYourWrites } from '../session/read-your-writes.js';
-import { userReadYourWrites } from '../session/user-read-your-writes.js';
+import { readYourWrites, userReadYourWrites } from '../session/read-your-writes.js';
 import { boundedStaleness } from '../staleness/bounded-staleness.js';
 import { availability } from '../system/availability.js';
 import { cleanLogs } from '../system/clean-logs.js';
 import { echo } from '../system/echo.js';
-import { integrity } from '../system/integrity.js';
 import { liveness } from '../system/liveness.js';
 import { isolationCheckers, perKeyLinearizability, sessionCheckers } from '../transaction/checkers.js';
 import { transactionalConvergence } from '../transaction/final-reads.js';
@@ -124,23 +126,6 @@ type KindOf<One> = One extends DefinedChecker<Guarantee, infer Kind> ? Kind : ne
 export const anomalyWords: ReadonlyMap<AnomalyKind, AnomalyDescription> = new Map(
   checkers.flatMap(({ anomalies }) => Object.entries(anomalies ?? {})),
 );
-
-type ParametersOf<One> =
-  One extends DefinedChecker<Guarantee, AnomalyKind, infer Known>
-    ? string extends keyof Known
-      ? never
-      : Known
-    : never;
-
-/** Values of the guarantees' parameters, by name. */
-export type ParameterValues = ValuesOf<Together<ParametersOf<(typeof checkers)[number]>>>;
-
-/** All members of a union together. */
-type Together<Union> = (Union extends unknown ? (one: Union) => void : never) extends (all: infer All) => void
-  ? All extends Parameters
-    ? All
-    : never
-  : never;
 
 /** The parameters of all guarantees, each with the guarantee that has it. */
 export const parameters: readonly (Parameter & {

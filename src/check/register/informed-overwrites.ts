@@ -1,13 +1,13 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import type { Operation } from '../../history/operation.js';
+import { isList } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { isList } from '../object/values.js';
 
 const OPEN = 'open';
 const SAVE = 'save';

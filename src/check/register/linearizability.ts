@@ -1,17 +1,25 @@
-import type { Anomaly } from '../../api/checker.js';
-import { type Explainer, type Narrative, openingActor, returnedBy, theActor } from '../../api/explainer.js';
-import { orderOfConclusion, withOrder } from '../../api/version-order.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import {
+  type Explainer,
+  type Narrative,
+  openingActor,
+  orderOfConclusion,
+  returnedBy,
+  theActor,
+  withOrder,
+} from '../../api/explainer.js';
 import { showText } from '../../base/escape.js';
 import { enumerate, type Part, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { objectOfModel } from '../object/object-in-words.js';
-import { defineRegisterChecker } from './define-register-checker.js';
-import { impossibleRead } from './impossible-read.js';
-import { type Register, tookEffectBefore, type Version } from './register.js';
-import type { Read, Registers } from './registers.js';
-import { smallestStaleReads, type StaleRead } from './stale-read.js';
+import {
+  defineRegisterChecker,
+  impossibleRead,
+  smallestStaleReads,
+  type StaleRead,
+} from './register-checker.js';
+import { type Read, type Register, type Registers, tookEffectBefore, type Version } from './registers.js';
 
 /**
  * Linearizability of each key as a register whose written values are unique, in O(n log n) (Gibbons and Korach,
@@ -156,10 +164,10 @@ function inversion(older: Version, staleReader: Operation, newer: Version, reade
   return new Witness()
     .older(older, newer)
     .add(reader, staleReader)
-    .relate(newer.write, reader, 'reads from')
+    .relate(newer.write, reader, 'wr')
     .relate(reader, staleReader, 'real time')
-    .relate(older.write, staleReader, 'reads from')
-    .relate(staleReader, reader, 'older version')
+    .relate(older.write, staleReader, 'wr')
+    .relate(staleReader, reader, 'rw')
     .anomaly({
       kind: 'new-old-inversion',
       guarantee: 'linearizability',
@@ -183,7 +191,7 @@ function entangled(a: Version, b: Version): Anomaly {
   const operations = proof.map(({ operation }) => operation).sort((a, b) => a.index - b.index);
   const witness = new Witness().add(...operations);
   for (const { version, operation } of proof) {
-    if (operation !== version.write) witness.relate(version.write, operation, 'reads from');
+    if (operation !== version.write) witness.relate(version.write, operation, 'wr');
   }
   return witness
     .relate(firstToEnd(proof, a), lastToBegin(proof, b), 'real time')
@@ -281,3 +289,32 @@ function deadEnd(explainer: Explainer): Sentence {
   const begin = order.length === 0 ? say` At first` : say` After ${enumerate(order)}`;
   return say`${begin} the state is ${valuePart(showText(state, 80))}, and ${enumerate(blocked)} cannot follow.`;
 }
+
+/** Objects of the models by which linearizability is judged, by the name of the model. */
+const ofModels: Readonly<Record<string, string>> = {
+  queue: 'the queue',
+  'unordered queue': 'the queue',
+  stack: 'the stack',
+  bank: 'the bank',
+  counter: 'the counter',
+  set: 'the set',
+  'grow-only set': 'the set',
+  'append log': 'the log',
+  mutex: 'the lock',
+  'reentrant mutex': 'the lock',
+  'fenced mutex': 'the lock',
+  'key-value': 'the store',
+  'multi-register': 'the registers',
+  'multi-counter': 'the counters',
+};
+
+/** Names the object of a model that an anomaly is about, such as `the queue`; `the register` where there is no model. */
+export function objectOfModel(explainer: Explainer): string {
+  const model = explainer.fact('model');
+  const object = typeof model === 'string' ? ofModels[model.replace(/^keyed /, '')] : undefined;
+  return object === 'the set' ? setOrLog(explainer) : (object ?? 'the register');
+}
+
+/** Names a set. Logs that are read as a whole are also judged as the set of their entries. */
+export const setOrLog = ({ operations }: Explainer): string =>
+  operations.some(({ f }) => f === 'append') ? 'the log' : 'the set';

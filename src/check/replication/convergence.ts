@@ -1,14 +1,14 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker, type Findings, operationsBeside } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker, type Findings, operationsBeside } from '../../api/checker.js';
 import { returnedBy, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
-import type { History } from '../../history/operation.js';
-import { INSPECT } from '../core/inspection.js';
+import type { Value } from '../../history/event.js';
+import { formatJson } from '../../history/format-json.js';
+import { type History, INSPECT } from '../../history/operation.js';
+import { type Inspection, inspectionsOf } from '../core/inspection.js';
 import { Witness } from '../core/witness.js';
-import { registerOperations } from '../register/define-register-checker.js';
-import { impossibleRead } from '../register/impossible-read.js';
-import type { Register, Version } from '../register/register.js';
-import { type Registers, registersToldByValue } from '../register/registers.js';
+import { impossibleRead, registerOperations } from '../register/register-checker.js';
+import { type Register, type Registers, registersToldByValue, type Version } from '../register/registers.js';
 import {
   finalReads,
   type FinalSight,
@@ -16,7 +16,6 @@ import {
   inspectedVersions,
   nodesNotInspected,
 } from './final-versions.js';
-import { replicaAgreement, unseen } from './replica-agreement.js';
 
 /**
  * Convergence (eventual consistency; Viotti and Vukolić, ACM Computing Surveys 2016): after writes have ended, faults
@@ -117,8 +116,8 @@ function divergenceAmong(register: Register, sights: readonly FinalSight[]): Ano
   if (!one || !other) return undefined;
   return new Witness()
     .add(one.version.write, other.version.write, one.operation, other.operation)
-    .relate(one.version.write, one.operation, 'reads from')
-    .relate(other.version.write, other.operation, 'reads from')
+    .relate(one.version.write, one.operation, 'wr')
+    .relate(other.version.write, other.operation, 'wr')
     .anomaly({
       kind: 'diverged-replicas',
       guarantee: 'convergence',
@@ -130,4 +129,51 @@ function divergenceAmong(register: Register, sights: readonly FinalSight[]): Ano
         replicas: known.length,
       },
     });
+}
+
+/** The value that a replica holds of a key at the end; `null` if it does not know the key. */
+interface Look {
+  readonly inspection: Inspection;
+  readonly value: Value;
+}
+
+/**
+ * Checks that all replicas hold the same at the end, whatever kinds of objects these are. Except for registers, it is
+ * unknown which operation produced a value.
+ */
+export function replicaAgreement({ operations }: History): Findings {
+  const inspections = inspectionsOf(operations);
+  const keys = new Set(inspections.flatMap(({ values }) => [...values.keys()]));
+  const anomalies: Anomaly[] = [];
+  let checked = 0;
+  for (const key of keys) {
+    const looks = inspections
+      .filter(({ elsewhere }) => !elsewhere.has(key))
+      .map((inspection) => ({ inspection, value: inspection.values.get(key) ?? null }));
+    if (looks.length < 2) continue;
+    checked += looks.length;
+    const divergence = divergenceOfKey(key, looks);
+    if (divergence) anomalies.push(divergence);
+  }
+  const nodes = new Set(operations.flatMap(({ node }) => node ?? []));
+  return { anomalies, checked, ...unseen(nodesNotInspected({ nodes, inspections })) };
+}
+
+/** Returns why nothing is proven if some nodes have not said at the end what they hold. */
+export function unseen(nodes: readonly string[]): Pick<Findings, 'why'> {
+  return nodes.length > 0 ? { why: `Of ${nodes.join(', ')} nobody knows what they hold in the end.` } : {};
+}
+
+function divergenceOfKey(key: string, looks: readonly Look[]): Anomaly | undefined {
+  const texts = looks.map(({ value }) => formatJson(value));
+  const [one] = looks;
+  const other = looks[texts.findIndex((text) => text !== texts[0])];
+  if (!one || !other) return undefined;
+  const facts = { here: one.value, there: other.value, values: new Set(texts).size, replicas: looks.length };
+  return {
+    ...new Witness()
+      .add(one.inspection.operation, other.inspection.operation)
+      .anomaly({ kind: 'diverged-replicas', guarantee: 'convergence', facts }),
+    key,
+  };
 }

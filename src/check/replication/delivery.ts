@@ -1,4 +1,4 @@
-import { defineChecker } from '../../api/define-checker.js';
+import { defineChecker } from '../../api/checker.js';
 import { dequeuing, draining, enqueuing } from '../collection/queue-items.js';
 import { findQueueDuplicates, findQueueLosses } from '../collection/total-queue.js';
 import { findLogDuplicates, findLogLosses } from '../log/checkers.js';

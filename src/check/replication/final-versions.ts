@@ -1,9 +1,9 @@
-import type { Anomaly, Guarantee } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import type { Guarantee } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { impossibleRead } from '../register/impossible-read.js';
-import { isOlder, type Register, type Version } from '../register/register.js';
-import type { Registers } from '../register/registers.js';
+import { impossibleRead } from '../register/register-checker.js';
+import { isOlder, type Register, type Registers, type Version } from '../register/registers.js';
 
 /** One operation's view of a key in the final phase. */
 export interface FinalSight {

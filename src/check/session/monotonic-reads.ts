@@ -1,11 +1,19 @@
-import type { Anomaly } from '../../api/checker.js';
-import { companions, type Explainer, type Narrative, openingActor, returnedBy } from '../../api/explainer.js';
-import { olderValue, orderOfConclusion, withOrder } from '../../api/version-order.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import {
+  companions,
+  type Explainer,
+  type Narrative,
+  olderValue,
+  openingActor,
+  orderOfConclusion,
+  returnedBy,
+  withOrder,
+} from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { defineReadChecker } from '../register/define-register-checker.js';
-import { isOlder, type Version } from '../register/register.js';
+import { defineReadChecker } from '../register/register-checker.js';
+import { isOlder, type Version } from '../register/registers.js';
 
 /** The versions of a key that a session has read so far. */
 interface Memory {
@@ -95,10 +103,10 @@ function goingBack(returned: Version, read: Operation, { newest, last, lastRead,
   return new Witness()
     .older(returned, newest)
     .add(before, read)
-    .relate(newest.write, before, 'reads from')
+    .relate(newest.write, before, 'wr')
     .relate(before, read, 'session order')
-    .relate(returned.write, read, 'reads from')
-    .relate(read, before, 'older version')
+    .relate(returned.write, read, 'wr')
+    .relate(read, before, 'rw')
     .anomaly({
       kind: 'non-monotonic-read',
       guarantee: 'monotonic-reads',
@@ -120,11 +128,11 @@ function returning(
   const first = earlier?.get(returned);
   return new Witness()
     .add(returned.write, last.write, first, between, read)
-    .relate(returned.write, first, 'reads from')
+    .relate(returned.write, first, 'wr')
     .relate(first, between, 'session order')
-    .relate(last.write, between, 'reads from')
+    .relate(last.write, between, 'wr')
     .relate(between, read, 'session order')
-    .relate(returned.write, read, 'reads from')
+    .relate(returned.write, read, 'wr')
     .anomaly({
       kind: 'non-monotonic-read',
       guarantee: 'monotonic-reads',

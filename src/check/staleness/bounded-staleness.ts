@@ -1,13 +1,12 @@
 import { z } from 'zod';
-import type { Anomaly } from '../../api/checker.js';
-import { companions, returnedBy, theActor } from '../../api/explainer.js';
-import { orderOfConclusion, withOrder } from '../../api/version-order.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { companions, orderOfConclusion, returnedBy, theActor, withOrder } from '../../api/explainer.js';
 import { formatDuration, pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { defineReadChecker } from '../register/define-register-checker.js';
-import type { Version } from '../register/register.js';
+import { defineReadChecker } from '../register/register-checker.js';
+import type { Version } from '../register/registers.js';
 import { MissedWrites } from './missed-writes.js';
 
 const NS_PER_MS = 1e6;
@@ -118,7 +117,7 @@ function tooStale(
   for (const newer of missed) {
     witness.relate(returned.write, newer, 'real time').relate(newer, read, 'real time');
   }
-  return witness.relate(returned.write, read, 'reads from').relate(read, missed[0], 'older version').anomaly({
+  return witness.relate(returned.write, read, 'wr').relate(read, missed[0], 'rw').anomaly({
     kind: 'too-stale-read',
     guarantee: 'bounded-staleness',
     register: returned.register,

@@ -1,53 +1,8 @@
+import type { Distributions } from '../../api/staleness.js';
 import type { Registers } from '../register/registers.js';
 import { MissedWrites } from './missed-writes.js';
 
 const NS_PER_MS = 1e6;
-
-/** Reads that missed a similar number of newer acknowledged writes. */
-export interface MissedBucket {
-  readonly from: number;
-  /** Maximum number of missed writes (inclusive). */
-  readonly to: number;
-  readonly reads: number;
-}
-
-/** Reads that were invoked a similar time after the acknowledgement of the newest write before them. */
-export interface VisibilityBucket {
-  readonly fromMs: number;
-  /** Maximum time (exclusive), in milliseconds. */
-  readonly toMs: number;
-  /** Mean time of these reads, in milliseconds. */
-  readonly meanMs: number;
-  readonly reads: number;
-  /** Number of reads that returned a version older than that write. */
-  readonly stale: number;
-}
-
-/**
- * Staleness as clients observed it. Reads of the final phase are left out, because the harness made them after all
- * faults had healed.
- */
-export interface Distributions {
-  readonly reads: number;
-  /** Number of reads that missed at least one newer write. */
-  readonly stale: number;
-  /** Reads by the number of newer acknowledged writes that they missed, without empty buckets. */
-  readonly missed: readonly MissedBucket[];
-  /**
-   * Reads by the time since the newest write of their key was acknowledged, if there was one; without empty buckets.
-   */
-  readonly visibility: readonly VisibilityBucket[];
-  /**
-   * For stale reads, the time from the acknowledgement of the first write that they missed until they were invoked, in
-   * milliseconds; absent if no read was stale.
-   */
-  readonly staleForMs?: {
-    readonly p50: number;
-    readonly p90: number;
-    readonly p99: number;
-    readonly max: number;
-  };
-}
 
 /**
  * Counts the newer writes that each read missed: those that were acknowledged before the read was invoked, and invoked

@@ -1,54 +1,18 @@
-import { operationsBeside } from '../../api/define-checker.js';
-import type { Quorum } from '../../api/target.js';
+import { operationsBeside } from '../../api/checker.js';
+import type { Distributions, KeyStaleness, Prediction, Quorum, Staleness } from '../../api/staleness.js';
 import type { History } from '../../history/operation.js';
-import { registerOperations } from '../register/define-register-checker.js';
+import { registerOperations } from '../register/register-checker.js';
 import { type Registers, registersOf } from '../register/registers.js';
-import { type Distributions, distributions } from './distributions.js';
+import { distributions } from './distributions.js';
 import { type Legs, missProbability, simulateVisibility } from './prediction.js';
 import { smallestDelta } from './smallest-delta.js';
 import { smallestGamma } from './smallest-gamma.js';
-import { type Bounds, smallestK } from './smallest-k.js';
+import { smallestK } from './smallest-k.js';
 import { zonesOf } from './zones.js';
 
 const NS_PER_MS = 1e6;
 /** Maximum number of latest writes for which the probability that a read misses all of them is predicted. */
 const PREDICTED_VERSIONS = 5;
-
-/** The distance of a key from linearizability. */
-export interface KeyStaleness {
-  readonly key?: string;
-  /** Bounds of the smallest k for which the key is k-atomic; 1 is linearizable. */
-  readonly k: Bounds;
-  /** Milliseconds by which the start of every read must be moved back to make the key linearizable. */
-  readonly deltaMs: number;
-  /** Milliseconds by which every operation must be extended to make the key linearizable. */
-  readonly gammaMs: number;
-}
-
-/** The staleness that theory predicts for quorums like the target's. */
-export interface Prediction extends Quorum {
-  /**
-   * Probabilities that a read misses at least 1, 2, … of the latest writes, if no replica outside the write quorum ever
-   * gets a write.
-   */
-  readonly missAtLeast: readonly number[];
-  /**
-   * For each bucket of the observed visibility, the predicted share of stale reads with messages as slow as in this
-   * run.
-   */
-  readonly staleShares: readonly number[];
-}
-
-/** The staleness of the reads in a history. */
-export interface Staleness extends Omit<KeyStaleness, 'key'>, Distributions {
-  /** The keys that are not linearizable, the worst first. If there are many, some are left out. */
-  readonly keys: readonly KeyStaleness[];
-  /** Number of keys that are not linearizable. */
-  readonly staleKeys: number;
-  /** Number of reads whose value no write can have produced; they are left out of all other figures. */
-  readonly impossibleReads: number;
-  readonly prediction?: Prediction;
-}
 
 /** Options for measuring staleness. */
 export interface StalenessOptions {

@@ -1,5 +1,5 @@
 import type { Operation } from '../../history/operation.js';
-import type { Register, Version } from '../register/register.js';
+import type { Register, Version } from '../register/registers.js';
 import { PrefixCounts } from './prefix-counts.js';
 
 /** The writes that a read missed, and should have seen. */

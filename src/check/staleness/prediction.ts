@@ -1,4 +1,4 @@
-import type { Quorum } from '../../api/target.js';
+import type { Quorum } from '../../api/staleness.js';
 import { countUpTo } from './ranks.js';
 
 /** Durations of messages, in milliseconds, as samples to draw from (WARS: write, acknowledgment, read, response). */

@@ -1,14 +1,9 @@
+import type { Bounds } from '../../api/staleness.js';
 import { findOrder } from './find-order.js';
 import { PrefixCounts } from './prefix-counts.js';
 import { countUpTo, ranks } from './ranks.js';
 import { smallestGamma } from './smallest-gamma.js';
 import type { Zones } from './zones.js';
-
-/** Bounds of the smallest k; equal if it is known exactly. */
-export interface Bounds {
-  readonly atLeast: number;
-  readonly atMost: number;
-}
 
 /**
  * Returns the smallest k for which a key is k-atomic: in some order of its operations that respects real time, every

@@ -1,5 +1,4 @@
-import type { Version } from '../register/register.js';
-import type { Registers } from '../register/registers.js';
+import type { Registers, Version } from '../register/registers.js';
 
 /**
  * The values of one key as intervals on an axis, which is either the order of events or the clock. For each value, they

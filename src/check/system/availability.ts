@@ -1,11 +1,10 @@
 import { z } from 'zod';
-import { defineChecker } from '../../api/define-checker.js';
+import { defineChecker } from '../../api/checker.js';
 import { formatCount, formatPercent } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import { QUORUM_READERS } from '../../history/event.js';
-import type { Operation } from '../../history/operation.js';
+import { INSPECT, type Operation } from '../../history/operation.js';
 import { isServed } from '../../history/served.js';
-import { INSPECT } from '../core/inspection.js';
 
 /** Returns whether a client of the workload invoked an operation, as opposed to the harness. */
 export const isWorkloadOperation = ({ final, f, process }: Operation): boolean =>

@@ -1,4 +1,4 @@
-import { defineChecker } from '../../api/define-checker.js';
+import { defineChecker } from '../../api/checker.js';
 import { showText } from '../../base/escape.js';
 import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';

@@ -1,10 +1,10 @@
-import { defineChecker, type Findings } from '../../api/define-checker.js';
+import { defineChecker, type Findings } from '../../api/checker.js';
 import { theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { History } from '../../history/operation.js';
+import { isFields, scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { isFields, scalarOf } from '../object/values.js';
 
 /** Returns what was echoed: the field `echo` if the history has whole answers, like Maelstrom's own. */
 const returned = (output: Value): Value => (isFields(output) ? (output['echo'] ?? output) : output);

@@ -1,5 +1,5 @@
-import type { Anomaly } from '../../api/checker.js';
-import { defineChecker } from '../../api/define-checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import { defineChecker } from '../../api/checker.js';
 import { theActor } from '../../api/explainer.js';
 import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';

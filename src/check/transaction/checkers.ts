@@ -1,10 +1,11 @@
-import { beforeDeadline, type CheckSettings } from '../../api/checker.js';
 import {
+  beforeDeadline,
+  type CheckSettings,
   defineChecker,
   type DefinedChecker,
   type Findings,
   type FoundAnomaly,
-} from '../../api/define-checker.js';
+} from '../../api/checker.js';
 import { isolationAnomalies } from './anomalies.js';
 import { type CycleKind, kindOfCycle } from './cycle-kind.js';
 import { acknowledgedPartOf, projectionOf } from './excerpt.js';

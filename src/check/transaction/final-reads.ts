@@ -1,9 +1,8 @@
-import { defineChecker, type FoundAnomaly } from '../../api/define-checker.js';
+import { defineChecker, type FoundAnomaly } from '../../api/checker.js';
 import { theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
-import type { Operation } from '../../history/operation.js';
-import { INSPECT } from '../core/inspection.js';
+import { INSPECT, type Operation } from '../../history/operation.js';
 import {
   identityOf,
   READ,

@@ -1,5 +1,5 @@
-import { beforeDeadline, type Deadline, type Reason } from '../../api/checker.js';
-import type { FoundAnomaly } from '../../api/define-checker.js';
+import type { Reason } from '../../api/anomaly.js';
+import { beforeDeadline, type Deadline, type FoundAnomaly } from '../../api/checker.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
 import { kindOfCycle } from './cycle-kind.js';
@@ -12,8 +12,8 @@ import { MAX_MINIMIZED, smallestProof } from './smallest-proof.js';
 import { stepNameOf, type Transactions } from './transactions.js';
 
 const reasons: Readonly<Record<number, readonly [ToldStep['reason'], Reason]>> = {
-  [OVERWRITES]: ['overwrites', 'older version'],
-  [READS]: ['reads', 'reads from'],
+  [OVERWRITES]: ['overwrites', 'ww'],
+  [READS]: ['reads', 'wr'],
   [PRECEDES]: ['precedes', 'real time'],
 };
 
@@ -41,7 +41,7 @@ export function cycleAnomaly(
   const witness = new Witness();
   const told = (dependency: Dependency): ToldStep => {
     const { from, to, kind, step, because } = dependency;
-    const [reason, relation] = reasons[kind] ?? ['misses', 'older version'];
+    const [reason, relation] = reasons[kind] ?? ['misses', 'rw'];
     const inSession = kind === PRECEDES && operationOf(from).process === operationOf(to).process;
     witness.add(operationOf(from), operationOf(to));
     witness.relate(operationOf(from), operationOf(to), inSession ? 'session order' : relation);
@@ -125,7 +125,7 @@ export function oddAnomaly({ kind, step, other, value }: OddRead, transactions: 
   if (other !== undefined) witness.add(operationOf(other));
   witness.add(operationOf(step));
   if (other !== undefined && kind !== 'incompatible-order')
-    witness.relate(operationOf(other), operationOf(step), 'reads from');
+    witness.relate(operationOf(other), operationOf(step), 'wr');
   return {
     kind,
     key: names[object[step] as number] as string,

@@ -2,9 +2,8 @@ import { IntList, zeros } from '../../base/int-list.js';
 import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
-import type { History, Operation } from '../../history/operation.js';
+import { type History, INSPECT, type Operation } from '../../history/operation.js';
 import { stepsOf as stepsIn } from '../../history/steps.js';
-import { INSPECT } from '../core/inspection.js';
 
 /** Kinds of steps, as they are kept in `Transactions.does`. */
 export const READ = 0;

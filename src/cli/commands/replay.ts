@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 import type { Plan } from '../../api/plan.js';
-import { requirementsIn } from '../../api/requirements.js';
+import { requirementsIn } from '../../api/verdict.js';
 import { shortPath } from '../../base/files.js';
 import { guaranteesNamed } from '../../check/pipeline/registry.js';
 import type { Catalog } from '../../run/catalog.js';

@@ -5,7 +5,7 @@ import type { RunRecord } from '../../../reports/run/record.js';
 import type { Deadline } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
 import { shortPath } from '../../base/files.js';
-import type { OwnHistoryOptions } from '../../check/pipeline/judge-with-own.js';
+import type { OwnHistoryOptions } from '../../check/pipeline/pipeline.js';
 import { isMachineError } from '../../cluster/replica/machine-error.js';
 import type { ImportOptions } from '../../history/formats/import-history.js';
 import { hashFile } from '../../history/hash.js';

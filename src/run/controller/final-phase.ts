@@ -3,15 +3,15 @@
 // Replicas that disagree may only be lagging, so the reads are repeated, with exponential backoff, until they agree or a
 // deadline passes. Only the last poll is marked `final` in the history; earlier ones are ordinary operations. If the first
 // poll finds agreement, polling costs nothing.
+import type { DefinedChecker } from '../../api/checker.js';
 import type { Cluster } from '../../api/cluster.js';
-import type { DefinedChecker } from '../../api/define-checker.js';
 import { defaultFinalRounds, type FinalRound, type Plan, type PlannedOperation } from '../../api/plan.js';
 import { longestRoundTripMs } from '../../api/regions.js';
 import type { Target } from '../../api/target.js';
-import { INSPECT } from '../../check/core/inspection.js';
 import { checkers } from '../../check/pipeline/registry.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
+import { INSPECT } from '../../history/operation.js';
 import { isReadStep, stepsOf } from '../../history/steps.js';
 import { firstFinalProcess } from './client-name.js';
 import type { Recorder } from './recorder.js';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { guaranteeSchema } from '../../api/guarantee-schema.js';
+import { guaranteeSchema } from '../../api/checker.js';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
 import { readHistory } from '../../history/jsonl.js';

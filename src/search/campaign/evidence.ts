@@ -1,9 +1,7 @@
-import type { Cause } from '../../api/cause.js';
 import { NOT_LOOKED_FOR } from '../../api/checker.js';
-import type { Requirements } from '../../api/requirements.js';
-import type { RunEvidence, Verdict } from '../../api/verdict.js';
-import { weakerThan } from '../../check/pipeline/lattice.js';
-import { defaultThresholds, MIN_SAMPLE } from '../../check/pipeline/run-evidence.js';
+import type { Cause, Requirements, RunEvidence, Verdict } from '../../api/verdict.js';
+import { defaultThresholds, MIN_SAMPLE } from '../../check/pipeline/evidence.js';
+import { weakerThan } from '../../check/pipeline/hierarchy.js';
 
 /** Number of chances that a guarantee had to fail (`met`), and the number required for a verdict (`needed`). */
 export interface Evidence {

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { Anomaly, AnomalyKind, Guarantee } from '../../api/checker.js';
-import { guaranteeSchema } from '../../api/guarantee-schema.js';
+import type { Anomaly, AnomalyKind } from '../../api/anomaly.js';
+import { type Guarantee, guaranteeSchema } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
 import { fileNameSchema } from '../../base/file-name.js';
-import { weakerThan } from '../../check/pipeline/lattice.js';
+import { weakerThan } from '../../check/pipeline/hierarchy.js';
 import type { History, Operation } from '../../history/operation.js';
 
 /** A way in which a promise was broken, in as much detail as distinguishes one failure from another. */

@@ -1,5 +1,5 @@
 import type { Plan } from '../../api/plan.js';
-import { requirementsIn } from '../../api/requirements.js';
+import { requirementsIn } from '../../api/verdict.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../run/settings.js';

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
+import { guaranteeSchema } from '../../api/checker.js';
 import type { KnownFaults } from '../../api/fault.js';
-import { guaranteeSchema } from '../../api/guarantee-schema.js';
 import type { Plan } from '../../api/plan.js';
 import { findNamed } from '../../base/collections.js';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';

@@ -1,6 +1,6 @@
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
-import { violatedBeside } from '../../check/pipeline/violated-beside.js';
+import { violatedBeside } from '../../check/pipeline/hierarchy.js';
 import type { History } from '../../history/operation.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
 import { simulate } from '../../run/controller/simulate.js';

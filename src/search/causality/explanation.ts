@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { guaranteeSchema } from '../../api/guarantee-schema.js';
+import { guaranteeSchema } from '../../api/checker.js';
 import { decisionSchema } from './decision.js';
 
 const count = z.int().nonnegative();

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../api/checker.js';
+import type { Anomaly } from '../../api/anomaly.js';
 import type { Verdict } from '../../api/verdict.js';
 import type { History } from '../../history/operation.js';
 import type { FailureKind } from '../campaign/reproduce.js';

@@ -1,8 +1,12 @@
-import { operationsBeside } from '../../api/define-checker.js';
+import { operationsBeside } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
-import { joinVerdicts } from '../../check/pipeline/join-verdicts.js';
-import { checkClaims, checkerFor, type PipelineOptions } from '../../check/pipeline/judge.js';
-import { registerOperations } from '../../check/register/define-register-checker.js';
+import {
+  checkClaims,
+  checkerFor,
+  joinVerdicts,
+  type PipelineOptions,
+} from '../../check/pipeline/pipeline.js';
+import { registerOperations } from '../../check/register/register-checker.js';
 import type { Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
 

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
-import type { AnomalyKind, CheckResult, Guarantee } from '../../../src/api/checker.js';
+import type { AnomalyKind } from '../../../src/api/anomaly.js';
+import type { CheckResult, Guarantee } from '../../../src/api/checker.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { setFull } from '../../../src/check/collection/set-full.js';
 import { setRecency } from '../../../src/check/collection/set-recency.js';

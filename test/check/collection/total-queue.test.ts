@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
-import type { AnomalyKind, CheckResult } from '../../../src/api/checker.js';
+import type { AnomalyKind } from '../../../src/api/anomaly.js';
+import type { CheckResult } from '../../../src/api/checker.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { totalQueue } from '../../../src/check/collection/total-queue.js';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Deadline } from '../../../src/api/checker.js';
 import { defineOwnChecker } from '../../../src/api/own-checker.js';
-import { fastestFirst } from '../../../src/check/core/deadline.js';
-import { checkObject } from '../../../src/check/object/judge-object.js';
-import { check } from '../../../src/check/pipeline/judge-with-own.js';
-import { latticesOfParts } from '../../../src/check/pipeline/lattices-of-parts.js';
+import { latticesOfParts } from '../../../src/check/pipeline/breakdown.js';
+import { checkObject } from '../../../src/check/pipeline/check-object.js';
+import { check } from '../../../src/check/pipeline/pipeline.js';
+import { fastestFirst } from '../../../src/check/pipeline/run-checkers.js';
 import { toSatisfy } from '../../../src/matchers.js';
 import { deadlineIn } from '../../../src/run/deadline-in.js';
 import { fromLines } from '../data-types/from-lines.js';

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { AnomalyKind, Guarantee } from '../../../src/api/checker.js';
+import type { AnomalyKind } from '../../../src/api/anomaly.js';
+import type { Guarantee } from '../../../src/api/checker.js';
 import { byThemselves } from '../../../src/check/causal/smallest-witnesses.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import type { History } from '../../../src/history/operation.js';

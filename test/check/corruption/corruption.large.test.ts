@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { stream } from '../../../src/base/random.js';
-import { AmbiguousHistoryError } from '../../../src/check/pipeline/ambiguous-history.js';
-import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
+import { AmbiguousHistoryError } from '../../../src/check/pipeline/ambiguities.js';
+import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { checkerOf, checkers } from '../../../src/check/pipeline/registry.js';
 import type { Value } from '../../../src/history/event.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';

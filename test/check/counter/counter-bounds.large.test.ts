@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
-import type { Anomaly, CheckResult } from '../../../src/api/checker.js';
+import type { Anomaly } from '../../../src/api/anomaly.js';
+import type { CheckResult } from '../../../src/api/checker.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { counterBounds } from '../../../src/check/counter/counter-bounds.js';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';

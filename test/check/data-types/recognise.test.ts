@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { dataTypeNamed, dataTypeOf, whyUnrecognised } from '../../../src/check/data-types/recognise.js';
+import { dataTypeNamed, dataTypeOf, whyUnrecognised } from '../../../src/check/data-types/data-types.js';
 import { fromLines } from './from-lines.js';
 
 describe('recognises', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { asWritesOfTotals, showsTotals } from '../../../src/check/data-types/totals.js';
+import { asWritesOfTotals, showsTotals } from '../../../src/check/data-types/normalize.js';
 import { isolationCheckers } from '../../../src/check/transaction/checkers.js';
 import { fromLines } from './from-lines.js';
 

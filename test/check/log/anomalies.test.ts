@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
 import type { LogAnomalyKind } from '../../../src/check/log/log-anomaly.js';
-import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
+import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { operationLine } from '../../../src/history/describe-operation.js';
 import { eventOf } from '../../../src/history/event-of.js';
 import { parseEvents } from '../../../src/history/formats/import-history.js';

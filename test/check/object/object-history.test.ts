@@ -1,7 +1,7 @@
 import { checkOperations, describeOperation } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
+import { objectModels } from '../../../src/check/object/models.js';
 import { objectHistory } from '../../../src/check/object/object-history.js';
-import { objectModels } from '../../../src/check/object/registry.js';
 import type { HistoryEvent, Value } from '../../../src/history/event.js';
 import { pair } from '../../../src/history/pair.js';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
-import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
+import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { fromLines } from '../data-types/from-lines.js';
 
 test.each<[string, readonly string[]]>([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult, Guarantee } from '../../../src/api/checker.js';
-import { checkStronger } from '../../../src/check/pipeline/check-stronger.js';
+import { checkStronger } from '../../../src/check/pipeline/hierarchy.js';
 
 const result = (guarantee: Guarantee, holds: CheckResult['holds']): CheckResult => ({
   guarantee,

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { coverageWords } from '../../../reports/model/guarantees.js';
-import { type DataTypeName, dataTypes } from '../../../src/check/data-types/subjects.js';
-import { checkObject } from '../../../src/check/object/judge-object.js';
-import { counterparts } from '../../../src/check/pipeline/counterparts.js';
-import { check } from '../../../src/check/pipeline/judge-with-own.js';
+import { dataTypes } from '../../../src/check/data-types/data-types.js';
+import { checkObject } from '../../../src/check/pipeline/check-object.js';
+import { counterparts } from '../../../src/check/pipeline/hierarchy.js';
+import { check } from '../../../src/check/pipeline/pipeline.js';
 import { guaranteeGroups, guarantees, isBuiltIn } from '../../../src/check/pipeline/registry.js';
 import type { History } from '../../../src/history/operation.js';
 import { toSatisfy } from '../../../src/matchers.js';
 import { fromLines } from '../data-types/from-lines.js';
 
 /** A valid history of each data type. */
-const samples: Record<DataTypeName, readonly string[]> = {
+const samples: Record<string, readonly string[]> = {
   register: ['0 write 1', '0 read nil → 1', '1 read nil → 1'],
   'cas-register': ['0 write 1', '1 cas [1 2]', '2 read nil → 2'],
   'read-modify-write': ['0 swap 3 → nil', '1 read nil → 3'],
@@ -42,7 +42,7 @@ const samples: Record<DataTypeName, readonly string[]> = {
 };
 
 test.each(dataTypes.map(({ name }) => name))('no requested name is dropped for data type %s', (as) => {
-  const history = fromLines(...samples[as]);
+  const history = fromLines(...(samples[as] ?? []));
   // A guarantee that holds is requested, too, because its pass is what used to hide a dropped name.
   const holding = check(history, { as })
     .results.filter(({ holds }) => holds === true)
@@ -199,7 +199,7 @@ describe('a mapped name', () => {
 });
 
 describe('a name without a counterpart', () => {
-  const history = fromLines(...samples.register);
+  const history = fromLines(...(samples['register'] ?? []));
 
   test('is named, and fails a matcher with and without .not', () => {
     expect(coverageWords(check(history, { guarantees: ['linearizability', 'serializability'] }))).toEqual([

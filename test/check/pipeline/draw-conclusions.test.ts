@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type Anomaly, type CheckResult, type Guarantee, NOT_LOOKED_FOR } from '../../../src/api/checker.js';
-import { drawConclusions } from '../../../src/check/pipeline/draw-conclusions.js';
+import type { Anomaly } from '../../../src/api/anomaly.js';
+import { type CheckResult, type Guarantee, NOT_LOOKED_FOR } from '../../../src/api/checker.js';
+import { drawConclusions } from '../../../src/check/pipeline/hierarchy.js';
 
 const result = (guarantee: Guarantee, holds: CheckResult['holds'], checked = 20): CheckResult => ({
   guarantee,

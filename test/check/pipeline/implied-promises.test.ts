@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { withImplied } from '../../../src/check/pipeline/implied-promises.js';
-import { weakerThan } from '../../../src/check/pipeline/lattice.js';
+import { weakerThan, withImplied } from '../../../src/check/pipeline/hierarchy.js';
 
 test('a promise of linearizability includes all guarantees that follow from it, with the reason', () => {
   const claims = withImplied([

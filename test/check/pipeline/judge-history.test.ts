@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { AmbiguousHistoryError } from '../../../src/check/pipeline/ambiguous-history.js';
-import { checkHistory, type HistoryOptions } from '../../../src/check/pipeline/judge-history.js';
-import { check } from '../../../src/check/pipeline/judge-with-own.js';
+import { AmbiguousHistoryError } from '../../../src/check/pipeline/ambiguities.js';
+import { check, checkHistory, type HistoryOptions } from '../../../src/check/pipeline/pipeline.js';
 import { guarantees } from '../../../src/check/pipeline/registry.js';
 import { fromLines } from '../data-types/from-lines.js';
 import { m, makeHistory, r, w } from '../make-history.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { defineChecker } from '../../../src/api/define-checker.js';
-import { check } from '../../../src/check/pipeline/judge-with-own.js';
+import { defineChecker } from '../../../src/api/checker.js';
+import { check } from '../../../src/check/pipeline/pipeline.js';
 import { pair } from '../../../src/history/pair.js';
 
 const history = pair([

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkClaims } from '../../../src/check/pipeline/judge.js';
-import { latticeOf, requireConsistency, weakerThan } from '../../../src/check/pipeline/lattice.js';
+import { latticeOf, requireConsistency, weakerThan } from '../../../src/check/pipeline/hierarchy.js';
+import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import { checkers } from '../../../src/check/pipeline/registry.js';
-import { registerOperations } from '../../../src/check/register/define-register-checker.js';
+import { registerOperations } from '../../../src/check/register/register-checker.js';
 import { arbitraryHistory, type Shape } from '../arbitrary-history.js';
 import { inspect, makeHistory, r, w } from '../make-history.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ownFailures } from '../../../src/check/pipeline/own-failures.js';
+import { ownFailures } from '../../../src/check/pipeline/causes.js';
 import { pair } from '../../../src/history/pair.js';
 
 const breach = (id: number, node: string, what: string) => ({

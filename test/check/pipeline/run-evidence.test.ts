@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { check as judge, type CheckOptions } from '../../../src/check/pipeline/judge-with-own.js';
+import { check as judge, type CheckOptions } from '../../../src/check/pipeline/pipeline.js';
 import { parseShare } from '../../../src/cli/parse-values.js';
 import { isServed } from '../../../src/history/served.js';
 import { type Draft, makeHistory, r, w } from '../make-history.js';

@@ -1,5 +1,5 @@
-import type { CheckSettings, Guarantee } from '../../../src/api/checker.js';
-import type { BuiltInAnomalyKind, ParameterValues } from '../../../src/check/pipeline/registry.js';
+import type { CheckSettings, Guarantee, ParameterValues } from '../../../src/api/checker.js';
+import type { BuiltInAnomalyKind } from '../../../src/check/pipeline/registry.js';
 import type { Value } from '../../../src/history/event.js';
 import { m, r, w } from '../make-history.js';
 import type { RegisterPlanting } from './registers-history.js';

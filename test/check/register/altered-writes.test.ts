@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { check } from '../../../src/check/pipeline/judge-with-own.js';
+import { check } from '../../../src/check/pipeline/pipeline.js';
 import { fromLines } from '../data-types/from-lines.js';
 
 const readsList = '1 txn [[:r :x nil]] → [[:r :x [2]]]';

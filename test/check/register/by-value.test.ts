@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ByValue } from '../../../src/check/register/by-value.js';
+import { ByValue } from '../../../src/check/register/registers.js';
 import type { Value } from '../../../src/history/event.js';
 
 const values = fc.oneof(

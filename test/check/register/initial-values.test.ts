@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { valuesSeenFirst } from '../../../src/check/register/initial-values.js';
+import { valuesSeenFirst } from '../../../src/check/data-types/initial-values.js';
 import { makeHistory } from '../make-history.js';
 import { type Step, txn } from '../transaction/random-histories.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { summarizeVerdict } from '../../../reports/terminal/run.js';
 import { plainText } from '../../../src/base/sentence.js';
-import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
+import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import { fromLines } from '../data-types/from-lines.js';
 import { randomFrom } from '../log/sound-log.js';

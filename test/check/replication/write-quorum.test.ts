@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { writeQuorum } from '../../../src/check/replication/write-quorum.js';
+import { writeQuorum } from '../../../src/check/replication/durability.js';
 import { type Draft, inspect, makeHistory, w } from '../make-history.js';
 
 const check = (copies: number | undefined, ...drafts: readonly Draft[]) =>

@@ -20,9 +20,9 @@ describe('consistent-prefix', () => {
         guarantee: 'consistent-prefix',
         operations: [0, 4, 6],
         relations: [
-          { from: 6, to: 0, reason: 'older version' },
+          { from: 6, to: 0, reason: 'rw' },
           { from: 0, to: 4, reason: 'real time' },
-          { from: 4, to: 6, reason: 'reads from' },
+          { from: 4, to: 6, reason: 'wr' },
         ],
         versionOrder: 'real time',
         facts: { snapshots: 1 },

@@ -1,10 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
-import type { CheckResult } from '../../../src/api/checker.js';
-import type { ParameterValues } from '../../../src/check/pipeline/registry.js';
-import { isOlder } from '../../../src/check/register/register.js';
-import { registersOf } from '../../../src/check/register/registers.js';
+import type { CheckResult, ParameterValues } from '../../../src/api/checker.js';
+import { isOlder, registersOf } from '../../../src/check/register/registers.js';
 import { boundedStaleness } from '../../../src/check/staleness/bounded-staleness.js';
 import type { History } from '../../../src/history/operation.js';
 import { arbitraryHistory } from '../arbitrary-history.js';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { isOlder } from '../../../src/check/register/register.js';
-import { registersOf } from '../../../src/check/register/registers.js';
-import { type Distributions, distributions } from '../../../src/check/staleness/distributions.js';
+import type { Distributions } from '../../../src/api/staleness.js';
+import { isOlder, registersOf } from '../../../src/check/register/registers.js';
+import { distributions } from '../../../src/check/staleness/distributions.js';
 import { arbitraryHistory } from '../arbitrary-history.js';
 import { type Draft, makeHistory, r, w } from '../make-history.js';
 

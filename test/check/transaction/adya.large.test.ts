@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requireConsistency } from '../../../src/check/pipeline/lattice.js';
+import { requireConsistency } from '../../../src/check/pipeline/hierarchy.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import { isolationCheckers } from '../../../src/check/transaction/checkers.js';
 import { adyaLevels, levelsOf, type MicroOp, type Txn, variantsOf } from './adya.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { weakerThan } from '../../../src/check/pipeline/lattice.js';
+import { weakerThan } from '../../../src/check/pipeline/hierarchy.js';
 import {
   isolationCheckers,
   perKeyLinearizability,

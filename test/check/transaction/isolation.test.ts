@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { latticeOf } from '../../../src/check/pipeline/lattice.js';
+import { latticeOf } from '../../../src/check/pipeline/hierarchy.js';
 import { isolationCheckers as levels } from '../../../src/check/transaction/checkers.js';
 import type { History } from '../../../src/history/operation.js';
 import { type Draft, makeHistory } from '../make-history.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { longCycleHistory, longCycles } from '../../../bench/histories/long-cycle-history.js';
-import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
+import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 
 const LENGTH = 1_000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkHistory } from '../../../src/check/pipeline/judge-history.js';
+import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import { type Draft, makeHistory } from '../make-history.js';
 import type { Step } from './random-histories.js';

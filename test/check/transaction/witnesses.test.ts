@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Anomaly } from '../../../src/api/checker.js';
+import type { Anomaly } from '../../../src/api/anomaly.js';
 import { isolationCheckers } from '../../../src/check/transaction/checkers.js';
 import type { Value } from '../../../src/history/event.js';
 import { formatJson } from '../../../src/history/format-json.js';

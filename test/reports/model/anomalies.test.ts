@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
-import type { Anomaly, AnomalyKind, Guarantee } from '../../../src/api/checker.js';
+import type { Anomaly, AnomalyKind } from '../../../src/api/anomaly.js';
+import type { Guarantee } from '../../../src/api/checker.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import type { History } from '../../../src/history/operation.js';
@@ -50,8 +51,8 @@ describe('explainAnomaly', () => {
       Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
       real time: client 1's write x=9 ended (1.010 s) before client 3's write x=17 began (1.020 s).
       session order: Same client: client 3's write x=17 came before its read x=9.
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written.
-      older version: client 3's read x=9 shows a version older than that of client 3's write x=17."
+      wr: client 3's read x=9 returned what client 1's write x=9 had written.
+      rw: client 3's read x=9 shows a version older than that of client 3's write x=17."
     `);
   });
 
@@ -62,7 +63,7 @@ describe('explainAnomaly', () => {
       Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s it read x together with y and z and got x=null, as if x had never been written: its own write had vanished.
       Order: No order of versions is assumed beyond that every write is newer than a key's initial value, null.
       session order: Same client: client 3's write x=17 came before its read x=null ….
-      older version: client 3's read x=null … shows a version older than that of client 3's write x=17."
+      rw: client 3's read x=null … shows a version older than that of client 3's write x=17."
     `);
   });
 
@@ -75,8 +76,8 @@ describe('explainAnomaly', () => {
       Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
       real time: client 1's write x=9 ended (1.010 s) before client 3's write x=17 began (1.020 s).
       real time: client 3's write x=17 ended (1.024 s) before client 4's read x=9 began (1.130 s).
-      reads from: client 4's read x=9 returned what client 1's write x=9 had written.
-      older version: client 4's read x=9 shows a version older than that of client 3's write x=17."
+      wr: client 4's read x=9 returned what client 1's write x=9 had written.
+      rw: client 4's read x=9 shows a version older than that of client 3's write x=17."
     `);
     const same = history(ada(w(3, 'x', 17, 20, 24)), ada(r(3, 'x', null, 130, 131)));
     expect(
@@ -98,10 +99,10 @@ describe('explainAnomaly', () => {
       Client 3 read x=17 (answered at 1.131 s). At 1.140 s it read x again and got x=9, an older version (written by client 1, acknowledged at 1.010 s): what it saw went back in time.
       Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
       real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      reads from: client 3's read x=17 returned what client 2's write x=17 had written.
+      wr: client 3's read x=17 returned what client 2's write x=17 had written.
       session order: Same client: client 3's read x=17 came before its read x=9.
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written.
-      older version: client 3's read x=9 shows a version older than that of client 3's read x=17."
+      wr: client 3's read x=9 returned what client 1's write x=9 had written.
+      rw: client 3's read x=9 shows a version older than that of client 3's read x=17."
     `);
   });
 
@@ -117,11 +118,11 @@ describe('explainAnomaly', () => {
       "# Monotonic reads violated on x
       Client 3 read x=9 at 1.130 s, then x=17 at 1.140 s, and at 1.150 s x=9 again: it left a version and came back to it.
       Order: No other order of versions is needed than this client's own: whichever of 9 and 17 is the newer one, one of the two steps led back.
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written.
+      wr: client 3's read x=9 returned what client 1's write x=9 had written.
       session order: Same client: client 3's read x=9 came before its read x=17.
-      reads from: client 3's read x=17 returned what client 2's write x=17 had written.
+      wr: client 3's read x=17 returned what client 2's write x=17 had written.
       session order: Same client: client 3's read x=17 came before its read x=9.
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written."
+      wr: client 3's read x=9 returned what client 1's write x=9 had written."
     `);
   });
 
@@ -131,9 +132,9 @@ describe('explainAnomaly', () => {
       "# Consistent prefix violated on x and y
       At 1.040 s client 2 read several keys at once: it saw y=2, but not x=1, although that came first. What it saw has a gap: it never was the state at any one time.
       Order: The order of writes comes from real time: x=1 was acknowledged at 1.010 s, before the write of y=2 began at 1.020 s.
-      older version: client 2's read x=null y=2 shows a version older than that of client 1's write x=1.
+      rw: client 2's read x=null y=2 shows a version older than that of client 1's write x=1.
       real time: client 1's write x=1 ended (1.010 s) before client 1's write y=2 began (1.020 s).
-      reads from: client 2's read x=null y=2 returned what client 1's write y=2 had written."
+      wr: client 2's read x=null y=2 returned what client 1's write y=2 had written."
     `);
   });
 
@@ -148,10 +149,10 @@ describe('explainAnomaly', () => {
       "# Consistent prefix violated on x and y
       At 1.040 s client 2 read several keys at once: it saw y=2, but not x=1, although that came first. What it saw has a gap: it never was the state at any one time.
       Order: The order of writes comes from real time: client 4 had read x=1 by 1.010 s, before the write of y=2 began at 1.020 s.
-      older version: client 2's read x=null y=2 shows a version older than that of client 1's write x=1.
-      reads from: client 4's read x=1 returned what client 1's write x=1 had written.
+      rw: client 2's read x=null y=2 shows a version older than that of client 1's write x=1.
+      wr: client 4's read x=1 returned what client 1's write x=1 had written.
       real time: client 4's read x=1 ended (1.010 s) before client 3's write y=2 began (1.020 s).
-      reads from: client 2's read x=null y=2 returned what client 3's write y=2 had written."
+      wr: client 2's read x=null y=2 returned what client 3's write y=2 had written."
     `);
   });
 
@@ -166,10 +167,10 @@ describe('explainAnomaly', () => {
       "# Two readers saw the writes to y and x in opposite orders
       Client 3 saw x=1 but not y=2. Client 4 saw y=2 but not x=1. Each of the two misses something that the other one has: no one order of all writes leads through both.
       Order: No order of versions is assumed beyond that every write is newer than a key's initial value.
-      older version: client 3's read x=1 y=null shows a version older than that of client 2's write y=2.
-      reads from: client 4's read x=null y=2 returned what client 2's write y=2 had written.
-      older version: client 4's read x=null y=2 shows a version older than that of client 1's write x=1.
-      reads from: client 3's read x=1 y=null returned what client 1's write x=1 had written."
+      rw: client 3's read x=1 y=null shows a version older than that of client 2's write y=2.
+      wr: client 4's read x=null y=2 returned what client 2's write y=2 had written.
+      rw: client 4's read x=null y=2 shows a version older than that of client 1's write x=1.
+      wr: client 3's read x=1 y=null returned what client 1's write x=1 had written."
     `);
   });
 
@@ -181,8 +182,8 @@ describe('explainAnomaly', () => {
       Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
       real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
       real time: client 2's write x=17 ended (1.024 s) before client 3's read x=9 began (1.174 s).
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written.
-      older version: client 3's read x=9 shows a version older than that of client 2's write x=17."
+      wr: client 3's read x=9 returned what client 1's write x=9 had written.
+      rw: client 3's read x=9 shows a version older than that of client 2's write x=17."
     `);
   });
 
@@ -193,7 +194,7 @@ describe('explainAnomaly', () => {
       At 1.174 s client 3 began to read x and got x=null. But client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier: it got the initial value, as if nobody had written.
       Order: No order of versions is assumed beyond that every write is newer than a key's initial value, null.
       real time: client 2's write x=17 ended (1.024 s) before client 3's read x=null began (1.174 s).
-      older version: client 3's read x=null shows a version older than that of client 2's write x=17."
+      rw: client 3's read x=null shows a version older than that of client 2's write x=17."
     `);
   });
 
@@ -203,11 +204,11 @@ describe('explainAnomaly', () => {
       "# Stale read of x
       At 1.174 s client 3 began to read x and got x=9. But client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier: what it got had already been overwritten.
       Order: The order of versions comes from real time: x=9 is older than x=17, because client 4 had already read x=9 by 1.010 s, before the other write began at 1.020 s.
-      reads from: client 4's read x=9 returned what client 1's write x=9 had written.
+      wr: client 4's read x=9 returned what client 1's write x=9 had written.
       real time: client 4's read x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
       real time: client 2's write x=17 ended (1.024 s) before client 3's read x=9 began (1.174 s).
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written.
-      older version: client 3's read x=9 shows a version older than that of client 2's write x=17."
+      wr: client 3's read x=9 returned what client 1's write x=9 had written.
+      rw: client 3's read x=9 shows a version older than that of client 2's write x=17."
     `);
   });
 
@@ -225,8 +226,8 @@ describe('explainAnomaly', () => {
       Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
       real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
       real time: client 2's write x=17 ended (1.024 s) before replica n1's answer x=9 began (2.000 s).
-      reads from: replica n1's answer x=9 returned what client 1's write x=9 had written.
-      older version: replica n1's answer x=9 shows a version older than that of client 2's write x=17."
+      wr: replica n1's answer x=9 returned what client 1's write x=9 had written.
+      rw: replica n1's answer x=9 shows a version older than that of client 2's write x=17."
     `);
   });
 
@@ -251,7 +252,7 @@ describe('explainAnomaly', () => {
     expect(told(only(of, 'integrity', 'failed-write-visible'), of)).toMatchInlineSnapshot(`
       "# Failed write to x became visible
       Client 1's write x=9 failed for certain at 1.010 s, so it must never have any effect. Yet at 1.020 s client 3 read x=9: a refused write took effect.
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written."
+      wr: client 3's read x=9 returned what client 1's write x=9 had written."
     `);
   });
 
@@ -261,7 +262,7 @@ describe('explainAnomaly', () => {
       "# Value of x read before it was written
       Client 3 read x=9 and had its answer at 1.005 s. Only at 1.010 s did client 1 begin to write that value: it was read before it existed.
       real time: client 3's read x=9 ended (1.005 s) before client 1's write x=9 began (1.010 s).
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written."
+      wr: client 3's read x=9 returned what client 1's write x=9 had written."
     `);
   });
 
@@ -278,8 +279,8 @@ describe('explainAnomaly', () => {
       Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
       real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
       real time: client 2's write x=17 ended (1.024 s) before replica n2's answer x=9 began (2.002 s).
-      reads from: replica n2's answer x=9 returned what client 1's write x=9 had written.
-      older version: replica n2's answer x=9 shows a version older than that of client 2's write x=17."
+      wr: replica n2's answer x=9 returned what client 1's write x=9 had written.
+      rw: replica n2's answer x=9 shows a version older than that of client 2's write x=17."
     `);
   });
 
@@ -295,10 +296,10 @@ describe('explainAnomaly', () => {
       Client 3 read x=17 and had its answer at 1.110 s (nobody knew yet whether its write had succeeded, but this read shows that it had taken effect). Yet client 4, which began to read only at 1.120 s, got x=9: the newer value was seen first, the older one after it.
       Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
       real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      reads from: client 3's read x=17 returned what client 2's write x=17 had written.
+      wr: client 3's read x=17 returned what client 2's write x=17 had written.
       real time: client 3's read x=17 ended (1.110 s) before client 4's read x=9 began (1.120 s).
-      reads from: client 4's read x=9 returned what client 1's write x=9 had written.
-      older version: client 4's read x=9 shows a version older than that of client 3's read x=17."
+      wr: client 4's read x=9 returned what client 1's write x=9 had written.
+      rw: client 4's read x=9 shows a version older than that of client 3's read x=17."
     `);
   });
 
@@ -314,9 +315,9 @@ describe('explainAnomaly', () => {
       "# No single order explains x
       What was seen of x contradicts itself: client 3's read x=9 ended (1.110 s) before client 4's read x=17 began (1.120 s), so 9 must come before 17; yet client 4's read x=17 ended (1.130 s) before client 5's read x=9 began (1.140 s), so 17 must come before 9. Both cannot be.
       Order: No order of versions is assumed: the two demands contradict each other in every order.
-      reads from: client 3's read x=9 returned what client 1's write x=9 had written.
-      reads from: client 5's read x=9 returned what client 1's write x=9 had written.
-      reads from: client 4's read x=17 returned what client 2's write x=17 had written.
+      wr: client 3's read x=9 returned what client 1's write x=9 had written.
+      wr: client 5's read x=9 returned what client 1's write x=9 had written.
+      wr: client 4's read x=17 returned what client 2's write x=17 had written.
       real time: client 3's read x=9 ended (1.110 s) before client 4's read x=17 began (1.120 s).
       real time: client 4's read x=17 ended (1.130 s) before client 5's read x=9 began (1.140 s)."
     `);
@@ -376,21 +377,21 @@ describe('explainAnomaly, for violations of causality', () => {
       "# Effect seen, cause of it on question not
       Client 1 wrote question="when?" at 1.000 s. Client 2 read it. It went on to write answer="now". Client 3 read it. Yet at 1.080 s client 3 read question and got question=null: the effect was seen, but not its cause.
       Order: The order of versions comes from what clients knew when they wrote, not from clocks.
-      reads from: client 2's read question="when?" returned what client 1's write question="when?" had written.
+      wr: client 2's read question="when?" returned what client 1's write question="when?" had written.
       session order: Same client: client 2's read question="when?" came before its write answer="now".
-      reads from: client 3's read answer="now" returned what client 2's write answer="now" had written.
+      wr: client 3's read answer="now" returned what client 2's write answer="now" had written.
       session order: Same client: client 3's read answer="now" came before its read question=null.
-      older version: client 3's read question=null shows a version older than that of client 1's write question="when?"."
+      rw: client 3's read question=null shows a version older than that of client 1's write question="when?"."
     `);
     expect(told(only(of, 'writes-follow-reads', 'write-without-its-reads'), of)).toMatchInlineSnapshot(`
       "# Write seen without what its client had read of question
       Client 1 wrote question="when?" at 1.000 s. Client 2 read it. It went on to write answer="now". Client 3 read it. Yet at 1.080 s client 3 read question and got question=null: the effect was seen, but not its cause.
       Order: The order of versions comes from what clients knew when they wrote, not from clocks.
-      reads from: client 2's read question="when?" returned what client 1's write question="when?" had written.
+      wr: client 2's read question="when?" returned what client 1's write question="when?" had written.
       session order: Same client: client 2's read question="when?" came before its write answer="now".
-      reads from: client 3's read answer="now" returned what client 2's write answer="now" had written.
+      wr: client 3's read answer="now" returned what client 2's write answer="now" had written.
       session order: Same client: client 3's read answer="now" came before its read question=null.
-      older version: client 3's read question=null shows a version older than that of client 1's write question="when?"."
+      rw: client 3's read question=null shows a version older than that of client 1's write question="when?"."
     `);
   });
 
@@ -400,11 +401,11 @@ describe('explainAnomaly, for violations of causality', () => {
       "# Clients disagree on the order of writes
       By what clients read, client 2's write x=2 must come after client 1's write x=1 and client 1's write x=1 must come after client 2's write x=2: no order of writes fits all of them.
       session order: Same client: client 1's write x=1 came before its read x=2.
-      reads from: client 1's read x=2 returned what client 2's write x=2 had written.
-      conflict: A client that had to know client 1's write x=1 returned client 2's write x=2: so that came later.
+      wr: client 1's read x=2 returned what client 2's write x=2 had written.
+      ww: A client that had to know client 1's write x=1 returned client 2's write x=2: so that came later.
       session order: Same client: client 2's write x=2 came before its read x=1.
-      reads from: client 2's read x=1 returned what client 1's write x=1 had written.
-      conflict: A client that had to know client 2's write x=2 returned client 1's write x=1: so that came later."
+      wr: client 2's read x=1 returned what client 1's write x=1 had written.
+      ww: A client that had to know client 2's write x=2 returned client 1's write x=1: so that came later."
     `);
   });
 
@@ -423,12 +424,12 @@ describe('explainAnomaly, for violations of causality', () => {
       By what client 2 read, client 2's write x=2 must come after client 1's write x=1. Then client 1's write z=1 comes before client 2's read z=null: no order of the writes that it could know fits all of its reads.
       session order: Same client: client 1's write z=1 came before its write x=1.
       session order: Same client: client 1's write x=1 came before its write y=1.
-      reads from: client 2's read y=1 returned what client 1's write y=1 had written.
+      wr: client 2's read y=1 returned what client 1's write y=1 had written.
       session order: Same client: client 2's read y=1 came before its read x=2.
-      reads from: client 2's read x=2 returned what client 2's write x=2 had written.
-      conflict: A client that had to know client 1's write x=1 returned client 2's write x=2: so that came later.
+      wr: client 2's read x=2 returned what client 2's write x=2 had written.
+      ww: A client that had to know client 1's write x=1 returned client 2's write x=2: so that came later.
       session order: Same client: client 2's write x=2 came before its read z=null.
-      older version: client 2's read z=null shows a version older than that of client 1's write z=1."
+      rw: client 2's read z=null shows a version older than that of client 1's write z=1."
     `);
   });
 
@@ -443,9 +444,9 @@ describe('explainAnomaly, for violations of causality', () => {
       "# No single order explains what the clients saw
       Take client 1's write x=1, client 1's read y=null, client 2's write y=1 and client 2's read x=null: whatever order they are put in, some read is wrong.
       session order: Same client: client 1's write x=1 came before its read y=null.
-      older version: client 1's read y=null shows a version older than that of client 2's write y=1.
+      rw: client 1's read y=null shows a version older than that of client 2's write y=1.
       session order: Same client: client 2's write y=1 came before its read x=null.
-      older version: client 2's read x=null shows a version older than that of client 1's write x=1."
+      rw: client 2's read x=null shows a version older than that of client 1's write x=1."
     `);
   });
 });

@@ -9,11 +9,8 @@ import {
   stalenessFigures,
   staleShares,
 } from '../../../reports/model/staleness.js';
-import {
-  measureStaleness,
-  type Staleness,
-  type StalenessOptions,
-} from '../../../src/check/staleness/measure-staleness.js';
+import type { Staleness } from '../../../src/api/staleness.js';
+import { measureStaleness, type StalenessOptions } from '../../../src/check/staleness/measure-staleness.js';
 import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
 function measured(drafts: readonly Draft[], quorum?: StalenessOptions['quorum']): Staleness {

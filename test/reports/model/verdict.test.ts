@@ -6,8 +6,8 @@ import { answer, headline } from '../../../reports/model/verdict.js';
 import type { RunRecord } from '../../../reports/run/record.js';
 import { renderVerdict } from '../../../reports/terminal/run.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
-import { checkClaims } from '../../../src/check/pipeline/judge.js';
-import { violatedBeside } from '../../../src/check/pipeline/violated-beside.js';
+import { violatedBeside } from '../../../src/check/pipeline/hierarchy.js';
+import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import type { Operation } from '../../../src/history/operation.js';
 import { sampleRun } from '../sample-run.js';
 

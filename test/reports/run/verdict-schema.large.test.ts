@@ -6,7 +6,7 @@ import type { z } from 'zod';
 import { experiments } from '../../../experiments/registry.js';
 import { verdictJsonSchema, verdictSchema } from '../../../reports/run/verdict-schema.js';
 import type { Verdict } from '../../../src/api/verdict.js';
-import { checkClaims } from '../../../src/check/pipeline/judge.js';
+import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import { guarantees } from '../../../src/check/pipeline/registry.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultFaults } from '../../../src/run/possible-faults.js';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { StartReplica } from '../../../src/api/host.js';
-import { ownFailures } from '../../../src/check/pipeline/own-failures.js';
+import { ownFailures } from '../../../src/check/pipeline/causes.js';
 import { hashEvents } from '../../../src/history/hash.js';
 import { pair } from '../../../src/history/pair.js';
 import { simulate } from '../../../src/run/controller/simulate.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkClaims } from '../../../src/check/pipeline/judge.js';
+import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import { failuresOf } from '../../../src/search/campaign/failure.js';
 import { makeHistory, r, w } from '../../check/make-history.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineChecker } from '../../../src/api/define-checker.js';
+import { defineChecker } from '../../../src/api/checker.js';
 import { defaultFaultsWith } from '../../../src/run/possible-faults.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { tasksOf } from '../../../src/search/campaign/campaign.js';

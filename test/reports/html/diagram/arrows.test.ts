@@ -12,7 +12,7 @@ const row = (left: number, number: number): Box => ({
 describe('placeBadges', () => {
   it('moves a number off the bar that its arrow passes behind', () => {
     const boxes = [row(0, 0), row(110, 1), row(220, 2)] as const;
-    const [arrow] = placeBadges([drawArrow(1, boxes[0], boxes[2], 'reads from')], boxes);
+    const [arrow] = placeBadges([drawArrow(1, boxes[0], boxes[2], 'wr')], boxes);
     const { x, y } = arrow?.badge ?? { x: 0, y: 0 };
     for (const { left, right, top, bottom } of boxes) {
       expect(x > left && x < right && y > top && y < bottom).toBe(false);
@@ -21,8 +21,8 @@ describe('placeBadges', () => {
 
   it('keeps numbers of arrows between the same two bars apart', () => {
     const [a, b] = [row(0, 0), row(300, 1)];
-    const arrows = (['reads from', 'real time', 'older version'] as const).map((reason, index) =>
-      drawArrow(index, reason === 'older version' ? b : a, reason === 'older version' ? a : b, reason),
+    const arrows = (['wr', 'real time', 'rw'] as const).map((reason, index) =>
+      drawArrow(index, reason === 'rw' ? b : a, reason === 'rw' ? a : b, reason),
     );
     const badges = placeBadges(arrows, [a, b]).map(({ badge }) => badge);
     for (const [index, one] of badges.entries()) {
@@ -36,7 +36,7 @@ describe('placeBadges', () => {
     const box = fc
       .record({ left: fc.nat(900), number: fc.nat(5) })
       .map(({ left, number }) => row(left, number));
-    const reasons = ['session order', 'reads from', 'real time', 'older version', 'same read'] as const;
+    const reasons = ['session order', 'wr', 'real time', 'rw', 'same read'] as const;
     fc.assert(
       fc.property(box, box, fc.constantFrom(...reasons), (a, b, reason) => {
         const { path, head, badge } = drawArrow(1, a, b, reason);

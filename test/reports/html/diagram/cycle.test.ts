@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cycleDiagram, shortestCircle } from '../../../../reports/html/diagram/cycle.js';
-import type { Anomaly, Relation } from '../../../../src/api/checker.js';
+import type { Anomaly, Relation } from '../../../../src/api/anomaly.js';
 import { makeHistory, r, w } from '../../../check/make-history.js';
 
 const relation = (from: number, to: number): Relation => ({ from, to, reason: 'real time' });
@@ -44,7 +44,7 @@ describe('cyclePicture', () => {
     operations: [write, read],
     relations: [
       { from: write, to: read, reason: 'real time' },
-      { from: read, to: write, reason: 'older version' },
+      { from: read, to: write, reason: 'rw' },
     ],
     facts: {},
   };

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { truthByKey } from '../../../../reports/diagram/scene.js';
 import { shownMessages } from '../../../../reports/html/diagram/replicas.js';
 import { drawAnomaly } from '../../../../reports/html/diagram/space-time.js';
-import type { Anomaly } from '../../../../src/api/checker.js';
+import type { Anomaly } from '../../../../src/api/anomaly.js';
 import type { TracedMessage } from '../../../../src/cluster/simulation/message-trace.js';
 import { makeHistory, r, w } from '../../../check/make-history.js';
 import { hostileStrings } from '../../hostile-strings.js';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { stalenessSection } from '../../../../reports/html/run/charts.js';
+import type { Staleness } from '../../../../src/api/staleness.js';
 import { stream } from '../../../../src/base/random.js';
-import { measureStaleness, type Staleness } from '../../../../src/check/staleness/measure-staleness.js';
+import { measureStaleness } from '../../../../src/check/staleness/measure-staleness.js';
 import { sampleRun } from '../../sample-run.js';
 
 function sectionOf(staleness: Staleness | undefined): string {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { latticeDiagram } from '../../../../reports/html/run/guarantees.js';
 import type { Guarantee } from '../../../../src/api/checker.js';
-import { checkClaims } from '../../../../src/check/pipeline/judge.js';
+import { checkClaims } from '../../../../src/check/pipeline/pipeline.js';
 import { makeHistory, r, w } from '../../../check/make-history.js';
 
 const diagram = (...guarantees: Guarantee[]): string => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { apart, planOf, promoted, read, type Script, write } from '../../../../src/api/script.js';
-import { checkClaims } from '../../../../src/check/pipeline/judge.js';
+import { checkClaims } from '../../../../src/check/pipeline/pipeline.js';
 import { pair } from '../../../../src/history/pair.js';
 import { builtIn } from '../../../../src/run/catalog.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
