@@ -1,4 +1,4 @@
-import { parseMetrics } from '../src/api/metrics.js';
+import { parseLogRecord } from '../src/api/node-log.js';
 import { showName, showText } from '../src/base/escape.js';
 import { pair, whatOf } from '../src/history/describe-operation.js';
 import { formatJson } from '../src/history/format-json.js';
@@ -202,7 +202,7 @@ function* logEvents({ logs = [] }: TraceRecord, pidOf: ReadonlyMap<string, numbe
     const pid = pidOf.get(log.node) ?? NODES;
     yield* threadNamed(pid, LOG, 'log');
     for (const { at, text } of logLines(log)) {
-      if (at === undefined || parseMetrics(text)) continue;
+      if (at === undefined || parseLogRecord(text)?.type === 'metrics') continue;
       yield { ph: 'i', s: 't', name: showText(text, TEXT), cat: 'log', pid, tid: LOG, ts: micros(at) };
     }
   }

@@ -23,5 +23,5 @@ export { type Legs, missProbability, simulateVisibility } from './check/stalenes
 export { type Quorum } from './api/staleness.js';
 export type { Claim, GuaranteeResult, Verdict } from './api/verdict.js';
 export { withImplied } from './check/pipeline/hierarchy.js';
-export { RECOVERY_MS } from './check/system/liveness.js';
+export { RECOVERY_MS } from './api/fault.js';
 export { isolationCheckers, perKeyLinearizability, sessionCheckers } from './check/transaction/checkers.js';

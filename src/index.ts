@@ -16,7 +16,7 @@ export {
 export type { FaultWindow, History, Operation } from './history/operation.js';
 export type { RequestResult, AdminPort } from './api/cluster.js';
 export {
-  type Call,
+  type CallOptions,
   type ClientFunctions,
   type ClientContext,
   type OpenClient,
@@ -38,14 +38,14 @@ export {
   type ServerContext,
 } from './api/server.js';
 export { defineConfig } from './define-config.js';
-export { defineFault, type FaultDefinition } from './api/define-fault.js';
-export type { Fault, Heal, Later, MayBreak } from './api/fault.js';
+export { defineFault, type FaultDefinition } from './api/fault.js';
+export type { Fault, Heal, PendingHeal, MayBreak } from './api/fault.js';
 export type { OperationDraft, StepDraft } from './api/workload.js';
 export type { PlannedOperation } from './api/plan.js';
 export type { AppliedWrite, Clock, Disk, Host, Replica, StartReplica, Timer } from './api/host.js';
 export { type Body, type ErrorBody, ErrorCode } from './api/message.js';
-export type { Metrics } from './api/metrics.js';
-export { withGlobalsOf } from './cluster/replica/with-globals-of.js';
+export type { Metrics } from './api/host.js';
+export { withGlobalsOf } from './api/host.js';
 export type { ConfigFile } from './cli/config-file.js';
 export {
   type Experiment,
@@ -67,7 +67,7 @@ export { type TargetDefaults, type ReplicatedTarget, type Preset } from './api/t
 export { isError } from './api/message.js';
 export { formatJson } from './history/format-json.js';
 export { topologyNames } from './cluster/maelstrom/topologies.js';
-export { type Inabilities } from './api/capabilities.js';
+export { type UnsupportedCapabilities } from './api/cluster.js';
 export { type ClusterKind } from './api/cluster.js';
 export { findProgram } from './cluster/maelstrom/find-program.js';
 export { completionOf } from './api/client.js';

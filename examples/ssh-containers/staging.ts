@@ -21,7 +21,7 @@ export default defineTarget({
       restart: ({ host }) => ssh(host, 'start-notes'),
       pause: ({ host }) => ssh(host, 'pkill -STOP python3'),
       resume: ({ host }) => ssh(host, 'pkill -CONT python3'),
-      cut: ({ host, from }) => ssh(host, `iptables -A INPUT -s ${from.host} -j DROP`),
+      partition: ({ host, from }) => ssh(host, `iptables -A INPUT -s ${from.host} -j DROP`),
       heal: ({ host, from }) => ssh(host, `iptables -D INPUT -s ${from.host} -j DROP`),
     },
   }),

@@ -1,8 +1,7 @@
-import { parseMetrics } from '../../src/api/metrics.js';
+import { parseLogRecord, type RolledBackWrite } from '../../src/api/node-log.js';
 import { groupBy } from '../../src/base/collections.js';
 import { showName } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
-import { parseTakenBack, type TakenBackWrite } from '../../src/cluster/replica/taken-back.js';
 import type { Value } from '../../src/history/event.js';
 import { formatJson } from '../../src/history/format-json.js';
 import type { FaultWindow, Operation } from '../../src/history/operation.js';
@@ -20,7 +19,7 @@ export interface LogLine {
 
 /** Returns whether a line is for programs: it holds metrics of the replica, or the count of a probe. */
 export const isForPrograms = ({ text }: LogLine): boolean =>
-  parseMetrics(text) !== undefined || /^probe \d+: /.test(text);
+  ['metrics', 'probe'].includes(parseLogRecord(text)?.type ?? '');
 
 const timed = /^(\d{1,12}(?:\.\d{1,6})?) (.*)$/s;
 
@@ -67,9 +66,9 @@ export function metricsIn(logs: readonly NodeLog[]): ReplicaMetric[] {
   const metrics = logs.flatMap((log) => {
     const newest = new Map<string, ReplicaMetric>();
     for (const { at, text } of logLines(log)) {
-      const standing = at === undefined ? undefined : parseMetrics(text);
-      if (at === undefined || !standing) continue;
-      for (const [name, value] of Object.entries(standing)) {
+      const record = parseLogRecord(text);
+      if (at === undefined || record?.type !== 'metrics') continue;
+      for (const [name, value] of Object.entries(record.data)) {
         newest.set(`${at} ${name}`, { node: log.node, at, name, value });
       }
     }
@@ -171,7 +170,7 @@ function nodesIn(value: FaultWindow['value']): string[] {
 }
 
 /** A write that a node took back according to its log. */
-export interface TakenBack extends TakenBackWrite {
+export interface TakenBack extends RolledBackWrite {
   readonly node: string;
   /** Time in nanoseconds; absent where the log does not say. */
   readonly time?: number;
@@ -184,7 +183,8 @@ const MAX_NAMED = 10;
 export function takenBackIn(logs: readonly NodeLog[]): TakenBack[] {
   return logs.flatMap((log) =>
     logLines(log).flatMap(({ at: time, text }) => {
-      const write = parseTakenBack(text);
+      const record = parseLogRecord(text);
+      const write = record?.type === 'rollback' ? record.data : undefined;
       return write ? [{ ...write, node: log.node, ...(time !== undefined && { time }) }] : [];
     }),
   );
@@ -233,4 +233,4 @@ export function takenBackByNode(takenBack: readonly TakenBack[]): string[] {
 
 const pairOf = ({ key, value }: TakenBack): string => `${showKey(key)}=${showValue(value as Value, 32)}`;
 
-const placeOf = ({ at, term }: TakenBack): string => `place ${at} of term ${term}`;
+const placeOf = ({ index, term }: TakenBack): string => `place ${index} of term ${term}`;

@@ -1,75 +1,73 @@
+// Clients of servers and existing clusters: objects with one async function per operation.
+
 import type { Value } from '../history/event.js';
 import type { NodeAddress } from './server.js';
 
-/** An error that a client's function throws if the operation certainly did not happen and never will. */
+/** Thrown by a client to report that an operation definitely had no effect and never will. */
 export class Refused extends Error {
   override readonly name = 'Refused';
 }
 
-/** The node that a client calls, and the client's process. */
+/** What a client needs to connect to its node. */
 export interface ClientContext extends Omit<NodeAddress, 'id'> {
-  /** URL of the node: `http://` and its address. */
+  /** The node's address as an `http://` URL. */
   readonly url: string;
   /** The node's name. */
   readonly node: string;
-  /** All nodes, for drivers that choose nodes by themselves. */
+  /** All nodes, for drivers that route requests themselves. */
   readonly nodes: readonly NodeAddress[];
-  /** Number of the client's process. A process is not used again after an operation of unknown outcome. */
+  /** The client's process number. A process is retired after an operation with an indeterminate outcome. */
   readonly process: number;
   readonly options: Readonly<Record<string, Value>>;
 }
 
-/** Further arguments of an operation's function. */
-export interface Call {
-  /** Aborted when the operation has ended or timed out. */
+/** The last argument of an operation's function. */
+export interface CallOptions {
+  /** Aborted when the operation has completed or timed out. */
   readonly signal: AbortSignal;
 }
 
-/** An operation. It returns its result, or undefined if it has none. */
-export type OperationFunction = (key: string, value: Value, call: Call) => unknown;
+/** Performs an operation and returns its result, if it has one. */
+export type OperationFunction = (key: string, value: Value, call: CallOptions) => unknown;
 
-/** A client's operations by name, and optionally `close`, which ends the client. */
+/** A client's operations by name, plus an optional `close`. */
 export type ClientFunctions = Readonly<Record<string, OperationFunction>>;
 
-/** Creates the client of a process for a node. */
-export type OpenClient = (place: ClientContext) => ClientFunctions | Promise<ClientFunctions>;
+/** Opens a client for one process and one node. */
+export type OpenClient = (context: ClientContext) => ClientFunctions | Promise<ClientFunctions>;
 
-/** An error in the code of a target's client. The message shows the right way. */
+/** A programming error in a target's client. The message shows the correct usage. */
 export class ClientError extends Error {
   override readonly name = 'ClientError';
 }
 
-const CLOSE = 'close';
-
 /**
- * Returns the names of a client's operations. For that, the client is opened once with an address at which nobody
- * listens.
- * @throws ClientError if the names cannot be found out this way
+ * Discovers a client's operations by opening it once against the discard port.
+ * @throws ClientError if that is not possible
  */
 export function operationsOf(open: OpenClient): readonly string[] {
-  const at = { host: '127.0.0.1', port: 9, ports: {}, address: '127.0.0.1:9' };
+  const address = { host: '127.0.0.1', port: 9, ports: {}, address: '127.0.0.1:9' };
+  const close = (client: ClientFunctions): unknown =>
+    client?.['close']?.('', null, { signal: AbortSignal.abort() });
   let functions: ReturnType<OpenClient>;
   try {
-    const place = { ...at, url: 'http://127.0.0.1:9', node: 'n1', nodes: [{ ...at, id: 'n1' }] };
-    functions = open({ ...place, process: 0, options: {} });
+    const nodes = [{ ...address, id: 'n1' }];
+    functions = open({ ...address, url: 'http://127.0.0.1:9', node: 'n1', nodes, process: 0, options: {} });
   } catch (error) {
     throw new ClientError(
-      `The target's client could not be asked for its operations: ${(error as Error).message}. Name them: operations: ['read', 'write'].`,
+      `Cannot discover the operations of the target's client: ${(error as Error).message}. List them: operations: ['read', 'write'].`,
     );
   }
   if (functions instanceof Promise) {
-    functions.then(
-      ({ close }) => close?.('', null, { signal: AbortSignal.abort() }),
-      () => {},
-    );
+    functions.then(close, () => {});
     throw new ClientError(
-      "A target whose client is opened by an async function needs the names of its operations: operations: ['read', 'write'].",
+      "A target that opens its client asynchronously must list its operations: operations: ['read', 'write'].",
     );
   }
-  const names = Object.keys(functions ?? {}).filter((name) => name !== CLOSE);
-  void functions?.[CLOSE]?.('', null, { signal: AbortSignal.abort() });
+  const names = Object.keys(functions ?? {}).filter((name) => name !== 'close');
+  void close(functions);
   if (names.length > 0) return names;
   throw new ClientError(
-    'A client is an object of functions: client: ({ url }) => ({ read: async (key) => …, write: async (key, value) => … }).',
+    'A client must be an object of functions: client: ({ url }) => ({ read: async (key) => …, write: async (key, value) => … }).',
   );
 }

@@ -1,176 +1,27 @@
+// The interface between the controller and a cluster: client requests, time, and fault injection.
+
 import type { Body } from './message.js';
 
-/** Kinds of places where a target runs; `existing` is a cluster whose nodes run already. */
+/** The kinds of cluster. The nodes of an `existing` cluster are already running. */
 export const clusterKinds = ['simulation', 'processes', 'docker', 'existing'] as const;
 
-/** A kind of place where a target runs. */
+/** A kind of cluster. */
 export type ClusterKind = (typeof clusterKinds)[number];
 
-/** A directed link between two nodes, or between a node and all clients: traffic from the first to the second. */
-export type Link = readonly [from: string, to: string];
-
-/** Name that stands for all clients in a link. */
-export const CLIENTS = 'clients';
-
-/** Faults of a link other than a cut. An absent field keeps its present value. */
-export interface LinkImpairment {
-  /**
-   * Mode in which messages are held back. A message that arrives waits until the link is no longer clogged. Then all
-   * are delivered: `at-once` in the order of arrival, or `spread`, each after a latency of its own.
-   */
-  readonly clogged?: false | 'at-once' | 'spread';
-  /** Factor that multiplies latencies, up to one second; 1 for a link without this fault. */
-  readonly slowness?: number;
-  /** Share of messages, in [0, 1], that are lost. Only for links between nodes. */
-  readonly loss?: number;
-  /** Share of messages, in [0, 1], that arrive damaged. */
-  readonly corruption?: number;
-}
-
-/** Fate of data that a killed node had written but not synced. Only a simulation can choose it. */
-export type UnsyncedFate = 'kept' | 'lost' | 'torn';
-
-/**
- * Failure of a disk: `full` refuses appends, `error` refuses syncs and, in simulation, appends; `lying` reports syncs that it
- * did not do.
- */
-export type DiskFailure = 'full' | 'error' | 'lying';
-
-/** Faults of machines and their disks, which only a simulation can inject. */
-export interface MachinePort {
-  /** Slows nodes, so that they need `messageMs` for each message, one after the other; 0 heals them. */
-  slow(nodes: readonly string[], messageMs: number): void;
-  /** Flips one random bit on the disk of a node that is down. */
-  flipBit(node: string): void;
-}
-
-/** Changes the disks of nodes. A simulation acts at once; others return a promise that resolves when it is done. */
-export interface DiskPort {
-  /** Empties the disks of nodes that are down. */
-  wipe(nodes: readonly string[]): void | Promise<void>;
-  /** Copies the disks of nodes, whether they run or not. Each node has one copy, the last one. */
-  copy(nodes: readonly string[]): void | Promise<void>;
-  /** Replaces the disks of nodes that are down by their copies. */
-  restore(nodes: readonly string[]): void | Promise<void>;
-}
-
-/** Error of a node's wall clock. */
-export interface ClockSetting {
-  /** Milliseconds by which the clock jumps at once; may be negative. */
-  readonly offsetMs: number;
-  /** Parts per million by which the clock runs fast from now on; negative if it runs slow. */
-  readonly driftPpm: number;
-}
-
-/**
- * Injects and heals faults, for the nemesis. A run is refused before it begins if its cluster lacks an ability that a
- * fault needs (see each fault's `needs`), so these functions never throw for lack of an ability. A simulation acts at
- * once. Other clusters return a promise that resolves when the fault is in effect, or rejects with the reason why it is
- * not.
- */
-export interface FaultPort {
-  readonly nodes: readonly string[];
-  /** Drops all messages on these directed links from now on. */
-  partition(links: readonly Link[]): void | Promise<void>;
-  /** Heals the cut of these links. */
-  heal(links: readonly Link[]): void | Promise<void>;
-  /** Changes the faults of these directed links. */
-  impair(links: readonly Link[], impairment: LinkImpairment): void | Promise<void>;
-  /**
-   * Makes each message on a link take longer by some milliseconds, as over a distance. Absent if the cluster cannot do
-   * that, or has distances of its own.
-   */
-  addLatency?(link: Link, distanceMs: number): Promise<void>;
-  /** Ends the nodes' processes at once, as kill -9 or a power failure does. */
-  kill(nodes: readonly string[], unsynced: UnsyncedFate): void | Promise<void>;
-  /**
-   * Ends the nodes as a power failure does: their disks lose what was not synced. Absent if the cluster lacks the
-   * ability.
-   */
-  losePower?(nodes: readonly string[]): void | Promise<void>;
-  /** Ends the nodes' processes as an operator does: they are told to end, and may finish what they do for some seconds. */
-  shutDown(nodes: readonly string[]): void | Promise<void>;
-  /** Starts killed nodes again from what is on their disks. Nodes that run are left alone. */
-  restart(nodes: readonly string[]): void | Promise<void>;
-  /** Stops the nodes' processes without ending them, as SIGSTOP or a long garbage collection does. */
-  pause(nodes: readonly string[]): void | Promise<void>;
-  resume(nodes: readonly string[]): void | Promise<void>;
-  /** Sets the error of a node's wall clock, in place of the earlier one. `{offsetMs: 0, driftPpm: 0}` heals it. */
-  setClock(node: string, setting: ClockSetting): void | Promise<void>;
-  /** Makes the nodes' disks fail from now on. A node that ends because its disk fails does not count as crashed. */
-  failDisk(nodes: readonly string[], how: DiskFailure): void | Promise<void>;
-  /** Heals the disks, and restarts the nodes that ended because of them. */
-  healDisk(nodes: readonly string[]): void | Promise<void>;
-  /**
-   * Lets each sync of the nodes' disks take so many milliseconds more; 0 heals them. Absent if the cluster lacks the
-   * ability.
-   */
-  slowDisk?(nodes: readonly string[], syncMs: number): void | Promise<void>;
-  /**
-   * Makes a node the leader with the target's own command, and resolves with a function that lets the others follow. Absent if
-   * nodes are asked for that by a request (`OperatorPort.order`).
-   */
-  promote?(node: string): Promise<() => Promise<void>>;
-  /**
-   * Makes these nodes the only members with the target's own commands, as soon as that succeeds. Returns a function that makes all
-   * nodes members again, and throws `NeverHappened` if nothing was changed. Absent in the same case.
-   */
-  changeMembers?(nodes: readonly string[]): () => Promise<void>;
-  /** Runs `action` after `delayMs` of the cluster's time. Returns a function that cancels it. */
-  after(delayMs: number, action: () => void): () => void;
-  /** Changes of disks; undefined if the cluster cannot do them. */
-  readonly disks?: DiskPort;
-  /** Faults of machines; undefined unless the cluster is a simulation. */
-  readonly machines?: MachinePort;
-}
-
-/** Injects faults, and sends administrative requests to nodes, such as a change of membership. */
-export interface AdminPort extends FaultPort {
-  /** Sends an administrative request to a node. `answered` is called with the result. */
-  adminCommand(node: string, body: Body, answered?: (result: RequestResult) => void): void;
-  /**
-   * Returns a number higher than all before it in this run, so that a replica can tell which of two requests is the
-   * later one.
-   */
-  number(): number;
-  /** Resolves when all nodes work together, or take too long. Absent where nobody can tell. */
-  readonly untilJoined?: () => Promise<void>;
-}
-
-/**
- * Result of a client's request:
- * - `reply`: the node's answer, which may be an error body.
- * - `refused`: nobody listens at the address, so the request was never read: definite.
- * - `reset`: the connection broke after the request was sent: indefinite.
- * - `timeout`: no answer came in time: indefinite.
- */
-export type RequestResult =
-  | { readonly kind: 'reply'; readonly body: Body }
-  | { readonly kind: 'refused' | 'reset' | 'timeout' };
-
-/** A node that does not work together with the others. */
-export interface LateNode {
-  readonly node: string;
-  /** Reason, as words that follow the node's name: `did not work together with the others within 60 s`. */
-  readonly why: string;
-}
-
-/** The replicas of one target, with clients that send requests to them and a nemesis that injects faults. */
+/** The nodes of one target, with the means to send them requests and to inject faults. */
 export interface Cluster {
   readonly kind: ClusterKind;
   readonly nodes: readonly string[];
   readonly faults: FaultPort;
-  /** Starts every node, and resolves when all of them answer. If one does not, stops all nodes and rejects. */
+  /** Starts all nodes and resolves when they are ready. If one fails to start, stops all of them and rejects. */
   start(signal?: AbortSignal): Promise<void>;
-  /**
-   * Measures the milliseconds within which nearly all requests to the nodes are answered now. Absent in a simulation.
-   */
+  /** Measures the 90th percentile of the round-trip time to the nodes. Absent in simulation. */
   readonly roundTripMs?: () => Promise<number>;
-  /** Returns the nanoseconds since the cluster's clock began; virtual time in a simulation. */
+  /** Returns the cluster's time in nanoseconds, which is virtual in simulation. */
   now(): number;
-  /** Runs `action` after `delayMs` of the cluster's time. Returns a function that cancels it. */
+  /** Runs `action` after `delayMs` of cluster time. Returns a function that cancels it. */
   after(delayMs: number, action: () => void): () => void;
-  /** Sends a request from a client to a node, with a new `msg_id`. `done` is called exactly once. */
+  /** Sends a request from a client to a node, with a fresh `msg_id`. `done` is called exactly once. */
   request(
     client: string,
     node: string,
@@ -178,31 +29,224 @@ export interface Cluster {
     timeoutMs: number,
     done: (result: RequestResult) => void,
   ): void;
-  /**
-   * Calls `main` and lets time pass. Resolves when `main` has called `finish`; rejects with any error thrown until
-   * then. `onSlice` is called from time to time in real time, to show progress and to flush files.
-   */
+  /** Calls `main` and advances time until it calls `finish`. Rejects with any error that a callback throws. */
   run(main: (finish: () => void) => void, options?: RunOptions): Promise<void>;
+  /** Registers a listener for nodes that exit unexpectedly once ready. Exits caused by a disk fault are expected. */
+  onCrash(listener: (node: string, reason: string) => void): void;
+  /** Registers a listener for protocol violations, which are described as what the node did and what was expected. */
+  readonly onProtocolViolation?: (listener: (node: string, description: string) => void) => void;
   /**
-   * Registers a callback for each node that ends by itself after it was ready, with the reason. The callback is not
-   * called if a disk's fault ended the node.
+   * Waits for a limited time until all nodes have rejoined the cluster, and resolves with those that have not. Absent
+   * if the target has no `joined` check.
    */
-  onCrash(listener: (node: string, why: string) => void): void;
-  /**
-   * Registers a callback for each violation of the protocol by a node, with what the node did and what was expected.
-   */
-  readonly onProtocolViolation?: (listener: (node: string, what: string) => void) => void;
-  /**
-   * Waits after all faults have healed until the nodes work together again, for a limited time, and resolves with those
-   * that do not. Absent where nobody can tell.
-   */
-  readonly untilJoined?: () => Promise<readonly LateNode[]>;
-  /** Stops every node and removes all that the cluster created. May be called at any time and more than once. */
+  readonly untilJoined?: () => Promise<readonly UnjoinedNode[]>;
+  /** Stops all nodes and removes everything that the cluster created. Idempotent, and safe to call at any time. */
   stop(): Promise<void>;
 }
 
 /** Options of `Cluster.run`. */
 export interface RunOptions {
   readonly signal?: AbortSignal;
+  /** Called periodically in real time, to show progress and flush files. */
   readonly onSlice?: () => void;
+}
+
+/**
+ * The result of a client request:
+ * - `reply`: the node's response, which may be an error.
+ * - `refused`: the connection was refused, so the request definitely had no effect.
+ * - `reset`: the connection broke after the request was sent, so the outcome is indeterminate.
+ * - `timeout`: no response arrived in time, so the outcome is indeterminate.
+ */
+export type RequestResult =
+  | { readonly kind: 'reply'; readonly body: Body }
+  | { readonly kind: 'refused' | 'reset' | 'timeout' };
+
+/** A node that has not joined the cluster. */
+export interface UnjoinedNode {
+  readonly node: string;
+  /** A phrase that follows the node's name, such as `did not join the cluster within 60 s`. */
+  readonly reason: string;
+}
+
+/** A directed link between two nodes, or between a node and `CLIENTS`. */
+export type Link = readonly [from: string, to: string];
+
+/** The endpoint that represents all clients in a link. */
+export const CLIENTS = 'clients';
+
+/** Link faults other than partitions. An absent field keeps its current value. */
+export interface LinkImpairment {
+  /**
+   * Whether the link holds back messages, and how it delivers them when it is released: `at-once` in arrival order, or
+   * `spread`, each after a random latency.
+   */
+  readonly clogged?: false | 'at-once' | 'spread';
+  /** Multiplier for latencies, which are capped at one second. 1 for a healthy link. */
+  readonly latencyFactor?: number;
+  /** Fraction of messages that are lost. Applies only to links between nodes. */
+  readonly loss?: number;
+  /** Fraction of messages that are corrupted. */
+  readonly corruption?: number;
+}
+
+/** What happens to data that a killed node had written but not fsynced. Only the simulator can choose. */
+export type UnsyncedOutcome = 'kept' | 'lost' | 'torn';
+
+/**
+ * How a disk fails:
+ * - `full`: appends fail.
+ * - `error`: fsync fails, and in simulation so do appends.
+ * - `lying`: fsync reports success without making anything durable.
+ */
+export type DiskFailure = 'full' | 'error' | 'lying';
+
+/** The error of a node's wall clock. */
+export interface ClockSetting {
+  /** Offset from the correct time, in milliseconds. Negative if the clock is behind. */
+  readonly offsetMs: number;
+  /** Drift from now on, in parts per million. Negative if the clock runs slow. */
+  readonly driftPpm: number;
+}
+
+/** Hardware faults, which only the simulator can inject. */
+export interface MachinePort {
+  /** Makes nodes process messages one at a time, each taking `messageMs`. 0 heals them. */
+  slow(nodes: readonly string[], messageMs: number): void;
+  /** Flips a random bit on the disk of a node that is down. */
+  flipBit(node: string): void;
+}
+
+/** Operations on whole disks. */
+export interface DiskPort {
+  /** Erases the disks of nodes that are down. */
+  wipe(nodes: readonly string[]): void | Promise<void>;
+  /** Backs up the disks of nodes, running or not. Only the latest backup of each node is kept. */
+  copy(nodes: readonly string[]): void | Promise<void>;
+  /** Restores the disks of nodes that are down from their backups. */
+  restore(nodes: readonly string[]): void | Promise<void>;
+}
+
+/**
+ * The primitives with which the nemesis injects and heals faults. The simulator applies them synchronously; a real
+ * cluster returns a promise that resolves once the change is in effect.
+ *
+ * A run is rejected up front if its cluster lacks a capability that one of its faults needs, so a fault does not have to
+ * handle unsupported primitives.
+ */
+export interface FaultPort {
+  readonly nodes: readonly string[];
+  /** Drops all traffic on these links. */
+  partition(links: readonly Link[]): void | Promise<void>;
+  /** Undoes one `partition` of these links. */
+  heal(links: readonly Link[]): void | Promise<void>;
+  /** Changes the impairment of these links. */
+  impair(links: readonly Link[], impairment: LinkImpairment): void | Promise<void>;
+  /** Adds inter-region latency to a link. Absent if the cluster cannot do that, or models regions itself. */
+  addLatency?(link: Link, distanceMs: number): Promise<void>;
+  /** Kills nodes without warning, like kill -9 or a power failure. */
+  kill(nodes: readonly string[], unsynced: UnsyncedOutcome): void | Promise<void>;
+  /** Kills nodes and discards everything that they had not fsynced. Requires the capability `power`. */
+  losePower?(nodes: readonly string[]): void | Promise<void>;
+  /** Shuts nodes down gracefully, and kills those that have not exited after a few seconds. */
+  shutDown(nodes: readonly string[]): void | Promise<void>;
+  /** Restarts nodes from the contents of their disks. Has no effect on running nodes. */
+  restart(nodes: readonly string[]): void | Promise<void>;
+  /** Suspends nodes, like SIGSTOP or a long garbage collection pause. */
+  pause(nodes: readonly string[]): void | Promise<void>;
+  /** Resumes paused nodes. */
+  resume(nodes: readonly string[]): void | Promise<void>;
+  /** Replaces the error of a node's wall clock. `{ offsetMs: 0, driftPpm: 0 }` heals it. */
+  setClock(node: string, setting: ClockSetting): void | Promise<void>;
+  /** Makes disks fail. A node that exits because of this does not count as crashed. */
+  failDisk(nodes: readonly string[], failure: DiskFailure): void | Promise<void>;
+  /** Heals disks, and restarts the nodes that exited because of them. */
+  healDisk(nodes: readonly string[]): void | Promise<void>;
+  /** Adds `syncMs` of latency to every fsync. 0 heals the disks. Requires the capability `fsync`. */
+  slowDisk?(nodes: readonly string[], syncMs: number): void | Promise<void>;
+  /**
+   * Promotes a node to leader with the target's `promote` hook. Resolves with a function that makes the other nodes
+   * follow it. Absent if the target takes this as a message (`AdminPort.adminCommand`).
+   */
+  promote?(node: string): Promise<() => Promise<void>>;
+  /**
+   * Starts changing the membership to these nodes with the target's `members` hooks. Returns a function that restores
+   * full membership, and rejects with `FaultNotAppliedError` if nothing ever changed. Absent like `promote`.
+   */
+  changeMembers?(nodes: readonly string[]): () => Promise<void>;
+  /** Runs `action` after `delayMs` of cluster time. Returns a function that cancels it. */
+  after(delayMs: number, action: () => void): () => void;
+  /** Requires the capability `diskImage`. */
+  readonly disks?: DiskPort;
+  /** Requires the capability `hardware`. */
+  readonly machines?: MachinePort;
+}
+
+/** A `FaultPort` that can also send admin commands, such as a membership change, to nodes. */
+export interface AdminPort extends FaultPort {
+  /** Sends an admin command to a node, and calls `done` with the result. */
+  adminCommand(node: string, body: Body, done?: (result: RequestResult) => void): void;
+  /** Returns a number that increases throughout the run, so that replicas can order admin commands. */
+  nextSequenceNumber(): number;
+  /** Resolves when all nodes have joined the cluster, or after a timeout. Absent if the target has no `joined` check. */
+  readonly untilJoined?: () => Promise<void>;
+}
+
+/** Something that a cluster must be able to do for a fault to work. */
+export type Capability =
+  | 'partition' // drop all traffic on a link
+  | 'clog' // hold back traffic and deliver it later
+  | 'delay' // add latency to a link
+  | 'loss' // drop a fraction of the traffic on a link
+  | 'corrupt' // corrupt traffic on a link
+  | 'clock' // set a node's wall clock
+  | 'kill' // kill and restart a node
+  | 'power' // discard the data that a node had not fsynced
+  | 'pause' // suspend and resume a node
+  | 'diskFull' // fill a node's disk
+  | 'fsync' // make fsync slow, fail or lie
+  | 'diskImage' // wipe, back up and restore a node's disk
+  | 'hardware'; // slow down a CPU or flip bits on a disk
+
+/** The capabilities that a cluster lacks, each with the reason as a clause. */
+export type UnsupportedCapabilities = Readonly<Partial<Record<Capability, string>>>;
+
+const unsupportedOnRealClusters: UnsupportedCapabilities = {
+  corrupt: 'TCP detects corrupted packets and retransmits them',
+  hardware: 'nodes use real CPUs and disks',
+};
+
+/** The capabilities that each kind of cluster lacks when its nodes are replicas on a `Host`. */
+export const unsupportedByCluster: Readonly<Record<ClusterKind, UnsupportedCapabilities>> = {
+  simulation: {},
+  processes: {
+    ...unsupportedOnRealClusters,
+    clock: 'local processes share this machine’s clock',
+    power: 'the operating system still flushes what a killed process had not fsynced',
+    diskFull: 'local processes share this machine’s disk',
+    fsync: 'local processes share this machine’s disk',
+  },
+  docker: unsupportedOnRealClusters,
+  // This depends on the commands that the target defines.
+  existing: {},
+};
+
+/** Nodes that are not replicas on a `Host`: programs in any language, or the machines of an existing cluster. */
+export interface ForeignNodes {
+  /** The kind of node, which selects the cluster implementation. */
+  readonly form: string;
+  /** The clusters that can run these nodes. The first is the default. */
+  readonly clusters: readonly [ClusterKind, ...ClusterKind[]];
+  /** A sentence that explains why other clusters cannot run them. */
+  readonly clusterRestriction: string;
+  /** Returns the name of the node with this zero-based index. Default: `n1`, `n2`, … */
+  readonly nameOf?: (index: number) => string;
+  /** The names of all nodes, if there is a fixed set. A run uses all of them unless it requests fewer. */
+  readonly names?: readonly string[];
+  /** Throws an error that says what to do if the nodes cannot be started on this machine. */
+  readonly checkPrerequisites?: (options: Readonly<Record<string, unknown>>) => void;
+  /** The admin commands that the nodes support, such as `promote`. Default: none. */
+  readonly adminCommands?: readonly string[];
+  /** Returns the capabilities that a cluster lacks for these nodes. Default: those it lacks for replicas. */
+  readonly unsupported?: (cluster: ClusterKind) => UnsupportedCapabilities;
 }

@@ -1,9 +1,9 @@
-import { parseAddress } from '../cluster/replica/address.js';
-import type { Capability, Inabilities } from './capabilities.js';
-import type { ClockSetting } from './cluster.js';
-import type { ForeignNodes } from './foreign-nodes.js';
+// `existing()`: nodes that are already running, with faults injected by user-defined commands.
 
-/** A node, as commands get it. */
+import { parseAddress } from '../base/address.js';
+import type { Capability, ClockSetting, ForeignNodes } from './cluster.js';
+
+/** A node, as passed to a fault command. */
 export interface ExistingNode {
   /** The node's name. */
   readonly node: string;
@@ -11,91 +11,93 @@ export interface ExistingNode {
   readonly port: number;
 }
 
-/** A list of a program and its arguments, run without a shell; or a text that `sh -c` runs. */
+/** A program and its arguments, run without a shell, or a string that is run by `sh -c`. */
 export type Command = readonly (string | number)[] | string;
 
 /**
- * Commands that inject faults into nodes, each with one that undoes it. They run on this machine, and must exit with 0
- * after they have taken effect.
+ * Pairs of commands that inject a fault and undo it. They run on this machine, and must exit with 0 once they have
+ * taken effect.
  */
 export interface FaultCommands {
   /** Kills the node's process. */
   readonly kill?: (node: ExistingNode) => Command;
-  /** Starts the node's process again. */
+  /** Restarts the node's process. */
   readonly restart?: (node: ExistingNode) => Command;
-  /** Stops the node's process without ending it. */
+  /** Suspends the node's process. */
   readonly pause?: (node: ExistingNode) => Command;
+  /** Resumes the node's process. */
   readonly resume?: (node: ExistingNode) => Command;
-  /** Makes the node drop all packets from another node, and no others. */
-  readonly cut?: (link: ExistingNode & { readonly from: ExistingNode }) => Command;
+  /** Makes the node drop all packets that come from the node `from`. */
+  readonly partition?: (link: ExistingNode & { readonly from: ExistingNode }) => Command;
+  /** Undoes `partition`. */
   readonly heal?: (link: ExistingNode & { readonly from: ExistingNode }) => Command;
   /** Sets the error of the node's wall clock. */
   readonly setClock?: (node: ExistingNode & ClockSetting) => Command;
-  /** Sets the node's wall clock to the right time. */
+  /** Corrects the node's wall clock. */
   readonly resetClock?: (node: ExistingNode) => Command;
-  /** Fills the disk that the node writes to. */
+  /** Fills the node's disk. */
   readonly fillDisk?: (node: ExistingNode) => Command;
-  /** Frees the space again, and starts the node if it has ended. */
+  /** Frees the space, and restarts the node if it has exited. */
   readonly freeDisk?: (node: ExistingNode) => Command;
 }
 
-/** Definition of an existing cluster, whose nodes run already. */
+/** The argument of `existing`. */
 export interface ExistingDefinition {
-  /** Addresses at which clients reach the nodes, by the nodes' names: `{ n1: 'db1.example:8080' }`. */
+  /** The client address of each node, by name: `{ n1: 'db1.example:8080' }`. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** Commands that inject faults. Default: none, so that runs have no faults. */
+  /** The commands that inject faults. Without them, runs have no faults. */
   readonly commands?: FaultCommands;
-  /** Working directory of the commands. Default: the folder of the target's module. */
+  /** The working directory of the commands. Default: the directory of the target's module. */
   readonly cwd?: string;
-  /** Maximum milliseconds for a command. Default: 10,000. */
+  /** How long a command may take. Default: 10,000. */
   readonly commandTimeoutMs?: number;
-  /** Maximum milliseconds until a restarted node answers. Default: 30,000. */
+  /** How long a restarted node may take to accept connections. Default: 30,000. */
   readonly startTimeoutMs?: number;
 }
 
-/** Nodes of an existing cluster. */
+/** The result of `existing`. */
 export interface ExistingNodes extends ForeignNodes {
   readonly form: 'existing';
   readonly definition: ExistingDefinition;
 }
 
-/** Each command with the one that undoes it, and the ability of a cluster that has both. */
+/** Each command, its inverse, and the capability that the two provide. */
 const pairs = [
   ['kill', 'restart', 'kill'],
   ['pause', 'resume', 'pause'],
-  ['cut', 'heal', 'cut'],
+  ['partition', 'heal', 'partition'],
   ['setClock', 'resetClock', 'clock'],
-  ['fillDisk', 'freeDisk', 'fill'],
+  ['fillDisk', 'freeDisk', 'diskFull'],
 ] as const satisfies readonly (readonly [keyof FaultCommands, keyof FaultCommands, Capability])[];
 
-const names: readonly string[] = pairs.flatMap(([deed, undoing]) => [deed, undoing]);
+const names: readonly string[] = pairs.flatMap(([inject, undo]) => [inject, undo]);
 
-const never = 'no command of existing({ commands }) does that';
+/** The capabilities that no command provides. */
+const unavailable = ['clog', 'delay', 'loss', 'corrupt', 'diskImage', 'power', 'fsync', 'hardware'] as const;
 
 /**
- * Defines the nodes of an existing cluster, for `defineTarget`. They are neither started nor stopped, and the user's
- * own commands inject faults.
- * @throws TypeError if an address is invalid, or a command lacks the one that undoes it
+ * Defines the nodes of an existing cluster, for `defineTarget`. splitbrain neither starts nor stops them.
+ * @throws TypeError if an address is invalid or a command lacks its inverse
  */
 export function existing(definition: ExistingDefinition): ExistingNodes {
   const { addresses, commands = {} } = definition;
   const nodes = Object.keys(addresses ?? {});
   if (nodes.length === 0) {
     throw new TypeError(
-      "A cluster that is there already needs its addresses: existing({ addresses: { n1: 'db1.example:8080', n2: 'db2.example:8080' } }).",
+      "An existing cluster needs its addresses: existing({ addresses: { n1: 'db1.example:8080', n2: 'db2.example:8080' } }).",
     );
   }
   for (const [node, address] of Object.entries(addresses)) {
     try {
       parseAddress(address);
     } catch (error) {
-      throw new TypeError(`The address of ${node}: ${(error as Error).message}`, { cause: error });
+      throw new TypeError(`Invalid address of ${node}: ${(error as Error).message}`, { cause: error });
     }
   }
   for (const [name, command] of Object.entries(commands)) {
     if (!names.includes(name)) {
       throw new TypeError(
-        `existing({ commands }) has an unknown command ${name}. There are: ${names.join(', ')}.`,
+        `existing({ commands }) has an unknown command "${name}". Available: ${names.join(', ')}.`,
       );
     }
     if (command !== undefined && typeof command !== 'function') {
@@ -104,39 +106,29 @@ export function existing(definition: ExistingDefinition): ExistingNodes {
       );
     }
   }
-  const cannot: Partial<Record<Capability, string>> = {
-    ...{
-      hold: never,
-      delay: never,
-      lose: never,
-      corrupt: never,
-      disks: never,
-      power: never,
-      syncs: never,
-      machines: never,
-    },
-  };
-  for (const [deed, undoing, capability] of pairs) {
-    if (commands[deed] && commands[undoing]) continue;
-    if (commands[deed] || commands[undoing]) {
-      const [has, lacks] = commands[deed] ? [deed, undoing] : [undoing, deed];
+  const unsupported: Partial<Record<Capability, string>> = {};
+  for (const capability of unavailable)
+    unsupported[capability] = 'existing({ commands }) has no command for it';
+  for (const [inject, undo, capability] of pairs) {
+    if (commands[inject] && commands[undo]) continue;
+    if (commands[inject] || commands[undo]) {
+      const [has, lacks] = commands[inject] ? [inject, undo] : [undo, inject];
       throw new TypeError(
-        `existing({ commands }) has ${has} but not ${lacks}. What is done to a node must be undone: give both, or neither.`,
+        `existing({ commands }) has ${has} but not ${lacks}. Every fault must be reversible, so define both or neither.`,
       );
     }
-    cannot[capability] = `existing({ commands }) has no ${deed} and ${undoing}`;
+    unsupported[capability] = `existing({ commands }) has no ${inject} and ${undo}`;
   }
-  const inabilities: Inabilities = cannot;
   return {
     form: 'existing',
     clusters: ['existing'],
-    whyNotElsewhere: 'Its nodes are there already, at addresses of their own.',
+    clusterRestriction: 'Its nodes are already running at fixed addresses.',
     names: nodes,
-    cannot: () => inabilities,
+    unsupported: () => unsupported,
     definition,
   };
 }
 
-/** Returns true if nodes belong to an existing cluster. */
+/** Returns whether nodes were defined with `existing`. */
 export const isExisting = (nodes: ForeignNodes | undefined): nodes is ExistingNodes =>
   nodes?.form === 'existing';

@@ -1,12 +1,14 @@
+// Reads and formats the fields of faults, for `Fault.describe`.
+
 import { showName } from '../base/escape.js';
 import type { Value } from '../history/event.js';
 
-/** Fields of a fault in a history. Histories from elsewhere may lack some, or have others. */
+/** The fields of a fault in a history. In an imported history they may be missing or of any type. */
 export type FaultFields = { readonly [field: string]: Value | undefined };
 
 type Link = readonly [string, string];
 
-/** Returns the links in a field; undefined if it is not a list of links. */
+/** Returns the links in a field, or undefined if it is not a list of links. */
 export function linksOf(value: Value | undefined): Link[] | undefined {
   if (!Array.isArray(value)) return undefined;
   const links = (value as readonly Value[]).filter(
@@ -16,45 +18,38 @@ export function linksOf(value: Value | undefined): Link[] | undefined {
   return links.length === value.length ? links : undefined;
 }
 
-/** Maximum number of links that are listed one by one. */
+/** Maximum number of links that are listed individually. */
 const SHOWN_LINKS = 8;
 
 /**
- * Describes links that are cut: as two groups that cannot reach each other, as one group that the other does not hear, or
- * one by one.
+ * Describes a partition as two disconnected groups or as a one-way partition if possible, and link by link otherwise.
  */
 export function describeLinks(links: readonly Link[]): string {
   const targets = new Map<string, Set<string>>();
   for (const [from, to] of links) targets.set(from, (targets.get(from) ?? new Set()).add(to));
   const [from, to] = [...targets][0] as [string, Set<string>];
-  const sameTargets = [...targets].filter(([, others]) => sameMembers(others, to)).map(([node]) => node);
-  const pairs = sameTargets.length * to.size;
-  const back = [...to].every((node) => sameMembers(targets.get(node), new Set(sameTargets)));
-  if (back && targets.size === sameTargets.length + to.size && !to.has(from)) {
-    return `${names(sameTargets)} | ${names([...to])}`;
+  const senders = [...targets].filter(([, others]) => sameMembers(others, to)).map(([node]) => node);
+  const isSymmetric = [...to].every((node) => sameMembers(targets.get(node), new Set(senders)));
+  if (isSymmetric && targets.size === senders.length + to.size && !to.has(from)) {
+    return `${names(senders)} | ${names([...to])}`;
   }
-  if (
-    sameTargets.length === targets.size &&
-    pairs === links.length &&
-    sameTargets.every((node) => !to.has(node))
-  ) {
-    return `${names([...to])} cannot hear ${names(sameTargets)} (one way)`;
+  const isComplete = senders.length === targets.size && senders.length * to.size === links.length;
+  if (isComplete && senders.every((node) => !to.has(node))) {
+    return `${names(senders)} cannot reach ${names([...to])} (one way)`;
   }
   const shown = links.slice(0, SHOWN_LINKS).map(([a, b]) => `${showName(a)}↛${showName(b)}`);
   const rest = links.length - shown.length;
   return shown.join(' ') + (rest > 0 ? ` and ${rest} more links` : '');
 }
 
-/** Lists links: `n1↔n2 n3→n4`. */
+/** Formats links as `n1↔n2 n3→n4`. */
 export function listLinks(links: readonly Link[]): string {
-  const there = (a: string, b: string): boolean => links.some(([from, to]) => from === a && to === b);
-  const words = links
-    .filter(
-      ([a, b], index) => !there(b, a) || index < links.findIndex(([from, to]) => from === b && to === a),
-    )
-    .map(([a, b]) => `${showName(a)}${there(b, a) ? '↔' : '→'}${showName(b)}`);
-  const rest = words.length - SHOWN_LINKS;
-  return words.slice(0, SHOWN_LINKS).join(' ') + (rest > 0 ? ` and ${rest} more` : '');
+  const has = (a: string, b: string): boolean => links.some(([from, to]) => from === a && to === b);
+  const labels = links
+    .filter(([a, b], index) => !has(b, a) || index < links.findIndex(([from, to]) => from === b && to === a))
+    .map(([a, b]) => `${showName(a)}${has(b, a) ? '↔' : '→'}${showName(b)}`);
+  const rest = labels.length - SHOWN_LINKS;
+  return labels.slice(0, SHOWN_LINKS).join(' ') + (rest > 0 ? ` and ${rest} more` : '');
 }
 
 function sameMembers(a: ReadonlySet<string> | undefined, b: ReadonlySet<string>): boolean {
@@ -65,23 +60,20 @@ function names(nodes: readonly string[]): string {
   return nodes.map((node) => showName(node)).join(' ');
 }
 
-/** Lists nodes, such as `n1, n2`; returns undefined when the field is not a list of names. */
+/** Formats a field as `n1, n2`, or returns undefined if it is not a list of names. */
 export function nodesOf(value: Value | undefined): string | undefined {
   if (!Array.isArray(value) || !value.every((node) => typeof node === 'string')) return undefined;
   const nodes = value as readonly string[];
   return nodes.length === 0 ? 'no node' : nodes.map((node) => showName(node)).join(', ');
 }
 
-/**
- * Returns a description for faults of some nodes, such as `pause n1, n2`.
- * @param words the text before the names
- */
-export function describeNodes(words: string): (fields: FaultFields) => string | undefined {
+/** Returns a `describe` function for descriptions such as `pause n1, n2`, where `pause` is the prefix. */
+export function describeNodes(prefix: string): (fields: FaultFields) => string | undefined {
   return ({ nodes }) => {
-    const whose = nodesOf(nodes);
-    return whose === undefined ? undefined : `${words} ${whose}`;
+    const list = nodesOf(nodes);
+    return list === undefined ? undefined : `${prefix} ${list}`;
   };
 }
 
-/** Returns a probability in percent, with three digits. */
-export const percentOf = (share: number): number => Number((share * 100).toPrecision(3));
+/** Converts a fraction to a percentage with three significant digits. */
+export const percentOf = (fraction: number): number => Number((fraction * 100).toPrecision(3));

@@ -1,80 +1,116 @@
-import type { Arbitrary } from 'fast-check';
-import type { ZodType } from 'zod';
-import type { Capability } from './capabilities.js';
+// The interface of a fault: how its parameters are generated, and how it is injected and healed.
+
+import fc, { type Arbitrary } from 'fast-check';
+import { z, type ZodType } from 'zod';
 import type { Guarantee } from './checker.js';
-import type { AdminPort } from './cluster.js';
+import type { AdminPort, Capability } from './cluster.js';
 import type { FaultFields } from './fault-fields.js';
 
-/** Something that has been started and ends later, in the cluster's time. */
-export interface Later {
-  whenEnded(done: () => void, failed: (error: Error) => void): void;
+/** Healing that completes later in cluster time. Unlike a promise, this also works in simulation. */
+export interface PendingHeal {
+  onSettled(done: () => void, failed: (error: Error) => void): void;
 }
 
 /** Heals an injected fault. */
-export type Heal = () => void | Promise<void> | Later;
+export type Heal = () => void | Promise<void> | PendingHeal;
 
-/** Guarantees that a target may break under this fault, although it keeps them under all others. */
+/** Guarantees that a correct target may violate under one particular fault. */
 export interface MayBreak {
-  /** The guarantees. Those from which one of them follows are included. */
+  /** The guarantees. Stronger guarantees that imply one of them are included. */
   readonly guarantees: readonly Guarantee[] | 'all';
-  /** The reason, as a clause that follows "because": `an acknowledged write may have been on that disk alone`. */
+  /** The reason, as a clause that follows "because": `an acknowledged write may have existed only on that disk`. */
   readonly because: string;
 }
 
-/** One kind of fault: its fields, how they are drawn, and how it is injected. */
+/** A kind of fault. `Fields` are the parameters that a plan stores for each occurrence. */
 export interface Fault<Fields extends object = object> {
-  /** Name in `--faults` and in plans. */
+  /** The name used in `--faults` and in plans. */
   readonly kind: string;
-  /** Description in one line, for `splitbrain list faults`. */
+  /** A one-line description for `splitbrain list faults`. */
   readonly summary: string;
-  /** Abilities that a cluster needs for this fault. */
+  /** The capabilities that the cluster must have. */
   readonly needs: readonly Capability[];
   /**
-   * Present if no target can be expected to keep all of its promises under this fault. Such a fault must be requested
-   * by name. In its runs these guarantees are judged as not promised, and the verdict says so.
+   * Present if no target can be expected to satisfy all its claims under this fault. Such a fault is opt-in. Runs that
+   * contain it treat these guarantees as unclaimed, and the verdict notes that.
    */
   readonly mayBreak?: MayBreak;
   /**
-   * Present if the target itself carries out the fault, at an operator's request of this type. Such a fault must be
-   * requested by name, and only works on targets that know the request.
+   * The type of the admin command with which the target itself carries out the fault. Such a fault is opt-in, and works
+   * only on targets that support the command.
    */
   readonly adminCommand?: string;
-  /**
-   * True if the fault must be requested by name although it breaks no promise. So are faults that came later: what is drawn for
-   * a seed without `--faults` stays the same.
-   */
-  readonly mustBeNamed?: boolean;
-  /** True if the fault only makes sense where nodes have places. */
+  /** Whether the fault runs only if `--faults` names it. New faults are opt-in so that existing seeds keep their plans. */
+  readonly optIn?: boolean;
+  /** Whether the fault requires `--regions`. */
   readonly needsRegions?: boolean;
-  /** Present if the fault happens once, after all others have been healed, and lasts this many milliseconds. */
-  readonly atEnd?: { readonly lastsMs: number };
-  /** Schema of the fault's own fields in a plan, beside `id`, `kind`, `atMs` and `durationMs`. */
+  /** Present if the fault occurs once, after all others have healed. */
+  readonly atEnd?: { readonly durationMs: number };
+  /** The schema of the fault's fields in a plan, apart from `id`, `kind`, `atMs` and `durationMs`. */
   readonly fields: ZodType<Fields>;
   /**
-   * Draws the fields for a cluster of these nodes.
-   * @param quorum number of nodes with which the target can go on; default: all
-   * @param places the nodes of each place, if they have places
+   * Returns a generator of fields for a cluster of these nodes.
+   * @param quorum the number of nodes that the target needs to make progress; default: all
+   * @param regions the nodes of each region, if there are regions
    */
   draw(
     nodes: readonly string[],
     quorum?: number,
     regions?: readonly (readonly string[])[],
   ): Arbitrary<Fields>;
-  /**
-   * Describes the fault in one line for reports: `kill n1`. Returns undefined if a field is missing, as in histories from
-   * elsewhere.
-   */
+  /** Returns a one-line description such as `kill n1`, or undefined if an imported history lacks a required field. */
   describe(fields: FaultFields): string | undefined;
-  /** Injects the fault, and returns a function that heals it. */
+  /** Injects the fault and returns a function that heals it. Either may be async, except in simulation. */
   inject(port: AdminPort, fields: Fields): Heal | Promise<Heal>;
 }
 
-/** The kinds of faults that a run can have. */
+/** The argument of `defineFault`. Only `kind` and `inject` are required. */
+export type FaultDefinition<Fields extends object = object> = Pick<Fault<Fields>, 'kind' | 'inject'> &
+  Partial<Omit<Fault<Fields>, 'describe'>>;
+
+/** Defines a custom fault. By default it has no fields and works on every cluster. */
+export function defineFault<Fields extends object = object>(
+  definition: FaultDefinition<Fields>,
+): Fault<Fields> {
+  return {
+    summary: '',
+    needs: [],
+    fields: z.strictObject({}) as unknown as ZodType<Fields>,
+    draw: () => fc.constant({} as Fields),
+    describe: () => undefined,
+    ...definition,
+  };
+}
+
+/** The faults that are available to a run. */
 export interface KnownFaults {
   readonly faults: readonly Fault[];
   /**
    * Returns the fault of this kind.
-   * @throws UnknownNameError that lists the kinds there are
+   * @throws UnknownNameError, which lists the available kinds
    */
   fault(kind: string): Fault;
 }
+
+/** Thrown on healing if a fault never took effect. `cause` is what prevented it; if absent, there was nothing to do. */
+export class FaultNotAppliedError extends Error {
+  override readonly name = 'FaultNotAppliedError';
+}
+
+/** Thrown if a fault is asynchronous in simulation. */
+export class FaultError extends Error {
+  override readonly name = 'FaultError';
+
+  /** @param culprit the function that returned a promise */
+  constructor(kind: string, culprit: string) {
+    super(
+      `Fault "${kind}" cannot be simulated: ${culprit} returned a promise, but the simulator is synchronous. Remove async and await, as in inject(port) { port.kill(['n1'], 'kept'); return () => port.restart(['n1']); }, or use --cluster processes or docker.`,
+    );
+  }
+}
+
+/**
+ * How long a system may take to recover after the last fault has healed, or after all nodes outside a quorum have
+ * failed.
+ */
+export const RECOVERY_MS = 2_000;

@@ -1,123 +1,166 @@
-import type { Body } from './message.js';
-import type { Metrics } from './metrics.js';
+// The interface between a replica and its environment, which is simulated or real.
 
-/** A timer that can be cancelled until it fires. */
+import type { Body } from './message.js';
+
+/** A timer that can be canceled until it fires. */
 export interface Timer {
   cancel(): void;
 }
 
-/** The two clocks of a machine, in milliseconds (with fractions). */
+/** The two clocks of a machine, in fractional milliseconds. */
 export interface Clock {
-  /** Returns the time of day. It can be wrong: jump, drift, run backwards. */
+  /** Returns the time of day, which may jump, drift or run backward. */
   wall(): number;
-  /** Returns the time since an arbitrary start. It never runs backwards, whatever happens to the wall clock. */
+  /** Returns the time since an arbitrary origin. It never runs backward, regardless of the wall clock. */
   monotonic(): number;
 }
 
-/** A line of a file that holds a record. It becomes text only when something needs the text. */
+/** A record in a file, which is serialized only when its text is needed. */
 export interface RecordLine {
-  /** The record. It must not change any more. */
+  /** The record, which must not be mutated. */
   readonly record: unknown;
-  /** Returns the text of the line. */
+  /** Serializes the record as a line. */
   toString(): string;
 }
 
-/**
- * Files that survive a crash as far as they were synced. They hold text, and can only be appended to. So a crash can
- * have only one effect: what follows the last finished `sync` may be missing or cut off in the middle.
- */
+/** Append-only text files. A crash can lose or tear only the data appended after the last completed fsync. */
 export interface Disk {
-  /** Returns the whole text of a file; empty if there is none. */
+  /** Returns the contents of a file, or an empty string if it does not exist. */
   read(file: string): string;
   /**
-   * Appends text to a file. It is durable once a `sync` that began later has finished.
-   * @throws Error when the disk refuses, for example because it is full; a replica that does not catch it ends
+   * Appends text to a file. The text is durable once a later `sync` has completed.
+   * @throws Error if the write fails, for example because the disk is full; if uncaught, the replica exits
    */
   append(file: string, text: string): void;
-  /**
-   * Cuts the file to its first `length` characters of ASCII text, for example to remove a torn tail during recovery.
-   */
+  /** Truncates an ASCII file to `length` characters, for example to remove a torn tail during recovery. */
   truncate(file: string, length: number): void;
   /**
-   * Makes everything appended so far durable, then calls back, in the order of the calls. If that fails, it calls
-   * `failed`; without `failed`, the replica ends.
+   * Fsyncs a file and then calls `done`. Callbacks run in the order of the calls. If the fsync fails, `failed` is
+   * called; without it, the replica exits.
    */
   sync(file: string, done: () => void, failed?: () => void): void;
   /**
-   * Appends a record as `append` does its text. Only simulated disks have this: they need the text only when a crash
-   * tears it, a bit flips, or the file is read, and making it takes a tenth of a simulation.
+   * Appends a record without serializing it, which would take a tenth of a simulation's time. Only simulated disks
+   * have this. They need the text only if a crash tears it, a bit flips or the file is read.
    */
   appendLine?(file: string, line: RecordLine): void;
-  /** Returns the lines of a file; undefined if some of it is plain text, or was damaged, and so must be read. */
+  /** Returns the records of a file, or undefined if it contains plain or corrupted text and must be parsed. */
   lines?(file: string): readonly RecordLine[] | undefined;
 }
 
-/** The arrival of a write at a replica. The replica either stored it, or ignored it because it has something newer. */
+/** A write that reached a replica, which either applied it or ignored it in favor of a newer version. */
 export interface AppliedWrite {
   readonly key: string;
-  /**
-   * Position of the write in the order of the key's versions, which is the same on all replicas. It is compared part by
-   * part.
-   */
+  /** The write's position in the key's version order, which all replicas share. Compared lexicographically. */
   readonly version: readonly (number | string)[];
-  /** The value that was written. */
+  /** The written value. */
   readonly value: unknown;
-  /** The value that the replica shows from now on. */
+  /** The value that the replica stores for the key after this write. */
   readonly holds: unknown;
 }
 
 /**
- * The only interface between a replica and the rest of the world. It makes the same replica run in a simulation, as a
- * process and in a container: a replica uses no globals, no I/O, no other clock and no other source of randomness.
+ * A replica's only access to the outside world. Because it uses no other I/O, clock or source of randomness, the same
+ * replica runs in the simulator, as a process and in a container.
  *
- * Everything is a callback and runs to completion; a replica has no threads and uses no promises.
+ * All callbacks run to completion. A replica has no threads and uses no promises.
  */
 export interface Host {
-  /** Name of this node, such as `n1`. */
+  /** The name of this node, such as `n1`. */
   readonly id: string;
-  /** Names of all nodes of the cluster, this one included, in a fixed order. */
+  /** The names of all nodes, including this one, in a fixed order. */
   readonly nodes: readonly string[];
   readonly clock: Clock;
   readonly disk: Disk;
   /** Runs `action` once, after `delayMs` on the monotonic clock. */
   after(delayMs: number, action: () => void): Timer;
   /**
-   * Sends a message to a node, or an answer to a client. Messages may be lost, delayed, duplicated or reordered.
-   * Damaged ones are dropped before they are received (see `hearsDamaged`).
+   * Sends a message to a node, or a response to a client. Messages may be lost, delayed, duplicated or reordered.
+   * Corrupted messages are dropped (see `Replica.acceptsCorrupted`).
    */
   send(to: string, body: Body): void;
-  /** Returns a random number, uniform in [0, 1), from the run's seed. */
+  /** Returns a uniform random number in [0, 1). In simulation it is derived from the seed. */
   random(): number;
   /** Writes a line to the node's log. */
   log(text: string): void;
   /**
-   * Reports a write that the replica has just received, also during recovery. Only simulations listen, to check the
-   * checkers. The replica's behaviour must not depend on it.
+   * Records a write that the replica has just received or recovered. The simulator uses this ground truth to validate
+   * the checkers. The replica's behavior must not depend on it.
    */
-  record?(arrival: AppliedWrite): void;
+  record?(write: AppliedWrite): void;
   /**
-   * Marks that a rare state was reached, one of the target's `probes`: a campaign that never reached it has not tested
-   * it. The replica's behaviour must not depend on it.
+   * Marks that the replica has reached a rare state, one of the target's `probes`. Campaigns report which probes were
+   * never hit. The replica's behavior must not depend on it.
    */
   probe?(name: string): void;
   /**
-   * Reports metrics of the replica. Each is valid until it is reported again; a replica that starts again reports all
-   * of them. `leads` is the term in which the replica believes to be the leader, or null. `position` is its position in
-   * a log that all nodes share. A target can add others, such as `hints`. Reports show them along time. A node with
-   * several replicas names the replica before a dot: `p2.leads`. The replica's behaviour must not depend on it.
+   * Reports gauges, which reports plot over time. A value remains current until it is replaced, and a restarted
+   * replica reports all values again. The replica's behavior must not depend on it.
+   * - `leads`: the term in which the replica believes it is the leader, or null.
+   * - `position`: its position in the replicated log.
+   * - Any other name, such as `hints`. A node with several replicas uses prefixes, as in `p2.leads`.
    */
   metrics?(metrics: Metrics): void;
 }
 
-/** A running replica, which receives messages from other nodes and from clients. */
+/** A running replica, which receives messages from nodes and clients. */
 export interface Replica {
   receive(from: string, body: Body): void;
   /**
-   * True if the replica checks no checksums, and so receives messages that were damaged on the way. Only a simulation
-   * damages messages. By default damaged messages are dropped.
+   * Whether the replica skips checksums and therefore receives corrupted messages, which are otherwise dropped. Only
+   * the simulator corrupts messages.
    */
-  readonly hearsDamaged?: boolean;
+  readonly acceptsCorrupted?: boolean;
 }
 
-/** Starts a replica on a host, and recovers its state from the host's disk. Called again after every crash. */
+/** Starts a replica and recovers its state from the host's disk. Called again after every crash. */
 export type StartReplica<Options = Record<string, unknown>> = (host: Host, options: Options) => Replica;
+
+/** A programming error in a replica, such as an invalid call to its host. The message shows the correct usage. */
+export class ReplicaError extends Error {
+  override readonly name = 'ReplicaError';
+}
+
+const RealDate = Date;
+
+/**
+ * Calls a synchronous function with `Date`, `performance`, `Math.random` and `crypto` backed by the host's clock and
+ * random numbers. This makes third-party code that uses those globals deterministic in simulation.
+ */
+export function withGlobalsOf<T>(host: Host, action: () => T): T {
+  class HostDate extends RealDate {
+    constructor(...args: readonly unknown[]) {
+      super(...((args.length > 0 ? args : [host.clock.wall()]) as [number]));
+    }
+    static override now(): number {
+      return Math.floor(host.clock.wall());
+    }
+  }
+  const getRandomValues = <Bytes extends Uint8Array>(bytes: Bytes): Bytes => {
+    for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(host.random() * 256);
+    return bytes;
+  };
+  const replaced = {
+    Date: HostDate,
+    performance: { now: () => host.clock.monotonic() },
+    crypto: { getRandomValues },
+  };
+  const names = Object.keys(replaced) as (keyof typeof replaced)[];
+  const saved = names.map((name) => [name, Object.getOwnPropertyDescriptor(globalThis, name)] as const);
+  const { random } = Math;
+  for (const name of names) {
+    Object.defineProperty(globalThis, name, { value: replaced[name], configurable: true, writable: true });
+  }
+  Math.random = () => host.random();
+  try {
+    return action();
+  } finally {
+    Math.random = random;
+    for (const [name, descriptor] of saved) {
+      if (descriptor) Object.defineProperty(globalThis, name, descriptor);
+    }
+  }
+}
+
+/** A replica's gauges by name. A null value clears a gauge. */
+export type Metrics = Readonly<Record<string, number | null>>;

@@ -1,8 +1,8 @@
 /**
- * The body of a message. The wire protocol is Maelstrom's: `{src, dest, body}` as newline-delimited JSON. A body has a
- * `type`, a request has a `msg_id`, and its answer repeats that as `in_reply_to`.
+ * The body of a message. The wire protocol is Maelstrom's: `{src, dest, body}` as newline-delimited JSON. Every body
+ * has a `type`. A request has a `msg_id`, which the response echoes as `in_reply_to`.
  *
- * Messages are immutable: in simulation the sender and the receiver hold the same object.
+ * Messages must not be mutated, because in simulation the sender and the receiver share the same object.
  */
 export interface Body {
   readonly type: string;
@@ -11,14 +11,14 @@ export interface Body {
   readonly [field: string]: unknown;
 }
 
-/** A message with its sender and its receiver. */
+/** A message in its envelope. */
 export interface Message {
   readonly src: string;
   readonly dest: string;
   readonly body: Body;
 }
 
-/** An answer that says why a request was not carried out. */
+/** An error response. */
 export interface ErrorBody extends Body {
   readonly type: 'error';
   readonly code: number;
@@ -40,24 +40,21 @@ export const ErrorCode = {
   txnConflict: 30,
 } as const;
 
-/** Codes after which the request may still have taken effect. All others are definite refusals. */
-const indefinite: ReadonlySet<number> = new Set([ErrorCode.timeout, ErrorCode.crash]);
-
 /** Returns whether an error with this code proves that the request had no effect and never will. */
 export function isDefinite(code: number): boolean {
-  return !indefinite.has(code);
+  return code !== ErrorCode.timeout && code !== ErrorCode.crash;
 }
 
-/** Returns true if a body is an error. */
+/** Returns whether a body is an error response. */
 export function isError(body: Body): body is ErrorBody {
   return body.type === 'error';
 }
 
 /**
- * Makes a message the answer to a request, and returns it.
- * @param answer must be made for this call: it is completed in place, which takes a fraction of the time of a copy
+ * Marks a body as the response to a request, and returns it.
+ * @param response must be a fresh object, because it is modified in place to avoid a copy
  */
-export function answering(request: Body, answer: Body): Body {
-  (answer as { in_reply_to?: number | undefined }).in_reply_to = request.msg_id;
-  return answer;
+export function inReplyTo(request: Body, response: Body): Body {
+  (response as { in_reply_to?: number | undefined }).in_reply_to = request.msg_id;
+  return response;
 }

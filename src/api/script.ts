@@ -1,7 +1,7 @@
 import type { Value } from '../history/event.js';
 import { builtIn } from '../run/catalog.js';
 import { defaultSettings, type RunSettings } from '../run/settings.js';
-import type { UnsyncedFate } from './cluster.js';
+import type { UnsyncedOutcome } from './cluster.js';
 import type { ClockPlan, NetworkPlan, Plan, PlannedFault, PlannedOperation } from './plan.js';
 import { placesWith } from './regions.js';
 import { userName } from './workload.js';
@@ -85,7 +85,7 @@ export function down(
   fromMs: number,
   toMs: number,
   nodes: readonly string[],
-  unsynced: UnsyncedFate = 'kept',
+  unsynced: UnsyncedOutcome = 'kept',
 ): ScriptedFault {
   return { kind: 'kill', atMs: fromMs, durationMs: toMs - fromMs, nodes, unsynced };
 }

@@ -1,143 +1,138 @@
-import { requirePackage } from '../cluster/servers/require-package.js';
-import type { Value } from '../history/event.js';
-import { type Inabilities, inabilities } from './capabilities.js';
-import type { ForeignNodes } from './foreign-nodes.js';
+// `server()`: nodes that are programs in any language, run as local processes or in containers.
 
-/** Addresses of a node, as another node or a client reaches it. */
+import { createRequire } from 'node:module';
+import type { Value } from '../history/event.js';
+import { type ForeignNodes, unsupportedByCluster, type UnsupportedCapabilities } from './cluster.js';
+
+/** The address of a node, as seen by another node or by a client. */
 export interface NodeAddress {
   /** The node's name, such as `n1`. */
   readonly id: string;
   readonly host: string;
-  /** First port of the node. */
+  /** The node's first port. */
   readonly port: number;
   /** All ports of the node, by name. */
   readonly ports: Readonly<Record<string, number>>;
-  /** Host and first port, such as `127.0.0.1:20001`. */
+  /** The host and first port, such as `127.0.0.1:20001`. */
   readonly address: string;
 }
 
-/** Addresses, folder and options that a server gets when it is started. */
+/** The configuration that a server receives at startup. */
 export interface ServerContext extends NodeAddress {
-  /** Addresses at which this node reaches the others. */
+  /** The addresses at which this node reaches the other nodes. */
   readonly peers: readonly string[];
-  /** All nodes, in the same order everywhere. This node's entry has the ports at which it must listen. */
+  /** All nodes, in the same order everywhere. This node's own entry has the ports on which it must listen. */
   readonly nodes: readonly NodeAddress[];
-  /**
-   * Absolute path of the folder for the node's data. It is empty at first, and stays when the node is killed and
-   * restarted.
-   */
+  /** The absolute path of the node's data directory. It starts out empty and survives restarts. */
   readonly dir: string;
-  /** Options of the target, with defaults for those not set. */
+  /** The target's options, including defaults. */
   readonly options: Readonly<Record<string, Value>>;
-  /** Names of the planted bugs that are switched on. */
+  /** The names of the enabled planted bugs. */
   readonly bugs: readonly string[];
-  /** Names of all keys that the run's operations are about, for what must be there before, such as queues. */
+  /** All keys that the run uses, for systems in which objects such as queues must be created up front. */
   readonly keys: readonly string[];
   /**
-   * Nodes that it joins, in the form of `nodes`: the members, if an operator has added it, or the leader, if he has chosen
-   * another one; none if it is that itself. Absent as long as the node's part is that with which the cluster began.
+   * The nodes to join after a reconfiguration: the existing members if this node was added, the new leader after a
+   * promotion, or none if this node is the new leader. Absent while the node has its initial role.
    */
   readonly joins?: readonly NodeAddress[];
 }
 
-/** The other nodes in a failover by hand, and the functions that end them and start them again. */
+/** Control over the other nodes during a manual failover. */
 export interface Failover {
   /** All other nodes. */
   readonly others: readonly ServerContext[];
-  /** Tells nodes to end, and kills those that do not. They stay down until they rejoin. */
+  /** Shuts nodes down gracefully, killing them if necessary. They stay down until `rejoin`. */
   readonly stop: (nodes: readonly ServerContext[]) => Promise<void>;
-  /** Ends nodes at once, as if somebody pulled the plug. They stay down as well. */
+  /** Kills nodes without warning. They stay down until `rejoin`. */
   readonly kill: (nodes: readonly ServerContext[]) => Promise<void>;
-  /** Starts nodes anew, with empty folders. Their `joins` is the leader. Resolves when they have joined it. */
+  /** Restarts nodes with empty data directories and `joins` set to the leader. Resolves when they have joined. */
   readonly rejoin: (nodes: readonly ServerContext[]) => Promise<void>;
 }
 
 /**
- * How an operator changes who is a member, for the fault `members`. One member after the other is asked for a change until one has
- * carried it out. It may be asked again after that.
+ * Membership changes, for the `members` fault. A change is tried on each member in turn until it succeeds. It must be
+ * idempotent, because it may be retried after it has taken effect.
  */
 export interface MemberCommands {
-  /** Removes a node, which still runs. It is ended when that is done. */
+  /** Removes a running node. Afterward the node is killed. */
   readonly remove: (node: ServerContext, member: ServerContext) => Promise<unknown>;
-  /** Adds a node. It is started when that is done, with an empty folder; its `joins` are the members. */
+  /** Adds a node. Afterward the node is started with an empty data directory and `joins` set to the members. */
   readonly add: (node: ServerContext, member: ServerContext) => Promise<unknown>;
 }
 
-/** A cluster on which servers can run. */
+/** A kind of cluster that can run servers. */
 export type ServerCluster = 'processes' | 'docker';
 
-/** Commands and requirements of a server in any language. */
+/** The argument of `server`: how to install, start and operate a server. */
 export interface ServerDefinition {
-  /** Returns the program and its arguments. It must stay in the foreground, and listen on `port` of `host`. */
-  readonly command: (place: ServerContext) => readonly (string | number)[];
-  /** Returns environment variables, which are added to those of splitbrain. */
-  readonly env?: (place: ServerContext) => Readonly<Record<string, string | number>>;
-  /** Working directory of the commands. Default: the folder of the target's module. */
+  /** Returns the program and its arguments. The program must stay in the foreground and listen on `host` and `port`. */
+  readonly command: (context: ServerContext) => readonly (string | number)[];
+  /** Returns additional environment variables. */
+  readonly env?: (context: ServerContext) => Readonly<Record<string, string | number>>;
+  /** The working directory of the commands. Default: the directory of the target's module. */
   readonly cwd?: string;
-  /** Command that is run once before the first server is started, such as `['npm', 'ci']`. */
+  /** A command that runs once before the first server starts, such as `['npm', 'ci']`. */
   readonly install?: readonly string[];
-  /** Names of the server's ports, if it needs more than one. Clients use the first. */
+  /** The names of the server's ports, if it needs more than one. Clients use the first. */
   readonly ports?: readonly [string, ...string[]];
-  /**
-   * Returns true if a node is ready. Called repeatedly until then. Default: a node is ready when its ports accept
-   * connections.
-   */
-  readonly ready?: (place: ServerContext) => boolean | Promise<boolean>;
-  /** Maximum milliseconds until a node is ready. Default: 30,000. */
+  /** A readiness check, which is polled after each start. Default: all ports accept connections. */
+  readonly ready?: (context: ServerContext) => boolean | Promise<boolean>;
+  /** How long a node may take to become ready. Default: 30,000. */
   readonly startTimeoutMs?: number;
   /**
-   * Returns true if a node works together with the others, for example because it has what they have. All nodes are asked
-   * repeatedly until all say so together, before the first operation and again after all faults have healed. An error
-   * counts as no. Default: nobody waits for that.
+   * Checks whether a node has joined the cluster, for example by having caught up. Before the first operation, and
+   * again after all faults have healed, the nodes are polled until all of them pass in the same round. An error
+   * counts as false. Default: no waiting.
    */
-  readonly joined?: (place: ServerContext) => boolean | Promise<boolean>;
-  /** Maximum milliseconds until all nodes have joined. Default: 60,000. */
+  readonly joined?: (context: ServerContext) => boolean | Promise<boolean>;
+  /** How long the nodes may take to join. Default: 60,000. */
   readonly joinTimeoutMs?: number;
   /**
-   * Makes a node the leader, as an operator does, for the fault `promote`. It may return a function that is called when the
-   * fault ends, and lets the other nodes follow. An error says why the node does not lead.
+   * Promotes a node to leader, for the `promote` fault, or throws if it cannot. May return a function that runs when
+   * the fault ends and makes the other nodes follow the new leader.
    */
-  readonly promote?: (place: ServerContext, failover: Failover) => Promise<void | (() => Promise<void>)>;
-  /** How nodes leave and join the cluster while it runs. */
+  readonly promote?: (context: ServerContext, failover: Failover) => Promise<void | (() => Promise<void>)>;
+  /** How to add and remove members at run time. */
   readonly members?: MemberCommands;
-  /** Signal that tells a server to end in good order. It is sent to its process group. Default: SIGTERM. */
+  /** The signal for a graceful shutdown, which is sent to the server's process group. Default: SIGTERM. */
   readonly stopSignal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
-  /** Name of an npm package that the clients need, if whoever uses the target has to install it. */
+  /** An npm package that the client needs and that users of the target must install. */
   readonly driver?: string;
-  /** Clusters on which the server can run; the first is the default. By default both, local processes first. */
+  /** The clusters that can run the server. The first is the default. Default: `processes`, then `docker`. */
   readonly clusters?: readonly [ServerCluster, ...ServerCluster[]];
-  /** Names of the Debian packages that the containers need, such as `['python3']`. */
+  /** Debian packages to install in the containers, such as `['python3']`. */
   readonly packages?: readonly string[];
-  /** Base image of the containers. It must be based on Debian 12 or newer. */
+  /** The base image of the containers, which must be derived from Debian 12 or later. */
   readonly image?: string;
-  /** Path, in the working directory, of a Dockerfile for such an image. */
+  /** A Dockerfile for such an image, relative to `cwd`. */
   readonly dockerfile?: string;
-  /** Versions that `--version` chooses from; the first is the default. The Dockerfile gets it as its argument `VERSION`. */
+  /** The choices for `--target-version`, passed to the Dockerfile as `ARG VERSION`. The first is the default. */
   readonly versions?: readonly string[];
   /**
-   * Abilities that faults need and these servers lack, each with the reason as a clause, such as `{ clock: 'programs in Go
-   * ask the kernel for the time' }`.
+   * Capabilities that do not work on these servers, each with the reason as a clause, such as `{ clock: 'Go programs
+   * bypass libc to read the time' }`.
    */
-  readonly cannot?: Inabilities;
+  readonly unsupported?: UnsupportedCapabilities;
 }
 
-/** An error in the definition of a server; the message shows the right way. */
+/** An error in a server's definition. The message shows the correct usage. */
 export class ServerError extends Error {
   override readonly name = 'ServerError';
 }
 
-/** Matches a package's name, with an optional version. */
+/** A Debian package name with an optional version. */
 const PACKAGE = /^[a-z0-9][a-z0-9+.-]*(=[\w.+:~-]+)?$/;
 
-/** Nodes that are servers in any language. */
+/** The result of `server`. */
 export interface ServerNodes extends ForeignNodes {
   readonly form: 'server';
   readonly definition: ServerDefinition;
 }
 
 /**
- * Defines nodes that are servers in any language, for `defineTarget`: `server({ command: ({ port }) => ['python3',
- * 'notes.py', port] })`.
+ * Defines nodes that are servers in any language, for `defineTarget`.
+ * @example server({ command: ({ port }) => ['python3', 'notes.py', port] })
  */
 export function server(definition: ServerDefinition): ServerNodes {
   if (typeof definition.command !== 'function') {
@@ -145,61 +140,65 @@ export function server(definition: ServerDefinition): ServerNodes {
       "A server needs a command: server({ command: ({ id, port, peers }) => ['python3', 'notes.py', '--port', port] }).",
     );
   }
-  const { packages = [], image, dockerfile, cannot, driver, promote, members } = definition;
+  const { packages = [], image, dockerfile, unsupported, driver, promote, members } = definition;
   const { clusters = ['processes', 'docker'] } = definition;
-  const wrong = packages.find((name) => !PACKAGE.test(name));
-  if (wrong !== undefined) {
+  const invalid = packages.find((name) => !PACKAGE.test(name));
+  if (invalid !== undefined) {
     throw new TypeError(
-      `${JSON.stringify(wrong)} is no name of a Debian package, such as packages: ['python3'].`,
+      `${JSON.stringify(invalid)} is not a Debian package name. Example: packages: ['python3'].`,
     );
   }
   if (image !== undefined && dockerfile !== undefined) {
-    throw new TypeError(
-      'A server has an image or a dockerfile, not both: let the Dockerfile begin with FROM and the image.',
-    );
+    throw new TypeError('A server takes an image or a dockerfile, not both. Use FROM in the Dockerfile.');
   }
   if (definition.versions && dockerfile === undefined) {
-    throw new TypeError(
-      'A server with versions needs a dockerfile, which installs the one in its ARG VERSION.',
-    );
+    throw new TypeError('A server with versions needs a dockerfile that installs ARG VERSION.');
   }
   if (members && (typeof members.remove !== 'function' || typeof members.add !== 'function')) {
     throw new TypeError(
-      'Members leave and join by two functions: members: { remove, add }. "What an operator does" in docs/servers.md shows them.',
+      'Membership changes need two functions: members: { remove, add }. See docs/servers.md.',
     );
   }
   return {
     form: 'server',
     clusters,
-    whyNotElsewhere: clusters.includes('processes')
-      ? 'Its nodes are programs of their own, which run in real time on this machine.'
-      : 'Its nodes are programs that are installed in containers, and not on this machine.',
-    cannot: (cluster) => ({ ...inabilities[cluster], ...cannot }),
-    orders: [...(promote ? ['promote'] : []), ...(members ? ['members'] : [])],
-    ...(driver !== undefined && { requireStartable: () => requirePackage(driver) }),
+    clusterRestriction: clusters.includes('processes')
+      ? 'Its nodes are external programs, which run in real time on this machine.'
+      : 'Its nodes are programs that are installed only in containers.',
+    unsupported: (cluster) => ({ ...unsupportedByCluster[cluster], ...unsupported }),
+    adminCommands: [...(promote ? ['promote'] : []), ...(members ? ['members'] : [])],
+    ...(driver !== undefined && { checkPrerequisites: () => requirePackage(driver) }),
     definition,
   };
 }
 
 /**
- * Returns the words of a server's command as strings.
- * @throws ServerError if the command is not a list of words
+ * Converts a server's command to an argument vector.
+ * @throws ServerError if the command is not an array of strings and numbers
  */
-export function wordsOf(command: unknown): [program: string, ...words: string[]] {
-  const isWord = (word: unknown): boolean =>
-    typeof word === 'number' || (typeof word === 'string' && word !== '');
-  if (
-    Array.isArray(command) &&
-    command.length > 0 &&
-    isWord(command[0]) &&
-    command.every((word) => word === '' || isWord(word))
-  ) {
+export function toArgv(command: unknown): [program: string, ...args: string[]] {
+  const isArgument = (value: unknown): boolean => typeof value === 'number' || typeof value === 'string';
+  if (Array.isArray(command) && command.length > 0 && command[0] !== '' && command.every(isArgument)) {
     return command.map(String) as [string, ...string[]];
   }
   throw new ServerError(
-    `A server's command is a list of its words, such as ['python3', 'notes.py', port], and not ${JSON.stringify(command)}.`,
+    `A server's command must be an array such as ['python3', 'notes.py', port], but it is ${JSON.stringify(command)}.`,
   );
 }
 
-/** Returns true if nodes are servers in any language. */
+/** Returns whether nodes were defined with `server`. */
 export const isServer = (nodes: ForeignNodes | undefined): nodes is ServerNodes => nodes?.form === 'server';
+
+/**
+ * Checks that a client's driver is installed.
+ * @throws Error with installation instructions
+ */
+export function requirePackage(name: string): void {
+  try {
+    createRequire(import.meta.url).resolve(name);
+  } catch {
+    throw new Error(
+      `This target's client needs the package ${name}, which is not installed. Install it: npm install --save-dev ${name}`,
+    );
+  }
+}

@@ -1,14 +1,14 @@
 // A target is a system under test: a name, options, the guarantees that it claims, one kind of node, and a client.
 
 import { z, type ZodType } from 'zod';
-import type { Quorum } from './staleness.js';
 import type { Value } from '../history/event.js';
 import type { AnomalyKind } from './anomaly.js';
 import type { Guarantee } from './checker.js';
 import { type OpenClient, operationsOf } from './client-functions.js';
 import { type Client, type ClientSession, defaultClient, functionClient } from './client.js';
-import type { ForeignNodes } from './foreign-nodes.js';
+import type { ForeignNodes } from './cluster.js';
 import type { Host, Replica, StartReplica } from './host.js';
+import type { Quorum } from './staleness.js';
 import type { Claim } from './verdict.js';
 
 /** A switch that deliberately breaks one mechanism of a target, to test whether the harness detects it. */
@@ -212,7 +212,7 @@ export function defineTarget<Options extends Record<string, Value>>(
     summary: '',
     operations: client && !definition.operations ? operationsOf(client) : ['read', 'write'],
     bugs: [],
-    adminCommands: definition.nodes?.orders ?? [],
+    adminCommands: definition.nodes?.adminCommands ?? [],
     ...(definition as Omit<typeof definition, 'start'>),
     ...(start && { start: requiringReplica(name, start as unknown as StartReplica) }),
     connect,

@@ -1,31 +1,34 @@
+// Seeded random streams. Each part of a run draws from its own stream, so a change in one part does not shift the
+// others.
+
 import { hash } from 'node:crypto';
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 
-/** Draws of random numbers. */
+/** A source of random numbers. */
 export interface Draws {
   /**
-   * Returns a uniform number in [0, 1), a multiple of 2^-32.
-   * @param decides word for what the number decides, such as `loss`; it has no influence on the number
+   * Returns a uniform number in [0, 1) with 32 bits of precision.
+   * @param purpose what the number decides, such as `loss`; used only for tracing
    */
-  readonly unit: (decides?: string) => number;
+  readonly unit: (purpose?: string) => number;
 }
 
-/** A stream of random numbers that does not depend on other streams of the same seed. */
+/** A random stream that is independent of the other streams of its seed. */
 export interface Stream extends Draws {
-  /** Generator for libraries that take one, such as fast-check. */
+  /** The underlying generator, for libraries such as fast-check. */
   readonly generator: RandomGenerator;
 }
 
-/** Returns the draws with a label, such as `network/n1→n2`. Draws with different labels are independent. */
+/** Returns the random source with a label such as `network/n1→n2`. Different labels give independent sources. */
 export type DrawsOf = (label: string) => Draws;
 
 /**
- * Returns the stream for a seed and a label, such as `network/n1→n2`. The generator's whole state is taken from
- * `sha256(seed/label)`, because plain integer seeds that are close to each other give correlated streams.
+ * Returns the stream for a seed and a label. The generator's entire state comes from `sha256(seed/label)`, because
+ * nearby integer seeds produce correlated streams.
  */
 export function stream(seed: string, label: string): Stream {
-  // A string with one character per byte: `createHash` takes fifteen times as long, and a run has hundreds of streams.
+  // `createHash` is 15 times slower than this one-shot call, and a run has hundreds of streams.
   const digest = hash('sha256', `${seed}/${label}`, 'binary');
   const state = [0, 4, 8, 12].map((offset) => int32At(digest, offset));
   const generator = xoroshiro128plusFromState(state);
@@ -33,8 +36,8 @@ export function stream(seed: string, label: string): Stream {
   return { generator, unit };
 }
 
-/** Reads a 32-bit integer, least significant byte first. */
+/** Reads a little-endian 32-bit integer from a binary string. */
 function int32At(bytes: string, offset: number): number {
-  const byte = (at: number): number => bytes.charCodeAt(offset + at);
+  const byte = (index: number): number => bytes.charCodeAt(offset + index);
   return byte(0) | (byte(1) << 8) | (byte(2) << 16) | (byte(3) << 24);
 }

@@ -12,11 +12,11 @@ export interface LinkLatency {
 
 /**
  * Returns the latency of a link between nodes on this machine. A slow one varies by half of its mean.
- * @param slowness factor by which latencies grow; 1 for a sound link
+ * @param latencyFactor factor by which latencies grow; 1 for a sound link
  * @param distanceMs milliseconds that a message takes because of the link's length
  */
-export function linkLatency(slowness: number, distanceMs: number): LinkLatency {
-  const mean = slowness > 1 ? (LATENCY_MS + distanceMs) * slowness : 0;
+export function linkLatency(latencyFactor: number, distanceMs: number): LinkLatency {
+  const mean = latencyFactor > 1 ? (LATENCY_MS + distanceMs) * latencyFactor : 0;
   const within = (ms: number): number => Math.max(distanceMs, Math.min(LONGEST_LATENCY_MS, ms));
   return { leastMs: within(mean / 2), mostMs: within(mean * 1.5) };
 }

@@ -20,7 +20,7 @@ type ClogFields = {
 export const clog: Fault<ClogFields> = {
   kind: 'clog',
   summary: 'links hold back all messages and deliver them later: at once, or spread',
-  needs: ['hold'],
+  needs: ['clog'],
   fields: z.object({ links: linkList, release: z.enum(releases) }),
   draw: (nodes) => fc.record({ links: someLinks(nodes), release: fc.constantFrom(...releases) }),
   describe({ links, release }) {

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Capability } from '../api/capabilities.js';
-import type { FaultPort } from '../api/cluster.js';
+import type { Capability, FaultPort } from '../api/cluster.js';
 import { describeNodes } from '../api/fault-fields.js';
 import type { Fault, MayBreak } from '../api/fault.js';
 import { afterwards, disksOf, machinesOf, nodeList } from './machines.js';
@@ -42,7 +41,7 @@ export const wipe = damagedDisk(
     because: 'a node that comes back empty has forgotten what it had acknowledged and voted',
   },
   'disk wiped of',
-  'disks',
+  'diskImage',
   (port, nodes) => disksOf(port).wipe(nodes),
 );
 
@@ -56,7 +55,7 @@ export const bitFlip = damagedDisk(
       'a flipped bit in the last record looks like a torn write, and a node with damage before it does not start',
   },
   'bit flipped on the disk of',
-  'machines',
+  'hardware',
   (port, nodes) => {
     for (const node of nodes) machinesOf(port).flipBit(node);
   },

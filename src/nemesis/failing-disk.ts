@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { Capability } from '../api/capabilities.js';
-import type { DiskFailure } from '../api/cluster.js';
+import type { Capability, DiskFailure } from '../api/cluster.js';
 import { describeNodes } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
 import { afterwards, nodeList } from './machines.js';
@@ -40,7 +39,7 @@ export const lyingDisk: Fault<DiskFields> = {
   kind: 'lying-disk',
   summary:
     'disks say that they have synced what they have not, and lose it when the fault ends with a power failure',
-  needs: ['syncs', 'power'],
+  needs: ['fsync', 'power'],
   mayBreak: {
     guarantees: 'all',
     because: 'what a node has acknowledged and voted was on a disk that only said it had it',
@@ -61,7 +60,7 @@ export const diskFull = failingDisk(
   'disk-full',
   'full',
   'lets disks run full: nothing can be appended',
-  'fill',
+  'diskFull',
   'disk full at',
 );
 
@@ -73,6 +72,6 @@ export const diskError = failingDisk(
   'disk-error',
   'error',
   'lets disks fail to sync, and to write',
-  'syncs',
+  'fsync',
   'disk errors at',
 );

@@ -1,17 +1,17 @@
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { UnsyncedFate } from '../api/cluster.js';
+import type { UnsyncedOutcome } from '../api/cluster.js';
 import { nodesOf } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
 import { showText } from '../base/escape.js';
 import { someNodes } from './some-nodes.js';
 
-const fates = ['kept', 'lost', 'torn'] as const satisfies readonly UnsyncedFate[];
+const fates = ['kept', 'lost', 'torn'] as const satisfies readonly UnsyncedOutcome[];
 
 type KillFields = {
   readonly nodes: readonly string[];
   /** Fate of data that was written but not synced. */
-  readonly unsynced: UnsyncedFate;
+  readonly unsynced: UnsyncedOutcome;
 };
 
 /**

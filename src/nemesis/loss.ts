@@ -19,7 +19,7 @@ type LossFields = {
 export const loss: Fault<LossFields> = {
   kind: 'loss',
   summary: 'some links lose a share of their messages (on real clusters: of packets)',
-  needs: ['lose'],
+  needs: ['loss'],
   fields: z.object({ links: linkList, share: z.number().min(0).max(1) }),
   draw: (nodes) =>
     fc.record({

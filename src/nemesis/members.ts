@@ -41,13 +41,13 @@ export const members: Fault<MembersFields> = {
   inject(port, { nodes }) {
     if (port.changeMembers) {
       const changeBack = port.changeMembers(nodes);
-      return () => ({ whenEnded: (done, failed) => void changeBack().then(done, failed) });
+      return () => ({ onSettled: (done, failed) => void changeBack().then(done, failed) });
     }
     const stop = demand(port, nodes, () => {});
     return () => {
       stop();
       return {
-        whenEnded(done, failed) {
+        onSettled(done, failed) {
           const giveUp = port.after(PATIENCE_MS, () => {
             stopHealing();
             failed(new Error(`No node said within ${PATIENCE_MS / 1000} s that all nodes are members.`));
@@ -67,7 +67,7 @@ export const members: Fault<MembersFields> = {
  * function that stops this.
  */
 function demand(port: AdminPort, nodes: readonly string[], done: () => void): () => void {
-  const order = { type: 'members', nodes, number: port.number() };
+  const order = { type: 'members', nodes, number: port.nextSequenceNumber() };
   let hasEnded = false;
   let callOff = (): void => {};
   const stop = (): void => {

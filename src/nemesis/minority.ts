@@ -15,7 +15,7 @@ type MinorityFields = {
 };
 
 /** Time that a quorum may need to recover after all other nodes were broken. */
-export { RECOVERY_MS } from '../check/system/liveness.js';
+export { RECOVERY_MS } from '../api/fault.js';
 
 /** Maximum time for which the other nodes stay broken: enough for the quorum to recover, and then to answer. */
 const MINORITY_MS = 4_500;
@@ -27,8 +27,8 @@ const MINORITY_MS = 4_500;
 export const minority: Fault<MinorityFields> = {
   kind: 'minority',
   summary: 'in the end heals only a quorum of the nodes at first, which must serve its clients',
-  needs: ['cut', 'kill', 'pause'],
-  atEnd: { lastsMs: MINORITY_MS },
+  needs: ['partition', 'kill', 'pause'],
+  atEnd: { durationMs: MINORITY_MS },
   fields: z.object({ nodes: nodeList, how: z.enum(ways) }),
   draw: (nodes, quorum = nodes.length) =>
     fc.record({

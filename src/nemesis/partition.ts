@@ -106,7 +106,7 @@ function links(shape: Shape, nodes: readonly string[], { order, pairs, far, answ
 export const partition: Fault<PartitionFields> = {
   kind: 'partition',
   summary: `cuts the network between nodes, or clients from nodes: ${shapes.join(', ')}`,
-  needs: ['cut'],
+  needs: ['partition'],
   fields: z.object({
     shape: z.enum(shapes),
     links: linkList,

@@ -22,7 +22,7 @@ export const promote: Fault<PromoteFields> = {
   inject(port, { node }) {
     if (port.promote) {
       return port.promote(node).then((follow) => () => ({
-        whenEnded: (done, failed) => void follow().then(done, failed),
+        onSettled: (done, failed) => void follow().then(done, failed),
       }));
     }
     port.adminCommand(node, { type: 'promote' });

@@ -13,7 +13,7 @@ type RestoreFields = { readonly nodes: readonly string[] };
 export const restore: Fault<RestoreFields> = {
   kind: 'restore',
   summary: 'copies disks, and later restarts their nodes from the copies, as from a backup',
-  needs: ['disks'],
+  needs: ['diskImage'],
   mayBreak: {
     guarantees: 'all',
     because: 'a node that comes back from an old copy has forgotten what it acknowledged and voted since',

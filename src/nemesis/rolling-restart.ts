@@ -24,7 +24,7 @@ export const rollingRestart: Fault<RollingRestartFields> = {
   kind: 'rolling-restart',
   summary: 'an operator stops and starts one node after the other, as for an upgrade',
   needs: ['kill'],
-  mustBeNamed: true,
+  optIn: true,
   fields: z.object({
     nodes: nodeList.min(1),
     downMs: z.number().nonnegative(),

@@ -16,8 +16,8 @@ type SlowDiskFields = {
 export const slowDisk: Fault<SlowDiskFields> = {
   kind: 'slow-disk',
   summary: 'lets disks take long to sync',
-  needs: ['syncs'],
-  mustBeNamed: true,
+  needs: ['fsync'],
+  optIn: true,
   fields: z.object({ nodes: nodeList, syncMs: z.number().positive() }),
   draw: (nodes) => fc.record({ nodes: someNodes(nodes), syncMs: fc.constantFrom(10, 50, 200, 500, 1_000) }),
   describe({ nodes, syncMs }) {

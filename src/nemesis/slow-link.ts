@@ -30,5 +30,5 @@ export const slowLink: Fault<SlowLinkFields> = {
     const slow = linksOf(links);
     return slow && typeof factor === 'number' ? `links ${factor}× as slow: ${listLinks(slow)}` : undefined;
   },
-  inject: (port, { links, factor }) => impair(port, links, { slowness: factor }, { slowness: 1 }),
+  inject: (port, { links, factor }) => impair(port, links, { latencyFactor: factor }, { latencyFactor: 1 }),
 };

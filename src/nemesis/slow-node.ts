@@ -16,7 +16,7 @@ type SlowNodeFields = {
 export const slowNode: Fault<SlowNodeFields> = {
   kind: 'slow-node',
   summary: 'lets nodes take long over each message',
-  needs: ['machines'],
+  needs: ['hardware'],
   fields: z.object({ nodes: nodeList, messageMs: z.number().positive() }),
   draw: (nodes) =>
     fc.record({ nodes: someNodes(nodes), messageMs: fc.constantFrom(0.2, 0.5, 1, 2, 5, 10, 20) }),

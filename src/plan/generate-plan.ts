@@ -121,7 +121,7 @@ function fieldsOf(
 function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
   const { seed, nodes, timeLimitMs, faultIntervalMs, faultDurationMs, known = builtInFaults } = request;
   const { atEnd } = known.fault(kind);
-  if (atEnd) return drawLastFault(request, kind, atEnd.lastsMs);
+  if (atEnd) return drawLastFault(request, kind, atEnd.durationMs);
   const random = randomFor(seed, `faults/${kind}`);
   const around = (mean: number): number => random.nextInt(Math.round(mean / 5), Math.round((mean * 9) / 5));
   const details = fieldsOf(known.fault(kind), nodes, placed(request));

@@ -1,5 +1,9 @@
-import { type Capability, type Inabilities, inabilities } from '../api/capabilities.js';
-import type { ClusterKind } from '../api/cluster.js';
+import {
+  type Capability,
+  type ClusterKind,
+  unsupportedByCluster,
+  type UnsupportedCapabilities,
+} from '../api/cluster.js';
 import type { Fault } from '../api/fault.js';
 import type { Target } from '../api/target.js';
 
@@ -20,15 +24,18 @@ export function needsFaultyDisks(
   { nodes }: Pick<Target, 'nodes'>,
 ): boolean {
   // Containers of replicas have disks of their own, which can be filled.
-  const ofDisks: readonly Capability[] = nodes ? ['power', 'syncs', 'fill'] : ['power', 'syncs'];
+  const ofDisks: readonly Capability[] = nodes ? ['power', 'fsync', 'diskFull'] : ['power', 'fsync'];
   return cluster === 'docker' && needs.some((capability) => ofDisks.includes(capability));
 }
 
 /** Returns the abilities that a cluster lacks with a target's nodes, and the reasons. */
-export function inabilitiesOf({ nodes }: Pick<Target, 'nodes'>, cluster: ClusterKind): Inabilities {
-  if (!nodes) return inabilities[cluster];
+export function inabilitiesOf(
+  { nodes }: Pick<Target, 'nodes'>,
+  cluster: ClusterKind,
+): UnsupportedCapabilities {
+  if (!nodes) return unsupportedByCluster[cluster];
   return {
-    disks: 'its nodes keep their data where they want, and not where splitbrain can change them',
-    ...(nodes.cannot?.(cluster) ?? inabilities[cluster]),
+    diskImage: 'its nodes keep their data where they want, and not where splitbrain can change them',
+    ...(nodes.unsupported?.(cluster) ?? unsupportedByCluster[cluster]),
   };
 }

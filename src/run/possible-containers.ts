@@ -1,6 +1,6 @@
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
-import { LEAST_MEMORY_MB } from '../cluster/docker/memory-limit.js';
+import { MIN_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import { SettingsError } from './settings-error.js';
 import type { RunSettings } from './settings.js';
 
@@ -17,10 +17,10 @@ export function requireContainers(settings: ContainerSettings, target: Target): 
 }
 
 /** @throws SettingsError if containers would have too little memory */
-function requireMemory({ containerMemoryMb: given = LEAST_MEMORY_MB }: ContainerSettings): void {
-  if (given >= LEAST_MEMORY_MB) return;
+function requireMemory({ containerMemoryMb: given = MIN_MEMORY_MB }: ContainerSettings): void {
+  if (given >= MIN_MEMORY_MB) return;
   throw new SettingsError(
-    `A container needs at least ${LEAST_MEMORY_MB} MB of memory, but --container-memory is ${given}.`,
+    `A container needs at least ${MIN_MEMORY_MB} MB of memory, but --container-memory is ${given}.`,
   );
 }
 

@@ -1,5 +1,4 @@
-import type { Inabilities } from '../api/capabilities.js';
-import type { ClusterKind } from '../api/cluster.js';
+import type { ClusterKind, UnsupportedCapabilities } from '../api/cluster.js';
 import type { Fault } from '../api/fault.js';
 import type { Plan } from '../api/plan.js';
 import { isServer } from '../api/server.js';
@@ -10,7 +9,7 @@ import { SettingsError } from './settings-error.js';
 import type { RunSettings } from './settings.js';
 
 /** Returns the reason why a cluster cannot inject a fault; undefined if it can. */
-function whyNot({ needs }: Pick<Fault, 'needs'>, unable: Inabilities): string | undefined {
+function whyNot({ needs }: Pick<Fault, 'needs'>, unable: UnsupportedCapabilities): string | undefined {
   return needs.map((capability) => unable[capability]).find((why) => why !== undefined);
 }
 
@@ -37,7 +36,7 @@ export function defaultFaults(
 ): string[] {
   return faultsOn(cluster, catalog, target).filter((kind) => {
     const fault = catalog.fault(kind);
-    const mustBeNamed = fault.mayBreak || fault.mustBeNamed || needsFaultyDisks(fault, cluster, target);
+    const mustBeNamed = fault.mayBreak || fault.optIn || needsFaultyDisks(fault, cluster, target);
     return !mustBeNamed && !fault.needsRegions;
   });
 }

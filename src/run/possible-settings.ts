@@ -13,7 +13,7 @@ import type { RunSettings } from './settings.js';
 export function requireCluster({ name, nodes }: Target, cluster: ClusterKind): void {
   const able = clustersFor({ nodes });
   if (able.includes(cluster)) return;
-  const why = nodes?.whyNotElsewhere ?? 'It is made of replicas, which are started for each run.';
+  const why = nodes?.clusterRestriction ?? 'It is made of replicas, which are started for each run.';
   throw new SettingsError(
     `The target ${name} cannot run on the ${cluster} cluster. ${why} Use ${able.map((kind) => `--cluster ${kind}`).join(' or ')}.`,
   );
@@ -76,7 +76,7 @@ export function requireCapacity({ capacity, cluster }: RunSettings): void {
 /** @throws SettingsError if the target's nodes cannot be started on this machine */
 export function requireStartable({ nodes }: Target, options: Plan['options']): void {
   try {
-    nodes?.requireStartable?.(options);
+    nodes?.checkPrerequisites?.(options);
   } catch (error) {
     throw new SettingsError((error as Error).message);
   }

@@ -4,7 +4,7 @@ import { placeNames } from '../api/regions.js';
 import { requirementSchemas } from '../api/verdict.js';
 import { fileNameSchema } from '../base/file-name.js';
 import { thresholdOptions } from '../check/pipeline/evidence.js';
-import { DEFAULT_MEMORY_MB, LEAST_MEMORY_MB } from '../cluster/docker/memory-limit.js';
+import { DEFAULT_MEMORY_MB, MIN_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import type { Value } from '../history/event.js';
 
 /**
@@ -134,10 +134,10 @@ export const settings = {
     help: 'quiescence period between healing and the final reads; replicas that still disagree then are polled',
   },
   containerMemoryMb: {
-    schema: z.int().min(LEAST_MEMORY_MB).optional(),
+    schema: z.int().min(MIN_MEMORY_MB).optional(),
     option: '--container-memory <MB>',
     notation: 'count',
-    help: `megabytes of memory that each container of the docker cluster may use, from ${LEAST_MEMORY_MB} on`,
+    help: `megabytes of memory that each container of the docker cluster may use, from ${MIN_MEMORY_MB} on`,
     usually: String(DEFAULT_MEMORY_MB),
   },
   image: {

@@ -1,8 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { parseMetrics } from '../api/metrics.js';
-import { formatLeftOut } from '../cluster/left-out-lines.js';
-import { parseTakenBack } from '../cluster/replica/taken-back.js';
+import { formatOmittedLines, parseLogRecord } from '../api/node-log.js';
 import { beginningIn, lineAligner } from './align-log.js';
 
 /** Maximum numbers of characters that are kept of a log: at its beginning, at its end, around moments, and of lines for programs. */
@@ -33,7 +31,7 @@ export function shortenLog(file: string, spans: readonly Span[]): string {
     return true;
   };
   const keep = (line: string): void => {
-    if (leftOut > 0) kept.push(formatLeftOut(leftOut));
+    if (leftOut > 0) kept.push(formatOmittedLines(leftOut));
     leftOut = 0;
     kept.push(line);
   };
@@ -68,13 +66,7 @@ export function shortenLog(file: string, spans: readonly Span[]): string {
 
 function isForPrograms(line: string): boolean {
   const text = line.slice(line.indexOf(' ') + 1);
-  return (
-    text.startsWith('--- ') ||
-    text.startsWith('probe ') ||
-    text.startsWith('stood still for ') ||
-    (text.startsWith('tells ') && parseMetrics(text) !== undefined) ||
-    (text.includes('takes back ') && parseTakenBack(text) !== undefined)
-  );
+  return text.startsWith('--- ') || parseLogRecord(text) !== undefined;
 }
 
 function findBeginning(file: string): number | undefined {

@@ -1,4 +1,5 @@
-import { parseStall, startHeartbeat } from '../cluster/replica/heartbeat.js';
+import { parseLogRecord } from '../api/node-log.js';
+import { startHeartbeat } from '../cluster/replica/heartbeat.js';
 
 /** Duration of the standstills of a process that nobody had paused, in milliseconds, while clients invoked operations. */
 export type Stall = {
@@ -40,8 +41,8 @@ export function stallIn(log: string): Stall | undefined {
     if (ms === undefined) continue;
     const at = Number(ms);
     const open = paused.at(-1);
-    const length = parseStall(text);
-    if (length !== undefined) stood.push({ from: Math.max(0, at - length), to: at });
+    const record = parseLogRecord(text);
+    if (record?.type === 'stall') stood.push({ from: Math.max(0, at - record.data.ms), to: at });
     else if (text === '--- paused') paused.push({ from: at, to: Infinity });
     else if (open?.to === Infinity && /^--- (resumed|ended|started)/.test(text)) open.to = at;
   }

@@ -1,16 +1,16 @@
-import { type ClusterKind, findProgram, type Inabilities, type Target } from 'splitbrain';
+import { type ClusterKind, findProgram, type Target, type UnsupportedCapabilities } from 'splitbrain';
 import { claimsOf } from './claims.js';
 import { connect } from './client.js';
 import { type MaelstromOptions, optionsSchema } from './options-schema.js';
 import { operationNames } from './requests.js';
 
-const unable: Inabilities = {
+const unable: UnsupportedCapabilities = {
   corrupt: 'the protocol has no checksums, so a damaged message would not be known for one',
   clock: 'local processes share the clock of this machine, which must not be changed',
   power: 'this machine still writes what a killed process had not synced',
-  fill: 'the disk is this machine’s own',
-  syncs: 'the disk is this machine’s own',
-  machines: 'the disk and the processor are this machine’s own',
+  diskFull: 'local processes share this machine’s disk',
+  fsync: 'local processes share this machine’s disk',
+  hardware: 'nodes use real CPUs and disks',
 };
 
 /**
@@ -30,10 +30,10 @@ export const maelstrom: Target<MaelstromOptions> = {
   nodes: {
     form: 'maelstrom',
     clusters: ['processes'],
-    whyNotElsewhere: 'Its nodes are programs of their own, which are started on this machine.',
+    clusterRestriction: 'Its nodes are programs of their own, which are started on this machine.',
     nameOf: (at) => `n${at}`,
-    requireStartable: ({ bin }) => void findProgram(String(bin)),
-    cannot: (_cluster: ClusterKind) => unable,
+    checkPrerequisites: ({ bin }) => void findProgram(String(bin)),
+    unsupported: (_cluster: ClusterKind) => unable,
   },
   connect,
 };

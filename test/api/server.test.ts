@@ -1,23 +1,23 @@
 import { expect, test } from 'vitest';
-import { type MemberCommands, server } from '../../src/api/server.js';
+import { type MemberCommands, requirePackage, server } from '../../src/api/server.js';
 import { defineTarget } from '../../src/api/target.js';
 import { builtIn } from '../../src/run/catalog.js';
 import { defaultFaults, requireFaults } from '../../src/run/possible-faults.js';
 
 const program = defineTarget({
   name: 'program',
-  nodes: server({ command: () => ['program'], cannot: { clock: 'it asks a clock tower' } }),
+  nodes: server({ command: () => ['program'], unsupported: { clock: 'it uses an external time source' } }),
 });
 
-test('servers that lack an ability have no faults that need it', () => {
+test('faults that need an unsupported capability are not injected', () => {
   expect(defaultFaults('docker', undefined, program)).toContain('partition');
   expect(defaultFaults('docker', undefined, program)).not.toContain('clock');
   expect(() => requireFaults(['clock'], 'docker', program)).toThrow(
-    'cannot do the fault "clock": it asks a clock tower',
+    'cannot do the fault "clock": it uses an external time source',
   );
 });
 
-test('an operator changes the leader and the members of servers that say how', () => {
+test('promote and members are available only to servers that define the hooks', () => {
   const change = async (): Promise<void> => {};
   const nodes = server({
     command: () => ['program'],
@@ -35,7 +35,12 @@ test('an operator changes the leader and the members of servers that say how', (
   );
 });
 
-test('members need a command for each way', () => {
+test('members requires both add and remove', () => {
   const members = { remove: async () => {} } as unknown as MemberCommands;
   expect(() => server({ command: () => ['program'], members })).toThrow('members: { remove, add }');
+});
+
+test('requirePackage explains how to install a missing driver', () => {
+  expect(() => requirePackage('pg')).not.toThrow();
+  expect(() => requirePackage('no-such-driver')).toThrow('Install it: npm install --save-dev no-such-driver');
 });

@@ -50,7 +50,7 @@ test.each([
   ['async-heal', 'the function that undoes it returned a promise'],
 ])('a fault that must be waited for is refused in simulation: %s', async (name, why) => {
   const { err, code } = await splitbrain([...underTest, './right.ts', '--faults', `./${name}.ts`], { cwd });
-  expect(err).toContain(`The fault "own" cannot be simulated: ${why}`);
+  expect(err).toContain(`Fault "own" cannot be simulated: ${why}`);
   expect(err).toContain('--cluster processes');
   expect(code).toBe(254);
 });

@@ -56,7 +56,7 @@ test('healing requests all nodes, by a higher number, and lasts until that is do
   const heal = await members.inject(port, { nodes: ['n1'] });
   const later = await heal();
   let ended = 0;
-  later?.whenEnded(
+  later?.onSettled(
     () => ended++,
     () => expect.fail('It did not give up.'),
   );
@@ -93,6 +93,6 @@ test('servers with commands of their own are all members again when the fault ha
   } as unknown as AdminPort;
   const heal = await members.inject(port, { nodes: ['n1'] });
   const later = await heal();
-  await new Promise<void>((resolve, reject) => void later?.whenEnded(resolve, reject));
+  await new Promise<void>((resolve, reject) => void later?.onSettled(resolve, reject));
   expect(done).toEqual(['members are n1', 'all are']);
 });

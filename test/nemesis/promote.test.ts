@@ -16,7 +16,7 @@ test('servers with a command of their own follow the new leader when the fault e
   expect(done).toEqual(['n2']);
   const later = await heal();
   await new Promise<void>((resolve, reject) => {
-    later?.whenEnded(() => {
+    later?.onSettled(() => {
       done.push('healed');
       resolve();
     }, reject);

@@ -40,7 +40,9 @@ const run: RunRecord = {
       ...{ value: write?.input ?? null, holds: write?.input ?? null },
     },
   ],
-  logs: [{ node: 'n1', text: '0.000 tells leads=1 position=3\n1.000 leads in term 1\nno time here\n' }],
+  logs: [
+    { node: 'n1', text: '0.000 @metrics {"leads":1,"position":3}\n1.000 leads in term 1\nno time here\n' },
+  ],
   verdict: {
     ...sample.verdict,
     suspended: [{ fault: 'wipe', guarantees: ['durability'], because: 'what is gone is gone' }],

@@ -16,8 +16,8 @@ const program = defineTarget({
   nodes: {
     form: 'program',
     clusters: ['processes'],
-    whyNotElsewhere: 'It is a program, whose time cannot be simulated.',
-    cannot: () => ({ clock: 'it has the clock of this machine' }),
+    clusterRestriction: 'It is a program, whose time cannot be simulated.',
+    unsupported: () => ({ clock: 'it has the clock of this machine' }),
   },
 });
 const catalog = catalogOf({ ...builtIn, targets: [...builtIn.targets, program] });

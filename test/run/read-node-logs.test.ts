@@ -2,8 +2,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { parseLeftOut } from '../../src/cluster/left-out-lines.js';
-import { countProbes } from '../../src/cluster/replica/probe-log.js';
+import { countProbes, parseOmittedLines } from '../../src/api/node-log.js';
 import { readNodeLogs } from '../../src/run/read-node-logs.js';
 
 let dir: string;
@@ -34,7 +33,7 @@ describe('of a long log', () => {
       `1.000 line 0 ${'.'.repeat(60)}`,
     ]);
     expect(read.at(-1)).toMatch(/^200000\.000 line 199999 /);
-    const missing = read.map(parseLeftOut).filter((count) => count > 0);
+    const missing = read.map(parseOmittedLines).filter((count) => count > 0);
     expect(missing).toHaveLength(1);
     expect(read.length - 1 + (missing[0] as number)).toBe(head.length + many.length);
     expect(read.join('\n').length).toBeLessThan(2_100_000);
@@ -43,22 +42,22 @@ describe('of a long log', () => {
   test('what was said in the spans that are asked for stays', () => {
     const read = logOf([...head, ...many], [[100_000, 100_010]]);
     expect(read.filter((line) => /^1000(0\d|10)\.000 /.test(line))).toHaveLength(11);
-    expect(read.map(parseLeftOut).filter((count) => count > 0)).toHaveLength(2);
+    expect(read.map(parseOmittedLines).filter((count) => count > 0)).toHaveLength(2);
   });
 
   test('what programs read stays: probes, figures, writes taken back, the controller’s notes', () => {
     const told = [
-      '100100.000 probe 1: a leader steps down',
-      '100100.000 tells leads=3',
-      '100100.000 takes back "x" = 2, place 5 of term 1',
+      '100100.000 @probe {"name":"a leader steps down","count":1}',
+      '100100.000 @metrics {"leads":3}',
+      '100100.000 @rollback {"key":"x","value":2,"term":1,"index":5}',
       '--- paused at 100300.000 ms',
     ];
     const read = logOf([...head, ...many.slice(0, 100_000), ...told, ...many.slice(100_000)]);
     expect(read).toEqual(
       expect.arrayContaining([
-        '100000.000 probe 1: a leader steps down',
-        '100000.000 tells leads=3',
-        '100000.000 takes back "x" = 2, place 5 of term 1',
+        '100000.000 @probe {"name":"a leader steps down","count":1}',
+        '100000.000 @metrics {"leads":3}',
+        '100000.000 @rollback {"key":"x","value":2,"term":1,"index":5}',
         '100100.000 --- paused',
       ]),
     );

@@ -11,17 +11,16 @@ import { stallIn, stallsOf } from '../../src/run/stalls.js';
 
 describe('a node stood still by its log', () => {
   test('for as long as it says, and not before the operations', () => {
-    const log =
-      '0.000 stood still for 900 ms\n500.000 stood still for 800 ms\n4000.000 stood still for 2000 ms';
+    const log = '0.000 @stall {"ms":900}\n500.000 @stall {"ms":800}\n4000.000 @stall {"ms":2000}';
     expect(stallIn(log)).toEqual({ longestMs: 2_000, totalMs: 2_500 });
   });
 
   test('but not for what the nemesis did', () => {
-    const paused = ['1000.000 --- paused', '3000.000 --- resumed', '3050.000 stood still for 2050 ms'];
+    const paused = ['1000.000 --- paused', '3000.000 --- resumed', '3050.000 @stall {"ms":2050}'];
     expect(stallIn(paused.join('\n'))).toBeUndefined();
     // Its own line may come before the controller's.
     expect(stallIn([paused[0], paused[2], paused[1]].join('\n'))).toBeUndefined();
-    expect(stallIn([...paused, '9000.000 stood still for 1500 ms'].join('\n'))).toEqual({
+    expect(stallIn([...paused, '9000.000 @stall {"ms":1500}'].join('\n'))).toEqual({
       longestMs: 1_500,
       totalMs: 1_500,
     });
@@ -29,7 +28,7 @@ describe('a node stood still by its log', () => {
 
   test('who kept up is not named', () => {
     expect(stallsOf(undefined, [{ node: 'n1', text: '1.000 recovered' }])).toEqual({});
-    const text = '900.000 stood still for 400 ms';
+    const text = '900.000 @stall {"ms":400}';
     expect(stallsOf({ longestMs: 1, totalMs: 1 }, [{ node: 'n1', text }])).toEqual({
       controller: { longestMs: 1, totalMs: 1 },
       nodes: { n1: { longestMs: 400, totalMs: 400 } },

@@ -1,7 +1,6 @@
-import { parseMetrics } from '../../../src/api/metrics.js';
+import { parseLogRecord, parseOmittedLines } from '../../../src/api/node-log.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { pluralize } from '../../../src/base/format.js';
-import { parseLeftOut } from '../../../src/cluster/left-out-lines.js';
 import type { Operation } from '../../../src/history/operation.js';
 import { isForPrograms, type LogLine, logLines, takenBackByNode, takenBackIn } from '../../model/logs.js';
 import type { NodeLog } from '../../run/record.js';
@@ -46,9 +45,9 @@ type Span = readonly [from: number, to: number];
 
 function logMarkup(log: NodeLog, spans: readonly Span[]): Markup {
   // Metrics are shown in the timeline instead.
-  const lines = logLines(log).filter(({ text }) => !parseMetrics(text));
+  const lines = logLines(log).filter(({ text }) => parseLogRecord(text)?.type !== 'metrics');
   const node = showName(log.node, 40);
-  const count = lines.reduce((sum, { text }) => sum + (parseLeftOut(text) || 1), 0);
+  const count = lines.reduce((sum, { text }) => sum + (parseOmittedLines(text) || 1), 0);
   return html`<details class="log" data-node="${node}">
     <summary>${node}: ${pluralize(count, 'line')}</summary>
     <ol tabindex="0" aria-label="Log of ${node}">
@@ -69,7 +68,7 @@ function shownOf(lines: readonly LogLine[], spans: readonly Span[]): (LogLine | 
   const isAround = ({ at = NaN }: LogLine): boolean =>
     around < AROUND && spans.some(([from, to]) => at >= from && at <= to) && around++ < AROUND;
   for (const [place, line] of lines.entries()) {
-    const missing = parseLeftOut(line.text);
+    const missing = parseOmittedLines(line.text);
     const isShown = place < FIRST || place >= lines.length - LAST || isAround(line);
     if (missing > 0 || !isShown) {
       leftOut += missing || 1;

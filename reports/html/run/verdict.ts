@@ -1,11 +1,11 @@
 import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
+import { countProbes } from '../../../src/api/node-log.js';
 import type { Plan } from '../../../src/api/plan.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
 import { groupBy } from '../../../src/base/collections.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
 import { worthTelling } from '../../../src/check/pipeline/hierarchy.js';
-import { countProbes } from '../../../src/cluster/replica/probe-log.js';
 import { formatHistoryDuration, hasTimes } from '../../../src/history/operation.js';
 import { activityWords, mostlyUnserved } from '../../model/activity.js';
 import { type AnomalyGroup, anomalyGroups } from '../../model/anomalies.js';

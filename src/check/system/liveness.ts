@@ -1,6 +1,7 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker } from '../../api/checker.js';
 import { theActor } from '../../api/explainer.js';
+import { RECOVERY_MS } from '../../api/fault.js';
 import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
@@ -10,12 +11,6 @@ import type { FaultWindow, History, Operation } from '../../history/operation.js
 import { unconditionalOperations } from '../../history/served.js';
 
 const NS_PER_MS = 1e6;
-
-/**
- * Time that a system may need to recover, in milliseconds, after the last fault has healed or has left only a quorum
- * intact.
- */
-export const RECOVERY_MS = 2_000;
 /** Maximum time, in milliseconds, within which a client that repeats a request must succeed. */
 const BOUND_MS = 2_000;
 

@@ -1,7 +1,7 @@
 import { Argument, Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
 import { z } from 'zod';
-import { inabilities } from '../../api/capabilities.js';
+import { unsupportedByCluster } from '../../api/cluster.js';
 import type { MayBreak } from '../../api/fault.js';
 import { pluralize } from '../../base/format.js';
 import { understoodBy } from '../../check/object/model.js';
@@ -80,12 +80,12 @@ const lists: Readonly<Record<string, (catalog: Catalog) => string>> = {
     `${table(workloads.map(({ name, summary }) => [name, summary]))}\n${pc.dim(`Knobs of one: npx splitbrain list workloads ${workloads[0]?.name}`)}`,
   faults: ({ faults }) =>
     table(
-      faults.map(({ kind, summary, needs, mayBreak, mustBeNamed }) => {
+      faults.map(({ kind, summary, needs, mayBreak, optIn }) => {
         const able = (['simulation', 'processes', 'docker'] as const).filter((cluster) =>
-          needs.every((capability) => inabilities[cluster][capability] === undefined),
+          needs.every((capability) => unsupportedByCluster[cluster][capability] === undefined),
         );
         const why = mayBreak ? `: may break ${wordsFor(mayBreak)}, because ${mayBreak.because}` : '';
-        const named = mayBreak || mustBeNamed ? ` ${pc.yellow(`only when named${why}`)}` : '';
+        const named = mayBreak || optIn ? ` ${pc.yellow(`only when named${why}`)}` : '';
         return [kind, `${summary} ${pc.dim(`(${able.join(', ')})`)}${named}`];
       }),
     ),

@@ -1,4 +1,4 @@
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 import type { Program } from './agent/protocol.js';
 import type { EnsureImageOptions } from './base-image.js';
 import type { Engine } from './engine.js';

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../api/cluster.js';
 import type { Target } from '../../api/target.js';
+import { formatAddress } from '../../base/address.js';
 import { compiledFile, serverFile } from '../../base/compiled-file.js';
-import { formatAddress } from '../replica/address.js';
 import { crashReason, serverExit } from '../replica/server-exit.js';
 import { awaitServer } from '../tcp/await-server.js';
 import { measureRoundTrip } from '../tcp/measure-round-trip.js';

@@ -16,7 +16,7 @@ export interface NodeLinks {
 }
 
 /** The present reasons why messages on a link come late. An absent one keeps its value in a change. */
-export interface Delay extends Pick<LinkImpairment, 'clogged' | 'slowness'> {
+export interface Delay extends Pick<LinkImpairment, 'clogged' | 'latencyFactor'> {
   /** Milliseconds that a message takes because of the link's length. */
   readonly distanceMs?: number;
 }
@@ -77,8 +77,8 @@ export class LinkFaults {
       unheardClients: unheard.has(CLIENTS),
       unheardByClients: this.#unheard(CLIENTS).has(node),
       late: [...(this.#delays.get(node) ?? [])]
-        .map(([from, { clogged = false, slowness = 1, distanceMs = 0 }]) => {
-          return [from, clogged ? CLOGGED : linkLatency(slowness, distanceMs)] as const;
+        .map(([from, { clogged = false, latencyFactor = 1, distanceMs = 0 }]) => {
+          return [from, clogged ? CLOGGED : linkLatency(latencyFactor, distanceMs)] as const;
         })
         .filter(([, { mostMs }]) => mostMs > 0),
     };

@@ -2,4 +2,4 @@
 export const DEFAULT_MEMORY_MB = 1_024;
 
 /** Minimum limit in megabytes. The agent and an idle replica need about a hundred. */
-export const LEAST_MEMORY_MB = 128;
+export const MIN_MEMORY_MB = 128;

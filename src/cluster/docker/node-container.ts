@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container } from 'dockerode';
 import type { ClockSetting } from '../../api/cluster.js';
+import type { Address } from '../../base/address.js';
 import { ReplicaStartError } from '../processes/replica-process.js';
-import type { Address } from '../replica/address.js';
 import { SHUT_DOWN_WITHIN_MS } from '../signal-group.js';
 import { AgentChannel } from './agent-channel.js';
 import type { Drops, LateSources } from './agent/protocol.js';

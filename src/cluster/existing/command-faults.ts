@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS, type ClockSetting, type FaultPort, type Link } from '../../api/cluster.js';
 import type { Command, ExistingNode, FaultCommands } from '../../api/existing.js';
+import { formatAddress } from '../../base/address.js';
 import type { RealTime } from '../real-time.js';
-import { formatAddress } from '../replica/address.js';
 import { whyNoConnection } from '../tcp/connection.js';
 import { ExistingClusterError } from './existing-error.js';
 import type { InjectedFaults, NodeCommand } from './injected-faults.js';
@@ -42,7 +42,7 @@ export class CommandFaults {
         this.#ofLinks(
           links,
           (link) => this.#silent.add(link),
-          (id, place) => injected.inject(id, this.#command('cut', place), this.#command('heal', place)),
+          (id, place) => injected.inject(id, this.#command('partition', place), this.#command('heal', place)),
         ),
       heal: (links) =>
         this.#ofLinks(

@@ -7,7 +7,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { ExistingDefinition, ExistingNode } from '../../api/existing.js';
-import { parseAddress } from '../replica/address.js';
+import { parseAddress } from '../../base/address.js';
 import type { NodeCommand } from './injected-faults.js';
 import { typed } from './run-command.js';
 

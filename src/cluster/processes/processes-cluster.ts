@@ -1,8 +1,8 @@
 import type { Cluster } from '../../api/cluster.js';
 import type { Target } from '../../api/target.js';
+import { type Address, formatAddress } from '../../base/address.js';
 import { compiledFile, serverFile } from '../../base/compiled-file.js';
 import type { Addresses } from '../relay/relay-network.js';
-import { type Address, formatAddress } from '../replica/address.js';
 import { serverExit } from '../replica/server-exit.js';
 import { measureRoundTrip } from '../tcp/measure-round-trip.js';
 import { TcpClients } from '../tcp/tcp-clients.js';

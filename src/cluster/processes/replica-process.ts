@@ -2,9 +2,9 @@ import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'n
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import type { Address } from '../../base/address.js';
 import { logNote } from '../log-note.js';
 import { logTail } from '../log-tail.js';
-import type { Address } from '../replica/address.js';
 import { crashReason, serverExit } from '../replica/server-exit.js';
 import { SHUT_DOWN_WITHIN_MS } from '../signal-group.js';
 import { awaitServer } from '../tcp/await-server.js';

@@ -14,7 +14,7 @@ export class LinkCondition {
   /** Number of active faults that cut the link. */
   #cuts = 0;
   #clogged: LinkImpairment['clogged'] = false;
-  #slowness = 1;
+  #latencyFactor = 1;
   #loss = 0;
   #distanceMs = 0;
   readonly #held = new Set<(delayMs: number) => void>();
@@ -27,9 +27,9 @@ export class LinkCondition {
     this.#cuts = Math.max(0, this.#cuts - 1);
   }
 
-  impair({ clogged, slowness, loss, distanceMs }: LinkChange): void {
+  impair({ clogged, latencyFactor, loss, distanceMs }: LinkChange): void {
     if (distanceMs !== undefined) this.#distanceMs = distanceMs;
-    if (slowness !== undefined) this.#slowness = slowness;
+    if (latencyFactor !== undefined) this.#latencyFactor = latencyFactor;
     if (loss !== undefined) this.#loss = loss;
     if (clogged === undefined) return;
     const release = this.#clogged;
@@ -42,7 +42,7 @@ export class LinkCondition {
 
   /** True if the link has no fault and no length, so that data pass at once. */
   get isSound(): boolean {
-    const isWell = this.#cuts === 0 && !this.#clogged && this.#slowness === 1 && this.#loss === 0;
+    const isWell = this.#cuts === 0 && !this.#clogged && this.#latencyFactor === 1 && this.#loss === 0;
     return isWell && this.#distanceMs === 0;
   }
 
@@ -53,7 +53,7 @@ export class LinkCondition {
 
   /** Draws the latency that the link adds to data sent now, in milliseconds. */
   drawDelayMs(): number {
-    const { leastMs, mostMs } = linkLatency(this.#slowness, this.#distanceMs);
+    const { leastMs, mostMs } = linkLatency(this.#latencyFactor, this.#distanceMs);
     return leastMs + Math.random() * (mostMs - leastMs);
   }
 

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS, type Link } from '../../api/cluster.js';
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
 import { type LinkChange, LinkCondition } from './link-condition.js';
 import { Relay } from './relay.js';

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:net';
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 import { RelayedConnection, type Route } from './relayed-connection.js';
 
 /**

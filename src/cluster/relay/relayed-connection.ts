@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 import type { LinkCondition } from './link-condition.js';
 import { OneWay } from './one-way.js';
 import { Transmission } from './transmission.js';

@@ -1,7 +1,12 @@
-import type { AppliedWrite, Host, Replica, StartReplica } from '../../api/host.js';
+import {
+  type AppliedWrite,
+  type Host,
+  type Metrics,
+  type Replica,
+  ReplicaError,
+  type StartReplica,
+} from '../../api/host.js';
 import type { Body } from '../../api/message.js';
-import type { Metrics } from '../../api/metrics.js';
-import { ReplicaError } from './replica-error.js';
 
 /** A correct call of each function of the host, for error messages. */
 const rightCalls = {

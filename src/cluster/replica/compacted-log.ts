@@ -55,7 +55,7 @@ export class CompactedLog<Base, Entry extends object> {
   }
 
   /** Begins anew from a base, which replaces everything that was recorded before. */
-  begin(base: Base): void {
+  compact(base: Base): void {
     this.#generation++;
     const isSettled = this.#isSettled;
     const old = this.#files[this.#current];

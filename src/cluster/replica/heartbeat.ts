@@ -22,12 +22,3 @@ export function startHeartbeat(stood: (ms: number) => void): () => void {
   timer.unref();
   return () => clearInterval(timer);
 }
-
-/** Returns the line of a replica server's log that says that it stood still. */
-export const formatStall = (ms: number): string => `stood still for ${ms} ms`;
-
-/** Returns the milliseconds in a line that `formatStandstill` wrote; undefined for other lines. */
-export function parseStall(text: string): number | undefined {
-  const ms = /^stood still for (\d+) ms$/.exec(text)?.[1];
-  return ms === undefined ? undefined : Number(ms);
-}

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { Address } from './address.js';
+import type { Address } from '../../base/address.js';
 import type { Ping } from './control-line.js';
 import { LineConnection } from './line-connection.js';
 

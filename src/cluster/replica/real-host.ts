@@ -1,10 +1,9 @@
 import { getRandomValues } from 'node:crypto';
 import type { Clock, Host, Replica, StartReplica } from '../../api/host.js';
-import { metricsLog } from '../../api/metrics.js';
-import { formatAddress } from './address.js';
+import { metricsLog, probeLog } from '../../api/node-log.js';
+import { formatAddress } from '../../base/address.js';
 import { checkedStart } from './checked-start.js';
 import type { LinkTimes } from './peer-link.js';
-import { probeLog } from './probe-log.js';
 import { RealDisk } from './real-disk.js';
 import type { ServerConfig } from './server-config.js';
 import { TimerQueue } from './timer-queue.js';

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { StartReplica } from '../../api/host.js';
-import { formatStall, startHeartbeat } from './heartbeat.js';
+import { formatLogRecord } from '../../api/node-log.js';
+import { startHeartbeat } from './heartbeat.js';
 import { isMachineError } from './machine-error.js';
 import { type RunningServer, startServer } from './real-host.js';
 import { ConfigError, parseServerConfig, type ServerConfig } from './server-config.js';
@@ -93,7 +94,7 @@ async function main(): Promise<void> {
     }
     const start = await loadReplica(config.module, base);
     server = await startServer({ config: { ...config, dataDir: resolve(base, config.dataDir) }, start, log });
-    startHeartbeat((ms) => log(formatStall(ms)));
+    startHeartbeat((ms) => log(formatLogRecord('stall', { ms })));
     process.stdout.write(`ready ${config.id} ${server.address}\n`);
   } catch (error) {
     const known = error instanceof ConfigError;

@@ -1,4 +1,4 @@
-import { type Address, parseAddress } from './address.js';
+import { type Address, parseAddress } from '../../base/address.js';
 
 /** The configuration of a replica server, read from JSON when it starts. */
 export interface ServerConfig {

@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { type Body, ErrorCode, type Message } from '../../api/message.js';
-import { type Address, formatAddress } from './address.js';
+import { type Address, formatAddress } from '../../base/address.js';
 import { isPing, type Ping, type Pong } from './control-line.js';
 import { LineConnection } from './line-connection.js';
 import { parseMessage } from './parse-message.js';

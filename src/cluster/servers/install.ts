@@ -1,12 +1,12 @@
 import { execa } from 'execa';
-import { type ServerDefinition, wordsOf } from '../../api/server.js';
+import { type ServerDefinition, toArgv } from '../../api/server.js';
 import { ReplicaStartError } from '../processes/replica-process.js';
 
 /** Installations that this process has begun, by definition. */
 const installed = new WeakMap<ServerDefinition, Promise<void>>();
 
 async function run(command: readonly string[], cwd: string): Promise<void> {
-  const [program, ...words] = wordsOf(command);
+  const [program, ...words] = toArgv(command);
   const { failed, all, shortMessage } = await execa(program, words, {
     cwd,
     all: true,

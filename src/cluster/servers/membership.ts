@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { FaultNotAppliedError } from '../../api/fault.js';
 import type { MemberCommands, ServerContext, ServerDefinition } from '../../api/server.js';
-import { NeverHappened } from '../never-happened.js';
 import type { KeptNodes } from './kept-nodes.js';
 import { JOIN_TIMEOUT_MS, untilJoined } from './until-joined.js';
 import { within } from './within.js';
@@ -45,7 +45,7 @@ export class Membership {
 
   /**
    * Makes these nodes, and no others, the members, as soon as that succeeds. Returns a function that makes all nodes members again.
-   * It throws the last failure if no change succeeds for a long time, and `NeverHappened` if none was made from the beginning.
+   * It throws the last failure if no change succeeds for a long time, and `FaultNotAppliedError` if none was made from the beginning.
    */
   change(nodes: readonly string[]): () => Promise<void> {
     const before = this.#changes;
@@ -55,7 +55,7 @@ export class Membership {
     return async () => {
       await this.#become(this.#options.nodes);
       if (this.#changes > before) return;
-      throw new NeverHappened('The members have not changed', { cause: this.#failure });
+      throw new FaultNotAppliedError('The members have not changed', { cause: this.#failure });
     };
   }
 
@@ -127,7 +127,7 @@ export class Membership {
     const { kept, definition, placeOf, signal } = this.#options;
     await kept.start([node]);
     const [late] = await untilJoined({ definition, placeOf, nodes: [node] }, signal);
-    if (late) throw new Error(`${node} ${late.why}`);
+    if (late) throw new Error(`${node} ${late.reason}`);
     this.#joining.delete(node);
   }
 

@@ -1,7 +1,7 @@
 import type { NodeAddress, ServerContext } from '../../api/server.js';
+import { formatAddress } from '../../base/address.js';
 import type { Value } from '../../history/event.js';
 import type { Addresses } from '../relay/relay-network.js';
-import { formatAddress } from '../replica/address.js';
 
 /**
  * Returns a node's address.

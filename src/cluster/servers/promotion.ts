@@ -67,7 +67,7 @@ export function promotion({
         await kept.empty(ids);
         await Promise.all(ids.map((id) => kept.join(id, [leader])));
         const [late] = await untilJoined({ definition, placeOf, nodes: ids }, signal);
-        if (late) throw new Error(`${late.node} ${late.why}`);
+        if (late) throw new Error(`${late.node} ${late.reason}`);
       },
     };
     try {

@@ -2,14 +2,14 @@ import { relative, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Cluster } from '../../api/cluster.js';
-import { type ServerContext, wordsOf } from '../../api/server.js';
+import { type ServerContext, toArgv } from '../../api/server.js';
+import type { Address } from '../../base/address.js';
 import { packAgent } from '../docker/agent-code.js';
 import type { ServerContainer } from '../docker/contained-servers.js';
 import { type ContainerClusterOptions, createContainerCluster } from '../docker/container-cluster.js';
 import { DATA_FOLDER } from '../docker/container-settings.js';
 import { DockerError } from '../docker/docker-error.js';
 import type { Addresses } from '../relay/relay-network.js';
-import type { Address } from '../replica/address.js';
 import { installOnce } from './install.js';
 import type { Joins } from './kept-nodes.js';
 import { addressOf, placeOf } from './node-address.js';
@@ -99,7 +99,7 @@ export function createServerContainers(
         const env: Record<string, string> = { PYTHONUNBUFFERED: '1' };
         for (const [name, value] of Object.entries(definition.env?.(told) ?? {})) env[name] = String(value);
         return {
-          words: wordsOf(definition.command(told)),
+          words: toArgv(definition.command(told)),
           env,
           cwd: WORK_FOLDER,
           ...(definition.stopSignal && { stopSignal: definition.stopSignal }),

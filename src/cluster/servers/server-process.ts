@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ServerContext, type ServerDefinition, wordsOf } from '../../api/server.js';
+import { type ServerContext, type ServerDefinition, toArgv } from '../../api/server.js';
 import { logNote } from '../log-note.js';
 import { logTail } from '../log-tail.js';
 import type { LocalNode, Place } from '../processes/local-cluster.js';
@@ -60,7 +60,7 @@ export class ServerProcess implements LocalNode {
     if (this.#child) return;
     const told = this.#tell();
     mkdirSync(told.dir, { recursive: true });
-    const words = wordsOf(this.#definition.command(told));
+    const words = toArgv(this.#definition.command(told));
     const interrupted = (this.#interrupted = new AbortController());
     const ended = this.#spawn(words, this.#definition.env?.(told) ?? {});
     this.#connected = this.#place.connect();

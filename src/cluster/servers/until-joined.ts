@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LateNode } from '../../api/cluster.js';
+import type { UnjoinedNode } from '../../api/cluster.js';
 import type { ServerContext, ServerDefinition } from '../../api/server.js';
 
 /** Maximum milliseconds until all nodes have joined, where a server's definition names none. */
@@ -26,7 +26,7 @@ export interface Joining {
 export async function untilJoined(
   { definition, nodes, placeOf }: Joining,
   signal: AbortSignal,
-): Promise<readonly LateNode[]> {
+): Promise<readonly UnjoinedNode[]> {
   const { joined, joinTimeoutMs = JOIN_TIMEOUT_MS } = definition;
   if (!joined) return [];
   const deadline = performance.now() + joinTimeoutMs;
@@ -53,7 +53,10 @@ export async function untilJoined(
     const late = nodes.flatMap((node, index) => {
       const error = answers[index];
       if (error === undefined) return [];
-      return { node, why: `did not work together with the others within ${joinTimeoutMs / 1000} s${error}` };
+      return {
+        node,
+        reason: `did not work together with the others within ${joinTimeoutMs / 1000} s${error}`,
+      };
     });
     if (late.length === 0 || performance.now() > deadline) return late;
     await sleep(POLL_MS);

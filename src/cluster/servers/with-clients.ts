@@ -63,7 +63,7 @@ export function withClients(served: Served): Cluster {
       if (!late) return;
       const log = logTail(logFileOf(dir, late.node));
       await cluster.stop();
-      throw new ReplicaStartError(`Node ${late.node} ${late.why}.\n${log}`, undefined);
+      throw new ReplicaStartError(`Node ${late.node} ${late.reason}.\n${log}`, undefined);
     },
     ...(joining.definition.joined && { untilJoined: () => untilJoined(present(), stopped.signal) }),
     roundTripMs: () => measureRoundTrip(regions(), whyNoConnection),

@@ -1,6 +1,6 @@
 import type { RequestResult } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
-import { Numbered } from '../replica/numbered.js';
+import { SequenceMap } from '../../base/sequence-map.js';
 import type { MessageTrace } from './message-trace.js';
 import type { Network } from './network.js';
 import { EventGroup, type EventNode, type SimulatedEvent } from './simulated-event.js';
@@ -34,7 +34,7 @@ export class ClientRequests {
   readonly #timeline: Timeline;
   readonly #network: Network<SimulatedEvent>;
   readonly #messages: MessageTrace | undefined;
-  readonly #pending = new Numbered<PendingRequest>();
+  readonly #pending = new SequenceMap<PendingRequest>();
 
   constructor(timeline: Timeline, network: Network<SimulatedEvent>, messages?: MessageTrace) {
     this.#messages = messages;

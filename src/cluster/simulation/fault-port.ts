@@ -1,4 +1,4 @@
-import type { FaultPort, Link, MachinePort, UnsyncedFate } from '../../api/cluster.js';
+import type { FaultPort, Link, MachinePort, UnsyncedOutcome } from '../../api/cluster.js';
 import type { Troubles } from './link-trouble.js';
 import type { Network } from './network.js';
 import type { SimulatedEvent } from './simulated-event.js';
@@ -18,7 +18,7 @@ export interface FaultyWorld {
   /** Runs `action` on a node. An error thrown by it ends the node. */
   live(node: SimulatedNode, action: () => void): void;
   /** Ends a node's process. */
-  end(node: SimulatedNode, unsynced: UnsyncedFate): void;
+  end(node: SimulatedNode, unsynced: UnsyncedOutcome): void;
   after(delayMs: number, action: () => void): () => void;
 }
 

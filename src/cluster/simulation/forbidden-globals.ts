@@ -1,6 +1,6 @@
 import { createHook } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
-import { ReplicaError } from '../replica/replica-error.js';
+import { ReplicaError } from '../../api/host.js';
 
 /** Replacements on `Host` that simulated code must use, by the name of the forbidden global. */
 const remedies: Readonly<Record<string, string>> = {

@@ -15,7 +15,7 @@ export class LinkTrouble<Held> implements Required<Troubles> {
   /** Number of active faults that cut the link. */
   cuts = 0;
   clogged: false | 'at-once' | 'spread' = false;
-  slowness = 1;
+  latencyFactor = 1;
   loss = 0;
   corruption = 0;
   /** Messages that a clogged link holds back, in the order of arrival. */

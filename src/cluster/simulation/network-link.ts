@@ -12,8 +12,8 @@ const TAIL_MEAN = 4.61512051684126;
  */
 const MAX_SLOWED_MS = 1_000;
 
-function slowed(latencyMs: number, slowness: number): number {
-  return Math.max(latencyMs, Math.min(latencyMs * slowness, MAX_SLOWED_MS));
+function slowed(latencyMs: number, latencyFactor: number): number {
+  return Math.max(latencyMs, Math.min(latencyMs * latencyFactor, MAX_SLOWED_MS));
 }
 
 /** A directed link with its own random draws. It decides whether and when each message arrives. */
@@ -83,7 +83,7 @@ export class NetworkLink<Held> {
     const factor =
       latency === 'heavy-tailed' ? Math.min(1 / (1 - u) - 1, 100) / TAIL_MEAN : 2 * u * this.#pace;
     const latencyMs = minLatencyMs + meanLatencyMs * factor + this.#distanceMs;
-    const { slowness } = this.trouble;
-    return Math.round((slowness === 1 ? latencyMs : slowed(latencyMs, slowness)) * NS_PER_MS);
+    const { latencyFactor } = this.trouble;
+    return Math.round((latencyFactor === 1 ? latencyMs : slowed(latencyMs, latencyFactor)) * NS_PER_MS);
   }
 }

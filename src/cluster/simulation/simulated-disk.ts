@@ -1,4 +1,4 @@
-import type { DiskFailure, UnsyncedFate } from '../../api/cluster.js';
+import type { DiskFailure, UnsyncedOutcome } from '../../api/cluster.js';
 import type { Disk, RecordLine } from '../../api/host.js';
 import { DiskError } from '../replica/disk-error.js';
 import { freezeDeep } from './freeze-deep.js';
@@ -135,7 +135,7 @@ export class SimulatedDisk implements Disk {
    * Applies a crash of the machine to unsynced data.
    * @param unit returns numbers uniform in [0, 1), which choose how much of the unsynced data a torn write leaves
    */
-  crash(fate: UnsyncedFate, unit: () => number): void {
+  crash(fate: UnsyncedOutcome, unit: () => number): void {
     for (const file of this.#files.values()) {
       const { pieces, synced } = file;
       if (fate === 'torn') cut(file, synced, Math.floor(unit() * pieces.slice(synced).join('').length));

@@ -1,9 +1,8 @@
-import type { UnsyncedFate } from '../../api/cluster.js';
+import type { UnsyncedOutcome } from '../../api/cluster.js';
 import type { AppliedWrite, Host, Replica, StartReplica, Timer } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
-import { metricsLog } from '../../api/metrics.js';
+import { metricsLog, probeLog } from '../../api/node-log.js';
 import type { Draws, DrawsOf } from '../../base/random.js';
-import { probeLog } from '../replica/probe-log.js';
 import { freezeDeep } from './freeze-deep.js';
 import type { SimulatedClock } from './simulated-clock.js';
 import { SimulatedDisk } from './simulated-disk.js';
@@ -107,11 +106,11 @@ export class SimulatedNode implements EventNode {
     this.#lastSyncMs = 0;
     this.lostDisk = false;
     this.#replica = this.#start(this.#host(), this.#options);
-    this.hearsDamaged = this.#replica.hearsDamaged ?? false;
+    this.hearsDamaged = this.#replica.acceptsCorrupted ?? false;
   }
 
   /** Ends the replica, with its timers, pending syncs and memory. */
-  kill(unsynced: UnsyncedFate): void {
+  kill(unsynced: UnsyncedOutcome): void {
     if (!this.#replica) return;
     this.#replica = undefined;
     this.incarnation++;

@@ -1,5 +1,5 @@
-import type { Cluster, FaultPort, RequestResult, RunOptions, UnsyncedFate } from '../../api/cluster.js';
-import type { AppliedWrite, StartReplica } from '../../api/host.js';
+import type { Cluster, FaultPort, RequestResult, RunOptions, UnsyncedOutcome } from '../../api/cluster.js';
+import { type AppliedWrite, ReplicaError, type StartReplica } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
 import type { Plan } from '../../api/plan.js';
 import { distanceBetween } from '../../api/regions.js';
@@ -7,7 +7,6 @@ import { type DrawsOf, stream } from '../../base/random.js';
 import { realNowMs, realPause } from '../real-pace.js';
 import { checkedStart } from '../replica/checked-start.js';
 import { DiskError } from '../replica/disk-error.js';
-import { ReplicaError } from '../replica/replica-error.js';
 import { ClientRequests, numbered } from './client-requests.js';
 import { faultPort } from './fault-port.js';
 import { withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
@@ -293,7 +292,7 @@ export class Simulation implements Cluster {
   }
 
   /** Ends a node's process and resets its clients' connections. */
-  #end(node: SimulatedNode, unsynced: UnsyncedFate): void {
+  #end(node: SimulatedNode, unsynced: UnsyncedOutcome): void {
     node.kill(unsynced);
     this.#requests.breakAll(node.id);
   }

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Address, formatAddress } from '../replica/address.js';
+import { type Address, formatAddress } from '../../base/address.js';
 import { isPong, type Ping, type Pong } from '../replica/control-line.js';
 import { LineConnection } from '../replica/line-connection.js';
 

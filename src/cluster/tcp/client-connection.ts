@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { RequestResult } from '../../api/cluster.js';
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 import { LineConnection } from '../replica/line-connection.js';
 import { parseMessage } from '../replica/parse-message.js';
 

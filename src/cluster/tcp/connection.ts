@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 
 /** Maximum milliseconds until a node accepts a connection. */
 const CONNECT_TIMEOUT_MS = 3_000;

@@ -1,4 +1,4 @@
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 import { pingServer } from './await-server.js';
 
 const ROUNDS = 10;

@@ -1,6 +1,6 @@
 import type { RequestResult } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
-import type { Address } from '../replica/address.js';
+import type { Address } from '../../base/address.js';
 import { ClientConnection } from './client-connection.js';
 
 /** The clients of a cluster that is reached over TCP. Each client has one connection to each node that it calls. */

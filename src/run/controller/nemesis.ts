@@ -1,9 +1,7 @@
-import type { AdminPort, Cluster, LateNode } from '../../api/cluster.js';
-import type { Heal, KnownFaults } from '../../api/fault.js';
+import type { AdminPort, Cluster, UnjoinedNode } from '../../api/cluster.js';
+import { FaultError, FaultNotAppliedError, type Heal, type KnownFaults } from '../../api/fault.js';
 import type { PlannedFault } from '../../api/plan.js';
-import { NeverHappened } from '../../cluster/never-happened.js';
 import { NEMESIS, NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../history/event.js';
-import { FaultError } from '../../nemesis/fault-error.js';
 import type { PlanClock } from './plan-clock.js';
 import type { Recorder } from './recorder.js';
 
@@ -37,7 +35,7 @@ export class Nemesis {
       ...cluster.faults,
       adminCommand: (node, body, answered = () => {}) =>
         cluster.request('operator', node, body, ORDER_TIMEOUT_MS, answered),
-      number: () => ++this.#orders,
+      nextSequenceNumber: () => ++this.#orders,
       ...(untilJoined && {
         untilJoined: async () => {
           // It rejects only if the cluster is stopped.
@@ -83,8 +81,8 @@ export class Nemesis {
       done();
       return;
     }
-    const recordLate = (late: readonly LateNode[]): void => {
-      for (const [index, { node, why }] of late.entries()) {
+    const recordLate = (late: readonly UnjoinedNode[]): void => {
+      for (const [index, { node, reason: why }] of late.entries()) {
         const about = { id: `${NOT_JOINED}-${index + 1}`, kind: NOT_JOINED };
         this.#record('inject', { ...about, nodes: [node], why });
         this.#record('heal', { ...about, done: true });
@@ -126,7 +124,7 @@ export class Nemesis {
     const goOn = this.#clock.hold();
     const end = (error?: Error): void => {
       // A fault that never came to pass is no evidence, like one that could not be injected.
-      if (error instanceof NeverHappened)
+      if (error instanceof FaultNotAppliedError)
         this.#record('inject', { id, kind, done: false }, error.cause as Error | undefined);
       else this.#record('heal', { id, kind, done: !error }, error);
       this.#closed();
@@ -135,7 +133,7 @@ export class Nemesis {
       () => this.#atOnce(kind, 'the function that undoes it', heal()),
       (later) => {
         goOn();
-        if (later) later.whenEnded(end, end);
+        if (later) later.onSettled(end, end);
         else end();
       },
       (error) => {

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
+import { countProbes } from '../../api/node-log.js';
 import { ExistingClusterError } from '../../cluster/existing/existing-error.js';
 import { MachineFailedError } from '../../cluster/processes/machine-failed-error.js';
 import { isMachineError } from '../../cluster/replica/machine-error.js';
-import { countProbes } from '../../cluster/replica/probe-log.js';
 import type { Catalog } from '../../run/catalog.js';
 import { startTimeout } from '../../run/deadline-in.js';
 import { drawPlan } from '../../run/draw-plan.js';

@@ -122,7 +122,7 @@ function scheduleConflicts({ faults, timeLimitMs }: Plan, catalog: Catalog): num
     const { atEnd } = catalog.fault(kind);
     const [fromMs, toMs] = [freeFrom.get(kind) ?? 0, atMs + durationMs];
     const fits = atEnd
-      ? atMs >= timeLimitMs - EPSILON_MS && durationMs >= atEnd.lastsMs - EPSILON_MS
+      ? atMs >= timeLimitMs - EPSILON_MS && durationMs >= atEnd.durationMs - EPSILON_MS
       : atMs >= fromMs - EPSILON_MS && toMs <= timeLimitMs + EPSILON_MS;
     if (!fits) conflicts++;
     freeFrom.set(kind, Math.max(fromMs, toMs));

@@ -1,4 +1,4 @@
-import { ReplicaError } from '../../cluster/replica/replica-error.js';
+import { ReplicaError } from '../../api/host.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
 import { BegunSeeds } from './begun-seeds.js';
 import type { CampaignFolder } from './campaign-folder.js';

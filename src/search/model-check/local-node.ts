@@ -1,6 +1,5 @@
-import type { Host, Replica, StartReplica } from '../../api/host.js';
+import { type Host, type Replica, ReplicaError, type StartReplica } from '../../api/host.js';
 import { stream } from '../../base/random.js';
-import { ReplicaError } from '../../cluster/replica/replica-error.js';
 import { LocalDisk } from './local-disk.js';
 import { LocalTimers } from './local-timers.js';
 import type { Messages } from './messages.js';

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { ReplicaError } from '../../cluster/replica/replica-error.js';
+import { ReplicaError } from '../../api/host.js';
 import { LocalNode, type LocalWorld, type NodeInput } from './local-node.js';
 
 /** A state of one node, and how to get there. */

@@ -31,7 +31,7 @@ export const rabbitmq = defineTarget<RabbitmqOptions>({
     ready: serves,
     startTimeoutMs: 300_000,
     joined: isJoined,
-    cannot: { clock: 'Erlang corrects its clock by itself' },
+    unsupported: { clock: 'Erlang corrects its clock by itself' },
     driver: 'amqplib',
   }),
   client: openClient,

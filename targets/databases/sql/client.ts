@@ -1,4 +1,4 @@
-import type { Call, ClientContext, ClientFunctions, NodeAddress, Value } from 'splitbrain';
+import type { CallOptions, ClientContext, ClientFunctions, NodeAddress, Value } from 'splitbrain';
 import type { Connection } from '../connection.js';
 import { onlyReads, type Statements, type Step, transact } from './transaction.js';
 
@@ -22,7 +22,7 @@ export const inspected = (
 
 /** Returns functions that read or change one object, each as a transaction of one step. */
 export const singleSteps = (
-  txn: (steps: readonly Step[], call: Call) => Promise<readonly Step[]>,
+  txn: (steps: readonly Step[], call: CallOptions) => Promise<readonly Step[]>,
 ): ClientFunctions => ({
   async read(key, _, call) {
     const [[, , value] = []] = await txn([['r', key, null]], call);

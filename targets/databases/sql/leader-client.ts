@@ -1,4 +1,4 @@
-import type { Call, ClientContext, ClientFunctions, NodeAddress } from 'splitbrain';
+import type { CallOptions, ClientContext, ClientFunctions, NodeAddress } from 'splitbrain';
 import { type Dialect, inspected, singleSteps } from './client.js';
 import { type LeaderSearch, Nodes } from './leader.js';
 import { type Step, transact } from './transaction.js';
@@ -21,7 +21,7 @@ export function leaderClient<Driver>(
 ): ClientFunctions {
   const near = connect(place);
   const all = new Nodes({ ...search, nodes, connect });
-  const txn = async (steps: readonly Step[], { signal }: Call): Promise<readonly Step[]> => {
+  const txn = async (steps: readonly Step[], { signal }: CallOptions): Promise<readonly Step[]> => {
     const { connection, at } = await all.leader();
     const driver = await connection.open();
     const cancel = await canceller?.(driver, at);

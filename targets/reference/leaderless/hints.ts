@@ -80,7 +80,7 @@ export class Hints {
     this.#log.append(hint);
     if (++this.#recorded < RECORDS_KEPT + 2 * this.#hints.size) return;
     this.#recorded = 0;
-    this.#log.begin([...this.#hints.values()]);
+    this.#log.compact([...this.#hints.values()]);
   }
 
   #note(hint: Hint): void {

@@ -1,8 +1,8 @@
 import {
-  answering,
   type Body,
   ErrorCode,
   type Host,
+  inReplyTo,
   RecordLog,
   type Replica,
   type StartReplica,
@@ -36,7 +36,7 @@ class LeaderlessReplica implements Replica {
   readonly #antiEntropy: AntiEntropy;
   readonly #members: Members;
   readonly #quorums: Quorums;
-  readonly hearsDamaged: boolean;
+  readonly acceptsCorrupted: boolean;
   /** For a planted bug: true if it does not want to know what others have seen. */
   readonly #joinsBlindly: boolean;
   /** True once the number of this life is durable. */
@@ -45,7 +45,7 @@ class LeaderlessReplica implements Replica {
   constructor(host: Host, options: ReplicaOptions) {
     const bugs = new Set(options.bugs);
     this.#host = host;
-    this.hearsDamaged = bugs.has('skip-checksum');
+    this.acceptsCorrupted = bugs.has('skip-checksum');
     this.#joinsBlindly = bugs.has('join-without-context');
     const tombstones = new Tombstones(host, options.tombstoneMs, (key, cell) =>
       this.#storage.forget(key, cell),
@@ -205,7 +205,7 @@ class LeaderlessReplica implements Replica {
    *   expensive
    */
   #reply(to: string, request: Body, answer: Body): void {
-    if (request.msg_id !== undefined) this.#host.send(to, answering(request, answer));
+    if (request.msg_id !== undefined) this.#host.send(to, inReplyTo(request, answer));
   }
 
   #answer<T>(to: string, request: Body, outcome: Outcome<T>, inWords: (result: T) => Body): void {

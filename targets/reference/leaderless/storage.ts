@@ -97,7 +97,7 @@ export class Storage {
     for (const { key, cell } of [...this.#unsynced, record]) {
       if (cell) base.set(key, join(base.get(key) ?? NOTHING, cell));
     }
-    this.#log.begin(Object.fromEntries(base));
+    this.#log.compact(Object.fromEntries(base));
   }
 
   #isNews(key: string, cell: Cell): boolean {

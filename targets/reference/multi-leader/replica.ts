@@ -1,8 +1,8 @@
 import {
-  answering,
   type Body,
   ErrorCode,
   type Host,
+  inReplyTo,
   isError,
   type Replica,
   type StartReplica,
@@ -86,7 +86,7 @@ class Leader implements Replica {
       return;
     }
     const reply = (answer: Answer): void => {
-      if (body.msg_id !== undefined) this.#host.send(from, answering(body, answer));
+      if (body.msg_id !== undefined) this.#host.send(from, inReplyTo(body, answer));
     };
     if (body.type === 'members' && this.#options.writes === 'unanimous') {
       const why = 'with writes=unanimous every leader must have each write, so none can be left out';

@@ -1,4 +1,4 @@
-import { type Body, type Host, Numbered, type Timer } from 'splitbrain/replica';
+import { type Body, type Host, SequenceMap, type Timer } from 'splitbrain/replica';
 
 /** A request without its message id. Frequent ones have the field already, because adding it would change their shape. */
 interface Unsent extends Body {
@@ -70,7 +70,7 @@ const SENDINGS = 4;
 export class Gather {
   readonly #host: Host;
   /** Open rounds by their number in this life. */
-  readonly #rounds = new Numbered<Round>();
+  readonly #rounds = new SequenceMap<Round>();
   readonly #firstId: number;
 
   /**

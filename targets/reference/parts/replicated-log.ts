@@ -190,7 +190,7 @@ export class ReplicatedLog<E extends Position> {
     this.#start = start;
     this.#terms = terms;
     const configuration = this.configurationUpTo(start.at);
-    this.#records.begin({ start, terms, entries: [...this.#entries], configuration });
+    this.#records.compact({ start, terms, entries: [...this.#entries], configuration });
   }
 
   #noteConfiguration(entry: E): void {

@@ -1,4 +1,4 @@
-import { answering, type Body, ErrorCode, type Host } from 'splitbrain/replica';
+import { type Body, ErrorCode, type Host, inReplyTo } from 'splitbrain/replica';
 import type { Position } from '../parts/position.js';
 import type { SingleLeaderOptions } from './options.js';
 
@@ -30,7 +30,7 @@ export class Answers {
 
   /** Answers a request if its sender expects an answer. */
   reply(to: string, request: Body, answer: Answer): void {
-    if (request.msg_id !== undefined) this.#host.send(to, answering(request, answer));
+    if (request.msg_id !== undefined) this.#host.send(to, inReplyTo(request, answer));
   }
 
   /** Answers that the request had no effect, because this node cannot carry it out now. */

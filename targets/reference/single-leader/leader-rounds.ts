@@ -1,4 +1,4 @@
-import { type Host, Numbered } from 'splitbrain/replica';
+import { type Host, SequenceMap } from 'splitbrain/replica';
 import type { Confirmed } from './lag-monitor.js';
 import type { SingleLeaderOptions } from './options.js';
 import type { Progress, Stamp } from './progress.js';
@@ -22,7 +22,7 @@ interface Waiting {
 export class LeaderRounds {
   readonly #host: Host;
   readonly #options: SingleLeaderOptions;
-  readonly #sent = new Numbered<SentRound>();
+  readonly #sent = new SequenceMap<SentRound>();
   readonly #waiting: Waiting[] = [];
   #answered = 0;
   #proof: SentRound | undefined;

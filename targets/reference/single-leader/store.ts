@@ -190,7 +190,7 @@ export class Store implements RowSource {
 
   #begin(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
-    this.#data.begin(snapshot);
+    this.#data.compact(snapshot);
     this.#positions?.clear();
   }
 

@@ -1,5 +1,5 @@
 import type { Value } from 'splitbrain';
-import { formatTakenBack, type Host, RecordLog } from 'splitbrain/replica';
+import { formatLogRecord, type Host, RecordLog } from 'splitbrain/replica';
 import type { Entry } from './replicated-log.js';
 
 /**
@@ -23,12 +23,12 @@ export class TakenBack {
     const [first] = entries;
     if (!first) return;
     const { at, term } = first;
-    this.#host.log(`takes back ${entries.length} entries from ${at} of term ${term} on`);
+    this.#host.log(`rolling back ${entries.length} entries from index ${at} of term ${term}`);
     for (const entry of entries) {
       this.#log.append(entry);
       for (const write of writesOf(entry)) {
         this.#count++;
-        this.#host.log(formatTakenBack({ ...write, term: entry.term, at: entry.at }));
+        this.#host.log(formatLogRecord('rollback', { ...write, term: entry.term, index: entry.at }));
       }
     }
     this.#tell();
@@ -36,7 +36,7 @@ export class TakenBack {
 
   /** Reports the number of rolled-back writes in all lives of the node, once there are any. */
   #tell(): void {
-    if (this.#count > 0) this.#host.metrics?.({ 'taken-back': this.#count });
+    if (this.#count > 0) this.#host.metrics?.({ 'rolled-back': this.#count });
   }
 }
 

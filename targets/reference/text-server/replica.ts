@@ -1,8 +1,8 @@
 import {
-  answering,
   type Body,
   ErrorCode,
   type Host,
+  inReplyTo,
   RecordLog,
   type Replica,
   type StartReplica,
@@ -41,7 +41,7 @@ class TextNode implements Replica {
 
   receive(from: string, body: Body): void {
     const reply = (answer: Body): void => {
-      if (body.msg_id !== undefined) this.#host.send(from, answering(body, answer));
+      if (body.msg_id !== undefined) this.#host.send(from, inReplyTo(body, answer));
     };
     const key = body['key'] as string;
     switch (body.type) {

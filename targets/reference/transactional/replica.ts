@@ -1,9 +1,9 @@
 import type { Value } from 'splitbrain';
 import {
-  answering,
   type Body,
   ErrorCode,
   type Host,
+  inReplyTo,
   RecordLog,
   type Replica,
   type StartReplica,
@@ -111,7 +111,7 @@ class Node implements Replica {
   }
 
   #reply(to: string, request: Body, answer: Body): void {
-    this.#host.send(to, answering(request, answer));
+    this.#host.send(to, inReplyTo(request, answer));
   }
 
   /** Runs the transaction of a client. */

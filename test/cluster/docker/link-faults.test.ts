@@ -63,13 +63,13 @@ test('loss is independent of cuts, and can be changed and ended', () => {
 
 test('messages come late on links that are long, slow or clogged, and their receivers see to that', () => {
   const links = new LinkFaults();
-  expect(links.delay([['n1', 'n2']], { slowness: 100 })).toEqual(['n2']);
+  expect(links.delay([['n1', 'n2']], { latencyFactor: 100 })).toEqual(['n2']);
   expect(links.at('n2').late).toEqual([['n1', { leastMs: 50, mostMs: 150 }]]);
   expect(links.at('n1').late).toEqual([]);
   links.delay([['n1', 'n2']], { distanceMs: 80 });
   links.delay([['n1', 'n2']], { clogged: 'spread' });
   expect(links.at('n2').late[0]?.[1].leastMs).toBeGreaterThan(1e6);
-  links.delay([['n1', 'n2']], { clogged: false, slowness: 1 });
+  links.delay([['n1', 'n2']], { clogged: false, latencyFactor: 1 });
   expect(links.at('n2').late).toEqual([['n1', { leastMs: 80, mostMs: 80 }]]);
   links.delay([['n1', 'n2']], { distanceMs: 0 });
   expect(links.at('n2').late).toEqual([]);

@@ -22,7 +22,7 @@ describeWithDocker('lossy and slow links in containers', () => {
     await untilHeard(cluster, 'n1', 'n2');
     const sound = await mean();
     const heal = await loss.inject(
-      { ...cluster.faults, adminCommand: () => {}, number: () => 0 },
+      { ...cluster.faults, adminCommand: () => {}, nextSequenceNumber: () => 0 },
       {
         links: [
           ['n1', 'n2'],
@@ -74,7 +74,9 @@ describeWithDocker('lossy and slow links in containers', () => {
       return performance.now() - began;
     };
     await untilHeard(cluster, 'n1', 'n2');
-    await timed('slow a link for the first time', () => faults.impair([['n2', 'n1']], { slowness: 100 }));
+    await timed('slow a link for the first time', () =>
+      faults.impair([['n2', 'n1']], { latencyFactor: 100 }),
+    );
     const trips: number[] = [];
     for (let round = 0; round < 5; round++) trips.push(await tripMs());
     // Each answer takes 50 to 150 ms.
@@ -82,7 +84,7 @@ describeWithDocker('lossy and slow links in containers', () => {
     await faults.addLatency?.(['n1', 'n2'], 200);
     expect(await tripMs()).toBeGreaterThanOrEqual(250);
     await timed('heal a link', () => faults.addLatency?.(['n1', 'n2'], 0));
-    await faults.impair([['n2', 'n1']], { slowness: 1, clogged: 'at-once' });
+    await faults.impair([['n2', 'n1']], { latencyFactor: 1, clogged: 'at-once' });
     const held = tripMs();
     await sleep(400);
     await faults.impair([['n2', 'n1']], { clogged: false });

@@ -318,6 +318,6 @@ describeWithDocker('servers in any language, in containers', () => {
 
 test('server throws if the definition of its image is invalid', () => {
   const command = () => ['true'];
-  expect(() => server({ command, packages: ['python3; reboot'] })).toThrow('is no name of a Debian package');
+  expect(() => server({ command, packages: ['python3; reboot'] })).toThrow('is not a Debian package name');
   expect(() => server({ command, image: 'own', dockerfile: 'Dockerfile' })).toThrow('not both');
 });

@@ -37,7 +37,7 @@ const say = (name: string) => (place: { node: string; from?: { node: string } })
 
 const commands: FaultCommands = {
   ...{ kill: say('kill'), restart: say('restart'), pause: say('pause'), resume: say('resume') },
-  ...{ cut: say('cut'), heal: say('heal') },
+  ...{ partition: say('cut'), heal: say('heal') },
   setClock: ({ node, offsetMs }) => `echo clock ${node} ${offsetMs} >> deeds`,
   resetClock: say('right'),
 };
@@ -242,14 +242,14 @@ test.each<[string, unknown, RegExp]>([
   [
     'an address without a port',
     { addresses: { n1: 'db1' } },
-    /address of n1: "db1" is no address\. Expected host:port/,
+    /address of n1: "db1" is not an address\. Expected host:port/,
   ],
   ['a deed without its undoing', { commands: { kill: say('') } }, /has kill but not restart/],
   ['an undoing without its deed', { commands: { heal: say('') } }, /has mend but not cut/],
   [
     'an unknown command',
     { commands: { freeze: say('') } },
-    /unknown command freeze\. There are: kill, restart/,
+    /unknown command "freeze"\. Available: kill, restart/,
   ],
   ['a command that is no function', { commands: { kill: 'kill' } }, /kill must be a function/],
 ])('existing throws a helpful error for %s', (_, definition, message) => {

@@ -4,8 +4,8 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
 import { CLIENTS, type Link, type LinkImpairment } from '../../../src/api/cluster.js';
+import type { Address } from '../../../src/base/address.js';
 import { RelayNetwork } from '../../../src/cluster/relay/relay-network.js';
-import type { Address } from '../../../src/cluster/replica/address.js';
 
 const undo: (() => void)[] = [];
 afterEach(() => undo.splice(0).forEach((end) => end()));
@@ -74,8 +74,8 @@ test('every byte arrives once and in order whatever faults links have, and then 
     { clogged: 'at-once' },
     { clogged: 'spread' },
     { clogged: false },
-    { slowness: 30 },
-    { slowness: 1 },
+    { latencyFactor: 30 },
+    { latencyFactor: 1 },
     { loss: 0.5 },
     { loss: 0 },
   ];
@@ -94,7 +94,7 @@ test('every byte arrives once and in order whatever faults links have, and then 
     await sleep(20);
     if (round % 5 === 0) network.heal(links);
   }
-  network.impair([there, back], { clogged: false, slowness: 1, loss: 0 });
+  network.impair([there, back], { clogged: false, latencyFactor: 1, loss: 0 });
   socket.end();
   await ended;
   const digest = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');

@@ -75,14 +75,14 @@ test('loss delays about its share of the data, and all of them arrive', () => {
 test('a slow link delays data by about its factor, by one second at most', () => {
   const link = new LinkCondition();
   expect(link.drawDelayMs()).toBe(0);
-  link.impair({ slowness: 50 });
+  link.impair({ latencyFactor: 50 });
   const drawn = Array.from({ length: 100 }, () => link.drawDelayMs());
   expect(Math.min(...drawn)).toBeGreaterThanOrEqual(25);
   expect(Math.max(...drawn)).toBeLessThanOrEqual(75);
   expect(new Set(drawn).size).toBeGreaterThan(1);
-  link.impair({ slowness: 5_000 });
+  link.impair({ latencyFactor: 5_000 });
   expect(link.drawDelayMs()).toBe(1_000);
   expect(link.isSound).toBe(false);
-  link.impair({ slowness: 1 });
+  link.impair({ latencyFactor: 1 });
   expect(link.isSound).toBe(true);
 });

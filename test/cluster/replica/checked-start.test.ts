@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../../../src/api/host.js';
-import { ReplicaError } from '../../../src/cluster/replica/replica-error.js';
+import { type Host, ReplicaError } from '../../../src/api/host.js';
 import { Simulation, type SimulationPlan } from '../../../src/cluster/simulation/simulation.js';
 
 const plan: SimulationPlan = {

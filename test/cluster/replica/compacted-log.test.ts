@@ -48,7 +48,7 @@ test('recovery after a crash returns all durable records and a prefix of the oth
           if (what === 'append') {
             log.append({ item });
             all.push(item);
-          } else if (what === 'begin') log.begin([...all]);
+          } else if (what === 'begin') log.compact([...all]);
           else if (what === 'sync') log.sync(() => (durable = Math.max(durable, upTo)));
           else if (what === 'end-sync') endSync();
           else {
@@ -75,7 +75,7 @@ test('begin removes earlier records from the disk when the base is durable', () 
   log.recover();
   for (let item = 0; item < 100; item++) log.append({ item });
   const before = disk.read('log').length;
-  log.begin([1]);
+  log.compact([1]);
   expect(disk.read('log').length).toBe(before);
   endSync();
   expect(disk.read('log')).toBe('');

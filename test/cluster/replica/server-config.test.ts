@@ -40,7 +40,7 @@ describe('parseServerConfig', () => {
     ['no id', JSON.stringify({ ...good, id: undefined }), /"id" must be a text.*got nothing/],
     ['a foreign id', JSON.stringify({ ...good, id: 'n9' }), /"id" is n9, which is not among.*n1, n2/],
     ['no nodes', JSON.stringify({ ...good, nodes: ['n1'] }), /"nodes" must be an object/],
-    ['a bad address', JSON.stringify({ ...good, nodes: { n1: 'x' } }), /"nodes\.n1": "x" is no address/],
+    ['a bad address', JSON.stringify({ ...good, nodes: { n1: 'x' } }), /"nodes\.n1": "x" is not an address/],
     ['a number as address', JSON.stringify({ ...good, listen: 80 }), /"listen" must be an address.*got 80/],
     ['no data folder', JSON.stringify({ ...good, dataDir: '' }), /"dataDir" must be a text.*got ""/],
     ['no module', JSON.stringify({ ...good, module: null }), /"module" must be a text.*got null/],

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { Address } from '../../../src/cluster/replica/address.js';
+import type { Address } from '../../../src/base/address.js';
 
 /**
  * A connection between two nodes that can be cut like a network: bytes no longer arrive, and neither side gets an

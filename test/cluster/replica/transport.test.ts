@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Body } from '../../../src/api/message.js';
+import type { Address } from '../../../src/base/address.js';
 import { claimPorts } from '../../../src/cluster/relay/claim-ports.js';
-import type { Address } from '../../../src/cluster/replica/address.js';
 import { Transport } from '../../../src/cluster/replica/transport.js';
 import { createStallingProxy } from './stalling-proxy.js';
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../../../src/api/host.js';
-import { withGlobalsOf } from '../../../src/cluster/replica/with-globals-of.js';
+import { type Host, withGlobalsOf } from '../../../src/api/host.js';
 
 const host = {
   clock: { wall: () => 86_400_000.5, monotonic: () => 7 },

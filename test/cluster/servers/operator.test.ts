@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import type { FaultPort } from '../../../src/api/cluster.js';
+import { FaultNotAppliedError } from '../../../src/api/fault.js';
 import type { ServerContext, ServerDefinition } from '../../../src/api/server.js';
-import { NeverHappened } from '../../../src/cluster/never-happened.js';
 import type { Joins } from '../../../src/cluster/servers/kept-nodes.js';
 import { operatorOf } from '../../../src/cluster/servers/operator.js';
 
@@ -154,7 +154,7 @@ test('an operator gives up when a node cannot be added again for a long time', a
   await vi.waitFor(() => expect(done).toContain('wipe n2'));
   const gaveUp = changeBack();
   await expect(gaveUp).rejects.toThrow('there is no quorum');
-  await expect(gaveUp).rejects.not.toBeInstanceOf(NeverHappened);
+  await expect(gaveUp).rejects.not.toBeInstanceOf(FaultNotAppliedError);
 });
 
 test('a change that never succeeds has not happened, whether or not earlier ones did', async () => {

@@ -308,13 +308,13 @@ describe('a server that does not start', () => {
       (command): [string, Partial<ServerDefinition>, RegExp] => [
         `has the command ${JSON.stringify(command())}`,
         { command: command as ServerDefinition['command'] },
-        /A server's command is a list of its words, such as \['python3', 'notes\.py', port\], and not /,
+        /A server's command must be an array such as \['python3', 'notes\.py', port\], but it is /,
       ],
     ),
     [
       'has an installation that is no list',
       { install: 'npm ci' as unknown as string[] },
-      /A server's command is a list of its words, .* and not "npm ci"\./,
+      /A server's command must be an array .* but it is "npm ci"\./,
     ],
     ['does not exist', { command: () => ['no-such-program'] }, /it cannot be run: .*no-such-program ENOENT/],
     [

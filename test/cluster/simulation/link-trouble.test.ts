@@ -69,7 +69,7 @@ const upTo100 = Array.from({ length: 100 }, (_, index) => index + 1);
 function during(inject: (port: AdminPort) => unknown): Parameters<typeof listen>[0] {
   return (faults, after) => {
     after(300, () => {
-      const heal = inject({ ...faults, adminCommand: () => {}, number: () => 0 }) as () => void;
+      const heal = inject({ ...faults, adminCommand: () => {}, nextSequenceNumber: () => 0 }) as () => void;
       after(400, heal);
     });
   };
@@ -151,7 +151,7 @@ test('faults cut clients from a node in either direction while other nodes still
 test('a fault without messages changes nothing, and the same faults give the same run', async () => {
   const calm = await listen(() => {});
   const never = await listen((faults, after) => {
-    after(1_500, () => void faults.impair([['n2', 'n3']], { loss: 1, slowness: 9 }));
+    after(1_500, () => void faults.impair([['n2', 'n3']], { loss: 1, latencyFactor: 9 }));
   });
   const timesOf = (heard: readonly Heard[]) => heard.map(({ atMs }) => atMs);
   expect(timesOf(never.heard)).toEqual(timesOf(calm.heard));

@@ -22,12 +22,12 @@ const plan: SimulationPlan = {
 };
 
 /** Stores texts in a log, returns them, counts pings from other nodes, and crashes on demand. */
-const keeper: StartReplica = (host, { hearsDamaged = false }) => {
+const keeper: StartReplica = (host, { acceptsCorrupted = false }) => {
   const log = new RecordLog<string>(host, 'log');
   const kept = log.recover();
   let pings = 0;
   return {
-    hearsDamaged: hearsDamaged as boolean,
+    acceptsCorrupted: acceptsCorrupted as boolean,
     receive(from, { type, msg_id, text }) {
       const answer = (more: object): void =>
         host.send(from, { type: `${type}_ok`, in_reply_to: msg_id, ...more });
@@ -222,8 +222,8 @@ test('a link that two faults cut works again when both are healed', async () => 
 });
 
 test('a replica receives damaged messages only if it checks no checksums', async () => {
-  const heardWith = async (hearsDamaged: boolean): Promise<number> => {
-    const world = new World({ options: { hearsDamaged } });
+  const heardWith = async (acceptsCorrupted: boolean): Promise<number> => {
+    const world = new World({ options: { acceptsCorrupted } });
     void world.simulation.faults.impair([['n1', 'n2']], { corruption: 1 });
     void world.ask('n1', { type: 'ping all' });
     await world.pass(50);

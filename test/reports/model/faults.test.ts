@@ -17,7 +17,7 @@ const both = (a: string[], b: string[]) =>
 describe('describeFault', () => {
   it.each([
     ['partition', { shape: 'halves', links: both(['n1', 'n2'], ['n3']) }, 'partition (halves): n1 n2 | n3'],
-    ['partition', { links: [['n1', 'n2']] }, 'partition: n2 cannot hear n1 (one way)'],
+    ['partition', { links: [['n1', 'n2']] }, 'partition: n1 cannot reach n2 (one way)'],
     [
       'partition',
       {
@@ -91,7 +91,7 @@ describe('describeFault', () => {
         const words = describeFault('partition', { shape, links });
         const named = new Set(words.slice(words.indexOf(':')).match(/\bn\d\b|\bclients\b/g));
         expect(named).toEqual(new Set(links.flat()));
-        expect(words).toMatch(shape.endsWith('one-way') ? /cannot hear .* \(one way\)$/ : / \| /);
+        expect(words).toMatch(shape.endsWith('one-way') ? /cannot reach .* \(one way\)$/ : / \| /);
       }),
     );
   });

@@ -21,7 +21,7 @@ describe('logsDuring', () => {
     const logs = [
       {
         node: 'n1',
-        text: '99.999 before\n100.000 begins\n150.000 tells leads=3\n160.000 probe 2: rare\nno time\n',
+        text: '99.999 before\n100.000 begins\n150.000 @metrics {"leads":3}\n160.000 @probe {"name":"rare","count":2}\nno time\n',
       },
       { node: 'n2', text: '310.000 ends\n310.001 after\n' },
     ];
@@ -133,12 +133,12 @@ describe('rivalLeaders', () => {
 });
 
 const line = (ms: number, key: string, value: number, at: number): string =>
-  `${ms} takes back "${key}" = ${value}, place ${at} of term 1`;
+  `${ms} @rollback {"key":"${key}","value":${value},"term":1,"index":${at}}`;
 const logs = [
   {
     node: 'n1',
     text: [
-      '3010.5 takes back 2 entries from 5 of term 1 on',
+      '3010.5 rolling back 2 entries from index 5 of term 1',
       line(3010.5, 'x', 2, 5),
       line(3010.5, 'y', 3, 6),
     ].join('\n'),

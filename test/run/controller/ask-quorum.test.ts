@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { RECOVERY_MS } from '../../../src/api/fault.js';
 import type { Plan } from '../../../src/api/plan.js';
-import { RECOVERY_MS } from '../../../src/check/system/liveness.js';
 import type { FaultWindow, Operation } from '../../../src/history/operation.js';
 import { pair } from '../../../src/history/pair.js';
 import { builtIn } from '../../../src/run/catalog.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../../src/api/cluster.js';
-import { NeverHappened } from '../../../src/cluster/never-happened.js';
+import { FaultNotAppliedError } from '../../../src/api/fault.js';
 import type { HistoryEvent } from '../../../src/history/event.js';
 import { pair } from '../../../src/history/pair.js';
 import { builtInFaults } from '../../../src/nemesis/registry.js';
@@ -11,8 +11,8 @@ import { Recorder } from '../../../src/run/controller/recorder.js';
 const refused = new Error('n3 refuses');
 
 test.each([
-  ['was refused each time', new NeverHappened('', { cause: refused }), 0, 'inject'],
-  ['had nothing to do', new NeverHappened(''), 0, undefined],
+  ['was refused each time', new FaultNotAppliedError('', { cause: refused }), 0, 'inject'],
+  ['had nothing to do', new FaultNotAppliedError(''), 0, undefined],
   ['cannot be undone', refused, 1, 'heal'],
 ])('a change of members that %s counts only if it happened', async (_, error, count, attempt) => {
   const cluster = {

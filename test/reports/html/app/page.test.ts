@@ -336,9 +336,9 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
   it('shows the cluster at the pointer’s time', async () => {
     const run = sampleRun();
     const logs = [
-      { node: 'n1', text: '0.000 tells position=2\n' },
-      { node: 'n2', text: '0.000 recovered 0 entries\n5.000 tells leads=3 position=4 hints=7\n' },
-      { node: 'n3', text: '6.000 tells position=4\n' },
+      { node: 'n1', text: '0.000 @metrics {"position":2}\n' },
+      { node: 'n2', text: '0.000 recovered 0 entries\n5.000 @metrics {"leads":3,"position":4,"hints":7}\n' },
+      { node: 'n3', text: '6.000 @metrics {"position":4}\n' },
     ];
     const { page, complaints, close } = await open(write('cluster', renderReport({ ...run, logs })));
     await lanes(page).scrollIntoViewIfNeeded();

@@ -22,13 +22,13 @@ test('rolled-back entries stay on the disk, and their number is reported, also i
   } as unknown as Host;
   new TakenBack(host).keep([entry(4, { kind: 'no-op' }), rows(5, 'x', 2), rows(6, 'y', 3)]);
   expect(said.splice(0)).toEqual([
-    'takes back 3 entries from 4 of term 1 on',
-    'takes back "x" = 2, place 5 of term 1',
-    'takes back "y" = 3, place 6 of term 1',
-    { 'taken-back': 2 },
+    'rolling back 3 entries from index 4 of term 1',
+    '@rollback {"key":"x","value":2,"term":1,"index":5}',
+    '@rollback {"key":"y","value":3,"term":1,"index":6}',
+    { 'rolled-back': 2 },
   ]);
   new TakenBack(host).keep([]);
-  expect(said.splice(0)).toEqual([{ 'taken-back': 2 }]);
+  expect(said.splice(0)).toEqual([{ 'rolled-back': 2 }]);
 });
 
 test.each<[string, Payload, readonly (readonly [string, unknown])[]]>([

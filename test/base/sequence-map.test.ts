@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Numbered } from '../../../src/cluster/replica/numbered.js';
+import { SequenceMap } from '../../src/base/sequence-map.js';
 
 test('numbered items come and go as in a map', () => {
   // A step adds an item, or removes the one of this age among those present, or one that does not exist.
   const steps = fc.array(fc.option(fc.nat(3), { freq: 2 }), { minLength: 300, maxLength: 600 });
   fc.assert(
     fc.property(steps, (all) => {
-      const [numbered, map] = [new Numbered<object>(), new Map<number, object>()];
+      const [numbered, map] = [new SequenceMap<object>(), new Map<number, object>()];
       let added = 0;
       for (const age of all) {
         if (age === null) {

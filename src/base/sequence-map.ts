@@ -1,18 +1,18 @@
-/** Minimum number of empty places that are dropped at once. */
-const LEAST_DROPPED = 32;
+/** Minimum number of deleted slots that triggers compaction. */
+const MIN_COMPACTION = 32;
 
 /**
- * Items that are numbered from 1 as they are added, and are removed in about that order, such as requests that wait for an
- * answer. A `Map` would do, but builds its table anew again and again as they come and go.
+ * A map whose keys are consecutive numbers from 1 and whose items are deleted in roughly that order, such as pending
+ * requests. It is faster than a `Map`, which keeps rehashing under this access pattern.
  */
-export class Numbered<Item extends object> {
-  /** The items from the oldest one on; undefined for those that were removed. */
+export class SequenceMap<Item extends object> {
+  /** The slots from `#first` on. Deleted items are undefined. */
   #items: (Item | undefined)[] = [];
-  /** Number of the first of them, and how many at their beginning were removed. */
   #first = 1;
+  /** Number of leading slots that are empty. */
   #removed = 0;
 
-  /** Number that the next item gets. */
+  /** The number that the next item will get. */
   get next(): number {
     return this.#first + this.#items.length;
   }
@@ -22,25 +22,25 @@ export class Numbered<Item extends object> {
     this.#items.push(item);
   }
 
-  /** Returns the item with a number; undefined if there is none. */
+  /** Returns the item with this number, if it is present. */
   get(number: number): Item | undefined {
     const index = number - this.#first;
     return index >= 0 && index < this.#items.length ? this.#items[index] : undefined;
   }
 
-  /** Removes the item with a number, if there is one. */
+  /** Deletes the item with this number, if it is present. */
   delete(number: number): void {
     if (!this.get(number)) return;
     const items = this.#items;
     items[number - this.#first] = undefined;
     while (this.#removed < items.length && !items[this.#removed]) this.#removed++;
-    if (this.#removed < LEAST_DROPPED || this.#removed < items.length / 2) return;
+    if (this.#removed < MIN_COMPACTION || this.#removed < items.length / 2) return;
     this.#items = items.slice(this.#removed);
     this.#first += this.#removed;
     this.#removed = 0;
   }
 
-  /** Returns the present items with their numbers, in order. */
+  /** Returns the items with their numbers, in ascending order. */
   entries(): (readonly [number: number, item: Item])[] {
     const entries: (readonly [number, Item])[] = [];
     this.#items.forEach((item, index) => item && entries.push([this.#first + index, item]));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatAddress, parseAddress } from '../../../src/cluster/replica/address.js';
+import { formatAddress, parseAddress } from '../../src/base/address.js';
 
 test.each([
   ['127.0.0.1:7000', { host: '127.0.0.1', port: 7000 }],
