@@ -1,4 +1,4 @@
-import { resolveSettings } from '../src/cli/resolve-settings.js';
+import { resolveSettings } from '../src/cli/settings.js';
 import { pair } from '../src/history/pair.js';
 import { builtIn } from '../src/run/catalog.js';
 import { simulate } from '../src/run/controller/simulate.js';

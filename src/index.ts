@@ -46,7 +46,7 @@ export type { AppliedWrite, Clock, Disk, Host, Replica, StartReplica, Timer } fr
 export { type Body, type ErrorBody, ErrorCode } from './api/message.js';
 export type { Metrics } from './api/host.js';
 export { withGlobalsOf } from './api/host.js';
-export type { ConfigFile } from './cli/config-file.js';
+export type { ConfigFile } from './cli/project.js';
 export {
   type Experiment,
   observationOf,

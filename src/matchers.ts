@@ -22,7 +22,7 @@ const MAX_TOLD = 3;
 /**
  * `expect(history).toSatisfy('causal')` passes if a history keeps guarantees. With a function it is vitest's own matcher of
  * this name, which passes if a value meets a condition.
- * @param wanted guarantees or groups of them, as `--guarantee` takes them, and checkers, and last any options; or a condition and a message
+ * @param wanted guarantees or groups of them, as `--require` takes them, and checkers, and last any options; or a condition and a message
  * @throws UnknownNameError that lists all names
  * @throws HistoryError if the value is not a history
  * @throws Error if the verdict is unknown

@@ -81,7 +81,7 @@ export interface CheckSettings {
 /** Judges one guarantee. It is pure: no clock, no I/O, no cluster. */
 export interface Checker {
   readonly guarantee: Guarantee;
-  /** Description in one line, for `splitbrain list checkers`. */
+  /** Description in one line, for `splitbrain list guarantees`. */
   readonly summary: string;
   /** Guarantees that follow from this one directly, by their definitions. */
   readonly implies?: readonly Guarantee[];
@@ -169,7 +169,7 @@ export interface CheckerDefinition<
   readonly variantOf?: Guarantee;
   /** Meaning of the guarantee in a sentence, for somebody who has forgotten it. */
   readonly meaning: string;
-  /** Description for `splitbrain list checkers`, where it can be more exact than the meaning. */
+  /** Description for `splitbrain list guarantees`, where it can be more exact than the meaning. */
   readonly summary?: string;
   /** Its parameters, such as the number of copies that a write must have. */
   readonly parameters?: Known;

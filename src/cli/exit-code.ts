@@ -1,4 +1,4 @@
-/** Exit codes of the command, the same as Jepsen's. */
+/** The exit codes of the CLI, which are the same as Jepsen's. */
 export const ExitCode = {
   valid: 0,
   invalid: 1,

@@ -1,17 +1,19 @@
+// Graceful shutdown: the first signal aborts the work in progress so that it can clean up, and the second one exits.
+
 import { constants } from 'node:os';
 
-/** Signals that stop a command after it has cleaned up. SIGHUP means that the terminal was closed. */
+/** The signals that stop a command gracefully. SIGHUP means that the terminal was closed. */
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 type StopSignal = (typeof stopSignals)[number];
 
-/** Thrown when Ctrl-C, SIGTERM or SIGHUP has ended a run. */
+/** Thrown when Ctrl-C, SIGTERM or SIGHUP has stopped a run. */
 export class InterruptedError extends Error {
   override readonly name = 'InterruptedError';
   readonly signal: StopSignal;
 
   constructor(signal: StopSignal) {
-    super(signal === 'SIGINT' ? 'Interrupted by Ctrl-C.' : `Ended by ${signal}.`);
+    super(signal === 'SIGINT' ? 'Interrupted by Ctrl-C.' : `Terminated by ${signal}.`);
     this.signal = signal;
   }
 
@@ -21,14 +23,14 @@ export class InterruptedError extends Error {
   }
 }
 
-let heard: InterruptedError | undefined;
+let received: InterruptedError | undefined;
 
-/** Returns the stop signal that ended the command early, if there was one. It decides the exit code. */
+/** Returns the signal that interrupted the command, if any. It determines the exit code. */
 export function interruption(): InterruptedError | undefined {
-  return heard;
+  return received;
 }
 
-/** Resolves at the first stop signal, which then does not end the process. */
+/** Resolves on the first stop signal, which then does not terminate the process. */
 export function interrupted(): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of stopSignals) process.once(signal, () => resolve());
@@ -36,42 +38,42 @@ export function interrupted(): Promise<void> {
 }
 
 /**
- * Calls `action` with a signal that the first stop signal aborts, so that it can clean up and return a partial
- * result. A second SIGINT or SIGTERM ends the program at once.
+ * Calls `action` with an abort signal that fires on the first stop signal, so that it can clean up and return a
+ * partial result. A second SIGINT or SIGTERM exits immediately.
  */
-export async function cutShort<T>(action: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function withPartialResult<T>(action: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const onSignal = (signal: StopSignal): void => {
     const error = new InterruptedError(signal);
     if (controller.signal.aborted) {
-      // A closing terminal sends SIGHUP twice, from the shell and from the kernel. That must not cut healing short.
+      // A closing terminal sends SIGHUP twice, from the shell and from the kernel. That must not interrupt healing.
       if (signal === 'SIGHUP') return;
       process.exit(error.exitCode);
     }
-    heard = error;
-    process.stderr.write('\nEnding the run and cleaning up; once more to end at once.\n');
+    received = error;
+    process.stderr.write('\nStopping the run and cleaning up. Press Ctrl-C again to exit immediately.\n');
     controller.abort(error);
   };
   for (const signal of stopSignals) process.on(signal, onSignal);
   try {
     return await action(controller.signal);
   } finally {
-    await signalsArrive();
+    await drainSignals();
     for (const signal of stopSignals) process.off(signal, onSignal);
   }
 }
 
 /**
- * Calls `action` like `cutShort`, but gives no partial result.
- * @throws InterruptedError after a stop signal, even if `action` ended
+ * Like `withPartialResult`, but discards the partial result.
+ * @throws InterruptedError after a stop signal, even if `action` completed
  */
 export async function interruptible<T>(action: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const result = await cutShort(action);
-  if (heard) throw heard;
+  const result = await withPartialResult(action);
+  if (received) throw received;
   return result;
 }
 
-/** Waits until signals have been delivered that arrived while this thread was busy. */
-async function signalsArrive(): Promise<void> {
+/** Waits for the delivery of signals that arrived while this thread was busy. */
+async function drainSignals(): Promise<void> {
   for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
 }

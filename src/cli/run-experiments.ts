@@ -19,10 +19,9 @@ import {
 } from '../search/experiment/perform-experiment.js';
 import { exitCodeOf } from './exit-code.js';
 import { interruptible } from './interrupt.js';
+import { printing, StatusLine } from './output.js';
 import { PlanPool } from './plan-pool.js';
-import { printing } from './printing.js';
-import { runStage } from './run-stage.js';
-import { StatusLine } from './status-line.js';
+import { runStage } from './run-plan.js';
 
 /** Settings of experiments, and what is printed. */
 export interface PrintedExperiments extends ExperimentSettings {

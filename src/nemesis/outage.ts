@@ -19,7 +19,7 @@ type OutageFields = {
  */
 export const outage: Fault<OutageFields> = {
   kind: 'outage',
-  summary: 'all nodes of a place are down, or cut off from other places (needs --places)',
+  summary: 'all nodes of a place are down, or cut off from other places (needs --regions)',
   needs: ['partition', 'kill'],
   needsRegions: true,
   fields: z.object({ nodes: nodeList.min(1), how: z.enum(ways) }),

@@ -64,7 +64,7 @@ export function requirePlaces(
   const needy = kinds.find((kind) => catalog.fault(kind).needsRegions);
   if (needy === undefined || regions) return;
   throw new SettingsError(
-    `The fault "${needy}" strikes whole places, and the nodes have none. Add --places eu=3,us=2, for example.`,
+    `The fault "${needy}" strikes whole places, and the nodes have none. Add --regions eu=3,us=2, for example.`,
   );
 }
 

@@ -43,13 +43,13 @@ export function placesOf(
   }
   if (nodes?.names ?? nodes?.nameOf) {
     throw new SettingsError(
-      `The nodes of the target ${name} have names of their own, so leave out --places.`,
+      `The nodes of the target ${name} have names of their own, so leave out --regions.`,
     );
   }
   const placed = placesWith(regions, concurrency);
   const sum = Object.keys(placed.nodes).length;
   if (sum === count) return placed;
-  throw new SettingsError(`--places has ${sum} nodes, but --nodes ${count}. Leave out one of them.`);
+  throw new SettingsError(`--regions has ${sum} nodes, but --nodes ${count}. Leave out one of them.`);
 }
 
 /** Maximum number of operations in a plan, which is held in memory. */

@@ -67,7 +67,7 @@ function whyTooEarly(
   const waited = plan.quiescenceMs >= withinMs ? undefined : waitedMs(history, plan);
   if (waited === undefined || waited >= withinMs) return undefined;
   const need = Number.isFinite(withinMs)
-    ? `may need ${withinMs} ms, because ${because}. Use --settle ${withinMs}ms to decide`
+    ? `may need ${withinMs} ms, because ${because}. Use --quiescence ${withinMs}ms to decide`
     : `may never catch up, because ${because}`;
   return `The final reads began ${Math.round(waited)} ms after healing and found replicas that were behind, but they ${need}.`;
 }

@@ -67,7 +67,7 @@ export const settings = {
   },
   regions: {
     schema: z.partialRecord(z.enum(placeNames), z.int().positive()).readonly().optional(),
-    option: '--places <counts>',
+    option: '--regions <counts>',
     notation: 'counts',
     help: `number of nodes in each place, such as eu=3,us=2; messages between them take as long as in cables. There are ${placeNames.join(', ')}`,
   },
@@ -129,7 +129,7 @@ export const settings = {
   },
   quiescenceMs: {
     schema: ms,
-    option: '--settle <duration>',
+    option: '--quiescence <duration>',
     notation: 'duration',
     help: 'quiescence period between healing and the final reads; replicas that still disagree then are polled',
   },
@@ -149,7 +149,7 @@ export const settings = {
   },
   targetVersion: {
     schema: z.string().min(1).optional(),
-    option: '--version <version>',
+    option: '--target-version <version>',
     notation: 'text',
     help: 'version of the database, where its packages offer a choice',
     usually: 'the newest',
@@ -188,7 +188,7 @@ export const settings = {
   },
   workloadOptions: {
     schema: values,
-    option: '-k, --knob <name=value...>',
+    option: '-O, --workload-option <name=value...>',
     notation: 'assignment',
     help: 'knobs of the workload; may be repeated',
   },

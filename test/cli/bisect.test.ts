@@ -57,6 +57,6 @@ test('git bisect finds the commit that brought a bug in, over one that cannot be
     return git('rev-parse', 'HEAD').trim();
   });
   git('bisect', 'start', commits[4] as string, commits[0] as string);
-  const told = git('bisect', 'run', process.execPath, bin, 'bisect', 'regression/lost.json');
+  const told = git('bisect', 'run', process.execPath, bin, 'replay', '--bisect', 'regression/lost.json');
   expect(told).toContain(`${commits[3]} is the first bad commit`);
 });

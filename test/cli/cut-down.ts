@@ -19,23 +19,21 @@ export function cutDown(words: readonly string[]): string[] {
       // Where a violation is to be seen, the run has its whole time for it.
       return [...kept, ...seed, ...(words.includes('--require') ? [] : ['--time-limit', '2s'])];
     case 'torture':
+      if (words.includes('--compare-quorums')) return [...kept, '--seeds', '2'];
       if (words.includes('--confirm')) return [...kept, '--seeds', '20'];
       // One of sixteen parts has one of sixteen seeds.
       return [...kept, ...seed, '--seeds', words.includes('--shard') ? '16' : '2', ...quick];
     case 'experiment':
       if (words.includes('--all')) return ['experiment'];
       return kept.length > 1 ? [...kept, '--seeds', '0'] : kept;
-    case 'quorums':
-      return [...kept, '--seeds', '2'];
     case 'corpus':
       return words[1] === 'add' ? [...kept, '--seeds', '10'] : [...words];
     case 'explain':
       return [...kept, '--futures', '20'];
     case 'replay':
-    case 'run':
       return kept;
-    case 'serve':
-      return [...kept, '--port', '0'];
+    case 'report':
+      return words.includes('--serve') ? [...kept, '--port', '0'] : [...words];
     case 'clean':
       return ['clean', '--help'];
     default:

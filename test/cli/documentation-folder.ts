@@ -22,7 +22,7 @@ export async function enterDocumentationFolder(): Promise<void> {
   const [, config = ''] = matrix.exec(textOf('docs/torture.md')) ?? [];
   for (const name of ['nightly.config.js', 'nightly.config.ts']) writeFileSync(name, config);
   writeFileSync('package.json', '{ "type": "module" }');
-  const brief = ['--time-limit', '300ms', '--settle', '100ms', '--fault-interval', '100ms'];
+  const brief = ['--time-limit', '300ms', '--quiescence', '100ms', '--fault-interval', '100ms'];
   await runInProcess([
     'test',
     '--nodes',

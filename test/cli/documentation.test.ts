@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { cutDown } from './cut-down.js';
-import { commandsIn, filesIn, textOf } from './documented-commands.js';
 import { enterDocumentationFolder, leaveDocumentationFolder, withRealNames } from './documentation-folder.js';
+import { commandsIn, filesIn, textOf } from './documented-commands.js';
 import { documentedOutcomes } from './documented-outcomes.js';
 import { runInProcess } from './run-in-process.js';
 
@@ -14,7 +14,7 @@ const pages = [
 ].filter((page) => !/your-own-system|maelstrom|servers/.test(page));
 const texts = pages.map((page) => [page, textOf(page)] as const);
 // Their other examples are those of the pages with other numbers, and are held to be understood elsewhere.
-for (const command of ['check', 'report', 'export']) {
+for (const command of ['check', 'report']) {
   const { out } = await runInProcess([command, '--help']);
   texts.push([`${command} --help`, out]);
 }
@@ -28,7 +28,7 @@ for (const [place, text] of texts) {
   }
 }
 
-/** Presses Ctrl-C once `serve` has said its address. */
+/** Presses Ctrl-C once `report --serve` has printed its address. */
 function endWhenServed(): (out: string) => void {
   let isEnding = false;
   return (out) => {
@@ -50,7 +50,10 @@ describe('every documented command ends and shows as the text says', () => {
     async (_place, command, words) => {
       const { exit = [0], shows = '' } = documentedOutcomes[command] ?? {};
       const real = withRealNames(cutDown(words));
-      const { code, out, err } = await runInProcess(real, words[0] === 'serve' ? endWhenServed() : undefined);
+      const { code, out, err } = await runInProcess(
+        real,
+        words.includes('--serve') ? endWhenServed() : undefined,
+      );
       expect(exit, `${real.join(' ')}\n${out.slice(0, 2000)}\n${err}`).toContain(code);
       expect(inOneLine(out)).toContain(shows);
     },

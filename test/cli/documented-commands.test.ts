@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { splitbrainProgram } from '../../src/cli/program.js';
+import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { commandsIn, filesIn, textOf } from './documented-commands.js';
 import { runInProcess } from './run-in-process.js';
 

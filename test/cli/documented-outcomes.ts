@@ -23,12 +23,12 @@ const cas = 'check examples/histories/cas-register.edn';
 
 /** Outcomes by command, without `npx splitbrain`. */
 export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
-  'exhaust --operations write x, read x --crashes 1': { shows: '✓ No violation in all' },
-  'exhaust --operations write x, read x --crashes 1 --bug ack-before-fsync': violated(
-    'The shortest schedule that breaks a promise has 10 steps:',
+  'model-check --operations write x, read x --crashes 1': { shows: '✓ No violation in all' },
+  'model-check --operations write x, read x --crashes 1 --bug ack-before-fsync': violated(
+    'Shortest counterexample (10 steps):',
   ),
-  'exhaust --target single-leader -o acks=1 -o votes=majority --operations write x, read x --crashes 1 --require linearizability':
-    violated('The shortest schedule that breaks a promise has 7 steps:'),
+  'model-check --target single-leader -o acks=1 -o votes=majority --operations write x, read x --crashes 1 --require linearizability':
+    violated('Shortest counterexample (7 steps):'),
   'test --target single-leader --bug ack-before-replication --faults partition --rate 30 --concurrency 3 --time-limit 2s --seed 101':
     violated('Stale read of k5'),
   'explain store/latest': {
@@ -39,11 +39,11 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'test --preset mongodb-5 --faults partition --require linearizability --seed 1': { exit: [1] },
   [register]: staleRegister,
   'check node_modules/splitbrain/examples/histories/register.jsonl': staleRegister,
-  [`${register} --guarantee read-your-writes,monotonic-reads`]: staleRegister,
-  [`${register} --guarantee read-your-writes,linearizability`]: staleRegister,
-  [`${register} --guarantee write-quorum --copies 3`]: violated('Weakest that fail: Write quorum.'),
-  [`${register} --guarantee quorum --copies 2`]: violated('Weakest that fail: Safe register.'),
-  [`${register} --guarantee bounded-staleness --max-stale 500ms --max-stale-versions 3`]: violated(
+  [`${register} --require read-your-writes,monotonic-reads`]: staleRegister,
+  [`${register} --require read-your-writes,linearizability`]: staleRegister,
+  [`${register} --require write-quorum --copies 3`]: violated('Weakest that fail: Write quorum.'),
+  [`${register} --require quorum --copies 2`]: violated('Weakest that fail: Safe register.'),
+  [`${register} --require bounded-staleness --max-stale 500ms --max-stale-versions 3`]: violated(
     'Weakest that fail: Bounded staleness.',
   ),
   [`${register} --by key`]: violated('✗ 1 key: x'),
@@ -53,7 +53,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'check examples/histories/write-skew.edn': violated(
     'Isolation: snapshot isolation, but not serializability.',
   ),
-  'check examples/histories/write-skew.edn --guarantee snapshot-isolation,strong-session-serializability':
+  'check examples/histories/write-skew.edn --require snapshot-isolation,strong-session-serializability':
     violated('Weakest that fail: Strong session serializability.'),
   'check examples/histories/sessions.txt': { exit: [1] },
   'report examples/histories/write-skew.edn': { exit: [0, 1] },
@@ -89,17 +89,17 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'experiment LL14': { shows: '✓ At once: stale-read (regular register)' },
 
   // The regression is there: nobody has mended the bug.
-  'corpus run': violated('✗ back lost-on-restart'),
+  'corpus run': violated('✗ FAIL lost-on-restart'),
   'torture --confirm corpus/lost-on-restart.json --seeds 2000': violated('It is still there:'),
   'replay store/campaigns/…/failures/seed-7-durability-lost-write': violated('promises were broken'),
   'replay …/failures/seed-1-safe-register-stale-read': violated('promises were broken'),
-  'bisect corpus/lost-on-restart.json': { exit: [1] },
-  'bisect /tmp/lost-on-restart.json': { exit: [1] },
+  'replay corpus/lost-on-restart.json --bisect': { exit: [1] },
+  'replay /tmp/lost-on-restart.json --bisect': { exit: [1] },
   // Of the run before, which had to require what was not promised.
   'replay store/latest': { exit: [0, 1] },
 
   // Two days are cut down to seconds, in which little happens.
-  'test --target multi-leader --places eu=3,us=2 --faults outage --fault-duration 5h --fault-interval 10h --time-limit 48h --rate 0.05':
+  'test --target multi-leader --regions eu=3,us=2 --faults outage --fault-duration 5h --fault-interval 10h --time-limit 48h --rate 0.05':
     { exit: [0, 2] },
   'torture --config nightly.config.js --budget 30m': fewSeeds,
   'torture --config nightly.config.js --budget 30m --trend nights/': fewSeeds,

@@ -18,7 +18,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
-const short = ['--seed', 'a', '--nodes', '3', '--time-limit', '1s', '--settle', '500ms'];
+const short = ['--seed', 'a', '--nodes', '3', '--time-limit', '1s', '--quiescence', '500ms'];
 const check = ['check', 'stale.jsonl', '--model', 'register'];
 
 describe('a reader that has gone', () => {
@@ -51,7 +51,7 @@ test.runIf(existsSync('/dev/full'))('output that finds no room is no verdict', (
     encoding: 'utf8',
   });
   closeSync(full);
-  expect(stderr).toMatch(/^error: The disk is full: .*\(ENOSPC: .*\)\n$/);
+  expect(stderr).toMatch(/^error: The disk is full\. .*\(ENOSPC: .*\)\n$/);
   expect(status).toBe(255);
 });
 

@@ -72,7 +72,7 @@ describe('splitbrain experiment', () => {
     [['CR1', '--nodes', '5'], 'CR1 is for 3 nodes'],
     [['SL1', '--cluster', 'docker', '--seeds', '5'], 'Random plans of an experiment run in simulation'],
     [['SL1', '--all'], 'Either names or --all, not both'],
-    [['SL1', '--tries', '0'], 'above 0'],
+    [['SL1', '--tries', '0'], 'positive integer'],
   ])('%j is refused with what would do', async (args, words) => {
     const { code, out, err } = await run(...args);
     expect(code).toBe(254);

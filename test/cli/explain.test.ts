@@ -34,7 +34,7 @@ const small = [
   '2',
   '--time-limit',
   '1s',
-  '--settle',
+  '--quiescence',
   '100ms',
 ];
 const own = ['--target', './store.ts'];
@@ -92,9 +92,9 @@ describe('splitbrain explain', () => {
   });
 
   test.each([
-    [[], 'Say what to explain: a run such as store/latest'],
+    [[], 'Expected a run to explain, such as store/latest'],
     [['store/latest', ...own, '--failure', 'lost'], 'Unknown failure of this run "lost". Available'],
-    [['--seed', '1', '--faults', 'none', ...small], 'This run breaks no promise in simulation'],
+    [['--seed', '1', '--faults', 'none', ...small], 'This run violates no claim in simulation'],
     [['nowhere'], 'There is no run at nowhere'],
   ])('refuses what has nothing to explain: %s', async (words, why) => {
     const { err, code } = await run('explain', ...words);

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import pc from 'picocolors';
 import { describe, expect, test } from 'vitest';
-import { harmlessText } from '../../src/cli/guard-output.js';
+import { sanitize } from '../../src/cli/guard-output.js';
 
 const plain = { color: false, atLineStart: true };
 const { bold, red, bgRed, black, dim, cyan } = pc.createColors(true);
 
 test('our own words and colours stay as they are', () => {
   const own = `${bgRed(black(bold(' FALSE ')))}  ${red('✗')} ${dim('├─ 5 µs')}\n\t${cyan('Zürich → 東京 👍')}\n`;
-  expect(harmlessText(own, { color: true, atLineStart: true })).toBe(own);
+  expect(sanitize(own, { color: true, atLineStart: true })).toBe(own);
 });
 
 test.each([
@@ -25,12 +25,12 @@ test.each([
   ['unseen characters', 'a\u200bb\u{e0041}\ud800', 'a\\u200bb\\udb40\\udc41\\ud800'],
   ['a line that rewrites itself', 'x\r\u001b[2Ky', 'x\\u000d\\u001b[2Ky'],
 ])('%s is escaped', (_, text, shown) => {
-  expect(harmlessText(text, plain)).toBe(shown);
+  expect(sanitize(text, plain)).toBe(shown);
 });
 
 test('colours that could hide text are not ours', () => {
   for (const hidden of ['\u001b[8m', '\u001b[30m', '\u001b[0m', '\u001b[38;5;0m', '\u001b[1;30m']) {
-    expect(harmlessText(`${hidden}x`, { color: true, atLineStart: true })).toBe(`\\u001b${hidden.slice(1)}x`);
+    expect(sanitize(`${hidden}x`, { color: true, atLineStart: true })).toBe(`\\u001b${hidden.slice(1)}x`);
   }
 });
 
@@ -55,19 +55,19 @@ describe('what a CI system takes for a command', () => {
     '~~~ group',
     '^^^ +++',
   ])('%j is none any more', (text) => {
-    const shown = harmlessText(text, { color: true, atLineStart: true });
+    const shown = sanitize(text, { color: true, atLineStart: true });
     expect(shown).not.toMatch(
       // oxlint-disable-next-line no-control-regex -- colours begin with one
       /^(\s|\u001b\[\d+m)*::|##\w*\[|section_(start|end):|^(---|\+\+\+|~~~|\^\^\^) /m,
     );
-    expect(harmlessText(shown, { color: true, atLineStart: true })).toBe(shown);
+    expect(sanitize(shown, { color: true, atLineStart: true })).toBe(shown);
   });
 
   test('is none in the middle of a line, and stays', () => {
     for (const text of ['a ::error:: b', 'std::vector', '# [a] --- b', '- a', '-- b']) {
-      expect(harmlessText(text, plain)).toBe(text);
+      expect(sanitize(text, plain)).toBe(text);
     }
-    expect(harmlessText('::error::', { ...plain, atLineStart: false })).toBe('::error::');
+    expect(sanitize('::error::', { ...plain, atLineStart: false })).toBe('::error::');
   });
 });
 
@@ -79,7 +79,7 @@ test('JSON says the same', () => {
   fc.assert(
     fc.property(fc.dictionary(anything, anything), (value) => {
       const text = JSON.stringify(value, undefined, 2);
-      expect(JSON.parse(harmlessText(text, plain))).toEqual(value);
+      expect(JSON.parse(sanitize(text, plain))).toEqual(value);
     }),
   );
 });

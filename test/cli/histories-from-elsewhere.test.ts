@@ -219,7 +219,7 @@ describe('check without a model', () => {
       '{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write :value 1}' +
       `{:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value ${value}}`;
     expect(check(read('1')).code).toBe(0);
-    const { code, out } = check(read('nil'), '--guarantee', 'read-your-writes');
+    const { code, out } = check(read('nil'), '--require', 'read-your-writes');
     expect(code).toBe(1);
     expect(out).toContain('Read your writes violated');
   });
@@ -271,23 +271,25 @@ describe('export', () => {
 
   test('writes Jepsen EDN, which is read again', () => {
     writeFileSync(join(cwd, 'ours.jsonl'), ours);
-    const { code, out } = splitbrain('export', 'ours.jsonl');
+    const { code, out } = splitbrain('report', 'ours.jsonl', '--export', 'jepsen-edn');
     expect(code).toBe(0);
     expect(out).toBe(
       '{:index 0, :time 0, :type :invoke, :process 0, :f :write, :value ["x" 1]}\n' +
         '{:index 1, :time 5, :type :ok, :process 0, :f :write, :value ["x" 1]}\n',
     );
-    expect(splitbrain('export', 'ours.jsonl', '--to', 'jepsen-edn', '-o', 'theirs.edn')).toMatchObject({
-      code: 0,
-      out: '',
-    });
+    expect(splitbrain('report', 'ours.jsonl', '--export', 'jepsen-edn', '--out', 'theirs.edn')).toMatchObject(
+      {
+        code: 0,
+        out: '',
+      },
+    );
     expect(readFileSync(join(cwd, 'theirs.edn'), 'utf8')).toBe(out);
-    expect(splitbrain('export', 'theirs.edn', '--independent', '--to', 'jsonl').out).toBe(ours);
+    expect(splitbrain('report', 'theirs.edn', '--export', 'jsonl', '--independent').out).toBe(ours);
   });
 
   test('writes a trace for Perfetto', () => {
     writeFileSync(join(cwd, 'ours.jsonl'), ours);
-    const { code, out } = splitbrain('export', 'ours.jsonl', '--to', 'chrome-trace');
+    const { code, out } = splitbrain('report', 'ours.jsonl', '--export', 'chrome-trace');
     expect(code).toBe(0);
     expect(readTrace(out)).toContainEqual(
       expect.objectContaining({ ph: 'X', name: 'write x=1', dur: 0.005 }),
@@ -296,7 +298,7 @@ describe('export', () => {
 
   test('refuses what is no history', () => {
     writeFileSync(join(cwd, 'poem'), 'roses are red');
-    expect(splitbrain('export', 'poem').code).toBe(254);
-    expect(splitbrain('export', 'nowhere').code).toBe(254);
+    expect(splitbrain('report', 'poem', '--export', 'jepsen-edn').code).toBe(254);
+    expect(splitbrain('report', 'nowhere', '--export', 'jepsen-edn').code).toBe(254);
   });
 });

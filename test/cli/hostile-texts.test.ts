@@ -70,7 +70,7 @@ describe('a history that is hostile', () => {
     ['check', 'history.jsonl'],
     ['check', 'history.jsonl', '--by', 'key', '--json'],
     ['check', 'history.jsonl', '--model', 'register'],
-    ['export', 'history.jsonl'],
+    ['report', 'history.jsonl', '--export', 'jepsen-edn'],
   ])('%s %s %s %s', async (...args) => {
     expect((await harmless(...args.filter((arg) => arg !== undefined))).code).not.toBe(254);
   });
@@ -98,7 +98,7 @@ describe('a plan that is hostile', () => {
     for (const file of ['refused.json', 'no-plan.json']) {
       expect((await harmless('run', file)).code).toBe(254);
     }
-    await harmless('bisect', 'refused.json');
+    await harmless('replay', '--bisect', 'refused.json');
   });
 });
 

@@ -52,8 +52,8 @@ const writers: Readonly<Record<string, (value: string) => string>> = {
 const asked = [
   ['check', 'FILE'],
   ['check', 'FILE', '--model', 'register'],
-  ['report', 'FILE', '-o', 'page.html'],
-  ['export', 'FILE', '-o', 'exported.edn'],
+  ['report', 'FILE', '--out', 'page.html'],
+  ['report', 'FILE', '--export', 'jepsen-edn', '--out', 'exported.edn'],
 ];
 
 describe.each(Object.keys(writers))('in %s', (format) => {
@@ -87,7 +87,7 @@ test('a value of 200 levels is read again from what was exported', async () => {
     ['jepsen-edn', 'again.edn'],
     ['jsonl', 'again.jsonl'],
   ] as const) {
-    expect((await commands.run(['export', 'deepest.csv', '--to', to, '-o', file])).code).toBe(0);
+    expect((await commands.run(['report', 'deepest.csv', '--export', to, '--out', file])).code).toBe(0);
     expect((await commands.run(['check', file])).code).toBe(0);
   }
 });

@@ -28,9 +28,9 @@ const cwd = projectFolder({
 });
 
 test.each([
-  '--guarantee ./polite.ts',
-  '--load ./polite.ts --guarantee polite',
-  '--config own.config.ts --guarantee polite',
+  '--require ./polite.ts',
+  '--load ./polite.ts --require polite',
+  '--config own.config.ts --require polite',
   // Nobody else knows these operations.
   '--config own.config.ts',
 ])('any history is judged by a checker of a project: check %s', async (words) => {
@@ -42,7 +42,7 @@ test.each([
 });
 
 test('its anomaly stands in the report of a history, too', async () => {
-  const { err, code } = await splitbrain(['report', 'greetings.jsonl', '-g', './polite.ts'], { cwd });
+  const { err, code } = await splitbrain(['report', 'greetings.jsonl', '--require', './polite.ts'], { cwd });
   expect(code, err).toBe(0);
 });
 
@@ -50,7 +50,7 @@ test.each([
   ['no-answer', /checker of no-answer gave a wrong answer: expected an object, got undefined/],
   ['thrower', /checker of thrower threw an error: TypeError: .*\n +at .*thrower\.ts:3/],
 ])('what is wrong with a checker is said with a right one: %s', async (name, why) => {
-  const { err, code } = await splitbrain(['check', 'greetings.jsonl', '-g', `./${name}.ts`], { cwd });
+  const { err, code } = await splitbrain(['check', 'greetings.jsonl', '--require', `./${name}.ts`], { cwd });
   expect(err).toMatch(why);
   expect(err).toContain('A right answer');
   expect(code).toBe(254);

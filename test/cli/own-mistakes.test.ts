@@ -77,5 +77,5 @@ test('a command ends with its own exit code although a driver has left a timer b
 test('a command that waits for what can never happen does not end as if all were well', async () => {
   const { code, err } = await splitbrain(['test', '--target', './never.mjs'], { cwd });
   expect(code).toBe(255);
-  expect(err).toContain('waits for a promise that can never be settled');
+  expect(err).toContain('waiting for a promise that can never settle');
 });

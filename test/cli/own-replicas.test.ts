@@ -67,7 +67,8 @@ test.each([
 });
 
 test('logs and data of a cluster that was discarded for being slow are not part of the run', async () => {
-  const options = '--cluster processes --nodes 1 --faults none --time-limit 200ms --settle 0ms --store slow';
+  const options =
+    '--cluster processes --nodes 1 --faults none --time-limit 200ms --quiescence 0ms --store slow';
   const { err } = await splitbrain(['test', '--target', './slow.ts', ...options.split(' ')], { cwd });
   expect(err).toContain('start again with longer timeouts');
   const log = readFileSync(join(cwd, 'slow', 'latest', 'logs', 'n1.log'), 'utf8');

@@ -48,8 +48,8 @@ describe('report of a history from elsewhere', { timeout: 60_000 }, () => {
   test('takes words for notes, another place, and the options of check', async () => {
     writeFileSync(join(cwd, 'a.csv'), 'client,f,value,start,end\n0,write,1,0,1\n0,read,1,2,3\n');
     const { code, out } = await splitbrain(
-      ...['report', 'a.csv', '--columns', 'process=client', '-g', 'read-your-writes'],
-      ...['--notes', 'In words.', '-o', 'pages/b.html'],
+      ...['report', 'a.csv', '--columns', 'process=client', '--require', 'read-your-writes'],
+      ...['--notes', 'In words.', '--out', 'pages/b.html'],
     );
     expect({ code, out }).toEqual({ code: 0, out: 'pages/b.html\n' });
     expect(page('pages/b.html')).toContain('<p>In words.</p>');

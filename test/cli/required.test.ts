@@ -17,7 +17,7 @@ afterAll(() => {
 
 const splitbrain = (line: string) => run(line.split(' '), { cwd });
 const careless =
-  '--nodes 3 --workload session -o w=1 -o r=1 --faults partition --time-limit 1500ms --settle 500ms --seed required';
+  '--nodes 3 --workload session -o w=1 -o r=1 --faults partition --time-limit 1500ms --quiescence 500ms --seed required';
 
 test('what a run requires fails it, and its replay, until nothing is required any more', async () => {
   const first = await splitbrain(`test ${careless} --require safe-register,regular-register`);

@@ -1,7 +1,7 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { vi } from 'vitest';
-import { describeError } from '../../src/cli/describe-error.js';
-import { splitbrainProgram } from '../../src/cli/program.js';
+import { splitbrainProgram } from '../../src/cli/commands/program.js';
+import { describeError } from '../../src/cli/errors.js';
 import { showAsWritten } from '../../src/history/show-value.js';
 import type { Ended } from './splitbrain.js';
 

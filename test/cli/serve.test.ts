@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
 
-describe('splitbrain serve', { timeout: 120_000 }, () => {
+describe('splitbrain report --serve', { timeout: 120_000 }, () => {
   let cwd: string;
   beforeAll(() => (cwd = mkdtempSync(join(tmpdir(), 'splitbrain-serve-'))));
   afterAll(() => rmSync(cwd, { recursive: true }));
@@ -22,14 +22,14 @@ describe('splitbrain serve', { timeout: 120_000 }, () => {
       // A browser that looks on keeps its connection open; it must not keep the program.
       child.kill(signal);
     };
-    const { code, err } = await splitbrain(['serve', '--port', '0'], {
+    const { code, err } = await splitbrain(['report', '--serve', '--port', '0'], {
       cwd,
       during: (child) => {
         child.stdout?.on('data', (chunk: Buffer) => void use(child, chunk.toString()));
       },
     });
     expect(page).toContain('There is no run here yet');
-    expect([code, err]).toEqual([0, 'There is no store yet: it will be shown once there is.\n']);
+    expect([code, err]).toEqual([0, 'store does not exist yet. Runs will appear once it does.\n']);
   });
 
   it('compares runs of a custom target without its module', async () => {
@@ -48,7 +48,7 @@ describe('splitbrain serve', { timeout: 120_000 }, () => {
       compared = await fetch(`${address.trim()}compare?${query}`);
       child.kill('SIGINT');
     };
-    await splitbrain(['serve', '--port', '0'], {
+    await splitbrain(['report', '--serve', '--port', '0'], {
       cwd: project,
       during: (child) => child.stdout?.once('data', (chunk: Buffer) => void use(child, chunk.toString())),
     });
@@ -60,13 +60,13 @@ describe('splitbrain serve', { timeout: 120_000 }, () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as AddressInfo;
-    const taken = await splitbrain(['serve', '--port', String(port)], { cwd });
+    const taken = await splitbrain(['report', '--serve', '--port', String(port)], { cwd });
     other.close();
     expect([taken.code, taken.out]).toEqual([254, '']);
     expect(taken.err).toBe(
       `error: Port ${port} of 127.0.0.1 is taken. Name another with --port, or 0 for any that is free.\n`,
     );
-    const none = await splitbrain(['serve', '--port', '65536'], { cwd });
+    const none = await splitbrain(['report', '--serve', '--port', '65536'], { cwd });
     expect([none.code, none.err]).toEqual([254, expect.stringContaining('Expected a port from 0 to 65535.')]);
   });
 });

@@ -51,7 +51,7 @@ describe('staleness on the command line', () => {
     [['--max-stale-versions', '1'], 1],
     [[], 2],
   ])('bounded-staleness with %j', (bounds, status) => {
-    const ended = check('--guarantee', 'bounded-staleness', ...bounds);
+    const ended = check('--require', 'bounded-staleness', ...bounds);
     expect(ended.status, ended.stdout + ended.stderr).toBe(status);
   });
 });

@@ -25,7 +25,7 @@ const blob = (): Blob => JSON.parse(readFileSync(join(campaign(), 'blob.json'), 
 const torture = (cluster: string, seeds: number, ...more: readonly string[]) => [
   ...['torture', '--cluster', cluster, '--seed', 'dk', '--seeds', String(seeds), '--workers', '2', ...more],
 ];
-const short = ['--time-limit', '1500ms', '--settle', '500ms', '--faults', 'none'];
+const short = ['--time-limit', '1500ms', '--quiescence', '500ms', '--faults', 'none'];
 /** Each power failure makes a replica forget: on a real cluster too, hardly a run does not show it. */
 const forgetting = [
   ...['--bug', 'amnesia', '--faults', 'kill', '--fault-interval', '1s', '--no-swarm'],
@@ -52,7 +52,7 @@ async function isFoundAgain(cluster: string): Promise<void> {
   const [, path = ''] = /npx splitbrain replay (\S+)/.exec(out) ?? [];
   const replayed = await splitbrain(['replay', path], { cwd });
   expect(replayed.code, replayed.err).toBe(1);
-  expect(replayed.out).toContain('The same history, byte for byte');
+  expect(replayed.out).toContain('The history is identical, byte for byte');
   for (const file of ['index.html', 'junit.xml', 'summary.md']) {
     expect(readFileSync(join(campaign(), file), 'utf8')).toContain('Seen again in simulation');
   }
@@ -92,7 +92,7 @@ describe('torture of local processes', () => {
     expect(err).toContain('the same command goes on with it');
     expect(blob().complete).toBe(false);
     const ended = await splitbrain(args, { cwd });
-    expect(ended.err).toMatch(/Going on after [123] seeds that are done/);
+    expect(ended.err).toMatch(/Resuming after [123] completed seeds/);
     expect(blob().tally.seeds).toBe(4);
   });
 });

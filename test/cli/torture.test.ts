@@ -18,7 +18,7 @@ afterEach(() => {
 const splitbrain = (args: readonly string[], more: Partial<SpawnOptions> = {}): Promise<Ended> =>
   run(args, { cwd, ...more });
 
-const short = ['--time-limit', '1500ms', '--settle', '500ms', '--workload', 'session', '--seed', 'a'];
+const short = ['--time-limit', '1500ms', '--quiescence', '500ms', '--workload', 'session', '--seed', 'a'];
 const torture = (...args: readonly string[]) => ['torture', ...short, ...args];
 
 /** Power failures alone find in almost every seed that data was forgotten. */
@@ -70,7 +70,7 @@ describe('torture', () => {
     expect(existsSync(join(folder, decodeURI(report))), report).toBe(true);
     const replayed = await splitbrain(['replay', path]);
     expect(replayed.code, replayed.err).toBe(1);
-    expect(replayed.out).toContain('The same history, byte for byte');
+    expect(replayed.out).toContain('The history is identical, byte for byte');
     // From a clone of its own the plan is all there is.
     const elsewhere = mkdtempSync(join(tmpdir(), 'splitbrain-clone-'));
     writeFileSync(join(elsewhere, 'plan.json'), readFileSync(join(cwd, path, 'plan.json')));
@@ -185,7 +185,7 @@ describe('torture', () => {
     const [folder = ''] = campaigns();
     const before = journalIn(folder);
     const resumed = await splitbrain(args);
-    expect(resumed.err).toMatch(/Going on after \d+ seeds that are done/);
+    expect(resumed.err).toMatch(/Resuming after \d+ completed seeds/);
     expect(campaigns()).toEqual([folder]);
     expect(journalIn(folder).slice(0, before.length)).toEqual(before);
     const fresh = await splitbrain([...args, '--store', 'fresh']);
@@ -312,7 +312,7 @@ describe('corpus', () => {
     ]);
     expect(added.code, added.err).toBe(0);
     expect(added.out).toMatch(
-      /lost-write \(durability\), in \d+ of 50 perturbed plans, and in \d+ of 50 fresh plans/,
+      /lost-write \(durability\) reproduced in \d+ of 50 perturbed plans and \d+ of 50 fresh plans/,
     );
     expect(
       (await splitbrain(['corpus', 'add', join(failures, name), '--name', 'lost', '--seeds', '1'])).code,
@@ -321,7 +321,7 @@ describe('corpus', () => {
     const back = await splitbrain(['corpus', 'run']);
     expect(back).toMatchObject({
       code: 1,
-      out: expect.stringContaining('event for event the same run') as string,
+      out: expect.stringContaining('identical to the recorded run') as string,
     });
     const still = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '20']);
     expect(still).toMatchObject({ code: 1, out: expect.stringContaining('It is still there') as string });
@@ -359,7 +359,7 @@ describe('corpus', () => {
     expect(some.code).toBe(254);
     expect(some.out).toMatch(/damaged\.json is not a regression of version 1[^]*1 fixed/);
     expect((await splitbrain(['corpus', 'remove', 'lost', 'damaged'])).code).toBe(0);
-    expect((await splitbrain(['corpus', 'list'])).out).toContain('There are no regressions in corpus');
-    expect((await splitbrain(['corpus', 'run'])).out).toContain('There are no regressions in corpus');
+    expect((await splitbrain(['corpus', 'list'])).out).toContain('No regressions found in corpus');
+    expect((await splitbrain(['corpus', 'run'])).out).toContain('No regressions found in corpus');
   });
 });

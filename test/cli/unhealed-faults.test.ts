@@ -70,7 +70,7 @@ test('after SIGKILL, later runs warn and run no command until the cluster is hea
   await whenPaused((child) => child.kill('SIGKILL'));
   const [journal = ''] = journals();
   expect(readFileSync(join(cwd, 'state/splitbrain/faults', journal), 'utf8')).not.toContain('touch');
-  const calm = [...target, ...'--faults none --time-limit 50ms --settle 0ms --store other'.split(' ')];
+  const calm = [...target, ...'--faults none --time-limit 50ms --quiescence 0ms --store other'.split(' ')];
   const { err } = await splitbrain(calm, { cwd, env });
   expect(err).toMatch(/never undone[^]*n1 \(127\.0\.0\.1:\d+\) may still be paused[^]*sh -c 'touch healing;/);
   expect([has('paused'), journals()]).toEqual([true, [journal]]);

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { serveStore } from '../../reports/serve/server.js';
 import type { Plan } from '../../src/api/plan.js';
 import type { Verdict } from '../../src/api/verdict.js';
-import { splitbrainProgram } from '../../src/cli/program.js';
+import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { commandWords } from '../../src/cluster/maelstrom/command-words.js';
 import { projectFolder } from '../examples/project-folder.js';
 import { runInProcess } from './run-in-process.js';
@@ -115,34 +115,26 @@ beforeEach(() => rmSync(marker, { force: true }));
 
 /** For each command, its uses on stored files (`@` is their folder), with the exit code without the code. */
 const uses: Record<string, Record<string, number | 'refused'>> = {
-  check: { '@/run': 1, '@/run/history.jsonl -g linearizability': 1 },
-  report: { '@/run': 0 },
-  export: { '@/run': 0, '@/run --to chrome-trace': 0 },
+  check: { '@/run': 1, '@/run/history.jsonl --require linearizability': 1 },
+  report: { '@/run': 0, '@/run --export jepsen-edn': 0, '@/run --export chrome-trace': 0 },
   merge: { '@/campaign --store merged --workers 1': 1 },
-  replay: { '@/run': 'refused', '@/run/plan.json': 'refused', '@/corpus/r.json': 'refused' },
-  run: { '@/run/plan.json': 'refused' },
+  replay: {
+    '@/run': 'refused',
+    '@/run/plan.json': 'refused',
+    '@/corpus/r.json': 'refused',
+    '@/run/plan.json --no-check': 'refused',
+    '@/run --bisect': 'refused',
+    '@/corpus/r.json --bisect': 'refused',
+  },
   explain: { '@/run': 'refused', '@/corpus/r.json': 'refused' },
-  bisect: { '@/run': 'refused', '@/corpus/r.json': 'refused' },
   torture: { '--confirm @/corpus/r.json': 'refused' },
   'corpus add': { '@/run': 'refused' },
   'corpus run': { '--corpus @/corpus': 'refused' },
   'corpus list': { '--corpus @/corpus': 0 },
 };
 
-/** Commands that read no plan, regression or campaign, and `serve`, which has its own test. */
-const others = [
-  'demo',
-  'init',
-  'test',
-  'exhaust',
-  'experiment',
-  'quorums',
-  'plan',
-  'list',
-  'clean',
-  'corpus remove',
-  'serve',
-];
+/** Commands that read no plan, regression or campaign. */
+const others = ['demo', 'init', 'test', 'model-check', 'experiment', 'list', 'clean', 'corpus remove'];
 
 test('every command is either given hostile files here, or known to read none', async () => {
   const namesOf = (command: CommandUnknownOpts): string[] =>
@@ -159,8 +151,8 @@ test('only the project loader and the processes that it starts call loadCatalog'
   expect(callers.sort()).toEqual([
     'campaign/lone-seed.ts',
     'campaign/worker.ts',
-    'cli/load-project.ts',
-    'run/load-catalogue.ts',
+    'cli/project.ts',
+    'run/load-catalog.ts',
   ]);
 });
 
@@ -173,7 +165,7 @@ describe.each(Object.entries(attacks))('files that name code (%s)', (name, { opt
     expect(existsSync(marker)).toBe(false);
     if (expected === 'refused') {
       expect(out + err).toContain(option);
-      expect(code).toBe(line.startsWith('bisect') ? 125 : 254);
+      expect(code).toBe(line.includes('--bisect') ? 125 : 254);
     } else expect(code, err).toBe(expected);
   });
 
@@ -193,7 +185,7 @@ test('the printed option does allow the code, so the attacks are real', async ()
     rmSync(marker, { force: true });
     const { err } = await run('replay', `store/${name}/run`);
     const option = commandWords(err.split('add: ')[1] ?? '');
-    await splitbrain(['run', `store/${name}/run/plan.json`, ...option], { cwd });
+    await splitbrain(['replay', '--no-check', `store/${name}/run/plan.json`, ...option], { cwd });
     expect(existsSync(marker), name).toBe(true);
   }
 });
@@ -236,7 +228,7 @@ test.each([
   ['--config', 'allowing.config.mjs'],
 ])('%s allows the module of a run', async (...option) => {
   const { code, out, err } = await run('replay', 'own/run', ...option);
-  expect([code, out], err).toEqual([1, expect.stringContaining('The same history, byte for byte')]);
+  expect([code, out], err).toEqual([1, expect.stringContaining('The history is identical, byte for byte')]);
 });
 
 test('the commands printed for a run work when pasted', async () => {

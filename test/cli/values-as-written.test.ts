@@ -27,7 +27,7 @@ test('a verdict has keys and values as the file has them, also after an export',
   expect(found.out.replaceAll(/\s+/g, ' ')).toContain(words);
   for (const to of ['jepsen-edn', 'jsonl']) {
     const exported = join(folder, `exported.${to === 'jsonl' ? 'jsonl' : 'edn'}`);
-    await runInProcess(['export', file, '--to', to, '-o', exported]);
+    await runInProcess(['report', file, '--export', to, '--out', exported]);
     expect(readFileSync(exported, 'utf8')).toContain(':x');
     const again = await runInProcess(['check', exported]);
     expect(again.out.replaceAll(exported, file)).toBe(found.out);

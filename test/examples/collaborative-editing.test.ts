@@ -18,7 +18,7 @@ test.each(['yjs', 'automerge'])(
     );
     expect(code, `${out}\n${err}`).toBe(0);
     expect((await run(`replay store/latest --target ./${name}.ts`)).out).toContain(
-      'The same history, byte for byte',
+      'The history is identical, byte for byte',
     );
   },
 );

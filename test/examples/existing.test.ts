@@ -66,7 +66,7 @@ describe.runIf(why === '')(`a cluster that is there already, over ssh${why && ` 
 
   test('is tested with the faults of its commands, twice on the same data, and left as it was', async () => {
     writeFileSync(join(folder, 'deeds'), '');
-    const faulty = await run('--time-limit 3s --fault-interval 700ms --settle 200ms --rate 50 --seed 1');
+    const faulty = await run('--time-limit 3s --fault-interval 700ms --quiescence 200ms --rate 50 --seed 1');
     expect(faulty.code, `${faulty.out}\n${faulty.err}`).toBe(0);
     expect(faulty.err).toContain('staging on 3 nodes (existing)');
     const done = deeds();
@@ -79,7 +79,7 @@ describe.runIf(why === '')(`a cluster that is there already, over ssh${why && ` 
       expect(count(deed), deed).toBeGreaterThan(0);
       expect(count(undoing), undoing).toBe(count(deed));
     }
-    const calm = await run('--faults none --time-limit 1500ms --settle 0ms --seed 2');
+    const calm = await run('--faults none --time-limit 1500ms --quiescence 0ms --seed 2');
     expect(calm.code, `${calm.out}\n${calm.err}`).toBe(0);
     expect(deeds()).toEqual(done);
   });

@@ -37,6 +37,6 @@ test('files that are there are not replaced', async () => {
   const cwd = projectFolder({ 'store.ts': 'mine' });
   const { code, err } = await splitbrain(['init'], { cwd });
   expect(code).toBe(254);
-  expect(err).toContain('There is already store.ts, and nothing was written');
+  expect(err).toContain('Nothing was written because these files already exist: store.ts');
   expect(readFileSync(join(cwd, 'store.ts'), 'utf8')).toBe('mine');
 });

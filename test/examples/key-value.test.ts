@@ -26,7 +26,7 @@ test('its planted bug is found, made small and replayed', async () => {
   expect(out).toMatch(/npx splitbrain test --target \.\/store\.ts .*--bug stale-read/);
   const [, smallest = ''] = /npx splitbrain replay (\S+)/.exec(out) ?? [];
   const again = await splitbrain(['replay', smallest, '--target', './store.ts'], { cwd });
-  expect(again.out).toContain('The same history, byte for byte');
+  expect(again.out).toContain('The history is identical, byte for byte');
 });
 
 test('a campaign in parts is put together', async () => {
@@ -44,13 +44,15 @@ test('a campaign in parts is put together', async () => {
 
 test('a plan whose module is not there says so', async () => {
   const file = join(cwd, 'plan.json');
-  await splitbrain(['plan', ...asked.slice(1), '--time-limit', '100ms', '--out', file], { cwd });
+  await splitbrain(['test', '--dry-run', ...asked.slice(1), '--time-limit', '100ms', '--out', file], { cwd });
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({
     target: 'key-value',
     modules: ['./store.ts'],
   });
   const elsewhere = projectFolder({});
-  const { code, err } = await splitbrain(['run', file, '--load', './store.ts'], { cwd: elsewhere });
+  const { code, err } = await splitbrain(['replay', '--no-check', file, '--load', './store.ts'], {
+    cwd: elsewhere,
+  });
   expect(err).toContain('There is no module ./store.ts in');
   expect(code).toBe(254);
 });

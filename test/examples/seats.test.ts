@@ -35,7 +35,7 @@ test('a seat that is sold twice is told in words, everywhere', async () => {
   expect(result?.anomalies[0]).toMatchObject({ kind: 'seat-sold-twice', key: seat, text: explanation });
 
   const again = await run('replay store/latest --verbose');
-  expect(again.out).toContain('The same history, byte for byte');
+  expect(again.out).toContain('The history is identical, byte for byte');
   expect(again.out).toContain(explanation);
 });
 
@@ -55,5 +55,5 @@ test('a campaign makes it small, and keeps it as a regression', async () => {
   expect(added.code, added.err).toBe(0);
   const kept = await run('corpus run');
   expect(kept.code, kept.err).toBe(1);
-  expect(kept.out).toContain('seat-sold-twice, event for event the same run');
+  expect(kept.out).toContain('seat-sold-twice, identical to the recorded run');
 });

@@ -30,8 +30,8 @@ test('every snippet does what the page says, from an empty folder on', async () 
       expect(ended.code, `${words}\n${ended.err}\n${ended.out}`).toBe(Number(code));
       if (words.startsWith('torture')) expect(ended.out).toMatch(/shrunk to [12] operations?/);
       if (words.includes('prompt')) expect(ended.out).toContain('✗ Prompt answers violated');
-      if (words === 'list checkers') expect(ended.out).toMatch(/prompt-answers +Every answer comes/);
-      if (words.startsWith('replay')) expect(ended.out).toContain('The same history, byte for byte');
+      if (words === 'list guarantees') expect(ended.out).toMatch(/prompt-answers +Every answer comes/);
+      if (words.startsWith('replay')) expect(ended.out).toContain('The history is identical, byte for byte');
     }
   }
   expect(files).toEqual(['store.ts', 'prompt.ts', 'splitbrain.config.ts']);

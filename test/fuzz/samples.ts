@@ -14,7 +14,18 @@ export interface Sample {
   readonly codes?: readonly number[];
 }
 
-const short = ['--nodes', '3', '--time-limit', '300ms', '--settle', '100ms', '--rate', '60', '--seed', 'a'];
+const short = [
+  '--nodes',
+  '3',
+  '--time-limit',
+  '300ms',
+  '--quiescence',
+  '100ms',
+  '--rate',
+  '60',
+  '--seed',
+  'a',
+];
 const out = ['--store', 'out'];
 const quick = ['--shrink-budget', '0', '--workers', '1'];
 
@@ -142,15 +153,15 @@ export async function makeSamples(cwd: string, commands: Commands): Promise<read
         ['check', 'it'],
         ['check', 'it', '--by', 'key'],
         ['report', 'it'],
-        ['export', 'it', '--to', 'chrome-trace'],
+        ['report', 'it', '--export', 'chrome-trace'],
         ['replay', 'it', ...out],
-        ['run', 'it/plan.json', ...out],
+        ['replay', '--no-check', 'it/plan.json', ...out],
       ],
     },
     {
       folder: kept,
       files: ['plan.json', 'failure.json'],
-      commands: [['replay', 'it', '--exit-code']],
+      commands: [['replay', 'it', '--bisect']],
       codes: [0, 1, 125],
     },
     {
@@ -164,8 +175,8 @@ export async function makeSamples(cwd: string, commands: Commands): Promise<read
       commands: [
         ['check', 'it/FILE'],
         ['check', 'it/FILE', '--model', 'cas-register', '--timeout', '2s', '--workers', '1'],
-        ['export', 'it/FILE', '--to', 'jsonl'],
-        ['export', 'it/FILE', '--to', 'jepsen-edn'],
+        ['report', 'it/FILE', '--export', 'jsonl'],
+        ['report', 'it/FILE', '--export', 'jepsen-edn'],
       ],
     },
     {
@@ -188,7 +199,11 @@ export async function makeSamples(cwd: string, commands: Commands): Promise<read
       files: ['blob.json'],
       commands: [['torture', ...short, '--seeds', '1', ...quick, ...out, '--trend', 'it']],
     },
-    { folder: join(cwd, 'config'), files: ['c.mjs'], commands: [['plan', '--config', 'it/FILE']] },
+    {
+      folder: join(cwd, 'config'),
+      files: ['c.mjs'],
+      commands: [['test', '--dry-run', '--config', 'it/FILE']],
+    },
     {
       folder: join(cwd, 'store'),
       files: [

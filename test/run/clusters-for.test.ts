@@ -3,7 +3,7 @@ import type { ClusterKind } from '../../src/api/cluster.js';
 import { existing } from '../../src/api/existing.js';
 import { server } from '../../src/api/server.js';
 import { defineTarget, type Target } from '../../src/api/target.js';
-import { commandLine, resolveSettings } from '../../src/cli/resolve-settings.js';
+import { commandLine, resolveSettings } from '../../src/cli/settings.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { clustersFor, needsFaultyDisks } from '../../src/run/clusters-for.js';
 import { drawPlan } from '../../src/run/draw-plan.js';

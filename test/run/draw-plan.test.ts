@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineTarget } from '../../src/api/target.js';
-import { resolveSettings } from '../../src/cli/resolve-settings.js';
+import { resolveSettings } from '../../src/cli/settings.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
 import { drawPlan, runnablePlan } from '../../src/run/draw-plan.js';

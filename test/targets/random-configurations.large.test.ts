@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { drawConfiguration, runConfiguration } from '../../bench/random-configurations.js';
-import { resolveSettings } from '../../src/cli/resolve-settings.js';
-import type { GivenSettings } from '../../src/cli/settings-options.js';
+import { type GivenSettings, resolveSettings } from '../../src/cli/settings.js';
 import { builtIn } from '../../src/run/catalog.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { checkSimulated } from '../../src/run/judge-simulated.js';

@@ -189,7 +189,7 @@ function recoveryGaps(
 ): string[] {
   if (minRecovery === 0) return [];
   const advice =
-    'Check the logs of the nodes; if they only need more time, raise --settle; if the system is not meant to recover by itself, use --min-recovery 0.';
+    'Check the logs of the nodes; if they only need more time, raise --quiescence; if the system is not meant to recover by itself, use --min-recovery 0.';
   const nodes = failedOn.length > 0 ? ` (failing: ${showText(failedOn.join(', '), 80)})` : '';
   return [
     expected?.hasFinalReads === true &&

@@ -565,7 +565,7 @@ function checkBy({ history, model, nullReads, guarantees }: Means, options: Hist
     claims,
     guarantees: claims.map(({ guarantee }) => guarantee).filter((name) => guarantees.includes(name)),
     whyUnsupported: () =>
-      'It does not apply to the data type of this history. Omit --guarantee to check every guarantee that does.',
+      'It does not apply to the data type of this history. Omit --require to check every guarantee that does.',
     model,
     ...(nullReads && { objects: { nullReads } }),
     asked: true,

@@ -1,13 +1,13 @@
 import { Command } from '@commander-js/extra-typings';
 import { pluralize } from '../../base/format.js';
 
-/** `splitbrain clean` removes containers and networks of controllers that were killed. */
+/** `splitbrain clean` removes the containers and networks left behind by killed runs. */
 export function cleanCommand() {
   return new Command('clean')
     .description(
-      'Removes containers and networks of runs whose controller is gone. Runs that are still going on are left alone.',
+      'Removes the containers and networks of runs whose controller has exited. Active runs are not affected.',
     )
-    .option('--all', 'remove also those of runs that may still be going on')
+    .option('--all', 'also remove those of runs that may still be active')
     .addHelpText('after', '\nExample:\n  $ npx splitbrain clean')
     .action(async ({ all }) => {
       const { sweepLeftovers } = await import('../../cluster/docker/sweep.js');

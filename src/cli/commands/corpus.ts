@@ -7,7 +7,7 @@ import { escapeControls, showText } from '../../base/escape.js';
 import { shortPath } from '../../base/files.js';
 import { pluralize } from '../../base/format.js';
 import { planSize } from '../../plan/shrinking/plan-size.js';
-import { type Catalog, modulesOf } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { clustersFor } from '../../run/clusters-for.js';
 import { currentCommit } from '../../run/current-commit.js';
 import { runnablePlan } from '../../run/draw-plan.js';
@@ -27,24 +27,23 @@ import {
   RegressionError,
 } from '../../search/campaign/regression.js';
 import { type FailureKind, shows } from '../../search/campaign/reproduce.js';
-import { SeedPool } from '../../search/campaign/seed-pool.js';
-import { catalogOfFile, type GivenTrust, withTrust } from '../catalog-of-file.js';
-import { loadConfigFile } from '../config-file.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
-import { parseDuration, parseList, parsePositiveCount } from '../parse-values.js';
-import { regressionRequiring, type RerunOptions, rerunRegression } from '../rerun-regression.js';
-import { sayLeftOut } from '../say-left-out.js';
-import { REQUIRE_HELP } from '../settings-options.js';
+import { parseDuration, parseList, parsePositiveCount, storeOption } from '../options.js';
+import { warnOnce } from '../output.js';
+import { loadConfigFile } from '../project.js';
+import { regressionRequiring, type RerunOptions, rerunRegression, seedPool } from '../regression.js';
+import { REQUIRE_HELP } from '../settings.js';
+import { catalogOfFile, type GivenTrust, withTrust } from '../trusted-catalog.js';
 
-const withFolder = (name: string) =>
-  new Command(name).option('--corpus <folder>', 'where the regressions are kept', 'corpus');
+const withCorpus = (name: string) =>
+  new Command(name).option('--corpus <directory>', 'directory of the regression files', 'corpus');
 
-/** `splitbrain corpus`: failures that are to stay away. */
+/** `splitbrain corpus` saves failures as regression tests and runs them. */
 export function corpusCommand() {
   return new Command('corpus')
     .description(
-      'A corpus is a folder of regression files that a project commits. Each holds the plan of a failure in full, so that it outlives changes to what draws plans.',
+      'A corpus is a directory of regression files that you commit with your project. Each file contains the complete plan of a failure, so it keeps working when plan generation changes.',
     )
     .addHelpText(
       'after',
@@ -63,40 +62,35 @@ Examples:
 }
 
 function addCommand() {
-  return withTrust(withFolder('add'))
-    .summary('keep the failure of a run')
+  return withTrust(withCorpus('add'))
+    .summary('save the failure of a run as a regression')
     .description(
-      'Measures how often perturbed plans (the same operations and faults, other timing) and fresh plans from the same settings fail. `corpus run` derives from these rates how many runs must pass.',
+      'Measures the failure rate of perturbed plans (the same operations and faults with different timing) and of fresh plans with the same settings. `corpus run` uses these rates to decide how many runs must pass.',
     )
-    .argument('<run>', 'the folder of a run that broke a promise, such as store/latest, or a plan')
-    .option('--name <name>', 'what to call it (default: made of the anomaly and the target)')
+    .argument('<run>', 'the directory of a failed run, such as store/latest, or a plan')
+    .option('--name <name>', 'name of the regression (default: derived from the anomaly and the target)')
     .option(
       '--seeds <count>',
-      'how many perturbed plans to run, and how many fresh plans; up to ten times as many if the failure is rare',
+      'number of perturbed plans and of fresh plans; up to ten times as many if the failure is rare',
       parsePositiveCount,
       200,
     )
-    .option('--workers <count>', 'threads', parsePositiveCount, availableParallelism())
-    .option('--replace', 'replace one of the same name')
+    .option('--workers <count>', 'number of threads', parsePositiveCount, availableParallelism())
+    .option('--replace', 'overwrite an existing regression with the same name')
     .option('--require <names>', REQUIRE_HELP, parseList)
     .action(async (run, { name, seeds, workers, replace, corpus, require: required, ...given }) => {
       const catalog = await catalogOfFile(run, given);
-      const { plan: kept, run: folder } = planAt(run, sayLeftOut, catalog);
-      const plan = requiring(kept, required, catalog);
+      const { plan: stored, run: folder } = planAt(run, warnOnce, catalog);
+      const plan = requiring(stored, required, catalog);
       const known = folder?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
       const { failure, hash } = await failureOf(plan, known, catalog);
       const origin = known?.origin ?? originOf(plan, catalog);
-      const called = name ?? `${failure.kind}-${plan.target}-${hash.slice(0, 8)}`;
-      const pool = new SeedPool({
-        workers,
-        timeoutMs: 60_000,
-        memoryMb: 1024,
-        modules: modulesOf(catalog),
-      });
+      const regressionName = name ?? `${failure.kind}-${plan.target}-${hash.slice(0, 8)}`;
+      const pool = seedPool(catalog, { workers });
       try {
         const { perturbed: seen, fresh } = await interruptible((signal) =>
           measureRates(
-            { name: called, plan, origin },
+            { name: regressionName, plan, origin },
             { failure, runner: pool, count: seeds, signal },
             catalog,
           ),
@@ -104,7 +98,7 @@ function addCommand() {
         const commit = currentCommit();
         const regression: Regression = {
           version: 1,
-          name: called,
+          name: regressionName,
           failure,
           seen,
           origin: { ...origin, seen: fresh },
@@ -115,7 +109,7 @@ function addCommand() {
         };
         const file = new Corpus(corpus).add(regression, replace);
         process.stdout.write(
-          `${shortPath(file)}: ${failure.kind} (${failure.guarantee}), in ${seen.failed} of ${seen.of} perturbed plans, and in ${fresh.failed} of ${fresh.of} fresh plans of its settings.\n`,
+          `${shortPath(file)}: ${failure.kind} (${failure.guarantee}) reproduced in ${seen.failed} of ${seen.of} perturbed plans and ${fresh.failed} of ${fresh.of} fresh plans.\n`,
         );
         if (seen.failed + fresh.failed === 0) {
           process.stderr.write(
@@ -128,7 +122,10 @@ function addCommand() {
     });
 }
 
-/** @throws SettingsError when the plan does not break that promise, or none */
+/**
+ * Simulates a plan and returns its failure and event hash.
+ * @throws SettingsError if the plan passes or does not reproduce the wanted failure
+ */
 async function failureOf(
   plan: Plan,
   wanted: FailureKind | undefined,
@@ -136,32 +133,31 @@ async function failureOf(
 ): Promise<{ failure: FailureKind; hash: string }> {
   if (!clustersFor(catalog.target(plan.target)).includes('simulation')) {
     throw new SettingsError(
-      `A regression is a failure that comes back exactly, which needs a simulation, and ${plan.target} runs in real time. Keep the run's plan.json in its place, and run it as often as you like: npx splitbrain replay PLAN ends with exit code 1 where the failure shows.`,
+      `A regression must reproduce exactly, which requires simulation, but ${plan.target} runs in real time. Keep the run's plan.json instead and rerun it with npx splitbrain replay PLAN, which exits with 1 when the failure recurs.`,
     );
   }
   runnablePlan(plan, 'simulation', catalog);
   const { run, history, verdict } = await checkSimulated(plan, { claimedOnly: true, catalog });
-  const failure =
-    wanted && shows(verdict, wanted) ? wanted : wanted ? undefined : failuresOf(verdict, history)[0];
-  if (!failure) {
+  const failure = wanted ?? failuresOf(verdict, history)[0];
+  if (!failure || !shows(verdict, failure)) {
     throw new SettingsError(
-      `This plan ${wanted ? `does not show ${wanted.kind}` : 'breaks no promise'} in simulation, so there is no failure to keep. \`splitbrain replay\` shows what it does.`,
+      `This plan ${wanted ? `does not reproduce ${wanted.kind}` : 'violates no claim'} in simulation, so there is no failure to save. Use \`splitbrain replay\` to see its result.`,
     );
   }
   const { guarantee, kind } = failure;
   return { failure: { guarantee, kind }, hash: run.hash };
 }
 
-const emptyWords = (corpus: string): string =>
-  `There are no regressions in ${corpus}. \`splitbrain corpus add RUN\` keeps one.`;
+const emptyNotice = (corpus: string): string =>
+  `No regressions found in ${corpus}. Add one with \`splitbrain corpus add RUN\`.`;
 
 function listCommand() {
-  return withFolder('list')
+  return withCorpus('list')
     .summary('list the regressions')
     .action(({ corpus }) => {
       const files = new Corpus(corpus).files();
       if (files.length === 0) {
-        process.stdout.write(`${emptyWords(corpus)}\n`);
+        process.stdout.write(`${emptyNotice(corpus)}\n`);
         return;
       }
       const rowOf = (file: string): string[] => {
@@ -188,34 +184,38 @@ function listCommand() {
     });
 }
 
-/** Outcome of a regression; `broken` if its file or its plan cannot be run. */
+/** The outcome of a regression; `broken` if its file cannot be read or its plan cannot be run. */
 type Outcome = Confirmed['outcome'] | 'broken';
 
 function runCommand() {
-  return withTrust(withFolder('run'))
-    .summary('run them all again; pass only with evidence that each is gone')
+  return withTrust(withCorpus('run'))
+    .summary('run the regressions; each passes only with evidence that it is fixed')
     .description(
-      'Runs the plan of each regression, then perturbed plans and fresh plans, in numbers that follow from how often they used to fail. A regression passes only if all of them pass.',
+      'Runs the plan of each regression, followed by perturbed and fresh plans. Their number depends on the recorded failure rates. A regression passes only if all of these runs pass.',
     )
-    .argument('[names...]', 'only these')
+    .argument('[names...]', 'regressions to run (default: all)')
     .option('--require <names>', REQUIRE_HELP, parseList)
     .option(
       '--seeds <count>',
-      'runs for each regression (default: as many as a pass needs)',
+      'runs per regression (default: as many as a pass requires)',
       parsePositiveCount,
     )
-    .option('--budget <duration>', 'time for each regression; one that needs more is unknown', parseDuration)
-    .option('--workers <count>', 'threads (default: all cores)', parsePositiveCount)
-    .option('--store <folder>', 'where perturbed and fresh plans that fail are saved', 'store')
+    .option(
+      '--budget <duration>',
+      'time limit per regression; exceeding it makes the result UNKNOWN',
+      parseDuration,
+    )
+    .option('--workers <count>', 'number of threads (default: all cores)', parsePositiveCount)
+    .addOption(storeOption)
     .addHelpText(
       'after',
-      '\nExit codes: 0 all are gone, 1 an anomaly is back or something else failed, 2 unknown, 254 a file cannot be run.',
+      '\nExit codes: 0 all are fixed, 1 an anomaly recurred or another failure occurred, 2 UNKNOWN, 254 a file cannot be run.',
     )
     .action(async (names, { corpus: path, require: required, seeds, budget, workers, store, ...given }) => {
       const corpus = new Corpus(path);
       const files = names.length > 0 ? names.map((name) => corpus.fileNamed(name)) : corpus.files();
       if (files.length === 0) {
-        process.stdout.write(`Nothing was replayed. ${emptyWords(path)}\n`);
+        process.stdout.write(`Nothing was replayed. ${emptyNotice(path)}\n`);
         return;
       }
       const { knownFailures } = await loadConfigFile(given.config);
@@ -229,7 +229,7 @@ function runCommand() {
           process.stdout.write(`${text}\n`);
         }
       });
-      const count = (outcome: Outcome): number => outcomes.filter((one) => one === outcome).length;
+      const count = (outcome: Outcome): number => outcomes.filter((found) => found === outcome).length;
       const parts = [
         `${count('back')} still failing`,
         count('other') > 0 && `${count('other')} with another failure`,
@@ -257,12 +257,12 @@ async function replayRegression(
     const regression = regressionRequiring(stored, required, catalog);
     const { outcome, text, hash } = await rerunRegression({ ...options, regression, catalog });
     const label = {
-      back: pc.red('✗ back   '),
-      other: pc.red('✗ other  '),
-      unknown: pc.yellow('? unknown'),
-      gone: pc.green('✓ gone   '),
+      back: pc.red('✗ FAIL   '),
+      other: pc.red('✗ OTHER  '),
+      unknown: pc.yellow('? UNKNOWN'),
+      gone: pc.green('✓ PASS   '),
     }[outcome];
-    const same = hash === stored.hash ? ', event for event the same run' : '';
+    const same = hash === stored.hash ? ', identical to the recorded run' : '';
     const { bugs } = regression.plan;
     const planted =
       outcome === 'back' && bugs.length > 0 ? ` Its plan enables --bug ${showText(bugs.join(','))}.` : '';
@@ -270,14 +270,14 @@ async function replayRegression(
   } catch (error) {
     const { message } = error as Error;
     const text = error instanceof RegressionError ? message : `${shortPath(file)}: ${message}`;
-    return { outcome: 'broken', text: `${pc.red('! error  ')} ${escapeControls(text)}` };
+    return { outcome: 'broken', text: `${pc.red('! ERROR  ')} ${escapeControls(text)}` };
   }
 }
 
 function removeCommand() {
-  return withFolder('remove')
+  return withCorpus('remove')
     .summary('remove regressions')
-    .argument('<names...>', 'which')
+    .argument('<names...>', 'regressions to remove')
     .action((names, { corpus }) => {
       for (const name of names) new Corpus(corpus).remove(name);
     });

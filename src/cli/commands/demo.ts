@@ -4,8 +4,9 @@ import { builtIn } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../run/settings.js';
 import { exitCodeOf } from '../exit-code.js';
-import { commandLine } from '../resolve-settings.js';
-import { testPlan } from './test.js';
+import { storeOption } from '../options.js';
+import { testPlan } from '../run-plan.js';
+import { commandLine } from '../settings.js';
 
 const common = {
   ...defaultSettings,
@@ -14,14 +15,13 @@ const common = {
   seed: 'demo',
 };
 
-const acts: readonly { readonly title: string; readonly settings: RunSettings }[] = [
+const scenarios: readonly { readonly title: string; readonly settings: RunSettings }[] = [
   {
-    title: 'Five replicas. Each write and each read waits for three of them: clients see their own writes.',
+    title: 'Five replicas with overlapping quorums (w=3, r=3): clients read their own writes.',
     settings: common,
   },
   {
-    title:
-      'Three replicas. Each write and each read waits for only one of them: clients can miss their own writes.',
+    title: 'Three replicas without overlapping quorums (w=1, r=1): clients can miss their own writes.',
     settings: { ...common, nodes: 3, options: { w: 1, r: 1 }, require: ['read-your-writes'] },
   },
 ];
@@ -30,14 +30,14 @@ const acts: readonly { readonly title: string; readonly settings: RunSettings }[
 export function demoCommand() {
   return new Command('demo')
     .description(
-      'Runs the leaderless store under partitions, wrong clocks and crashes: with sound quorums, then without.',
+      'Runs the leaderless store under partitions, clock skew and crashes, first with overlapping quorums and then without.',
     )
-    .option('--store <folder>', 'where runs are kept', 'store')
-    .option('-s, --seed <seed>', 'another seed than the usual one', common.seed)
+    .addOption(storeOption)
+    .option('-s, --seed <seed>', 'seed of both runs', common.seed)
     .addHelpText('after', '\nExample:\n  $ npx splitbrain demo --seed 7')
     .action(async ({ store, seed }) => {
       const verdicts: (boolean | 'unknown')[] = [];
-      for (const [number, { title, settings }] of acts.entries()) {
+      for (const [number, { title, settings }] of scenarios.entries()) {
         const seeded = { ...settings, seed };
         process.stdout.write(`\n${pc.bold(`${number + 1}. ${title}`)}\n\n`);
         const { verdict } = await testPlan(drawPlan(seeded, builtIn), 'simulation', builtIn, {
@@ -47,7 +47,7 @@ export function demoCommand() {
         verdicts.push(verdict.valid);
       }
       process.stdout.write(`\n${pc.dim('Open the reports in a browser.')}\n`);
-      // The second run is meant to fail.
+      // The second run is expected to fail.
       process.exitCode = exitCodeOf(verdicts[0] ?? 'unknown');
     });
 }

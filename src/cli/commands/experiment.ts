@@ -4,8 +4,8 @@ import { listedExperiment } from '../../../reports/model/experiment.js';
 import { experimentList } from '../../../reports/terminal/experiment.js';
 import type { Experiment } from '../../api/experiment.js';
 import { SettingsError } from '../../run/settings-error.js';
-import { parseCount, parsePositiveCount } from '../parse-values.js';
-import { printing } from '../printing.js';
+import { parseCount, parsePositiveCount } from '../options.js';
+import { printing } from '../output.js';
 import { runExperiments } from '../run-experiments.js';
 
 /** Number of random plans of each experiment if all are run, so that it does not take an hour. */

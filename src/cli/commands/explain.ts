@@ -8,7 +8,7 @@ import { findNamed } from '../../base/collections.js';
 import { shortPath } from '../../base/files.js';
 import { formatDuration, pluralize } from '../../base/format.js';
 import { formatJson } from '../../history/format-json.js';
-import { type Catalog, modulesOf } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { drawPlan, runnablePlan } from '../../run/draw-plan.js';
 import { checkSimulated } from '../../run/judge-simulated.js';
 import { planAt } from '../../run/plan-at.js';
@@ -23,32 +23,32 @@ import { SeedPool } from '../../search/campaign/seed-pool.js';
 import { explainRun, type FailedRun } from '../../search/causality/explain-run.js';
 import type { Explanation } from '../../search/causality/explanation.js';
 import { type ShownFailure, shownFailures } from '../../search/causality/failure-to-explain.js';
-import { catalogOfFile } from '../catalog-of-file.js';
 import { ExitCode } from '../exit-code.js';
-import { cutShort, interruptible } from '../interrupt.js';
-import { loadProject } from '../load-project.js';
-import { parseDuration, parsePositiveCount } from '../parse-values.js';
-import { printing } from '../printing.js';
-import { resolveSettings } from '../resolve-settings.js';
-import { runStage } from '../run-stage.js';
-import { sayLeftOut } from '../say-left-out.js';
-import { type GivenSettings, withSettings } from '../settings-options.js';
-import { StatusLine } from '../status-line.js';
+import { interruptible, withPartialResult } from '../interrupt.js';
+import { parseDuration, parsePositiveCount, storeOption } from '../options.js';
+import { printing, StatusLine, warnOnce } from '../output.js';
+import { loadProject } from '../project.js';
+import { seedPool } from '../regression.js';
+import { runStage } from '../run-plan.js';
+import { type GivenSettings, resolveSettings, withSettings } from '../settings.js';
+import { catalogOfFile } from '../trusted-catalog.js';
 
-/** `splitbrain explain` says from when on the failure of a run was likely. */
+/** `splitbrain explain` finds the point at which the failure of a run became likely. */
 export function explainCommand() {
   return withSettings('explain')
     .description(
-      'Repeats a simulated run up to a moment and lets it go on with other latencies, losses and random choices, many times. Finds the moment from which on most of these futures fail like the run, and what happened then.',
+      'Forks a simulated run at different points and continues each fork with different latencies, message loss and random choices. Reports the point after which most forks fail, and the events at that point.',
     )
-    .argument('[run]', 'the folder of a run, such as store/latest, a plan, or a regression')
-    .option('--failure <kind>', 'kind of the anomaly, if the run has several (default: the first)')
+    .argument('[run]', 'a run directory such as store/latest, a plan, or a regression')
+    .option('--failure <kind>', 'kind of anomaly to explain if the run has several (default: the first)')
     .option('--futures <count>', 'futures on either side of the moment', parsePositiveCount, 100)
     .addOption(
-      new Option('--budget <duration>', 'how long to search').argParser(parseDuration).default(300_000, '5m'),
+      new Option('--budget <duration>', 'time limit of the search')
+        .argParser(parseDuration)
+        .default(300_000, '5m'),
     )
-    .option('--workers <count>', 'threads', parsePositiveCount, availableParallelism())
-    .option('--store <folder>', 'where runs are kept', 'store')
+    .option('--workers <count>', 'number of threads', parsePositiveCount, availableParallelism())
+    .addOption(storeOption)
     .option('--json', 'print the explanation as JSON')
     .addHelpText(
       'after',
@@ -58,24 +58,22 @@ Examples:
   $ npx splitbrain explain --seed 42 --workload session
   $ npx splitbrain explain corpus/lost-on-restart.json --futures 300
 
-Exit codes: 0 there is an answer, 2 there was no time for one, 254 the run broke no promise or was not simulated, 255 crash.`,
+Exit codes: 0 explained, 2 out of time, 254 the run did not fail or was not simulated, 255 crash.`,
     )
     .action(async (run, { failure: kind, futures, budget, workers, store, json, ...given }) => {
-      const dataType = await dataTypeOf(run, given);
-      const { plan, catalog } = dataType;
-      const { folder, failure, others } = await failedRun(dataType, kind, store);
+      const input = await readInput(run, given);
+      const { plan, catalog } = input;
+      const { folder, failure, others } = await failedRun(input, kind, store);
       const { history, verdict } = await checkStage(folder, plan, catalog);
       const { headline } = explainAnomaly(failure.anomaly, history);
       if (!json) process.stdout.write(`${pc.red('✗')} ${pc.bold(headline)}\n\n`);
-      const pool = new SeedPool({
-        workers,
-        timeoutMs: budget,
-        memoryMb: 1024,
-        modules: modulesOf(catalog),
-      });
-      const explanation = await searched({ plan, history, failure }, { pool, futures, budget, catalog });
+      const pool = seedPool(catalog, { workers, timeoutMs: budget });
+      const explanation = await searchWithProgress(
+        { plan, history, failure },
+        { pool, futures, budget, catalog },
+      );
       if (!explanation) {
-        process.stderr.write('The search ended before it had seen anything. Give it more time: --budget.\n');
+        process.stderr.write('The search timed out without a result. Increase --budget.\n');
         process.exitCode = ExitCode.unknown;
         return;
       }
@@ -86,7 +84,7 @@ Exit codes: 0 there is an answer, 2 there was no time for one, 254 the run broke
         process.stdout.write(`${formatJson({ ...explanation, run: shortPath(folder.path) }, 2)}\n`);
         return;
       }
-      const more = others.length > 0 && `Other failures of this run: ${others.join(', ')} (--failure KIND).`;
+      const more = others.length > 0 && `Other failures in this run: ${others.join(', ')} (--failure KIND).`;
       process.stdout.write(
         [
           renderExplanation(explanation, history, printing),
@@ -100,21 +98,24 @@ Exit codes: 0 there is an answer, 2 there was no time for one, 254 the run broke
 }
 
 /** A plan whose failure is to be explained. */
-interface DataType {
+interface ExplainInput {
   readonly plan: Plan;
   readonly catalog: Catalog;
-  /** Folder of the run that is asked about, if it has one that can be kept. */
+  /** The directory of the run, if the explanation can be stored there. */
   readonly run?: RunFolder | undefined;
-  /** Failure for which the plan was kept. */
+  /** The failure for which the plan was saved. */
   readonly wanted?: FailureKind | undefined;
 }
 
-/** Reads a run, a plan or a regression, or draws the plan of a seed. @throws SettingsError if it was not simulated */
-async function dataTypeOf(path: string | undefined, given: GivenSettings): Promise<DataType> {
+/**
+ * Reads a run, a plan or a regression, or generates the plan of a seed.
+ * @throws SettingsError if the run was not simulated
+ */
+async function readInput(path: string | undefined, given: GivenSettings): Promise<ExplainInput> {
   if (path === undefined) {
     if (given.seed === undefined)
       throw new SettingsError(
-        'Say what to explain: a run such as store/latest, or --seed with the same options.',
+        'Expected a run to explain, such as store/latest, or --seed with the options of the original run.',
       );
     const { catalog, ...project } = await loadProject(given);
     const settings = resolveSettings(project.given, project.config, catalog);
@@ -125,62 +126,65 @@ async function dataTypeOf(path: string | undefined, given: GivenSettings): Promi
     const { plan, failure } = readRegression(path, catalog);
     return { plan: requiring(plan, given.require, catalog), catalog, wanted: failure };
   }
-  const { plan, run } = planAt(path, sayLeftOut, catalog);
+  const { plan, run } = planAt(path, warnOnce, catalog);
   const { cluster = 'simulation' } = run?.readEnvironment() ?? {};
   if (cluster !== 'simulation') {
     throw new SettingsError(
-      `${path} ran on the ${cluster} cluster, in real time, where nothing can be repeated up to a moment. See whether its plan also fails in simulation: ${commandOn('replay', path, plan, catalog)} --cluster simulation; then explain that run.`,
+      `${path} ran in real time on the ${cluster} cluster, so it cannot be forked. Check whether its plan also fails in simulation: ${commandOn('replay', path, plan, catalog)} --cluster simulation; then explain that run.`,
     );
   }
   const wanted = run?.readFailure();
-  // A run that is judged by other guarantees is another one.
+  // With different required guarantees it is a different run, so it must not overwrite this one.
   return given.require === undefined
     ? { plan, catalog, run, wanted }
     : { plan: requiring(plan, given.require, catalog), catalog };
 }
 
 /**
- * Repeats the run, and chooses the failure to explain. The run gets a folder if it has none, or if the code has changed since.
- * @throws SettingsError if it breaks no promise
+ * Repeats the run and selects the failure to explain. Creates a new run directory if there is none, or if the code
+ * has changed.
+ * @throws SettingsError if the run violates no claim
  */
 async function failedRun(
-  { plan, catalog, run, wanted }: DataType,
+  { plan, catalog, run, wanted }: ExplainInput,
   kind: string | undefined,
   store: string,
 ): Promise<{ folder: RunFolder; failure: ShownFailure; others: readonly string[] }> {
   runnablePlan(plan, 'simulation', catalog);
-  const again = await checkSimulated(plan, { claimedOnly: true, catalog });
-  const failures = shownFailures(again.verdict, again.history);
+  const rerun = await checkSimulated(plan, { claimedOnly: true, catalog });
+  const failures = shownFailures(rerun.verdict, rerun.history);
   const failure =
     kind === undefined
       ? (failures.find((failure) => failure.kind === wanted?.kind) ?? failures[0])
       : failures.length > 0
-        ? findNamed('failure of this run', failures, kind, (one) => one.kind)
+        ? findNamed('failure', failures, kind, (candidate) => candidate.kind)
         : undefined;
   if (!failure) {
     throw new SettingsError(
-      'This run breaks no promise in simulation, so there is no failure to explain. If it violates a guarantee that nobody promised, name it: --require GUARANTEE.',
+      'This run violates no claim in simulation, so there is no failure to explain. To explain the violation of a guarantee that the target does not claim, add --require GUARANTEE.',
     );
   }
-  const others = failures.filter((one) => one !== failure).map((failure) => failure.kind);
-  if (run && run.readEnvironment()?.eventHash === again.run.hash) return { folder: run, failure, others };
+  const others = failures.filter((candidate) => candidate !== failure).map((failure) => failure.kind);
+  if (run && run.readEnvironment()?.eventHash === rerun.run.hash) return { folder: run, failure, others };
   if (run) process.stderr.write(`The code has changed since ${shortPath(run.path)}, so this is a new run.\n`);
   const { folder } = await interruptible((signal) => runStage(plan, 'simulation', store, signal, catalog));
   return { folder, failure, others };
 }
 
-/** Searches with progress on stderr. After Ctrl-C it returns what is known until then. */
-async function searched(
+/** Searches, with progress on stderr. Ctrl-C stops the search and returns the partial result. */
+async function searchWithProgress(
   failed: FailedRun,
   { pool, futures, budget, catalog }: { pool: SeedPool; futures: number; budget: number; catalog: Catalog },
 ): Promise<Explanation | undefined> {
   const line = new StatusLine();
   try {
-    return await cutShort((signal) =>
+    return await withPartialResult((signal) =>
       explainRun(failed, {
         ...{ runner: pool, futures, budgetMs: budget, catalog, signal },
-        onProgress: (count, at) =>
-          line.show(() => pc.dim(`${pluralize(count, 'future')}; now those from ${formatDuration(at)} on`)),
+        onProgress: (count, timeNs) =>
+          line.show(() =>
+            pc.dim(`${pluralize(count, 'future')}; now those from ${formatDuration(timeNs)} on`),
+          ),
       }),
     );
   } finally {

@@ -5,7 +5,7 @@ import { shortPath } from '../../base/files.js';
 import { packageFolder } from '../../run/package-folder.js';
 import { SettingsError } from '../../run/settings-error.js';
 
-/** Files of a new project, each with the file of the example from which it is copied. */
+/** The files of a new project, each with its source in the example. */
 const files: readonly (readonly [file: string, example: string])[] = [
   ['store.ts', 'store.ts'],
   ['workload.ts', 'workload.ts'],
@@ -13,19 +13,19 @@ const files: readonly (readonly [file: string, example: string])[] = [
   ['.github/workflows/splitbrain.yml', 'splitbrain.yml'],
 ];
 
-/** `splitbrain init` writes a small project that runs at once. */
+/** `splitbrain init` creates a small project that is ready to run. */
 export function initCommand() {
   return new Command('init')
     .description(
-      'Writes a small replicated store with a planted bug, a workload, a config file and a CI job, to begin your own with. Files that are there are never replaced.',
+      'Creates a starter project: a small replicated store with a planted bug, a workload, a config file and a CI job. Existing files are never overwritten.',
     )
-    .argument('[folder]', 'where to write them', '.')
+    .argument('[directory]', 'where to create the files', '.')
     .addHelpText('after', '\nExamples:\n  $ npx splitbrain init\n  $ npx splitbrain init tests/torture')
     .action((folder) => {
-      const taken = files.map(([file]) => join(folder, file)).filter((path) => existsSync(path));
-      if (taken.length > 0) {
+      const existing = files.map(([file]) => join(folder, file)).filter((path) => existsSync(path));
+      if (existing.length > 0) {
         throw new SettingsError(
-          `There is already ${taken.map(shortPath).join(', ')}, and nothing was written. Name another folder: npx splitbrain init FOLDER.`,
+          `Nothing was written because these files already exist: ${existing.map(shortPath).join(', ')}. Choose another directory: npx splitbrain init DIRECTORY.`,
         );
       }
       for (const [file, example] of files) {
@@ -38,14 +38,14 @@ export function initCommand() {
       const enter = folder === '.' ? '' : `\n  cd ${shortPath(folder)}`;
       process.stdout.write(`
 Next:${enter}
-  npx splitbrain test      finds the stale read that is planted in the store
-  npx splitbrain torture   looks through many seeds, and makes what fails small
-Then put your own system in the place of store.ts.
+  npx splitbrain test      finds the stale read planted in the store
+  npx splitbrain torture   runs many seeds and shrinks the failures
+Then replace store.ts with your own system.
 `);
     });
 }
 
-/** Lets Git ignore the runs that are kept in the store. */
+/** Adds the store directory to .gitignore. */
 function ignoreStore(file: string): void {
   const before = existsSync(file) ? readFileSync(file, 'utf8') : '';
   if (/^\/?store\/?\s*$/m.test(before)) return;

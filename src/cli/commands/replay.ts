@@ -1,4 +1,4 @@
-import { Option } from '@commander-js/extra-typings';
+import type { ClusterKind } from '../../api/cluster.js';
 import type { Plan } from '../../api/plan.js';
 import { requirementsIn } from '../../api/verdict.js';
 import { shortPath } from '../../base/files.js';
@@ -8,116 +8,120 @@ import { clustersFor } from '../../run/clusters-for.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { planAt } from '../../run/plan-at.js';
 import { requiring } from '../../run/required-guarantees.js';
+import { type RunEnvironment, RunFolder } from '../../run/run-folder.js';
 import { SettingsError } from '../../run/settings-error.js';
+import { commandOn } from '../../run/trust.js';
 import { describeParting } from '../../run/verify-determinism.js';
 import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
-import { bisectExitCode } from '../bisect-exit-code.js';
-import { catalogOfFile } from '../catalog-of-file.js';
-import { DEFAULT_BUDGET_MS, exhaustPlan } from '../exhaust-plan.js';
 import { exitCodeOf } from '../exit-code.js';
-import { loadProject } from '../load-project.js';
-import { commandLine, resolveSettings } from '../resolve-settings.js';
-import { sayLeftOut } from '../say-left-out.js';
-import { withSettings } from '../settings-options.js';
-import { timeoutOption } from '../timeout-option.js';
-import { jsonOption, quietOption, verboseOption } from '../verdict-output.js';
-import { testPlan } from './test.js';
+import { interruptible } from '../interrupt.js';
+import { storeOption, timeoutOption } from '../options.js';
+import { jsonOption, quietOption, verboseOption, warnOnce } from '../output.js';
+import { bisect } from '../regression.js';
+import { runStage, type TestOptions, testPlan } from '../run-plan.js';
+import { commandLine, type GivenSettings, loadSettings, withSettings } from '../settings.js';
+import { catalogOfFile } from '../trusted-catalog.js';
+import { DEFAULT_BUDGET_MS, modelCheckPlan } from './model-check.js';
 
-/** `splitbrain replay` runs the same plan again. */
+/** `splitbrain replay` runs a stored plan again. */
 export function replayCommand() {
-  return (
-    withSettings('replay')
-      .description(
-        'Runs the plan of an earlier run again: in simulation exactly, elsewhere with the same operations and faults.',
-      )
-      .argument('[run]', 'the folder of a run, such as store/latest, a plan, or a regression')
-      .option('--store <folder>', 'where runs are kept', 'store')
-      // Scripts from before there was `splitbrain bisect` have it.
-      .addOption(new Option('--exit-code').hideHelp())
-      .addOption(timeoutOption)
-      .addOption(verboseOption)
-      .addOption(quietOption)
-      .addOption(jsonOption)
-      .addHelpText(
-        'after',
-        `
+  return withSettings('replay')
+    .description(
+      'Runs a stored plan. In simulation this reproduces the run exactly; on a real cluster it repeats the same operations and faults.',
+    )
+    .argument('[run]', 'a run directory such as store/latest, a plan, or a regression')
+    .addOption(storeOption)
+    .option('--no-check', 'record the history without checking it')
+    .option(
+      '--bisect',
+      'also run perturbed and fresh plans, and exit as `git bisect run` expects: 0 good, 1 bad, 125 skip',
+    )
+    .addOption(timeoutOption)
+    .addOption(verboseOption)
+    .addOption(quietOption)
+    .addOption(jsonOption)
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ npx splitbrain replay store/latest
   $ npx splitbrain replay store/latest --cluster docker
   $ npx splitbrain replay --seed 42 --workload session
-  $ npx splitbrain replay corpus/lost-on-restart.json`,
-      )
-      .action(async (run, { store, exitCode, timeout, verbose, quiet, json, ...given }) => {
-        const output = { store, timeout, verbose, quiet, json };
-        const adjusted = (plan: Plan, catalog: Catalog): Plan => ({
-          ...requiring(plan, given.require, catalog),
-          ...requirementsIn(given),
-          ...(given.allowUnchecked && {
-            allowUnchecked: guaranteesNamed(given.allowUnchecked, catalog.checkers),
-          }),
-        });
-        if (exitCode) {
-          if (run === undefined)
-            throw new SettingsError('Say what to replay: a run, a plan.json or a regression.');
-          process.exitCode = await bisectExitCode(run, given);
-          return;
-        }
-        if (run !== undefined && isRegressionFile(run)) {
-          const catalog = await catalogOfFile(run, given);
-          const { plan: stored } = readRegression(run, catalog);
-          const where = given.cluster ?? clustersFor(catalog.target(stored.target))[0];
-          const plan = adjusted(stored, catalog);
-          const { verdict } = await testPlan(plan, where, catalog, output);
-          process.exitCode = exitCodeOf(verdict.valid);
-          return;
-        }
-        if (run === undefined) {
-          if (given.seed === undefined) {
-            throw new SettingsError(
-              'Say what to replay: a run such as store/latest, or --seed with the same options.',
-            );
-          }
-          const { catalog, ...project } = await loadProject(given);
-          const settings = resolveSettings(project.given, project.config, catalog);
-          const { verdict } = await testPlan(drawPlan(settings, catalog), settings.cluster, catalog, {
-            ...output,
-            replay: commandLine('test', settings, catalog),
-          });
-          process.exitCode = exitCodeOf(verdict.valid);
-          return;
-        }
-        const catalog = await catalogOfFile(run, given);
-        const { plan, run: before } = planAt(run, sayLeftOut, catalog);
-        const schedule = before?.readSchedule();
-        if (schedule) {
-          const search = { ...output, crashes: schedule.crashes, budgetMs: DEFAULT_BUDGET_MS };
-          process.exitCode = exitCodeOf(await exhaustPlan(adjusted(plan, catalog), search, catalog));
-          return;
-        }
-        const environment = before?.readEnvironment();
-        const cluster = given.cluster ?? environment?.cluster ?? clustersFor(catalog.target(plan.target))[0];
-        const programmed =
-          given.bin === undefined ? plan : { ...plan, options: { ...plan.options, bin: given.bin } };
-        const wanted = adjusted(programmed, catalog);
-        const { verdict, folder } = await testPlan(wanted, cluster, catalog, output);
-        const { historyHash: hash, checkpoints = [] } = folder.readEnvironment() ?? {};
-        if (
-          before &&
-          cluster === 'simulation' &&
-          environment?.cluster === 'simulation' &&
-          !environment.interrupted &&
-          // These add events to the history.
-          given.failOnLog === undefined &&
-          given.minRecovery === undefined
-        ) {
-          process.stdout.write(
-            hash === environment.historyHash
-              ? `The same history, byte for byte (sha256 ${hash?.slice(0, 16)}…).\n`
-              : `Another history than that of ${shortPath(before.path)}: the code has changed since (sha256 ${hash?.slice(0, 16)}… instead of ${environment.historyHash.slice(0, 16)}…). ${describeParting(environment.checkpoints ?? [], checkpoints) ?? ''}`.trimEnd() +
-                  '\n',
-          );
-        }
-        process.exitCode = exitCodeOf(verdict.valid);
-      })
+  $ npx splitbrain replay corpus/lost-on-restart.json
+  $ git bisect run npx splitbrain replay corpus/lost-on-restart.json --bisect`,
+    )
+    .action(async (run, { store, check, bisect: isBisecting, timeout, verbose, quiet, json, ...given }) => {
+      const output = { store, check, timeout, verbose, quiet, json };
+      if (run !== undefined) {
+        process.exitCode = isBisecting ? await bisect(run, given) : await replayFile(run, given, output);
+        return;
+      }
+      if (isBisecting) throw new SettingsError('--bisect needs a run directory, a plan or a regression.');
+      if (given.seed === undefined) {
+        throw new SettingsError(
+          'Expected a run to replay, such as store/latest, or --seed with the options of the original run.',
+        );
+      }
+      const { catalog, settings } = await loadSettings(given);
+      const replay = commandLine('test', settings, catalog);
+      const plan = drawPlan(settings, catalog);
+      process.exitCode = (await replayPlan(plan, settings.cluster, catalog, { ...output, replay })).exitCode;
+    });
+}
+
+type ReplayOptions = TestOptions & { readonly check: boolean };
+
+/** Replays a run directory, a plan or a regression, and returns the exit code. */
+async function replayFile(path: string, given: GivenSettings, options: ReplayOptions): Promise<number> {
+  const catalog = await catalogOfFile(path, given);
+  const { plan: stored, run: original } = isRegressionFile(path)
+    ? { plan: readRegression(path, catalog).plan, run: undefined }
+    : planAt(path, warnOnce, catalog);
+  const plan: Plan = {
+    ...requiring(stored, given.require, catalog),
+    ...requirementsIn(given),
+    ...(given.allowUnchecked && { allowUnchecked: guaranteesNamed(given.allowUnchecked, catalog.checkers) }),
+    ...(given.bin !== undefined && { options: { ...stored.options, bin: given.bin } }),
+  };
+  const schedule = original?.readSchedule();
+  if (schedule) {
+    const search = { ...options, crashes: schedule.crashes, budgetMs: DEFAULT_BUDGET_MS };
+    return exitCodeOf(await modelCheckPlan(plan, search, catalog));
+  }
+  const before = original?.readEnvironment();
+  const cluster = given.cluster ?? before?.cluster ?? clustersFor(catalog.target(plan.target))[0];
+  const { exitCode, folder } = await replayPlan(plan, cluster, catalog, options);
+  // These two options add events to the history.
+  const isSamePlan = given.failOnLog === undefined && given.minRecovery === undefined;
+  const isExact = cluster === 'simulation' && before?.cluster === 'simulation' && !before.interrupted;
+  const after = folder.readEnvironment();
+  if (original && after && isExact && isSamePlan) {
+    process.stdout.write(`${compareHistories(before, after, shortPath(original.path))}\n`);
+  }
+  return exitCode;
+}
+
+async function replayPlan(
+  plan: Plan,
+  cluster: ClusterKind,
+  catalog: Catalog,
+  options: ReplayOptions,
+): Promise<{ exitCode: number; folder: RunFolder }> {
+  if (options.check) {
+    const { verdict, folder } = await testPlan(plan, cluster, catalog, options);
+    return { exitCode: exitCodeOf(verdict.valid), folder };
+  }
+  const { folder } = await interruptible((signal) => runStage(plan, cluster, options.store, signal, catalog));
+  process.stdout.write(
+    `${shortPath(folder.historyFile)}\nCheck it with: ${commandOn('check', folder.path, plan, catalog)}\n`,
   );
+  return { exitCode: 0, folder };
+}
+
+function compareHistories(before: RunEnvironment, after: RunEnvironment, original: string): string {
+  const [expected, found] = [before, after].map(({ historyHash }) => `${historyHash.slice(0, 16)}…`);
+  if (before.historyHash === after.historyHash)
+    return `The history is identical, byte for byte (sha256 ${found}).`;
+  const divergence = describeParting(before.checkpoints ?? [], after.checkpoints ?? []) ?? '';
+  return `The history differs from that of ${original} because the code has changed (sha256 ${found}, was ${expected}). ${divergence}`.trimEnd();
 }

@@ -1,144 +1,176 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { Option } from '@commander-js/extra-typings';
 import { renderReport } from '../../../reports/html/run/page.js';
 import type { RunRecord } from '../../../reports/run/record.js';
-import type { Deadline } from '../../api/checker.js';
-import type { Verdict } from '../../api/verdict.js';
+import { serveStore } from '../../../reports/serve/server.js';
+import { requirementsIn } from '../../api/verdict.js';
 import { shortPath } from '../../base/files.js';
-import type { OwnHistoryOptions } from '../../check/pipeline/pipeline.js';
 import { isMachineError } from '../../cluster/replica/machine-error.js';
-import type { ImportOptions } from '../../history/formats/import-history.js';
 import { hashFile } from '../../history/hash.js';
 import { readHistory } from '../../history/jsonl.js';
-import { checkWithoutModules } from '../../run/check-without-modules.js';
-import { startTimeout } from '../../run/deadline-in.js';
-import { checkRun } from '../../run/judge-run.js';
 import { RunFolder } from '../../run/run-folder.js';
+import { SettingsError } from '../../run/settings-error.js';
 import { recordOf, reportStage, storedVerdict } from '../../run/stages.js';
-import { missingDefinitions } from '../../run/trust.js';
 import { version } from '../../run/version.js';
-import { catalogForReading, type GivenTrust, sayUnloaded } from '../catalog-of-file.js';
+import { checkInput, checksClaims, type GivenChecking, withChecking } from '../check-input.js';
+import { exportFormats, exportHistory } from '../export-history.js';
 import { formatHelp, importOptions } from '../import-options.js';
-import { checkOptions, checkOrAsk, withChecking } from '../judging-options.js';
-import { readAsWritten } from '../read-as-written.js';
-import { sayLeftOut } from '../say-left-out.js';
-import { timeoutOption } from '../timeout-option.js';
+import { interrupted } from '../interrupt.js';
+import { parsePort, storeOption } from '../options.js';
+import { printVerdict, type VerdictOutput, warnOnce } from '../output.js';
+import { catalogForReading, warnUnloaded } from '../trusted-catalog.js';
 
-/** `splitbrain report` writes the HTML report of a run or of any history. */
+/** `splitbrain report` writes the HTML report of a run or a history, exports a history, or serves the store. */
 export function reportCommand() {
   return withChecking('report')
     .description(
-      'Writes a history and its verdict as one HTML page that needs nothing else. The page of a run is index.html in its folder; that of any other history, judged as `check` judges it, lies in the current directory.',
+      'Writes a history and its verdict as a self-contained HTML page. Accepts every option of `check`. With --export, converts the history for another tool instead; with --serve, serves all runs and campaigns in the store.',
     )
-    .argument('<history>', 'the folder of a run, or a history from anywhere (also .gz)')
-    .option('-t, --title <text>', 'title of the page (default: the name of the target or file)')
-    .option('--notes <text>', 'notes at the top of the page: a text, or the name of a text file')
-    .option('-o, --out <file>', 'file for the page (default: NAME.report.html, or index.html for a run)')
-    .addOption(timeoutOption)
+    .argument('[history]', 'a run directory or a history file (optionally gzipped)')
+    .option('--title <text>', 'page title (default: the name of the target or file)')
+    .option('--notes <text>', 'notes for the top of the page, or a text file that contains them')
+    .option(
+      '--out <file>',
+      'output file (default: NAME.report.html, index.html in a run directory, or stdout for --export)',
+    )
+    .addOption(
+      new Option(
+        '--export <format>',
+        'convert the history for Knossos and Elle, for splitbrain, or for Perfetto',
+      ).choices(exportFormats),
+    )
+    .addOption(
+      new Option('--serve', 'serve the store on localhost, read-only, until Ctrl-C').conflicts([
+        'export',
+        'out',
+      ]),
+    )
+    .option('--port <number>', 'with --serve: the port, or 0 for any free one', parsePort, 4700)
+    .addOption(storeOption)
     .addHelpText('after', `\n${help}`)
-    .action(async (path, { title, notes, out, timeout, ...given }) => {
-      const deadline = startTimeout(timeout);
-      const words = {
+    .action(async (path, { title, notes, out, export: format, serve: isServing, port, store, ...given }) => {
+      if (isServing) return serve(path ?? store, port);
+      if (path === undefined) {
+        throw new SettingsError('Expected a run directory such as store/latest, a history file, or --serve.');
+      }
+      if (format) return exportHistory(path, format, importOptions(given), out);
+      const heading = {
         ...(title !== undefined && { title }),
         ...(notes !== undefined && { notes: paragraphsOf(notes) }),
       };
-      const inFolder = join(path, 'history.jsonl');
-      const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-      const isRun =
-        isFolder && !given.guarantee && (existsSync(join(path, 'plan.json')) || !existsSync(inFolder));
-      const options = async () => ({
-        importing: importOptions(given),
-        checking: { ...(await checkOptions(given)), deadline },
-      });
-      const file = isRun
-        ? await reportRun(path, given, words, out, deadline)
-        : await reportHistory(isFolder ? inFolder : path, await options(), words, out);
-      process.stdout.write(`${shortPath(file)}\n`);
+      // A directory without a history is an incomplete run, for which `reportRun` has the better error message.
+      const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+      const isRun = checksClaims(path, given) || (isDirectory && !existsSync(join(path, 'history.jsonl')));
+      const { file, output } = await (isRun ? reportRun : reportHistory)(path, given, heading, out);
+      const report = shortPath(file);
+      if (given.verbose ?? given.quiet ?? given.json ?? given.by) {
+        printVerdict({ ...output, data: { ...output.data, report } }, given);
+      }
+      if (!given.json) process.stdout.write(`${report}\n`);
     });
 }
 
 const help = `Examples:
   $ npx splitbrain report store/latest
-  $ npx splitbrain report examples/histories/cas-register.edn
-  $ npx splitbrain report examples/histories/register.jsonl --title "Nightly, build 1234" -o nightly.html
+  $ npx splitbrain report examples/histories/cas-register.edn --model cas-register --initial 0
+  $ npx splitbrain report examples/histories/register.jsonl --title "Nightly, build 1234" --out nightly.html
   $ npx splitbrain report examples/histories/queue.csv --as queue --columns process=client,f=op,start=begin
+  $ npx splitbrain report store/latest --export jepsen-edn --out history.edn
+  $ npx splitbrain report store/latest --export chrome-trace --out trace.json
+  $ npx splitbrain report --serve
 
-\`check --help\` lists guarantees and subjects.
+\`check --help\` lists the guarantees, data types and models.
+--export jepsen-edn writes keyed operations with values [key value], as in Jepsen's independent tests.
 
 ${formatHelp}`;
 
-type Words = Partial<Pick<RunRecord, 'title' | 'notes'>>;
+type Heading = Partial<Pick<RunRecord, 'title' | 'notes'>>;
 
-/** Returns the paragraphs of the file with that name, if there is one, otherwise of the text itself. */
+/** A report that has been written, and the verdict in it. */
+interface Written {
+  readonly file: string;
+  readonly output: VerdictOutput;
+}
+
+const MAX_FILE_NAME = 255;
+
+/** Splits the notes into paragraphs. If `notes` names a file, its content is used. */
 function paragraphsOf(notes: string): string[] {
-  const isFile = notes.length < MAX_NAME && statSync(notes, { throwIfNoEntry: false })?.isFile();
+  const isFile = notes.length < MAX_FILE_NAME && statSync(notes, { throwIfNoEntry: false })?.isFile();
   return (isFile ? readFileSync(notes, 'utf8') : notes)
     .split(/\n\s*\n/)
     .map((paragraph) => paragraph.trim().replace(/\s+/g, ' '))
     .filter((paragraph) => paragraph !== '');
 }
 
-/** Maximum length of the name of a file. */
-const MAX_NAME = 255;
-
+/** Writes the report of a run. The stored verdict is reused unless an option can change it. */
 async function reportRun(
   path: string,
-  given: GivenTrust,
-  words: Words,
-  out: string | undefined,
-  deadline: Deadline | undefined,
-): Promise<string> {
-  const folder = RunFolder.open(path, sayLeftOut);
+  given: GivenChecking,
+  heading: Heading,
+  out?: string,
+): Promise<Written> {
+  const folder = RunFolder.open(path, warnOnce);
   const catalog = await catalogForReading(path, given);
-  sayUnloaded(catalog);
+  warnUnloaded(catalog);
   const plan = folder.readPlan(catalog);
-  const history = await readHistory(folder.historyFile);
-  const environment = folder.readEnvironment();
-  const report = (verdict: Verdict): Promise<string> =>
-    reportStage(
-      folder,
-      { ...recordOf(folder, plan, history, verdict, environment, catalog), ...words },
-      undefined,
-      catalog,
-    );
-  const checked = (): Verdict =>
-    missingDefinitions(plan, catalog).length > 0
-      ? checkWithoutModules(history, plan, undefined, catalog, deadline)
-      : checkRun(history, plan, folder.readTruth(), {
-          catalog,
-          stalls: environment?.stalls,
-          deadline,
-        });
-  const stored = storedVerdict(folder);
-  const file = await report(stored ?? checked()).catch((error: unknown) => {
-    if (!stored || isMachineError(error)) throw error;
-    // The verdict names operations that are not in the history, or has unexpected fields.
-    sayLeftOut(`${folder.verdictFile} is damaged, and left out: the history was judged again.`);
-    return report(checked());
-  });
-  if (out === undefined) return file;
-  mkdirSync(dirname(out), { recursive: true });
-  copyFileSync(file, out);
-  return out;
+  const write = async (output: VerdictOutput): Promise<Written> => {
+    const file = await reportStage(folder, { ...output.run, ...heading }, undefined, catalog);
+    if (out === undefined) return { file, output };
+    mkdirSync(dirname(out), { recursive: true });
+    copyFileSync(file, out);
+    return { file: out, output };
+  };
+  const canChange = given.by !== undefined || Object.keys(requirementsIn(given)).length > 0;
+  const stored = canChange ? undefined : storedVerdict(folder);
+  if (stored) {
+    const history = await readHistory(folder.historyFile);
+    const run = recordOf(folder, plan, history, stored, folder.readEnvironment(), catalog);
+    try {
+      return await write({ run, data: stored });
+    } catch (error) {
+      if (isMachineError(error)) throw error;
+      // The verdict refers to operations that are not in the history, or has unexpected fields.
+      warnOnce(`Ignoring ${folder.verdictFile}, which is damaged, and checking the history again.`);
+    }
+  }
+  return write(await checkInput(path, given));
 }
 
 async function reportHistory(
   path: string,
-  { importing, checking }: { readonly importing: ImportOptions; readonly checking: OwnHistoryOptions },
-  words: Words,
-  out = `${basename(path).replace(/(?:\.[a-z]+)?(?:\.gz)?$/i, '')}.report.html`,
-): Promise<string> {
-  const { format, history: given } = await readAsWritten(path, importing);
-  const { history, verdict } = checkOrAsk(given, checking);
+  given: GivenChecking,
+  heading: Heading,
+  out?: string,
+): Promise<Written> {
+  const { source = { file: path, format: 'jsonl' }, ...output } = await checkInput(path, given);
+  const name = basename(source.file);
   const page = renderReport({
-    title: basename(path),
-    ...words,
-    history,
-    verdict,
-    historyHash: hashFile(path),
-    environment: { file: shortPath(path), format, splitbrain: version },
+    ...output.run,
+    title: name,
+    ...heading,
+    historyHash: hashFile(source.file),
+    environment: { file: shortPath(source.file), format: source.format, splitbrain: version },
   });
-  mkdirSync(dirname(out), { recursive: true });
-  writeFileSync(out, page);
-  return out;
+  const file = out ?? `${name.replace(/(?:\.[a-z]+)?(?:\.gz)?$/i, '')}.report.html`;
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, page);
+  return { file, output };
+}
+
+/** Serves the store on the loopback interface until Ctrl-C. */
+export async function serve(store: string, port: number): Promise<void> {
+  const server = await serveStore({
+    store,
+    storeName: shortPath(store),
+    port,
+    onError: (error) => process.stderr.write(`${(error as Error).stack ?? String(error)}\n`),
+  });
+  process.stdout.write(`${server.url}\n`);
+  if (!existsSync(store)) {
+    process.stderr.write(`${shortPath(store)} does not exist yet. Runs will appear once it does.\n`);
+  }
+  await interrupted();
+  await server.close();
 }

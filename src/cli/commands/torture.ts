@@ -7,35 +7,36 @@ import { type SettingName, settings } from '../../run/settings.js';
 import type { Campaign } from '../../search/campaign/campaign.js';
 import { cellsOf } from '../../search/campaign/matrix.js';
 import { readRegression } from '../../search/campaign/regression.js';
-import { catalogOfFile } from '../catalog-of-file.js';
-import { loadConfigFile } from '../config-file.js';
+import { compareQuorums, parseShard, runTorture, shardOf } from '../campaign.js';
 import { exitCodeOf } from '../exit-code.js';
-import { cutShort } from '../interrupt.js';
-import { loadProject } from '../load-project.js';
+import { withPartialResult } from '../interrupt.js';
 import {
   parseCount,
   parseDuration,
   parseFrequency,
   parsePositive,
   parsePositiveCount,
-} from '../parse-values.js';
-import { printClaimNotices } from '../print-claim-notices.js';
-import { regressionRequiring, rerunRegression, validOf } from '../rerun-regression.js';
-import { randomSeed, resolveSettings } from '../resolve-settings.js';
-import { runTorture } from '../run-torture.js';
-import { type GivenSettings, withSettings } from '../settings-options.js';
-import { parseShard, shardOf } from '../shard.js';
-import { timeoutOption } from '../timeout-option.js';
+  shrinkBudgetOption,
+  storeOption,
+  timeoutOption,
+  trendOption,
+} from '../options.js';
+import { loadConfigFile, loadProject } from '../project.js';
+import { regressionRequiring, rerunRegression, validOf } from '../regression.js';
+import { printClaimNotices } from '../run-plan.js';
+import { type GivenSettings, randomSeed, resolveSettings, withSettings } from '../settings.js';
+import { catalogOfFile } from '../trusted-catalog.js';
 
 const DEFAULT_SEEDS = 100;
+const DEFAULT_QUORUM_SEEDS = 20;
 
-/** Minimum number of seeds for which a thread is started: its first ones take three times as long as later ones. */
+/** Minimum number of seeds per thread. A thread's first seeds take three times as long as later ones. */
 const SEEDS_PER_THREAD = 50;
 
 const threadsFor = (seeds = Infinity): number =>
   Math.min(availableParallelism(), Math.ceil(seeds / SEEDS_PER_THREAD));
 
-/** Settings that `--confirm` uses: `--require`, and those that allow the code which a regression names. */
+/** The settings that `--confirm` accepts: `--require`, and those that allow the code a regression refers to. */
 const CONFIRM_SETTINGS: ReadonlySet<SettingName> = new Set([
   'require',
   'target',
@@ -44,99 +45,94 @@ const CONFIRM_SETTINGS: ReadonlySet<SettingName> = new Set([
   'options',
 ] as const);
 
-/** @throws SettingsError if a setting was given that a regression has itself, and that `--confirm` would ignore */
+/** Rejects settings that `--confirm` would ignore, because the regression has its own. */
 function refuseWithConfirm(given: GivenSettings): void {
   const ignored = (Object.keys(settings) as SettingName[])
     .filter((name) => given[name] !== undefined && !CONFIRM_SETTINGS.has(name))
     .map((name) => /--[\w-]+/.exec(settings[name].option)?.[0]);
   if (ignored.length === 0) return;
   throw new SettingsError(
-    `--confirm runs a regression with its own settings, so ${ignored.join(', ')} would have no effect. Remove that, or run a campaign without --confirm.`,
+    `--confirm runs a regression with its own settings, so ${ignored.join(', ')} would have no effect. Remove the option, or run a campaign without --confirm.`,
   );
 }
 
-/** `splitbrain torture`: many seeds. */
+/** `splitbrain torture` runs a campaign of many seeds. */
 export function tortureCommand() {
   return withSettings('torture')
     .description(
-      'Runs many seeds in threads, each with faults and rates of its own, and keeps the smallest run of each failure with its report. What ended is in the campaign’s folder at once: asked for again, a campaign that was cut off goes on.',
+      'Runs many seeds in parallel, each with its own mix of faults and rates, and shrinks each distinct failure to a small counterexample. Progress is saved continuously: repeating the command resumes an interrupted campaign.',
     )
-    .option('--seeds <count>', 'how many seeds (default: 100, or what --budget allows)', parsePositiveCount)
+    .option(
+      '--seeds <count>',
+      'number of seeds (default: 100, or as many as fit in --budget)',
+      parsePositiveCount,
+    )
     .option(
       '--budget <duration>',
-      'for how long to begin seeds; making failures smaller comes on top',
+      'time limit for starting seeds; shrinking takes additional time',
       parseDuration,
     )
     .option(
       '--max-failures <count>',
-      'stop after this many different failures, known ones aside',
+      'stop after this many distinct failures, not counting known ones',
       parsePositiveCount,
     )
     .option(
       '--workers <count>',
-      'threads (default: all cores, if there are enough seeds), or real clusters side by side (default: 1)',
+      'number of threads (default: all cores, given enough seeds) or of concurrent real clusters (default: 1)',
       parsePositiveCount,
     )
-    .option('--shard <index/count>', 'do only this part of the campaign, such as 3/16', parseShard)
+    .option('--shard <index/count>', 'run only this shard of the campaign, such as 3/16', parseShard)
     .option(
       '--shards <count>',
-      'of how many parts this is one; which, says JOB_COMPLETION_INDEX, CI_NODE_INDEX or BUILDKITE_PARALLEL_JOB',
+      'total number of shards; the index comes from JOB_COMPLETION_INDEX, CI_NODE_INDEX or BUILDKITE_PARALLEL_JOB',
       parsePositiveCount,
     )
-    .option(
-      '--no-swarm',
-      'let all seeds have the faults and rates given, instead of drawing some around them',
-    )
-    .option('--canary <bug>', 'plant this bug in one seed of a hundred; fail if none of them is reported')
+    .option('--no-swarm', 'use the given faults and rates for every seed instead of varying them')
+    .option('--canary <bug>', 'plant this bug in 1% of the seeds, and fail if it is never detected')
     .option(
       '--confirm <regression>',
-      'run a regression as `corpus run` does, but go on after a failure and report the failure rates; half of --seeds are perturbed plans, half fresh plans',
+      'run a regression as `corpus run` does, but continue after a failure and report the failure rates; --seeds is split evenly between perturbed and fresh plans',
     )
     .option(
       '--before <failed/runs>',
-      'with --confirm: how often fresh plans failed before, as in a campaign, such as 7/1000 (default: as when it was added)',
+      'with --confirm: the previous failure rate of fresh plans, such as 7/1000 (default: the recorded rate)',
       parseFrequency,
     )
+    .option(
+      '--compare-quorums',
+      'run the same 20 seeds (or --seeds) with different w and r, and compare availability, latency and stale reads',
+    )
     .addOption(
-      new Option('--seed-timeout <duration>', 'a seed that takes longer hangs')
+      new Option('--seed-timeout <duration>', 'report a seed that takes longer as hung')
         .argParser(parseDuration)
         .default(60_000, '60s'),
     )
     .addOption(timeoutOption)
     .option(
       '--max-memory <MiB>',
-      'a thread that keeps more is ended; it has up to a quarter more for new objects',
+      'heap limit per thread, plus up to 25% for new objects',
       parsePositive,
       1024,
     )
-    .addOption(
-      new Option(
-        '--shrink-budget <duration>',
-        'for how long to make each of the first ten failures smaller; 0 to leave them as they are',
-      )
-        .argParser(parseDuration)
-        .default(30_000, '30s'),
-    )
+    .addOption(shrinkBudgetOption)
     .option(
       '--reruns <count>',
-      'how often the plan of what failed on a real cluster is run there again, to say how often it fails',
+      'number of times to rerun a failure on a real cluster to measure its failure rate',
       parseCount,
       3,
     )
-    .option(
-      '--trend <folders...>',
-      'folders of earlier campaigns to compare with, beside those of the same matrix in the store',
-    )
-    .option('--fresh', 'begin anew, even if the same campaign was cut off before')
-    .option('--store <folder>', 'where campaigns and runs are kept', 'store')
+    .addOption(trendOption)
+    .option('--fresh', 'start over instead of resuming an interrupted campaign')
+    .addOption(storeOption)
     .addHelpText(
       'after',
       `
-A config file may have a matrix that the seeds are spread over:
+A config file can define a matrix, over which the seeds are distributed:
   export default defineConfig({
     matrix: { workloads: ['register', 'session'], options: [{ w: 2, r: 2 }, { w: 3, r: 1 }] },
   });
-and known failures, which do not fail the campaign up to and including a day:
+It can also list known failures, which do not fail the campaign until they expire:
     knownFailures: [{ kind: 'lost-write', issue: 'https://…/issues/12', until: '2027-01-31' }],
 
 Examples:
@@ -147,12 +143,14 @@ Examples:
   $ npx splitbrain torture --bug skip-write-back --seeds 200
   $ npx splitbrain torture --confirm corpus/lost-on-restart.json --seeds 6000
   $ npx splitbrain torture --cluster docker --seeds 10 --time-limit 30s --workers 2
+  $ npx splitbrain torture --compare-quorums --nodes 3
 
-Exit codes: 0 every seed kept every promise or failed in a known way, 1 one failed, 2 some could not be judged, 254 bad arguments, 255 crash.`,
+Exit codes: 0 PASS (apart from known failures), 1 FAIL, 2 UNKNOWN, 254 bad arguments, 255 crash.`,
     )
     .action(async ({ seeds, budget, workers, shard, shards, swarm, canary, fresh, store, ...more }) => {
       const { seedTimeout, timeout, maxMemory, maxFailures, shrinkBudget, reruns, ...rest } = more;
-      const { confirm, before, trend, ...given } = rest;
+      const { confirm, before, trend, compareQuorums: isComparing, ...given } = rest;
+      if (isComparing) return compareQuorums(given, seeds ?? DEFAULT_QUORUM_SEEDS, store);
       const threads = { timeoutMs: seedTimeout, memoryMb: maxMemory };
       if (confirm !== undefined) {
         refuseWithConfirm(given);
@@ -160,7 +158,7 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
         const regression = regressionRequiring(readRegression(confirm, catalog), given.require, catalog);
         const { knownFailures } = await loadConfigFile(given.config);
         const limits = { runs: seeds, budgetMs: budget, workers, limits: threads };
-        const confirmed = await cutShort((signal) =>
+        const confirmed = await withPartialResult((signal) =>
           rerunRegression({
             ...limits,
             regression,
@@ -177,7 +175,7 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
         return;
       }
       const { catalog, config, given: named } = await loadProject(given);
-      const several = named.target?.includes(',') ? named.target.split(',') : config.matrix?.targets;
+      const targets = named.target?.includes(',') ? named.target.split(',') : config.matrix?.targets;
       const seed = named.seed ?? config.seed ?? randomSeed();
       const cells = cellsOf(
         (choice) =>
@@ -186,9 +184,9 @@ Exit codes: 0 every seed kept every promise or failed in a known way, 1 one fail
             config,
             catalog,
           ),
-        { ...config.matrix, targets: several },
+        { ...config.matrix, targets: targets },
       );
-      // Wrong settings are reported at once, and not by every seed.
+      // Report invalid settings once, before any seed runs.
       const samples = cells.map((cell) => ({
         plan: drawPlan({ ...cell.settings, timeLimitMs: 1 }, catalog),
         cluster: cell.settings.cluster,

@@ -18,7 +18,7 @@ export function refusal(
   if (quorums === 'all') return undefined;
   const regions = [...new Set(nodes.map(placeOf))];
   if (regions.length < 2) {
-    return `With quorums=${quorums} the nodes need places: add --places eu=3,us=3, for example.`;
+    return `With quorums=${quorums} the nodes need places: add --regions eu=3,us=3, for example.`;
   }
   for (const place of regions) {
     const inPlace = nodes.filter((node) => placeOf(node) === place).length;

@@ -20,7 +20,7 @@ import { registers } from './registers.js';
 
 const SEEDS = process.env['SPLITBRAIN_NIGHTLY'] ? 50 : 3;
 
-/** Checks one guarantee as `splitbrain check --guarantee` does. A question to the user is not a pass. */
+/** Checks one guarantee as `splitbrain check --require` does. A question to the user is not a pass. */
 function check(steps: readonly Step[], as: string, guarantee: string): boolean | 'unknown' {
   const options = { as, guarantees: [guarantee], copies: 2, maxStaleVersions: 0 };
   try {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { check as judge, type CheckOptions } from '../../../src/check/pipeline/pipeline.js';
-import { parseShare } from '../../../src/cli/parse-values.js';
+import { parseShare } from '../../../src/cli/options.js';
 import { isServed } from '../../../src/history/served.js';
 import { type Draft, makeHistory, r, w } from '../make-history.js';
 

@@ -156,7 +156,7 @@ describe.each([
   test('is unknown after a quiescence period that is too short', async () => {
     const { verdict } = await run({ lagMs: () => 1_500, claim }, { workload, quiescenceMs: 0 });
     expect(verdict.valid).toBe('unknown');
-    expect(verdict.reasons.join()).toContain('--settle 2000ms');
+    expect(verdict.reasons.join()).toContain('--quiescence 2000ms');
   });
 
   test('holds after the default period', async () => {

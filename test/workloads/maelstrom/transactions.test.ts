@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { resolveSettings } from '../../../src/cli/resolve-settings.js';
+import { resolveSettings } from '../../../src/cli/settings.js';
 import type { Step } from '../../../src/history/steps.js';
 import { builtIn } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';

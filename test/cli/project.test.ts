@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadProject, wordFor } from '../../src/cli/load-project.js';
+import { argumentFor, loadProject } from '../../src/cli/project.js';
 import { projectFolder } from '../examples/project-folder.js';
 
 const target = (name: string): string => `{ name: '${name}', start() {}, connect() {} }`;
@@ -21,9 +21,9 @@ test('modules on the command line become names, and are printed as modules again
   const asked = { target: at('one.js'), workload: at('one.js'), faults: ['kill', at('fault.js')] };
   const { given, catalog } = await loadProject(asked);
   expect(given).toEqual({ target: 'one', workload: 'calm', faults: ['kill', 'blink'] });
-  expect(wordFor(catalog, catalog.target('one'))).toMatch(/one\.js$/);
-  expect(wordFor(catalog, catalog.workload('calm'))).toMatch(/one\.js$/);
-  expect(wordFor(catalog, catalog.target('leaderless'))).toBe('leaderless');
+  expect(argumentFor(catalog, catalog.target('one'))).toMatch(/one\.js$/);
+  expect(argumentFor(catalog, catalog.workload('calm'))).toMatch(/one\.js$/);
+  expect(argumentFor(catalog, catalog.target('leaderless'))).toBe('leaderless');
 });
 
 test('a config file lists modules and values, and chooses by name', async () => {
@@ -33,7 +33,7 @@ test('a config file lists modules and values, and chooses by name', async () => 
     matrix: { targets: ['a', 'one'] },
     faults: ['kill', 'blink', 'wink'],
   });
-  expect(wordFor(catalog, catalog.target('b'))).toBe('b');
+  expect(argumentFor(catalog, catalog.target('b'))).toBe('b');
 });
 
 test.each([

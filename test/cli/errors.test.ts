@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { describeError } from '../../src/cli/describe-error.js';
+import { describeError } from '../../src/cli/errors.js';
 
 const errorOf = (path: string): unknown => {
   try {

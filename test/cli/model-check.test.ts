@@ -4,7 +4,7 @@ import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
 
 const cwd = projectFolder({});
-const asked = ['exhaust', '--operations', 'write x, read x'];
+const asked = ['model-check', '--operations', 'write x, read x'];
 
 test('a schedule that breaks a promise is kept with a report, and replay repeats the search', async () => {
   const { code, out } = await splitbrain([...asked, '--bug', 'read-one'], { cwd });
@@ -18,7 +18,7 @@ test('a schedule that breaks a promise is kept with a report, and replay repeats
 });
 
 test('a search that is cut off says how far it came', async () => {
-  const large = ['exhaust', '--operations', 'write x, write x, write x, read x', '--crashes', '2'];
+  const large = ['model-check', '--operations', 'write x, write x, write x, read x', '--crashes', '2'];
   const timed = await splitbrain([...large, '--budget', '500ms'], { cwd });
   expect(timed.out).toMatch(/No violation in the first \d+ steps? of any schedule. Then time was up./);
   expect(timed.code).toBe(2);
@@ -34,7 +34,7 @@ test('a search that is cut off says how far it came', async () => {
 });
 
 test('operations that do not exist are refused', async () => {
-  const { code, err } = await splitbrain(['exhaust', '--operations', 'cas x'], { cwd });
+  const { code, err } = await splitbrain(['model-check', '--operations', 'cas x'], { cwd });
   expect(err).toContain('There is no operation "cas" in this workload. There are: read, write');
   expect(code).toBe(254);
 });

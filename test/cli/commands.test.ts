@@ -1,8 +1,10 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { LatticePart } from '../../src/check/pipeline/breakdown.js';
+import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { type Ended, type SpawnOptions, splitbrain as run } from './splitbrain.js';
 
 let cwd: string;
@@ -40,7 +42,7 @@ describe('the road', () => {
     const history = readFileSync(join(folder, 'history.jsonl'), 'utf8');
     const again = await splitbrain(['replay', 'store/latest']);
     expect(again.code).toBe(0);
-    expect(again.out).toContain('The same history, byte for byte');
+    expect(again.out).toContain('The history is identical, byte for byte');
     expect(readFileSync(join(folder, 'history.jsonl'), 'utf8')).toBe(history);
     const bySeed = await splitbrain(['replay', ...short]);
     expect(bySeed.code).toBe(0);
@@ -48,8 +50,8 @@ describe('the road', () => {
   });
 
   test('stage by stage: plan, run, check, report', async () => {
-    expect((await splitbrain(['plan', ...short, '--out', 'plan.json'])).code).toBe(0);
-    const run = await splitbrain(['run', 'plan.json']);
+    expect((await splitbrain(['test', '--dry-run', ...short, '--out', 'plan.json'])).code).toBe(0);
+    const run = await splitbrain(['replay', '--no-check', 'plan.json']);
     expect(run.code, run.err).toBe(0);
     expect(run.out).toContain('history.jsonl');
     expect(existsSync(join(cwd, 'store/latest/verdict.json'))).toBe(false);
@@ -107,18 +109,18 @@ describe('check', () => {
   };
 
   test('accepts a history that keeps the guarantees', async () => {
-    const { code, out } = await check(write(1, 0) + read(1, 5), '--guarantee', 'session,linearizability');
+    const { code, out } = await check(write(1, 0) + read(1, 5), '--require', 'session,linearizability');
     expect(out).toContain('Every guarantee that could be judged holds');
     expect(out).not.toContain('romise');
     // Nobody read twice, but monotonic reads follow from linearizability, whether that was asked for or not.
     expect(code, out).toBe(0);
-    expect((await check(write(1, 0) + read(1, 5), '--guarantee', 'monotonic-reads')).code).toBe(0);
+    expect((await check(write(1, 0) + read(1, 5), '--require', 'monotonic-reads')).code).toBe(0);
     expect((await check(write(1, 0) + read(1, 5))).code).toBe(0);
-    expect((await check(write(1, 0), '--guarantee', 'monotonic-reads')).code).toBe(2);
+    expect((await check(write(1, 0), '--require', 'monotonic-reads')).code).toBe(2);
   });
 
   test('rejects one that does not', async () => {
-    const { code, out } = await check(write(1, 0) + read(null, 5), '--guarantee', 'read-your-writes');
+    const { code, out } = await check(write(1, 0) + read(null, 5), '--require', 'read-your-writes');
     expect(code).toBe(1);
     expect(out).toContain('Read your writes violated');
   });
@@ -169,9 +171,9 @@ describe('mistakes get a clear word and exit code 254', () => {
     [['replay', 'nowhere'], /There is no run at nowhere/],
     [['replay'], /store\/latest, or --seed/],
     [['check', 'nowhere.jsonl'], /nowhere\.jsonl/],
-    [['check', 'x', '--guarantee', 'speed'], /speed/],
+    [['check', 'x', '--require', 'speed'], /speed/],
     [['frobnicate'], /unknown command/],
-    [['list', 'everything'], /targets, workloads, faults, checkers, models, formats, bugs/],
+    [['list', 'everything'], /targets, workloads, faults, guarantees, models, formats, bugs/],
   ])('%j', async (args, message) => {
     const { code, err } = await splitbrain(args);
     expect(err).toMatch(message);
@@ -181,7 +183,7 @@ describe('mistakes get a clear word and exit code 254', () => {
 });
 
 describe('what there is', () => {
-  test.each(['targets', 'workloads', 'faults', 'checkers', 'models', 'formats', 'bugs'])(
+  test.each(['targets', 'workloads', 'faults', 'guarantees', 'models', 'formats', 'bugs'])(
     'list %s',
     async (what) => {
       const { code, out } = await splitbrain(['list', what]);
@@ -197,7 +199,7 @@ describe('what there is', () => {
     expect(one.out).toMatch(/^leaderless .*\n +options \(-o[^]*\n +w +.*replicas .*default 0/);
     expect(one.out).not.toContain('single-leader');
     const two = await splitbrain(['list', 'workloads', 'session', 'echo']);
-    expect(two.out).toMatch(/^session .*\n +knobs[^]*snapshots[^]*\n\necho /);
+    expect(two.out).toMatch(/^session .*\n +options \(-O[^]*snapshots[^]*\n\necho /);
     expect(await splitbrain(['list', 'targets', 'none'])).toMatchObject({ code: 254, out: '' });
     expect(await splitbrain(['list', 'faults', 'kill'])).toMatchObject({ code: 254, out: '' });
   });
@@ -206,15 +208,14 @@ describe('what there is', () => {
     'test',
     'torture',
     'merge',
-    'plan',
-    'run',
+    'model-check',
+    'init',
     'check',
     'report',
     'replay',
     'list',
     'clean',
     'demo',
-    'serve',
     'experiment',
     'corpus',
     'explain',
@@ -227,13 +228,59 @@ describe('what there is', () => {
   });
 });
 
+describe('the commands', () => {
+  const allOf = (command: CommandUnknownOpts): CommandUnknownOpts[] => [
+    command,
+    ...command.commands.flatMap(allOf),
+  ];
+  const flagsOf = async (name: string) =>
+    (await splitbrainProgram()).commands
+      .find((command) => command.name() === name)
+      ?.options.map(({ flags }) => flags);
+
+  test('are at most 14, with the everyday ones first', async () => {
+    const names = (await splitbrainProgram()).commands.map((command) => command.name());
+    expect(names.length).toBeLessThanOrEqual(14);
+    expect(names.slice(0, 5)).toEqual(['test', 'torture', 'check', 'replay', 'report']);
+  });
+
+  test('give each short flag one meaning', async () => {
+    const options = allOf(await splitbrainProgram()).flatMap((command) => command.options);
+    for (const { short, long } of options.filter((option) => option.short)) {
+      expect(
+        options.filter((option) => option.short === short && option.long !== long),
+        short,
+      ).toEqual([]);
+    }
+  });
+
+  test('report accepts every option of check', async () => {
+    expect(await flagsOf('report')).toEqual(expect.arrayContaining((await flagsOf('check')) ?? ['missing']));
+  });
+
+  test('report applies --model, --by and --json as check does', async () => {
+    const histories = join(import.meta.dirname, '..', '..', 'examples', 'histories');
+    for (const args of [
+      [join(histories, 'etcd.log'), '--model', 'cas-register', '--json'],
+      [join(histories, 'register.jsonl'), '--by', 'key', '--json'],
+    ]) {
+      const checked = JSON.parse((await splitbrain(['check', ...args])).out) as { notes?: unknown };
+      const reported = await splitbrain(['report', ...args, '--out', 'page.html']);
+      // The notes contain timings.
+      const { notes: _, ...verdict } = checked;
+      expect(JSON.parse(reported.out)).toMatchObject({ ...verdict, report: 'page.html' });
+      expect(readFileSync(join(cwd, 'page.html'), 'utf8')).toContain('<html');
+    }
+  });
+});
+
 describe('the config file', () => {
   test('gives the same options in a file, and the command line wins', async () => {
     writeFileSync(
       join(cwd, 'splitbrain.config.ts'),
       "const nodes: number = 3;\nexport default { nodes, workload: 'session', timeLimitMs: 1000, seed: 'from file', options: { w: 1, r: 1 } };\n",
     );
-    const { out } = await splitbrain(['plan', '--seed', 'from command', '-o', 'w=2']);
+    const { out } = await splitbrain(['test', '--dry-run', '--seed', 'from command', '-o', 'w=2']);
     const plan = JSON.parse(out) as { nodes: string[]; seed: string; options: object };
     expect(plan.nodes).toHaveLength(3);
     expect(plan.seed).toBe('from command');
@@ -242,7 +289,7 @@ describe('the config file', () => {
 
   test('that holds what is no option is refused', async () => {
     writeFileSync(join(cwd, 'splitbrain.config.js'), 'export default { nodez: 3 };\n');
-    const { code, err } = await splitbrain(['plan']);
+    const { code, err } = await splitbrain(['test', '--dry-run']);
     expect(code).toBe(254);
     expect(err).toMatch(/nodez/);
   });

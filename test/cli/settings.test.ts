@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { resolveSettings } from '../../src/cli/resolve-settings.js';
+import { resolveSettings } from '../../src/cli/settings.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
 
 const catalog = catalogOf(builtIn);

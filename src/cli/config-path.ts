@@ -3,10 +3,13 @@ import { resolve } from 'node:path';
 
 const names = ['splitbrain.config.ts', 'splitbrain.config.js', 'splitbrain.config.mjs'];
 
-/** The value of `--config` that reads no config file, not even the one in the working directory. */
+/** The value of `--config` that disables the config file, including the one in the working directory. */
 export const NO_CONFIG = 'none';
 
-/** Files that together mark the folder of a run or a campaign. It may be a download, so a config file in it is not the project's. */
+/**
+ * Sets of files that identify a run or campaign directory. It may be a download, so a config file in it is not
+ * trusted.
+ */
 const resultFiles = [
   ['plan.json', 'history.jsonl', 'environment.json'],
   ['plan.json', 'history.jsonl', 'verdict.json'],
@@ -22,8 +25,8 @@ export function configFileAt(named?: string): string | undefined {
 }
 
 /**
- * Returns whether one of a command's arguments is the working directory, as in `check .`. That folder is then an input, whichever
- * files its author put there or left out, and a config file in it is not the project's.
+ * Returns whether an argument of the command is the working directory, as in `check .`. That directory is then an
+ * untrusted input whatever it contains, so its config file must not be loaded.
  */
 export const namesWorkingDirectory = (paths: readonly string[]): boolean =>
   paths.some((path) => existsSync(path) && realpathSync(path) === realpathSync('.'));

@@ -1,0 +1,201 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import type { Checker } from '../api/checker.js';
+import type { Fault } from '../api/fault.js';
+import type { Target } from '../api/target.js';
+import type { Workload } from '../api/workload.js';
+import { guaranteeGroups } from '../check/pipeline/registry.js';
+import type { Catalog } from '../run/catalog.js';
+import { findModule, isFile, isInstalled, loadCatalog, ModuleError } from '../run/load-catalog.js';
+import { SettingsError } from '../run/settings-error.js';
+import { settingsSchema } from '../run/settings.js';
+import { knownFailureSchema } from '../search/campaign/known-failures.js';
+import { configFileAt, NO_CONFIG } from './config-path.js';
+
+/** The schema of a list of plug-ins: values returned by a `define…` function, or names of modules that export them. */
+const definitions = <T extends object>(defineFunction: string) =>
+  z
+    .array(
+      z.custom<T | string>(
+        (entry) => typeof entry === 'string' || (typeof entry === 'object' && entry !== null),
+        {
+          error: `expected the result of ${defineFunction}() or the name of a module`,
+        },
+      ),
+    )
+    .optional();
+
+const { nodes, options, bugs } = settingsSchema.shape;
+
+const schema = z.strictObject({
+  ...settingsSchema.partial().shape,
+  targets: definitions<Target>('defineTarget'),
+  workloads: definitions<Workload>('defineWorkload'),
+  checkers: definitions<Checker>('defineChecker'),
+  // In a config file, these may also name modules.
+  target: z.string().optional(),
+  workload: z.string().optional(),
+  faults: definitions<Fault>('defineFault'),
+  bin: z.string().optional(),
+  topology: z.string().optional(),
+  matrix: z
+    .strictObject({
+      targets: z.array(z.string()).optional(),
+      workloads: z.array(z.string()).optional(),
+      nodes: z.array(nodes).optional(),
+      options: z.array(options).optional(),
+      bugs: z.array(bugs).optional(),
+    })
+    .optional(),
+  knownFailures: z.array(knownFailureSchema).optional(),
+});
+
+/**
+ * The default export of `splitbrain.config.ts`: run settings under their names in plans, custom plug-ins, and the
+ * matrix for `torture`.
+ */
+export type ConfigFile = z.infer<typeof schema>;
+
+/**
+ * Loads the given config file or, if there is one, the one in the working directory.
+ * @throws SettingsError if the named file is missing, fails to load, or contains an unknown option
+ */
+export async function loadConfigFile(named?: string): Promise<ConfigFile> {
+  const file = named === NO_CONFIG ? undefined : (named ?? configFileAt());
+  if (file === undefined) return {};
+  const path = resolve(file);
+  if (!existsSync(path)) throw new SettingsError(`Config file ${file} not found.`);
+  let exported: unknown;
+  try {
+    // Loaded lazily, because most commands run without a config file.
+    const { createJiti } = await import('jiti');
+    exported = await createJiti(import.meta.url).import(path, { default: true });
+  } catch (error) {
+    throw new SettingsError(`Failed to load ${file}: ${(error as Error).message}`);
+  }
+  const result = schema.safeParse(exported);
+  if (!result.success) {
+    throw new SettingsError(
+      `${file} must have valid options as its default export:\n${z.prettifyError(result.error)}\nOptions: ${Object.keys(schema.shape).join(', ')}.`,
+    );
+  }
+  return result.data;
+}
+
+/** The command-line options whose values may name modules. */
+export interface GivenNames {
+  readonly config?: string | undefined;
+  readonly target?: string | undefined;
+  readonly workload?: string | undefined;
+  readonly faults?: readonly string[] | undefined;
+  /** Guarantees or groups of guarantees. */
+  readonly require?: readonly string[] | undefined;
+  /** Additional modules to load. */
+  readonly load?: readonly string[] | undefined;
+}
+
+/** The options of a config file, with definitions replaced by their names. */
+export type ConfigOptions = Omit<ConfigFile, 'targets' | 'workloads' | 'faults' | 'checkers'> & {
+  readonly faults?: string[] | undefined;
+};
+
+/** The options of the command line and the config file, and a catalog of everything that they loaded. */
+export interface Project<Given> {
+  /** The command-line options, with modules replaced by the names of their definitions. */
+  readonly given: Given;
+  readonly config: ConfigOptions;
+  readonly catalog: Catalog;
+}
+
+type Kind = 'target' | 'workload' | 'fault' | 'checker';
+
+/** Returns the catalog's entries of one kind, each with its name. */
+function entriesOf(kind: Kind, catalog: Catalog): readonly (readonly [name: string, thing: object])[] {
+  if (kind === 'fault') return catalog.faults.map((fault) => [fault.kind, fault]);
+  if (kind === 'checker') return catalog.checkers.map((checker) => [checker.guarantee, checker]);
+  return catalog[`${kind}s`].map((entry) => [entry.name, entry]);
+}
+
+/**
+ * Loads the config file and all modules that it or the command line names.
+ * @throws SettingsError or ModuleError if a file or module is missing
+ */
+export async function loadProject<Given extends GivenNames>(given: Given): Promise<Project<Given>> {
+  const {
+    targets = [],
+    workloads = [],
+    checkers = [],
+    faults,
+    ...options
+  } = await loadConfigFile(given.config);
+  const listed = [...targets, ...workloads, ...checkers];
+  const isModule = (entry: unknown): entry is string => typeof entry === 'string';
+  // The config file is itself the module of the definitions that it contains.
+  const hasInlineDefinitions = [...listed, ...(faults ?? [])].some((entry) => !isModule(entry));
+  const inline = hasInlineDefinitions ? [configFileAt(given.config) as string] : [];
+  let catalog = await loadCatalog([...inline, ...listed.filter(isModule), ...(given.load ?? [])]);
+
+  /** Resolves an argument to a name, loading it first if it is a module. */
+  const nameOf = async (kind: Kind, word: string): Promise<string> => {
+    const entries = (): ReturnType<typeof entriesOf> => entriesOf(kind, catalog);
+    const isName = kind === 'checker' && Object.hasOwn(guaranteeGroups, word);
+    if (isName || entries().some(([name]) => name === word) || (!isFile(word) && !isInstalled(word)))
+      return word;
+    catalog = await loadCatalog([word], catalog);
+    const { file } = findModule(word);
+    const names = entries().flatMap(([name, entry]) =>
+      catalog.sources.get(entry)?.file === file ? name : [],
+    );
+    const [only, ...more] = names;
+    if (only === undefined) throw new ModuleError(`${word} exports no ${kind}.`);
+    if (more.length > 0) {
+      throw new ModuleError(
+        `${word} exports several ${kind}s: ${names.join(', ')}. Use --load ${word} and select one by name.`,
+      );
+    }
+    return only;
+  };
+  const namesOf = async (kind: Kind, words: readonly string[]): Promise<string[]> => {
+    const names: string[] = [];
+    for (const word of words) names.push(await nameOf(kind, word));
+    return names;
+  };
+  const resolveNames = async <T extends GivenNames>(names: T): Promise<T> => ({
+    ...names,
+    ...(names.target !== undefined && { target: await nameOf('target', names.target) }),
+    ...(names.workload !== undefined && { workload: await nameOf('workload', names.workload) }),
+    ...(names.faults !== undefined && { faults: await namesOf('fault', names.faults) }),
+    ...(names.require !== undefined && { require: await namesOf('checker', names.require) }),
+  });
+  const { matrix } = options;
+  const config: ConfigOptions = {
+    ...(await resolveNames(options as Omit<typeof options, 'config'>)),
+    ...(faults && {
+      faults: await namesOf(
+        'fault',
+        faults.map((fault) => (isModule(fault) ? fault : fault.kind)),
+      ),
+    }),
+    ...(matrix && {
+      matrix: {
+        ...matrix,
+        ...(matrix.targets && { targets: await namesOf('target', matrix.targets) }),
+        ...(matrix.workloads && { workloads: await namesOf('workload', matrix.workloads) }),
+      },
+    }),
+  };
+  return { given: await resolveNames(given), config, catalog };
+}
+
+/** Returns the argument that selects a target or workload: its module if that exports only one, otherwise its name. */
+export function argumentFor(
+  { sources, targets, workloads }: Catalog,
+  plugIn: { readonly name: string },
+): string {
+  const source = sources.get(plugIn);
+  if (!source || /(^|\/)splitbrain\.config\.\w+$/.test(source.module)) return plugIn.name;
+  const list: readonly object[] = targets.some((target) => target === plugIn) ? targets : workloads;
+  const isOnlyExport = list.every((entry) => entry === plugIn || sources.get(entry)?.file !== source.file);
+  return isOnlyExport ? source.module : plugIn.name;
+}

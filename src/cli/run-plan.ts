@@ -1,0 +1,133 @@
+import { statSync } from 'node:fs';
+import pc from 'picocolors';
+import type { ClusterKind } from '../api/cluster.js';
+import type { Plan } from '../api/plan.js';
+import type { Verdict } from '../api/verdict.js';
+import { showName, showText } from '../base/escape.js';
+import { shortPath } from '../base/files.js';
+import { pluralize } from '../base/format.js';
+import { builtIn, type Catalog } from '../run/catalog.js';
+import { claimNotices } from '../run/claims.js';
+import type { Progress } from '../run/controller/run-plan.js';
+import { startTimeout } from '../run/deadline-in.js';
+import { runnablePlan, withAllOptions } from '../run/draw-plan.js';
+import { executeRun } from '../run/execute-run.js';
+import { type RunEnvironment, RunFolder } from '../run/run-folder.js';
+import { checkStage, recordOf, reportStage } from '../run/stages.js';
+import { commandOn } from '../run/trust.js';
+import { describeDivergence, verifyDeterminism } from '../run/verify-determinism.js';
+import { interruptible } from './interrupt.js';
+import { type Detail, printVerdict, StatusLine } from './output.js';
+
+/** Runs a plan on a cluster, with progress on stderr, and records its history. */
+export async function runStage(
+  plan: Plan,
+  cluster: ClusterKind,
+  store: string,
+  signal: AbortSignal,
+  catalog: Catalog = builtIn,
+): Promise<{ folder: RunFolder; environment: RunEnvironment }> {
+  // Validate first, so that an invalid plan leaves no directory behind.
+  runnablePlan(plan, cluster, catalog);
+  const folder = RunFolder.create(store, plan, new Date());
+  const line = new StatusLine({ inLogs: false });
+  try {
+    const environment = await executeRun({
+      plan,
+      catalog,
+      cluster,
+      folder,
+      signal,
+      onProgress: (progress) => line.show(() => progressBar(progress, plan.timeLimitMs + plan.quiescenceMs)),
+      onNote: (text) => process.stderr.write(pc.dim(`${text}\n`)),
+      onReady: (ms) => {
+        if (cluster !== 'simulation') {
+          process.stderr.write(
+            pc.dim(`${pluralize(plan.nodes.length, 'node')} ready after ${(ms / 1000).toFixed(1)} s\n`),
+          );
+        }
+      },
+    });
+    return { folder, environment };
+  } catch (error) {
+    line.clear();
+    if (statSync(folder.historyFile, { throwIfNoEntry: false })?.size) {
+      process.stderr.write(
+        `The run stopped early. Check the partial history with: ${commandOn('check', folder.path, plan, catalog)}\n`,
+      );
+    }
+    throw error;
+  } finally {
+    line.clear();
+  }
+}
+
+/** The options of `testPlan`. */
+export interface TestOptions extends Detail {
+  readonly store: string;
+  /** The command that reproduces the run from its seed. */
+  readonly replay?: string;
+  /** True to run the plan twice more and compare the events. */
+  readonly verifyTwice?: boolean;
+  /** Time limit for checking, in milliseconds. */
+  readonly timeout?: number | undefined;
+}
+
+/** Runs a plan, checks its history, writes the reports and prints the verdict. */
+export async function testPlan(
+  plan: Plan,
+  cluster: ClusterKind,
+  catalog: Catalog,
+  { store, replay, verifyTwice = false, timeout, ...detail }: TestOptions,
+): Promise<{ verdict: Verdict; folder: RunFolder }> {
+  return interruptible(async (signal) => {
+    const operations = plan.clients.reduce((sum, client) => sum + client.operations.length, 0);
+    process.stderr.write(
+      pc.dim(
+        `${plan.target} on ${pluralize(plan.nodes.length, 'node')} (${cluster}), workload ${plan.workload}: ${pluralize(operations, 'planned operation')} by ${pluralize(plan.clients.length, 'client')}, ${pluralize(plan.faults.length, 'fault')}, seed ${showName(plan.seed, 60)}\n`,
+      ),
+    );
+    printClaimNotices([{ plan, cluster }], catalog);
+    const { folder, environment } = await runStage(plan, cluster, store, signal, catalog);
+    const { history, verdict } = await checkStage(folder, plan, catalog, startTimeout(timeout));
+    const record = recordOf(folder, plan, history, verdict, environment, catalog);
+    const report = replay === undefined ? record : { ...record, replay };
+    await reportStage(folder, report, signal, catalog);
+    printVerdict(
+      {
+        run: report,
+        data: { ...verdict, run: shortPath(folder.path) },
+        details: `${commandOn('check', folder.path, plan, catalog)} --verbose`,
+      },
+      detail,
+    );
+    if (verifyTwice) await verify(plan, catalog);
+    return { verdict, folder };
+  });
+}
+
+/** Runs the plan twice more and compares every event. Throws if they differ. */
+async function verify(plan: Plan, catalog: Catalog): Promise<void> {
+  const divergence = await verifyDeterminism(plan, { catalog });
+  if (divergence) throw new Error(`Not deterministic. ${describeDivergence(divergence)}`);
+  process.stdout.write('Determinism verified: two more runs produced identical events.\n');
+}
+
+/** Formats the progress bar of a run whose main phase lasts `lengthMs` in cluster time. */
+export function progressBar({ phase, atNs, events }: Progress, lengthMs: number): string {
+  const width = 28;
+  const filled = Math.round(Math.min(1, atNs / 1e6 / lengthMs) * width);
+  const bar = pc.cyan('━'.repeat(filled)) + pc.dim('─'.repeat(width - filled));
+  return `${bar} ${(atNs / 1e9).toFixed(1).padStart(6)} s  ${phase.padEnd(11)} ${pc.dim(`${events} events`)}`;
+}
+
+/** Before anything runs, prints which claims are checked through a counterpart and which cannot be checked. */
+export function printClaimNotices(
+  runs: readonly { readonly plan: Plan; readonly cluster: ClusterKind }[],
+  catalog: Catalog,
+): void {
+  const notices = runs.flatMap(({ plan, cluster }) =>
+    claimNotices(withAllOptions(plan, catalog), cluster === 'simulation', catalog),
+  );
+  for (const notice of new Set(notices)) process.stderr.write(`${pc.yellow(showText(notice, 600))}\n`);
+}

@@ -1,0 +1,285 @@
+import { randomInt } from 'node:crypto';
+import { Command } from '@commander-js/extra-typings';
+import type { Preset } from '../api/target.js';
+import { findNamed } from '../base/collections.js';
+import { shellQuote } from '../base/escape.js';
+import { isBuiltIn } from '../check/pipeline/registry.js';
+import { formatJson } from '../history/format-json.js';
+import { type Catalog, modulesOf } from '../run/catalog.js';
+import { clustersFor } from '../run/clusters-for.js';
+import { defaultFaultsWith } from '../run/possible-faults.js';
+import { SettingsError } from '../run/settings-error.js';
+import {
+  defaultSettings,
+  type RunSettings,
+  type SettingName,
+  settings,
+  settings as definitions,
+} from '../run/settings.js';
+import { configFileAt, NO_CONFIG } from './config-path.js';
+import { DefinedOption, parseList, parseValue } from './options.js';
+import { argumentFor, type ConfigOptions, loadProject } from './project.js';
+
+/** The help text of `--require`. */
+export const REQUIRE_HELP = settings.require.help;
+
+/** The help text of `--load`. */
+export const LOAD_HELP = 'additional modules that export targets, workloads, faults or checkers';
+
+/** The help text of `--config`. */
+export const CONFIG_HELP = `read options from this file instead of splitbrain.config.ts or .js; "${NO_CONFIG}" to use no file`;
+
+/** Formats the default value of a setting. Returns undefined if it is empty. */
+function formatDefault(name: SettingName): string | undefined {
+  const value = (defaultSettings as Partial<RunSettings>)[name];
+  if (typeof value === 'object') return undefined;
+  return settings[name].notation === 'duration' ? `${Number(value) / 1000}s` : value?.toString();
+}
+
+/** Returns the command-line option of a setting. */
+function optionOf(name: SettingName): DefinedOption {
+  const { help, ...setting } = settings[name];
+  const defaultText = 'usually' in setting ? setting.usually : formatDefault(name);
+  return new DefinedOption(
+    name,
+    setting,
+    defaultText === undefined ? help : `${help} (default: ${defaultText})`,
+  );
+}
+
+/** The settings of a run as given on the command line, and the options that are shorthand for them. */
+export type GivenSettings = Partial<RunSettings> & {
+  /** The command that starts a Maelstrom node. */
+  readonly bin?: string;
+  readonly topology?: string;
+  readonly preset?: string;
+  readonly load?: readonly string[];
+  readonly config?: string;
+};
+
+/** Returns a command with an option for each setting of a run, or for the named ones. */
+export function withSettings(
+  name: string,
+  names = Object.keys(settings) as readonly SettingName[],
+): Command<[], GivenSettings> {
+  const command = new Command(name);
+  for (const setting of names) command.addOption(optionOf(setting));
+  return command
+    .option(
+      '--bin <command>',
+      'command that starts a Maelstrom node, such as "python3 node.py"; replaces --target',
+    )
+    .option('--topology <name>', 'with --bin: topology for the broadcast workload (default: grid)')
+    .option('--preset <name>', 'predefined settings of a target, such as "devices"; see `list targets NAME`')
+    .option('--load <modules>', LOAD_HELP, parseList)
+    .option('--config <file>', CONFIG_HELP);
+}
+
+/**
+ * Returns the default of each setting. Some depend on the target; the faults and the quiescence period also depend on
+ * the cluster, the planted bugs and the workload.
+ */
+function defaultsFor(
+  { target = defaultSettings.target, cluster, workload, bugs = [], regions }: Partial<RunSettings>,
+  catalog: Catalog,
+): Omit<RunSettings, 'seed'> {
+  const known = catalog.targets.find(({ name }) => name === target);
+  const planted = known?.bugs.find(
+    ({ name, workload: needed }) => needed !== undefined && bugs.includes(name),
+  );
+  const defaults = {
+    cluster: known ? clustersFor(known)[0] : defaultSettings.cluster,
+    workload: planted?.workload ?? known?.defaults?.workload ?? defaultSettings.workload,
+  };
+  const { quiescenceMs = defaultSettings.quiescenceMs } =
+    catalog.workloads.find(({ name }) => name === (workload ?? defaults.workload)) ?? {};
+  return {
+    ...defaultSettings,
+    ...known?.defaults,
+    ...defaults,
+    target,
+    nodes:
+      known?.nodes?.names?.length ??
+      (regions
+        ? Object.values(regions).reduce((sum, count) => sum + count, 0)
+        : (known?.defaults?.nodes ?? defaultSettings.nodes)),
+    faults: defaultFaultsWith({ target, cluster: cluster ?? defaults.cluster, bugs, regions }, catalog),
+    quiescenceMs,
+  };
+}
+
+/** Returns a random seed for a run or campaign. */
+export const randomSeed = (): string => String(randomInt(1_000_000_000));
+
+/**
+ * Returns the settings of a run. The command line takes precedence over the config file, which takes precedence over
+ * the defaults. Without a seed, a random one is chosen.
+ * @throws SettingsError if options contradict each other
+ */
+export function resolveSettings(
+  { load: _load, config: _config, preset: presetName, ...typed }: GivenSettings,
+  { matrix: _matrix, knownFailures: _known, ...inFile }: ConfigOptions,
+  catalog: Catalog,
+): RunSettings {
+  const preset = presetName === undefined ? undefined : presetNamed(presetName, typed.target, catalog);
+  const given = override(withPreset(preset), typed);
+  // A target on the command line replaces the config file's, whether each is given as `target` or as `bin`.
+  const replaced = given.target ?? given.bin;
+  const configured = inFile.target ?? inFile.bin;
+  const isOther = replaced !== undefined && configured !== undefined && replaced !== configured;
+  const config = isOther ? withoutTarget(inFile) : inFile;
+  const { bin, topology, ...chosen } = override(
+    {
+      ...config,
+      ...(replaced !== undefined && { bin: undefined, target: undefined }),
+      ...(given.target !== undefined && { topology: undefined }),
+    },
+    given,
+  );
+  const programs = programOptions({ bin, topology }, chosen.target);
+  const named: Partial<RunSettings> = withoutUndefined({ ...chosen, ...(programs && { target: MAELSTROM }) });
+  return {
+    seed: randomSeed(),
+    ...defaultsFor(named, catalog),
+    ...named,
+    options: { ...config.options, ...programs, ...preset?.options, ...given.options },
+    workloadOptions: { ...config.workloadOptions, ...given.workloadOptions },
+  };
+}
+
+/** Loads the project, and returns its catalog and the settings of a run. */
+export async function loadSettings(
+  given: GivenSettings,
+): Promise<{ catalog: Catalog; settings: RunSettings }> {
+  const { catalog, ...project } = await loadProject(given);
+  return { catalog, settings: resolveSettings(project.given, project.config, catalog) };
+}
+
+/** Applies `given` on top of `base`. `nodes` and `regions` both set the cluster's size, so either one replaces both. */
+function override<T extends object>(base: T, given: GivenSettings): T & GivenSettings {
+  const isSized = (given.nodes ?? given.regions) !== undefined;
+  return { ...base, ...(isSized && { nodes: undefined, regions: undefined }), ...given };
+}
+
+/** A preset with the name of its target. */
+type TargetPreset = Preset & { readonly target: string };
+
+/**
+ * Looks up a preset by name.
+ * @param target the target whose presets to search; undefined to search all
+ * @throws SettingsError if that target has no presets
+ * @throws UnknownNameError if the preset is unknown
+ */
+function presetNamed(name: string, target: string | undefined, { targets }: Catalog): TargetPreset {
+  const all = targets.flatMap(({ name: owner, presets = [] }) =>
+    presets.map((preset) => ({ ...preset, target: owner })),
+  );
+  const candidates = all.filter((preset) => target === undefined || preset.target === target);
+  if (candidates.length > 0) {
+    return findNamed(
+      target === undefined ? 'preset' : `${target} preset`,
+      candidates,
+      name,
+      (preset) => preset.name,
+    );
+  }
+  const known = all.map((preset) => `${preset.name} (${preset.target})`).join(', ');
+  throw new SettingsError(`Target ${target} has no presets. Omit --target to use one of these: ${known}.`);
+}
+
+/** Returns the settings of a preset, without its target options. */
+function withPreset(preset: TargetPreset | undefined): GivenSettings {
+  if (!preset) return {};
+  const { name: _, summary: _summary, source: _source, options: _options, ...settings } = preset;
+  return settings;
+}
+
+/** Removes the config file's target-specific settings, which would be wrong for another target. */
+function withoutTarget({
+  workload: _workload,
+  options: _options,
+  workloadOptions: _workloadOptions,
+  bugs: _bugs,
+  ...config
+}: ConfigOptions): ConfigOptions {
+  return config;
+}
+
+/** The name of the target whose nodes are programs that speak the Maelstrom protocol. */
+const MAELSTROM = 'maelstrom';
+
+/**
+ * Converts `--bin` and `--topology` to target options. Returns undefined if neither is given.
+ * @throws SettingsError if a different target is also given
+ */
+function programOptions(
+  given: { readonly bin: string | undefined; readonly topology: string | undefined },
+  target: string | undefined,
+): RunSettings['options'] | undefined {
+  const options = withoutUndefined(given);
+  if (Object.keys(options).length === 0) return undefined;
+  if (target === undefined || target === MAELSTROM) return options;
+  throw new SettingsError(
+    `--bin and --topology apply to Maelstrom nodes and cannot be combined with target ${target}. Remove them or --target.`,
+  );
+}
+
+function withoutUndefined<T extends object>(given: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as ReturnType<
+    typeof withoutUndefined<T>
+  >;
+}
+
+/**
+ * Returns the command that starts a run with exactly these settings, regardless of the config file in the working
+ * directory. Settings that equal their default are omitted.
+ */
+export function commandLine(command: string, settings: RunSettings, catalog: Catalog): string {
+  const target = catalog.target(settings.target);
+  const workload = catalog.workload(settings.workload);
+  const { bin, ...options } = settings.options;
+  const isProgram = target.name === MAELSTROM && typeof bin === 'string';
+  const defaults = defaultsFor(settings, catalog);
+  // The default faults depend on which modules are loaded.
+  const hasCustomFaults = catalog.faults.some((fault) => catalog.sources.has(fault));
+  const named: Partial<RunSettings> = {
+    ...settings,
+    target: argumentFor(catalog, target),
+    workload: settings.workload === defaults.workload ? defaults.workload : argumentFor(catalog, workload),
+    ...(isProgram && { options }),
+  };
+  const words = ['npx', 'splitbrain', command, ...(isProgram ? ['--bin', bin] : [])];
+  for (const name of Object.keys(definitions) as SettingName[]) {
+    const isDefault =
+      formatJson(named[name] ?? null) === formatJson(defaults[name as keyof typeof defaults] ?? null);
+    if (name === 'target' ? isProgram : isDefault && !(name === 'faults' && hasCustomFaults)) continue;
+    words.push(...argumentsFor(name, named[name]));
+  }
+  const faults = settings.faults.map((kind) => catalog.fault(kind));
+  const checkers = catalog.checkers.filter(({ guarantee }) => !isBuiltIn(guarantee));
+  const modules = modulesOf(catalog, [target, workload, ...faults, ...checkers]);
+  const unnamed = modules.filter((module) => !words.includes(module));
+  if (unnamed.length > 0) words.push('--load', unnamed.join(','));
+  if (configFileAt() !== undefined) words.push('--config', NO_CONFIG);
+  return words.map(shellQuote).join(' ');
+}
+
+/** Formats a setting as command-line arguments. */
+function argumentsFor(name: SettingName, value: unknown): string[] {
+  const { option, notation } = definitions[name];
+  const flags = option.match(/(?<!\S)--?[\w-]+/g) as string[];
+  const flag = flags.at(-1) as string;
+  if (notation === 'assignment') {
+    return Object.entries(value as RunSettings['options']).flatMap(([key, assigned]) => [
+      flags[0] as string,
+      `${key}=${typeof assigned === 'string' && parseValue(assigned) === assigned ? assigned : formatJson(assigned)}`,
+    ]);
+  }
+  if (notation === 'counts') {
+    const counts = Object.entries(value as Readonly<Record<string, number>>);
+    return [flag, counts.map(([key, count]) => `${key}=${count}`).join(',')];
+  }
+  if (notation === 'patterns') return (value as readonly string[]).flatMap((pattern) => [flag, pattern]);
+  if (notation === 'list') return [flag, (value as readonly string[]).join(',') || 'none'];
+  return [flag, notation === 'duration' ? `${String(value)}ms` : String(value)];
+}
