@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: '22', cache: npm }
       - run: node scripts/setup.js
-      # What fails is told by the job that puts the shards together.
+      # Failures are reported by the job that merges the shards.
       - run: >-
           npx splitbrain torture --config .github/nightly.config.mjs --seed "$SEED" --shard ${{ matrix.shard }}/4
           --budget 30m --workers 2 --shrink-budget 0 || [ $? -le 2 ]
@@ -100,6 +100,6 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: '22', cache: npm }
       - run: node scripts/setup.js
-      # These tests do more at night.
+      # These tests are more thorough in nightly runs.
       - run: npx vitest run test/targets/databases test/checkers/planted-anomalies test/targets/shrunk-plans
         env: { SPLITBRAIN_NIGHTLY: 1 }

@@ -22,5 +22,5 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: artefacts-node-${{ matrix.node }}
+          name: artifacts-node-${{ matrix.node }}
           path: artefacts

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { dataTypes } from '../../check/data-types/data-types.js';
 import { understoodBy } from '../../check/object/model.js';
 import { objectModels } from '../../check/object/models.js';
