@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { interruptible } from '../src/cli/interrupt.js';
-import { currentCommit } from '../src/run/current-commit.js';
+import { currentCommit } from '../src/run/version.js';
 import { targets } from '../targets/registry.js';
 import { type Find, MAX_SEEDS, type Search } from './find-bug.js';
 import { findBugs } from './find-bugs.js';

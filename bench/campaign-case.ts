@@ -2,11 +2,11 @@
 import { EventQueue, type Scheduled } from '../src/cluster/simulation/event-queue.js';
 import { pair } from '../src/history/pair.js';
 import { builtIn } from '../src/run/catalog.js';
+import { checkRun } from '../src/run/check-run.js';
 import { simulate } from '../src/run/controller/simulate.js';
 import { drawPlan } from '../src/run/draw-plan.js';
-import { checkRun } from '../src/run/judge-run.js';
-import { defaultFaults } from '../src/run/possible-faults.js';
 import { defaultSettings, type RunSettings } from '../src/run/settings.js';
+import { defaultFaults } from '../src/run/supported-faults.js';
 import { measure, median, RUNS } from './measure.js';
 
 /** Seeds of one target and one size. */
@@ -69,12 +69,12 @@ async function pass(one: Seeds): Promise<Pass> {
     const run = await simulate(plan, builtIn.target(plan.target));
     const simulated = performance.now();
     const history = pair(run.events);
-    const { valid } = checkRun(history, plan, run.revealed, { claimedOnly: true });
+    const { valid } = checkRun(history, plan, run.groundTruth, { claimedOnly: true });
     checkMs += performance.now() - simulated;
     simulateMs += simulated - drawn;
     drawMs += drawn - began;
     operations += history.operations.length;
-    events += run.happenings;
+    events += run.eventCount;
     if (valid === false) failed.push(settings.seed);
   }
   return { drawMs, simulateMs, checkMs, totalMs: drawMs + simulateMs + checkMs, operations, events, failed };

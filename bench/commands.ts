@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { packageFolder } from '../src/run/package-folder.js';
+import { packageFolder } from '../src/run/version.js';
 import type { Group, Measurement } from './group.js';
 import { longShape, writeLongHistory } from './histories/long-file.js';
 import { median, ms, range } from './measure.js';

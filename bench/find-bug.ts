@@ -1,18 +1,17 @@
 // Finds a planted bug with a campaign, shrinks the failure, and checks that the result is a true counterexample.
 import type { Plan } from '../src/api/plan.js';
-import { planSize } from '../src/plan/shrinking/plan-size.js';
+import { planSize } from '../src/plan/edit-plan.js';
 import { builtIn } from '../src/run/catalog.js';
+import { checkSimulated } from '../src/run/check-run.js';
 import { drawPlan } from '../src/run/draw-plan.js';
-import { checkSimulated } from '../src/run/judge-simulated.js';
-import { defaultFaultsWith } from '../src/run/possible-faults.js';
-import { serves } from '../src/run/possible-settings.js';
 import { defaultSettings, type RunSettings } from '../src/run/settings.js';
-import { type Campaign, taskNumber } from '../src/search/campaign/campaign.js';
+import { defaultFaultsWith } from '../src/run/supported-faults.js';
+import { supportsWorkload } from '../src/run/validate-settings.js';
+import { type Campaign, cellsOf, taskNumber } from '../src/search/campaign/campaign.js';
 import type { Failure } from '../src/search/campaign/failure.js';
-import { cellsOf } from '../src/search/campaign/matrix.js';
-import { reproduce } from '../src/search/campaign/reproduce.js';
+import { type CandidateRunner, reproduce } from '../src/search/campaign/reproduce.js';
 import { runSeed } from '../src/search/campaign/run-seed.js';
-import { type CandidateRunner, shrink } from '../src/search/campaign/shrink.js';
+import { shrink } from '../src/search/campaign/shrink.js';
 import { workloads } from '../workloads/registry.js';
 
 /** Number of seeds after which a bug counts as missed. */
@@ -65,7 +64,7 @@ function campaignOf({ target, bug, campaign, aimed }: Search): Campaign {
       cells: cellsOf({ ...settings, faults: [], ...aimed }, {}),
       swarm: false,
     };
-  const served = workloads.filter((workload) => serves(builtIn.target(target), workload));
+  const served = workloads.filter((workload) => supportsWorkload(builtIn.target(target), workload));
   const cells = cellsOf(
     { ...settings, faults: defaultFaultsWith(settings) },
     { workloads: served.map((workload) => workload.name) },
@@ -100,7 +99,7 @@ export async function find(search: Search): Promise<Find | null> {
   if (!shrunk) throw new Error(`${search.bug}: seed ${plan.seed} did not fail a second time`);
   const { user, system } = process.cpuUsage(began);
   const { operations, faults } = planSize(shrunk.plan);
-  if (!(await reproduce({ plan: shrunk.plan, failure, neighbors: [0] }))) {
+  if (!(await reproduce({ plan: shrunk.plan, failure, perturbations: [0] }))) {
     throw new Error(`${search.bug}: the shrunk plan of seed ${plan.seed} does not show ${failure.kind}`);
   }
   const { verdict } = await checkSimulated({ ...shrunk.plan, bugs: [] }, { claimedOnly: true });

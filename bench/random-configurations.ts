@@ -1,16 +1,15 @@
 // Random legal configurations of the reference stores. No bug is planted, so every failure is a mistake in a store, in one of
 // its claims, or in a checker. Options and workload options come from their schemas, so new ones are covered automatically.
 import { z, type ZodType } from 'zod';
-import { placeNames } from '../src/api/regions.js';
+import { regionNames } from '../src/api/regions.js';
 import type { Target } from '../src/api/target.js';
 import { stream } from '../src/base/random.js';
 import { commandLine, type GivenSettings, resolveSettings } from '../src/cli/settings.js';
 import type { Value } from '../src/history/event.js';
 import { builtIn } from '../src/run/catalog.js';
 import { drawPlan } from '../src/run/draw-plan.js';
-import { serves } from '../src/run/possible-settings.js';
-import { SettingsError } from '../src/run/settings-error.js';
-import type { RunSettings } from '../src/run/settings.js';
+import { type RunSettings, SettingsError } from '../src/run/settings.js';
+import { supportsWorkload } from '../src/run/validate-settings.js';
 import { runSeed } from '../src/search/campaign/run-seed.js';
 import { drawSwarm } from '../src/search/campaign/swarm.js';
 
@@ -78,7 +77,7 @@ function drawProperties(
 }
 
 function drawRegions(dice: Dice): Record<string, number> {
-  const regions = Array.from({ length: dice.between(2, 3) }, () => dice.pick(placeNames));
+  const regions = Array.from({ length: dice.between(2, 3) }, () => dice.pick(regionNames));
   return Object.fromEntries(regions.map((region) => [region, dice.between(1, 2)]));
 }
 
@@ -96,7 +95,7 @@ function drawFaults(dice: Dice, { adminCommands: orders = [] }: Target, hasRegio
 
 function drawSettings(dice: Dice, target: Target): GivenSettings {
   const preset = target.presets && dice.chance(0.2) ? dice.pick(target.presets) : undefined;
-  const served = builtIn.workloads.filter((workload) => serves(target, workload));
+  const served = builtIn.workloads.filter((workload) => supportsWorkload(target, workload));
   const workload =
     preset?.workload && dice.chance(0.5) ? builtIn.workload(preset.workload) : dice.pick(served);
   const regions = preset?.regions ?? (!preset && dice.chance(0.2) ? drawRegions(dice) : undefined);

@@ -1,10 +1,9 @@
 import { resolveSettings } from '../src/cli/settings.js';
 import { pair } from '../src/history/pair.js';
 import { builtIn } from '../src/run/catalog.js';
+import { checkRun, checkSimulated } from '../src/run/check-run.js';
 import { simulate } from '../src/run/controller/simulate.js';
 import { drawPlan } from '../src/run/draw-plan.js';
-import { checkRun } from '../src/run/judge-run.js';
-import { checkSimulated } from '../src/run/judge-simulated.js';
 import type { RunSettings } from '../src/run/settings.js';
 import { targets } from '../targets/registry.js';
 import type { Group, Measurement } from './group.js';
@@ -53,7 +52,7 @@ async function rowsOf(target: string): Promise<Row[]> {
     },
     {
       name: `${target}: events of the simulation`,
-      amount: run.happenings,
+      amount: run.eventCount,
       unit: 'events',
       runsMs: await measure(() => simulate(plan, builtIn.target(target))),
     },

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { packageFolder } from '../src/run/package-folder.js';
+import { packageFolder } from '../src/run/version.js';
 import type { Group, Measurement } from './group.js';
 import { median, ms, range } from './measure.js';
 

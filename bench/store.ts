@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { RunFolder } from '../src/run/run-folder.js';
 import { defaultSettings } from '../src/run/settings.js';
-import { keepRun } from '../src/run/stages.js';
-import { StoreIndex } from '../src/run/store/store-index.js';
+import { saveRun } from '../src/run/stages.js';
+import { StoreIndex } from '../src/search/store/store-index.js';
 import type { Group, Measurement } from './group.js';
 import { ms, timed } from './measure.js';
 
@@ -31,7 +31,7 @@ export const storeGroup: Group = {
     const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
     try {
       const run = join(folder, 'run');
-      await keepRun(new RunFolder(run), drawPlan(settings), 'replay');
+      await saveRun(new RunFolder(run), drawPlan(settings), 'replay');
       const store = join(folder, 'store');
       fillStore(store, run);
       const index = new StoreIndex(store);

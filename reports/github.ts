@@ -1,13 +1,6 @@
-import { campaignVerdict } from '../src/search/campaign/tally.js';
-import type { CampaignRecord } from './campaign/record.js';
-import {
-  campaignAnswer,
-  failuresByFrequency,
-  failureTitle,
-  keptOf,
-  notSeenWords,
-  toldFailure,
-} from './model/campaign.js';
+import type { CampaignRecord } from '../src/search/campaign/record.js';
+import { campaignVerdict, failuresByFrequency } from '../src/search/campaign/tally.js';
+import { campaignAnswer, failureTitle, keptOf, notSeenWords, toldFailure } from './model/campaign.js';
 
 /** Maximum number of annotations of one level that GitHub shows for a step. */
 const MAX_SHOWN = 10;
@@ -17,7 +10,7 @@ const MAX_SHOWN = 10;
  * job.
  */
 export function githubAnnotations(record: CampaignRecord): string[] {
-  const { tally, kept } = record;
+  const { tally, saved: kept } = record;
   const failures = failuresByFrequency(tally).slice(0, MAX_SHOWN);
   const notSeen = notSeenWords(record).map((text) => `::notice title=splitbrain::${message(text)}`);
   if (failures.length > 0) {
@@ -29,7 +22,8 @@ export function githubAnnotations(record: CampaignRecord): string[] {
     return [...told, ...notSeen];
   }
   const valid = campaignVerdict(record);
-  if (valid === true && !Object.values(tally.cells).some(({ beside }) => beside)) return notSeen;
+  if (valid === true && !Object.values(tally.cells).some(({ unclaimedViolations: beside }) => beside))
+    return notSeen;
   const level = valid === true ? 'notice' : valid === false ? 'error' : 'warning';
   return [`::${level} title=splitbrain::${message(campaignAnswer(record))}`, ...notSeen];
 }

@@ -1,15 +1,15 @@
 import type { GuaranteeResult } from '../src/api/verdict.js';
 import { escapeXml } from '../src/base/escape.js';
 import { pluralize } from '../src/base/format.js';
+import type { RunRecord } from '../src/run/record.js';
+import type { CampaignRecord, SavedFailure } from '../src/search/campaign/record.js';
 import { type FailureTally, newFailures } from '../src/search/campaign/tally.js';
-import type { CampaignRecord, KeptFailure } from './campaign/record.js';
 import { activityWords } from './model/activity.js';
 import { proofWords } from './model/anomalies.js';
 import { gapSentences } from './model/campaign-evidence.js';
 import { failureTitle, keptOf, knownWords, leftOutWords, thinIn, toldFailure } from './model/campaign.js';
 import { titleOf } from './model/guarantees.js';
 import { answer, headline } from './model/verdict.js';
-import type { RunRecord } from './run/record.js';
 
 /** Renders a run as JUnit XML, which every CI system reads, with a test case for each promise. */
 export function renderRunJunit(run: RunRecord): string {
@@ -62,7 +62,7 @@ const nameOf = ({ title, plan }: RunRecord): string =>
  * in known ways, are skipped.
  */
 export function renderJunit(record: CampaignRecord): string {
-  const { campaign, tally, kept, wallMs } = record;
+  const { campaign, tally, saved: kept, wallMs } = record;
   const fresh = newFailures(tally);
   const cells = Object.entries(tally.cells);
   const cases = cells.map(([name, outcomes]) => {
@@ -124,7 +124,7 @@ function doubtWords(unknown: number, thin: readonly string[]): string[] {
 const knownFailureWords = (failure: FailureTally): string =>
   `${failureTitle(failure)}: ${knownWords(failure) ?? ''}`;
 
-function failureElement(kept: KeptFailure): string {
+function failureElement(kept: SavedFailure): string {
   const { failure } = kept;
   const text = toldFailure(kept).map(escapeXml).join('\n');
   const type = failure.failure?.kind ?? 'crash';

@@ -3,14 +3,14 @@ import { codeBlock, escapeMarkdown } from '../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../src/base/format.js';
 import { violatedBeside } from '../src/check/pipeline/hierarchy.js';
 import { formatHistoryDuration } from '../src/history/operation.js';
-import { campaignVerdict, type Tally } from '../src/search/campaign/tally.js';
-import type { CampaignRecord, KeptFailure } from './campaign/record.js';
+import type { RunRecord } from '../src/run/record.js';
+import type { CampaignRecord, SavedFailure } from '../src/search/campaign/record.js';
+import { campaignVerdict, failuresByFrequency, type Tally } from '../src/search/campaign/tally.js';
 import { behindPlanWords, mostlyUnserved } from './model/activity.js';
 import { proofWords } from './model/anomalies.js';
 import { evidenceRows, faultWords, gapSentences } from './model/campaign-evidence.js';
 import {
   campaignAnswer,
-  failuresByFrequency,
   failureTitle,
   keptOf,
   knownWords,
@@ -24,7 +24,6 @@ import {
 } from './model/campaign.js';
 import { coverageWords, titleOf } from './model/guarantees.js';
 import { besideWords, headline } from './model/verdict.js';
-import type { RunRecord } from './run/record.js';
 
 /** Renders a run as Markdown, for the summary of a CI job. */
 export function renderRunMarkdown(run: RunRecord): string {
@@ -76,7 +75,7 @@ const MAX_SHOWN = 20;
 
 /** Renders a campaign as Markdown, for the summary of a CI job. */
 export function renderMarkdown(record: CampaignRecord): string {
-  const { campaign, tally, kept, wallMs } = record;
+  const { campaign, tally, saved: kept, wallMs } = record;
   const valid = campaignVerdict(record);
   const failures = failuresByFrequency(tally);
   const sign = valid === false ? '❌' : valid === 'unknown' ? '❔' : failures.length > 0 ? '⚠️' : '✅';
@@ -138,15 +137,15 @@ function evidenceLines(tally: Tally): string[] {
           '| promise | chances to fail | fewest in a cell | needed in each |',
           '| --- | ---: | ---: | ---: |',
           ...rows.map(
-            ({ name, all, least: { met, needed }, impliedBy }) =>
+            ({ name, all, least: { observed: met, required: needed }, impliedBy }) =>
               `| ${escapeMarkdown(impliedBy === undefined ? name : `${name} (follows from ${impliedBy})`)} | ${formatCount(all)} | ${formatCount(met)} | ${formatCount(needed)} |`,
           ),
         ]),
   ];
 }
 
-function failureLines(kept: KeptFailure): string[] {
-  const { failure, command, shrunk } = kept;
+function failureLines(kept: SavedFailure): string[] {
+  const { failure, command, counterexample: shrunk } = kept;
   const search = searchWords(kept);
   const { cell, seeds, smallest } = failure;
   const known = knownWords(failure);

@@ -7,8 +7,8 @@ import { build } from 'esbuild';
 /** Entry points besides the package's exports: the CLI, and the programs that it runs in threads and processes. */
 const programs = {
   cli: 'src/cli.js',
-  'lone-seed': 'src/search/campaign/lone-seed.js',
-  worker: 'src/search/campaign/worker.js',
+  'isolated-seed': 'src/cli/isolated-seed.js',
+  'seed-worker': 'src/cli/seed-worker.js',
   'plan-worker': 'src/cli/plan-worker.js',
 };
 

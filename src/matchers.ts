@@ -2,7 +2,7 @@ import { explainAnomaly } from '../reports/model/anomalies.js';
 import type { Checker } from './api/checker.js';
 import { type Checked, checkWithOwn, historyOf, type HistoryOptions } from './check/pipeline/pipeline.js';
 import { checkerOf, guaranteesNamed } from './check/pipeline/registry.js';
-import { deadlineIn } from './run/deadline-in.js';
+import { deadlineIn } from './run/deadline.js';
 
 /** Known facts about a history, as the options of `splitbrain check` give them: `{ as: 'register', initial: 0 }`. */
 export type MatcherOptions = Omit<HistoryOptions, 'guarantees' | 'maxAnomalies' | 'deadline'> & {

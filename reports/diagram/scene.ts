@@ -9,10 +9,10 @@ import { formatJson } from '../../src/history/format-json.js';
 import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
 import { compareNames } from '../../src/history/name-order.js';
 import type { History, Operation } from '../../src/history/operation.js';
+import type { NodeLog, RunRecord } from '../../src/run/record.js';
 import { anomalyGroups } from '../model/anomalies.js';
 import { metricsIn, type ReplicaMetric, type TakenBack, takenBackIn } from '../model/logs.js';
 import { splitMetricName } from '../model/metric-name.js';
-import type { NodeLog, RunRecord } from '../run/record.js';
 
 /** Data about a run that all of its anomalies are explained and drawn with. */
 export interface Scene {

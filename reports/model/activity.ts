@@ -6,7 +6,7 @@ import { formatCount, formatDuration, formatPercent, pluralize } from '../../src
 import type { Value } from '../../src/history/event.js';
 import type { Operation } from '../../src/history/operation.js';
 import { showValue } from '../../src/history/show-value.js';
-import type { RunRecord } from '../run/record.js';
+import type { RunRecord } from '../../src/run/record.js';
 
 /** Share of the planned operations below which every report says how many were executed. */
 const NOTABLE_SHARE = 0.5;

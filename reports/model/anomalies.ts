@@ -11,7 +11,7 @@ import { anomalyWords } from '../../src/check/pipeline/registry.js';
 import { keysOf } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
 import { showKey } from '../../src/history/show-value.js';
-import type { RunRecord } from '../run/record.js';
+import type { RunRecord } from '../../src/run/record.js';
 import { inSentence, titleOf } from './guarantees.js';
 
 /** An anomaly in words, without any formatting. */

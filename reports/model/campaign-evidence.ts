@@ -1,6 +1,11 @@
 import { showText } from '../../src/base/escape.js';
 import { formatCount } from '../../src/base/format.js';
-import { ACTIVITY, type Evidence, impliedIn, thinEvidence } from '../../src/search/campaign/evidence.js';
+import {
+  ACTIVITY,
+  type Evidence,
+  impliedIn,
+  insufficientEvidence,
+} from '../../src/search/campaign/evidence.js';
 import type { Tally } from '../../src/search/campaign/tally.js';
 
 const UNDER = 'operations under ';
@@ -33,7 +38,7 @@ export function evidenceRows({ cells }: Tally): EvidenceRow[] {
     return [impliedBy === undefined ? row : { ...row, impliedBy }];
   });
   const rank = ({ impliedBy }: EvidenceRow): number => (impliedBy === undefined ? 0 : 1);
-  return rows.sort((a, b) => rank(a) - rank(b) || a.least.met - b.least.met);
+  return rows.sort((a, b) => rank(a) - rank(b) || a.least.observed - b.least.observed);
 }
 
 /** Explains why cells are unknown, a sentence each: the first unknown seed, and activity that falls short. */
@@ -43,9 +48,12 @@ export function gapSentences(cells: Tally['cells']): string[] {
     [
       ...(firstUnknown ? [`Seed ${firstUnknown.seed} is unknown: ${firstUnknown.why}`] : []),
       ...Object.entries(evidence)
-        .filter(([name, { met, needed }]) => invalid === 0 && name.startsWith(ACTIVITY) && met < needed)
+        .filter(
+          ([name, { observed: met, required: needed }]) =>
+            invalid === 0 && name.startsWith(ACTIVITY) && met < needed,
+        )
         .map(
-          ([name, { met, needed }]) =>
+          ([name, { observed: met, required: needed }]) =>
             `Too few ${name}: ${formatCount(met)}, but a pass needs ${formatCount(needed)}. Run one seed with splitbrain test to see the errors. If faults are the cause, use fewer or shorter ones, or change the thresholds (--min-success, --min-executed, --min-during-faults).`,
         ),
     ].map((sentence) => showText(hasSeveral ? `${cell}: ${sentence}` : sentence, 600)),
@@ -73,10 +81,11 @@ export function faultWords(tally: Tally): string {
 function evidenceByName(cells: Tally['cells']): EvidenceRow[] {
   const rows = new Map<string, EvidenceRow>();
   for (const [cell, { evidence }] of Object.entries(cells)) {
-    const thin = new Set(thinEvidence(evidence));
-    for (const [name, { met, needed }] of Object.entries(evidence)) {
+    const thin = new Set(insufficientEvidence(evidence));
+    for (const [name, { observed: met, required: needed }] of Object.entries(evidence)) {
       const known = rows.get(name);
-      const least = known && known.least.met <= met ? known.least : { cell, met, needed };
+      const least =
+        known && known.least.observed <= met ? known.least : { cell, observed: met, required: needed };
       const isThin = thin.has(name) || (known?.isThin ?? false);
       rows.set(name, { name, all: (known?.all ?? 0) + met, least, isThin });
     }

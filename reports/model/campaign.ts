@@ -4,17 +4,18 @@ import { showName } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import { guarantees } from '../../src/check/pipeline/registry.js';
 import { showKey, showValue } from '../../src/history/show-value.js';
-import type { PlanSize } from '../../src/plan/shrinking/plan-size.js';
-import { thinEvidence } from '../../src/search/campaign/evidence.js';
-import { describes } from '../../src/search/campaign/known-failures.js';
-import type { CutOff } from '../../src/search/campaign/shrink.js';
+import type { PlanSize } from '../../src/plan/edit-plan.js';
+import { insufficientEvidence } from '../../src/search/campaign/evidence.js';
+import { matchesKnownFailure } from '../../src/search/campaign/failure.js';
+import type { CampaignRecord, Counterexample, SavedFailure } from '../../src/search/campaign/record.js';
+import type { StopReason } from '../../src/search/campaign/shrink.js';
 import {
+  failuresByFrequency,
   type FailureTally,
   newFailures,
   type Outcomes,
   type Tally,
 } from '../../src/search/campaign/tally.js';
-import type { CampaignRecord, KeptFailure, ShrunkFailure } from '../campaign/record.js';
 import { describeFault } from './faults.js';
 import { inSentence, titleOf } from './guarantees.js';
 import { violatedWords } from './verdict.js';
@@ -78,7 +79,7 @@ export function besideHint({ tally }: Results): string | undefined {
 
 /** Returns the guarantees that were violated in some cells but not promised, in the order of verdicts. */
 const violatedIn = (cells: readonly (Outcomes | undefined)[]): string[] =>
-  [...new Set(cells.flatMap((cell) => Object.keys(cell?.beside ?? {})))].sort(
+  [...new Set(cells.flatMap((cell) => Object.keys(cell?.unclaimedViolations ?? {})))].sort(
     (a, b) => placeOf(a) - placeOf(b),
   );
 
@@ -97,10 +98,10 @@ function doubtWords({ tally: { cells, seeds }, complete }: Results): string {
 export function leftOutWords({
   complete,
   stoppedAfter,
-  lacking,
-}: Pick<CampaignRecord, 'complete' | 'stoppedAfter' | 'lacking'>): string | undefined {
+  incompleteShards: lacking,
+}: Pick<CampaignRecord, 'complete' | 'stoppedAfter' | 'incompleteShards'>): string | undefined {
   if (lacking) {
-    const { count, missing, cutOff } = lacking;
+    const { count, missing, interrupted: cutOff } = lacking;
     const shards = (numbers: readonly number[], one: string, several: string): string | false =>
       numbers.length > 0 &&
       `${numbers.length === 1 ? 'Shard' : 'Shards'} ${listed(numbers)} of ${formatCount(count)} ${numbers.length === 1 ? one : several}.`;
@@ -129,7 +130,7 @@ export function runPlace({ cells }: CampaignRecord['campaign']): string {
 }
 
 /** Says how a real cluster's failure was reproduced, there and in simulation; undefined for campaigns in simulation. */
-export function searchWords({ search, again }: KeptFailure): string | undefined {
+export function searchWords({ search, reruns: again }: SavedFailure): string | undefined {
   const there =
     again &&
     `Run on the cluster again, ${formatCount(again.failed)} of ${pluralize(again.of, 'run')} failed in the same way.`;
@@ -137,7 +138,7 @@ export function searchWords({ search, again }: KeptFailure): string | undefined 
   return words.length > 0 ? words.join(' ') : undefined;
 }
 
-function simulationWords(search: NonNullable<KeptFailure['search']>): string {
+function simulationWords(search: NonNullable<SavedFailure['search']>): string {
   if (search.found)
     return `Seen again in simulation: schedule ${formatCount(search.schedules)} of the same plan.`;
   return `Not seen in simulation, in ${pluralize(search.schedules, 'schedule')} of the same plan: it may need more of them, or something that only the real cluster has.`;
@@ -145,7 +146,7 @@ function simulationWords(search: NonNullable<KeptFailure['search']>): string {
 
 /** Lists the guarantees and faults with too little evidence in some cell, each once. */
 export function thinIn(cells: Tally['cells']): string[] {
-  return [...new Set(Object.values(cells).flatMap(({ evidence }) => thinEvidence(evidence)))];
+  return [...new Set(Object.values(cells).flatMap(({ evidence }) => insufficientEvidence(evidence)))];
 }
 
 /** Names a failure in a few words. */
@@ -161,12 +162,6 @@ const FEW_SEEDS = 30;
 export function ruleOfThree(seeds: number): string {
   if (seeds < FEW_SEEDS) return 'These are few seeds: even frequent failures may have been missed';
   return `Failures in fewer than 1 of ${formatCount(Math.floor(seeds / 3))} seeds may have been missed (at 95 % confidence)`;
-}
-
-/** Returns the failures, new ones before known ones, and of each the most frequent first. */
-export function failuresByFrequency({ failures }: Tally): FailureTally[] {
-  const rank = ({ known }: FailureTally): number => (known ? 1 : 0);
-  return Object.values(failures).sort((a, b) => rank(a) - rank(b) || b.seeds - a.seeds || a.first - b.first);
 }
 
 /** Groups the failures by kind, the most frequent first. */
@@ -196,7 +191,7 @@ export interface KindOfFailure {
 }
 
 /** Returns the kept run of a failure, if there is one. */
-export function keptOf(failure: FailureTally, kept: readonly KeptFailure[]): KeptFailure | undefined {
+export function keptOf(failure: FailureTally, kept: readonly SavedFailure[]): SavedFailure | undefined {
   return kept.find((one) => one.failure === failure);
 }
 
@@ -206,8 +201,8 @@ export function sizeWords({ operations, clients, faults, nodes }: PlanSize): str
 }
 
 /** Describes a failure in plain lines: where and how often it happened, its proof, and the command that reproduces it. */
-export function toldFailure(kept: KeptFailure): string[] {
-  const { failure, command, shrunk } = kept;
+export function toldFailure(kept: SavedFailure): string[] {
+  const { failure, command, counterexample: shrunk } = kept;
   const { cell, seeds, smallest } = failure;
   return [
     `${failureTitle(failure)} in ${cell}: ${pluralize(seeds, 'seed')}, the smallest ${smallest.seed}.`,
@@ -223,7 +218,7 @@ export function toldFailure(kept: KeptFailure): string[] {
  * Returns remarks on a shrunk plan in brackets: how often it fails on a real cluster, and why shrinking ended early.
  * Empty where there are none.
  */
-export function shrinkingWords({ cutOffBy, seen }: ShrunkFailure): string {
+export function shrinkingWords({ stoppedBy: cutOffBy, failureRate: seen }: Counterexample): string {
   const words = [
     seen &&
       `${formatCount(seen.failed)} of ${pluralize(seen.of, 'run')} of it on the cluster failed in the same way`,
@@ -232,7 +227,7 @@ export function shrinkingWords({ cutOffBy, seen }: ShrunkFailure): string {
   return words.length > 0 ? ` (${words.join('; ')})` : '';
 }
 
-const cutOffs: Readonly<Record<CutOff, string>> = {
+const cutOffs: Readonly<Record<StopReason, string>> = {
   time: 'shrinking ran out of time, and may go further with more',
   runs: 'shrinking reached its maximum number of runs',
   interrupt: 'shrinking was interrupted',
@@ -261,7 +256,7 @@ export function notSeenWords({
   return knownFailures.flatMap((known) => {
     const { cell, kind, crash, issue } = known;
     const cells = campaign.cells.filter(({ name }) => cell === undefined || name === cell);
-    if (cells.length === 0 || failures.some((failure) => describes(known, failure))) return [];
+    if (cells.length === 0 || failures.some((failure) => matchesKnownFailure(known, failure))) return [];
     const seeds = cell === undefined ? tally.seeds : seedsIn(tally, cell);
     const place = cell === undefined ? '' : ` of ${cell}`;
     return [

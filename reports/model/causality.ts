@@ -3,8 +3,7 @@ import { formatCount, formatDuration, pluralize, timeFormat } from '../../src/ba
 import { type Part, say, type Sentence, strong, valuePart } from '../../src/base/sentence.js';
 import { actorOf, whatOf } from '../../src/history/describe-operation.js';
 import type { History } from '../../src/history/operation.js';
-import type { Decision } from '../../src/search/causality/decision.js';
-import type { Explanation } from '../../src/search/causality/explanation.js';
+import type { Decision, Explanation } from '../../src/run/explanation.js';
 import { likelyShare, shareOf } from '../../src/search/causality/rise.js';
 import { meanwhile } from './faults.js';
 

@@ -10,8 +10,8 @@ import type { Value } from '../../src/history/event.js';
 import { compareNames } from '../../src/history/name-order.js';
 import type { History, Operation } from '../../src/history/operation.js';
 import { showValue } from '../../src/history/show-value.js';
-import type { ExperimentOutcome } from '../../src/run/store/experiment-outcomes.js';
 import type { CampaignOutcome, ExperimentRun } from '../../src/search/experiment/run-experiment.js';
+import type { ExperimentOutcome } from '../../src/search/store/experiment-outcomes.js';
 import { explainAnomaly } from './anomalies.js';
 import { inSentence, titleOf } from './guarantees.js';
 

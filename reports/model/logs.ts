@@ -6,7 +6,7 @@ import type { Value } from '../../src/history/event.js';
 import { formatJson } from '../../src/history/format-json.js';
 import type { FaultWindow, Operation } from '../../src/history/operation.js';
 import { showKey, showValue } from '../../src/history/show-value.js';
-import type { NodeLog } from '../run/record.js';
+import type { NodeLog } from '../../src/run/record.js';
 import { splitMetricName } from './metric-name.js';
 
 /** A line of a node's log. */

@@ -4,8 +4,8 @@ import { formatCount, formatDuration, pluralize } from '../../src/base/format.js
 import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
 import { pair } from '../../src/history/describe-operation.js';
 import { type HistoryEvent, NEMESIS } from '../../src/history/event.js';
+import type { ScheduledStep } from '../../src/run/schedule.js';
 import type { Exhausted } from '../../src/search/model-check/exhaust.js';
-import type { ScheduledStep } from '../../src/search/model-check/kept-schedule.js';
 import type { Stopped } from '../../src/search/model-check/search.js';
 import { titleOf } from './guarantees.js';
 

@@ -1,4 +1,4 @@
-import type { RunRecord } from '../run/record.js';
+import type { RunRecord } from '../../src/run/record.js';
 
 /** For each kind of anomaly an experiment that shows it, and nothing else, in a small simulation. */
 export const similarExperiments: { readonly [kind: string]: string | undefined } = {

@@ -3,7 +3,7 @@ import { showText } from '../../src/base/escape.js';
 import { pluralize } from '../../src/base/format.js';
 import { violatedBeside, worthTelling } from '../../src/check/pipeline/hierarchy.js';
 import { NOT_JOINED, REPLICA_CRASH } from '../../src/history/event.js';
-import type { RunRecord } from '../run/record.js';
+import type { RunRecord } from '../../src/run/record.js';
 import { mostlyUnserved } from './activity.js';
 import { inSentence, titleOf, unsupportedIn } from './guarantees.js';
 

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { basename } from 'node:path';
-import type { CampaignSummary } from '../../src/run/store/campaign-summary.js';
-import type { StoreIndex } from '../../src/run/store/store-index.js';
+import type { CampaignSummary } from '../../src/search/store/campaign-summary.js';
+import type { StoreIndex } from '../../src/search/store/store-index.js';
 import { closedPolicy, commonHeaders } from './http.js';
 import { type LiveView, renderLive } from './pages/campaigns.js';
 

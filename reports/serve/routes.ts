@@ -1,6 +1,5 @@
-import { noFilter, type RunFilter } from '../../src/run/store/filter-runs.js';
-import { loadRun } from '../../src/run/store/load-run.js';
-import type { StoreIndex } from '../../src/run/store/store-index.js';
+import type { StoreIndex } from '../../src/search/store/store-index.js';
+import { loadRun, noFilter, type RunFilter } from '../../src/search/store/stored-runs.js';
 import { storeAssets } from '../html/base/document.js';
 import { type Answer, type Asked, namesIn, plain } from './http.js';
 import type { LiveCampaigns } from './live-campaigns.js';

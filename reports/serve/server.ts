@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { StoreIndex } from '../../src/run/store/store-index.js';
+import { StoreIndex } from '../../src/search/store/store-index.js';
 import { askedFor, plain, send, sendStoredFile } from './http.js';
 import { LiveCampaigns } from './live-campaigns.js';
 import { answerTo } from './routes.js';

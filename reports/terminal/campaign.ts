@@ -1,12 +1,16 @@
 import { showText } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
-import { campaignVerdict, type FailureTally, type Tally } from '../../src/search/campaign/tally.js';
-import type { CampaignRecord, KeptFailure } from '../campaign/record.js';
+import type { CampaignRecord, SavedFailure } from '../../src/search/campaign/record.js';
+import {
+  campaignVerdict,
+  failuresByFrequency,
+  type FailureTally,
+  type Tally,
+} from '../../src/search/campaign/tally.js';
 import { evidenceRows, faultWords, gapSentences } from '../model/campaign-evidence.js';
 import {
   besideHint,
   campaignAnswer,
-  failuresByFrequency,
   failureTitle,
   keptOf,
   knownWords,
@@ -29,7 +33,7 @@ const MAX_SHOWN = 12;
  */
 export function renderCampaign(record: CampaignRecord, folder: string, options: TerminalOptions): string {
   const { palette, width } = terminalOf(options);
-  const { tally, kept } = record;
+  const { tally, saved: kept } = record;
   const failures = failuresByFrequency(tally);
   const leftOut = leftOutWords(record);
   const sections = [
@@ -77,7 +81,7 @@ function answerLines(record: CampaignRecord, palette: Palette, width: number): s
   const least = evidenceRows(tally)
     .filter(({ impliedBy }) => impliedBy === undefined)
     .slice(0, 4)
-    .map(({ name, least: { met } }) => `${name} ${formatCount(met)}`);
+    .map(({ name, least: { observed: met } }) => `${name} ${formatCount(met)}`);
   if (valid === true && seeds >= 3) lines.push(...indent(wrap(`${ruleOfThree(seeds)}.`, width - 4), '  '));
   for (const sentence of gapSentences(tally.cells).slice(0, MAX_SHOWN))
     lines.push(...indent(wrap(sentence, width - 4), '  '));
@@ -93,7 +97,7 @@ function answerLines(record: CampaignRecord, palette: Palette, width: number): s
 
 function failureLines(
   failure: FailureTally,
-  kept: KeptFailure | undefined,
+  kept: SavedFailure | undefined,
   folder: string,
   palette: Palette,
   width: number,
@@ -112,10 +116,10 @@ function failureLines(
   if (kept?.report !== undefined) lines.push(`  report: ${folder}/${kept.report}`);
   const search = kept && searchWords(kept);
   if (search) lines.push(...indent(wrap(search, width - 4), '  '));
-  if (kept?.shrunk) {
-    const { size, report, command, explanation } = kept.shrunk;
+  if (kept?.counterexample) {
+    const { size, report, command, explanation } = kept.counterexample;
     lines.push(
-      `  shrunk to ${palette.bold(sizeWords(size))}${palette.dim(shrinkingWords(kept.shrunk))}`,
+      `  shrunk to ${palette.bold(sizeWords(size))}${palette.dim(shrinkingWords(kept.counterexample))}`,
       ...(explanation === undefined ? [] : indent(wrap(showText(explanation, 1000), width - 6), '    ')),
       `  ${palette.cyan(command)}`,
       `  report: ${folder}/${report}`,

@@ -1,6 +1,6 @@
 import { timeFormat } from '../../src/base/format.js';
 import type { History } from '../../src/history/operation.js';
-import type { Explanation } from '../../src/search/causality/explanation.js';
+import type { Explanation } from '../../src/run/explanation.js';
 import { explanationWords, shareAt, turnsOf } from '../model/causality.js';
 import { colorSentence, indent, type Palette, terminalOf, type TerminalOptions } from './text.js';
 

@@ -9,6 +9,7 @@ import { ownFailures } from '../../src/check/pipeline/causes.js';
 import { describeFailedFault } from '../../src/check/pipeline/evidence.js';
 import { isSeen, violatedBeside, worthTelling } from '../../src/check/pipeline/hierarchy.js';
 import { formatHistoryDuration } from '../../src/history/operation.js';
+import type { RunRecord } from '../../src/run/record.js';
 import {
   activityWords,
   behindPlanWords,
@@ -29,7 +30,6 @@ import {
 import { takenBackAmong, takenBackIn } from '../model/logs.js';
 import { similarExperiment } from '../model/similar-experiment.js';
 import { headline, verdictLabel } from '../model/verdict.js';
-import type { RunRecord } from '../run/record.js';
 import { diagramOf, operationsTable } from './anomaly.js';
 import { stalenessLines } from './staleness.js';
 import {

@@ -135,7 +135,7 @@ export interface Plan extends Requirements {
    * True if the plan's time stops while the nemesis works, so that operations planned after a fault also come after it on
    * a real cluster. In simulation the nemesis takes no time.
    */
-  readonly inStep?: boolean;
+  readonly lockstep?: boolean;
   /** Megabytes of memory that each container may use on the docker cluster; absent for the default. */
   readonly containerMemoryMb?: number | undefined;
   /** Image on which those of the servers are built; absent for the target's own. */

@@ -25,7 +25,7 @@ const cities = {
 type Place = keyof typeof cities;
 
 /** Names of the places that nodes can have. */
-export const placeNames = Object.keys(cities) as readonly Place[];
+export const regionNames = Object.keys(cities) as readonly Place[];
 
 const EARTH_RADIUS_KM = 6_371;
 /** Distance in kilometres that light travels in a glass fibre in a millisecond. */
@@ -47,8 +47,8 @@ function distanceMs(one: Place, other: Place): number {
  * Returns places with the given numbers of nodes. The nodes are called by their places: `eu1`, `eu2`, `us1`. Clients are at
  * the places of the nodes, one after the other.
  */
-export function placesWith(counts: { readonly [place in Place]?: number }, clients: number): Regions {
-  const chosen = placeNames.filter((place) => counts[place] !== undefined);
+export function regionsWith(counts: { readonly [place in Place]?: number }, clients: number): Regions {
+  const chosen = regionNames.filter((place) => counts[place] !== undefined);
   const nodes = Object.entries(counts).flatMap(([place, count]) =>
     Array.from({ length: count }, (_, index) => [`${place}${index + 1}`, place] as const),
   );
@@ -72,7 +72,7 @@ export function longestRoundTripMs({ distancesMs }: Regions): number {
 }
 
 /** Returns the nodes of each place. */
-export function nodesByPlace({ nodes }: Regions): readonly (readonly string[])[] {
+export function nodesByRegion({ nodes }: Regions): readonly (readonly string[])[] {
   return [...new Set(Object.values(nodes))].map((place) =>
     Object.keys(nodes).filter((node) => nodes[node] === place),
   );

@@ -3,7 +3,7 @@ import { builtIn } from '../run/catalog.js';
 import { defaultSettings, type RunSettings } from '../run/settings.js';
 import type { UnsyncedOutcome } from './cluster.js';
 import type { ClockPlan, NetworkPlan, Plan, PlannedFault, PlannedOperation } from './plan.js';
-import { placesWith } from './regions.js';
+import { regionsWith } from './regions.js';
 import { userName } from './workload.js';
 
 /** A directed schedule: the operations of each client and the faults, with their times. */
@@ -132,7 +132,7 @@ export function planOf(
   }: Script,
   { id, target, workload, nodes: count, regions: counts, added = 0, options, bugs = [] }: ScriptContext,
 ): Plan {
-  const regions = counts && placesWith(counts, clients.length);
+  const regions = counts && regionsWith(counts, clients.length);
   const nodes = regions
     ? Object.keys(regions.nodes)
     : Array.from({ length: count }, (_, index) => `n${index + 1}`);

@@ -10,15 +10,13 @@ import { renderCampaign } from '../../reports/terminal/campaign.js';
 import { escapeControls, showName, showText } from '../base/escape.js';
 import { shortPath, writeFileAtomic } from '../base/files.js';
 import { formatCount, formatDuration, pluralize } from '../base/format.js';
-import { folderInside } from '../run/folder-inside.js';
-import { datedName, newFolder } from '../run/new-folder.js';
-import { SettingsError } from '../run/settings-error.js';
-import { CampaignSession, type SessionOptions } from '../search/campaign/campaign-session.js';
+import { SettingsError } from '../run/settings.js';
+import { createFolderInside, createUniqueFolder, datedName } from '../run/store-paths.js';
 import type { Campaign, Shard } from '../search/campaign/campaign.js';
-import { concludeCampaign } from '../search/campaign/conclude-campaign.js';
-import type { Conclusion } from '../search/campaign/conclusion.js';
-import { isThreadEnd } from '../search/campaign/seed-pool.js';
+import { concludeCampaign, type Conclusion } from '../search/campaign/conclude-campaign.js';
+import { CampaignSession, type SessionOptions } from '../search/campaign/run-campaign.js';
 import { campaignVerdict, type FailureTally, type Tally } from '../search/campaign/tally.js';
+import { isThreadEnd } from '../search/campaign/worker-pool.js';
 import { measureQuorums, type QuorumFigures } from '../search/experiment/measure-quorums.js';
 import { ExitCode, exitCodeOf } from './exit-code.js';
 import { writeCommand } from './guard-output.js';
@@ -202,7 +200,9 @@ export async function compareQuorums(given: GivenSettings, seeds: number, store:
       // Rewrite the page after each row, in case the command is interrupted.
       onFigures(row) {
         if (figures.length === 0) {
-          folder = newFolder(join(folderInside(store, 'quorums'), datedName(new Date(), settings.seed)));
+          folder = createUniqueFolder(
+            join(createFolderInside(store, 'quorums'), datedName(new Date(), settings.seed)),
+          );
           process.stdout.write(`${quorumHeading(printing)}\n`);
         }
         figures.push(row);

@@ -28,7 +28,7 @@ import {
   parametersIn,
 } from '../check/pipeline/registry.js';
 import type { History } from '../history/operation.js';
-import { startTimeout } from '../run/deadline-in.js';
+import { startTimeout } from '../run/deadline.js';
 import { configFileAt } from './config-path.js';
 import { importOptions, readAsWritten, typedValue, withImport } from './import-options.js';
 import { interruptible } from './interrupt.js';
@@ -69,7 +69,7 @@ export function withChecking(name: string) {
     );
   for (const [field, threshold] of Object.entries(thresholdOptions))
     command.addOption(
-      new DefinedOption(field, threshold, `${threshold.help} (default: ${threshold.usually})`),
+      new DefinedOption(field, threshold, `${threshold.help} (default: ${threshold.defaultHelp})`),
     );
   return command
     .option(
@@ -179,14 +179,14 @@ async function checkRun(path: string, given: GivenChecking): Promise<CheckedInpu
   const limits = { minEvidence: given.minEvidence, deadline: startTimeout(given.timeout) };
   const { catalogForReading, warnUnloaded } = await import('./trusted-catalog.js');
   const { RunFolder } = await import('../run/run-folder.js');
-  const { checkStage, recordOf } = await import('../run/stages.js');
+  const { checkStage, runRecordOf } = await import('../run/stages.js');
   const folder = RunFolder.open(path, warnOnce);
   const catalog = await catalogForReading(folder.planFile, given);
   warnUnloaded(catalog);
   const plan = { ...folder.readPlan(catalog), ...requirementsIn(given) };
   const { history, verdict: whole } = await checkStage(folder, plan, catalog, limits.deadline);
   const { verdict, ...parts } = partsBy(given.by, history, whole, limits);
-  const run = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
+  const run = runRecordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
   return { run, data: { ...verdict, ...parts.data }, more: parts.text };
 }
 

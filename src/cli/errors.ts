@@ -15,12 +15,12 @@ import { isMachineError } from '../cluster/replica/machine-error.js';
 import { ImportError } from '../history/formats/import-history.js';
 import { HistoryError } from '../history/pair.js';
 import { PlanError } from '../plan/parse-plan.js';
-import { OutsideError } from '../run/folder-inside.js';
-import { ModuleError } from '../run/load-catalog.js';
-import { packageFolder } from '../run/package-folder.js';
+import { ModuleError } from '../run/catalog.js';
 import { NoRunError } from '../run/run-folder.js';
-import { SettingsError } from '../run/settings-error.js';
+import { SettingsError } from '../run/settings.js';
+import { PathEscapeError } from '../run/store-paths.js';
 import { UntrustedError } from '../run/trust.js';
+import { packageFolder } from '../run/version.js';
 import { CampaignFolderError } from '../search/campaign/campaign-folder.js';
 import { RegressionError } from '../search/campaign/regression.js';
 import { ExitCode } from './exit-code.js';
@@ -36,7 +36,7 @@ function isUserError(error: Error): boolean {
     ModuleError,
     NodeStartError,
     NoRunError,
-    OutsideError,
+    PathEscapeError,
     PlanError,
     PortError,
     RegressionError,

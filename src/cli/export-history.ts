@@ -8,9 +8,9 @@ import { formatJson } from '../history/format-json.js';
 import { importEvents, type ImportOptions } from '../history/formats/import-history.js';
 import { formatEdnEvent } from '../history/formats/jepsen-edn.js';
 import { formatEvent } from '../history/jsonl.js';
-import { readNodeLogs } from '../run/read-node-logs.js';
+import { readNodeLogs } from '../run/node-logs.js';
 import { RunFolder } from '../run/run-folder.js';
-import { catalogForFile, namedIn } from '../run/trust.js';
+import { catalogForFile, modulesNamedIn } from '../run/trust.js';
 import { readAsWritten } from './import-options.js';
 import { warnOnce } from './output.js';
 
@@ -55,11 +55,11 @@ async function readTraceRecord(path: string, options: ImportOptions): Promise<Tr
   const { history } = await readAsWritten(path, options);
   const folder = new RunFolder(dirname(path), warnOnce);
   if (basename(path) !== basename(folder.historyFile)) return { history };
-  const groundTruth = folder.readTruth();
+  const groundTruth = folder.readGroundTruth();
   return {
     history,
     ...(existsSync(folder.planFile) && {
-      plan: folder.readPlan(catalogForFile(namedIn(folder.planFile).modules)),
+      plan: folder.readPlan(catalogForFile(modulesNamedIn(folder.planFile).modules)),
     }),
     ...(groundTruth && { groundTruth }),
     logs: readNodeLogs(folder.logs),

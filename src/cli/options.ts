@@ -6,7 +6,7 @@ import { patternProblem } from '../api/verdict.js';
 import type { Value } from '../history/event.js';
 import { parseJson } from '../history/parse-json.js';
 import type { Notation } from '../run/settings.js';
-import type { Frequency } from '../search/campaign/regression.js';
+import type { Frequency } from '../search/campaign/failure.js';
 
 const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from 'node:util';
 import { Option } from '@commander-js/extra-typings';
 import pc from 'picocolors';
-import type { RunRecord } from '../../reports/run/record.js';
 import { renderVerdict, summarizeVerdict } from '../../reports/terminal/run.js';
 import type { TerminalOptions } from '../../reports/terminal/text.js';
 import { shellQuote } from '../base/escape.js';
 import { formatJson } from '../history/format-json.js';
+import type { RunRecord } from '../run/record.js';
 
 /** The output format of this terminal: its width, and whether it supports color. */
 export const printing: TerminalOptions = {

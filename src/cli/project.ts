@@ -6,11 +6,9 @@ import type { Fault } from '../api/fault.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
 import { guaranteeGroups } from '../check/pipeline/registry.js';
-import type { Catalog } from '../run/catalog.js';
-import { findModule, isFile, isInstalled, loadCatalog, ModuleError } from '../run/load-catalog.js';
-import { SettingsError } from '../run/settings-error.js';
-import { settingsSchema } from '../run/settings.js';
-import { knownFailureSchema } from '../search/campaign/known-failures.js';
+import { type Catalog, findModule, isFile, isInstalled, loadCatalog, ModuleError } from '../run/catalog.js';
+import { SettingsError, settingsSchema } from '../run/settings.js';
+import { knownFailureSchema } from '../search/campaign/failure.js';
 import { configFileAt, NO_CONFIG } from './config-path.js';
 
 /** The schema of a list of plug-ins: values returned by a `define…` function, or names of modules that export them. */

@@ -6,19 +6,23 @@ import { escapeControls } from '../base/escape.js';
 import { fileNameFor } from '../base/file-name.js';
 import { writeFileAtomic } from '../base/files.js';
 import { type Catalog, modulesOf } from '../run/catalog.js';
-import { planAt } from '../run/plan-at.js';
-import { requiring } from '../run/required-guarantees.js';
-import { commandOn } from '../run/trust.js';
+import { withRequiredGuarantees } from '../run/claims.js';
+import { readPlanAt } from '../run/run-folder.js';
+import { commandForRun } from '../run/trust.js';
 import {
   type Confirmation,
-  type Confirmed,
   confirmRegression,
+  type RegressionResult,
 } from '../search/campaign/confirm-regression.js';
-import type { Origin } from '../search/campaign/origin.js';
-import { isRegressionFile, readRegression, type Regression } from '../search/campaign/regression.js';
-import type { FailureKind } from '../search/campaign/reproduce.js';
-import { SeedPool, type SeedPoolOptions } from '../search/campaign/seed-pool.js';
-import type { SeedTask } from '../search/campaign/seed-task.js';
+import type { FailureKind } from '../search/campaign/failure.js';
+import {
+  isRegressionFile,
+  type Origin,
+  readRegression,
+  type Regression,
+} from '../search/campaign/regression.js';
+import type { SeedTask } from '../search/campaign/run-seed.js';
+import { WorkerPool, type WorkerPoolOptions } from '../search/campaign/worker-pool.js';
 import { StatusLine, warnOnce } from './output.js';
 import { loadConfigFile } from './project.js';
 import { catalogOfFile, type GivenTrust } from './trusted-catalog.js';
@@ -27,7 +31,7 @@ import { catalogOfFile, type GivenTrust } from './trusted-catalog.js';
 export interface RerunOptions extends Omit<Confirmation, 'runner' | 'onProgress'> {
   /** Number of threads; by default, one per core. */
   readonly workers?: number | undefined;
-  readonly limits?: Pick<SeedPoolOptions, 'timeoutMs' | 'memoryMb'>;
+  readonly limits?: Pick<WorkerPoolOptions, 'timeoutMs' | 'memoryMb'>;
   /** The store in which to save a perturbed or fresh plan that fails. If absent, nothing is saved. */
   readonly store?: string;
 }
@@ -38,11 +42,11 @@ export async function rerunRegression({
   limits,
   store,
   ...confirmation
-}: RerunOptions): Promise<Confirmed> {
+}: RerunOptions): Promise<RegressionResult> {
   const { regression, catalog } = confirmation;
   const status = new StatusLine();
   // Start the pool lazily: threads take longer to start than a small plan takes to fail.
-  let pool: SeedPool | undefined;
+  let pool: WorkerPool | undefined;
   const run = (task: SeedTask) => (pool ??= seedPool(catalog, { workers, ...limits })).run(task);
   try {
     const confirmed = await confirmRegression({
@@ -56,7 +60,7 @@ export async function rerunRegression({
       mkdirSync(join(store, 'regressions'), { recursive: true });
       const file = join(store, 'regressions', `${fileNameFor(regression.name)}.json`);
       writeFileAtomic(file, `${JSON.stringify(plan)}\n`);
-      lines.push(commandOn('replay', file, plan, catalog));
+      lines.push(commandForRun('replay', file, plan, catalog));
     }
     return { ...confirmed, text: escapeControls(lines.join('\n  ')) };
   } finally {
@@ -66,7 +70,7 @@ export async function rerunRegression({
 }
 
 /** Converts the outcome of a regression to a verdict. */
-export const validOf = ({ outcome }: Pick<Confirmed, 'outcome'>): boolean | 'unknown' =>
+export const validOf = ({ outcome }: Pick<RegressionResult, 'outcome'>): boolean | 'unknown' =>
   outcome === 'unknown' ? 'unknown' : outcome === 'gone';
 
 /**
@@ -81,7 +85,7 @@ export function regressionRequiring(
   const { plan, origin } = regression;
   return {
     ...regression,
-    plan: requiring(plan, names, catalog),
+    plan: withRequiredGuarantees(plan, names, catalog),
     ...(origin && names && { origin: { ...origin, settings: { ...origin.settings, require: names } } }),
   };
 }
@@ -89,9 +93,9 @@ export function regressionRequiring(
 /** Returns a pool of threads that run seeds with this catalog. */
 export function seedPool(
   catalog: Catalog,
-  options: Pick<SeedPoolOptions, 'workers'> & Partial<SeedPoolOptions>,
-): SeedPool {
-  return new SeedPool({ timeoutMs: 60_000, memoryMb: 1024, modules: modulesOf(catalog), ...options });
+  options: Pick<WorkerPoolOptions, 'workers'> & Partial<WorkerPoolOptions>,
+): WorkerPool {
+  return new WorkerPool({ timeoutMs: 60_000, memoryMb: 1024, modules: modulesOf(catalog), ...options });
 }
 
 const GOOD = 0;
@@ -119,7 +123,7 @@ export async function bisect(path: string, given: GivenTrust): Promise<number> {
 /** Reads a regression, or treats a run as a regression whose failure rates were not measured. */
 function regressionAt(path: string, catalog: Catalog): Confirmation['regression'] {
   if (isRegressionFile(path)) return readRegression(path, catalog);
-  const { plan, run } = planAt(path, warnOnce, catalog);
+  const { plan, run } = readPlanAt(path, warnOnce, catalog);
   const failure = run?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
   return {
     name: plan.seed,

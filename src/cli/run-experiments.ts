@@ -9,7 +9,6 @@ import {
 } from '../../reports/terminal/experiment.js';
 import type { Experiment } from '../api/experiment.js';
 import { shortPath } from '../base/files.js';
-import type { ExperimentOutcome } from '../run/store/experiment-outcomes.js';
 import { ExperimentTableKeeper } from '../search/experiment/keep-table.js';
 import {
   experimentOn,
@@ -17,6 +16,7 @@ import {
   performExperiment,
   possibleExperiments,
 } from '../search/experiment/perform-experiment.js';
+import type { ExperimentOutcome } from '../search/store/experiment-outcomes.js';
 import { exitCodeOf } from './exit-code.js';
 import { interruptible } from './interrupt.js';
 import { printing, StatusLine } from './output.js';

@@ -9,13 +9,13 @@ import { pluralize } from '../base/format.js';
 import { builtIn, type Catalog } from '../run/catalog.js';
 import { claimNotices } from '../run/claims.js';
 import type { Progress } from '../run/controller/run-plan.js';
-import { startTimeout } from '../run/deadline-in.js';
+import { startTimeout } from '../run/deadline.js';
+import { describeDivergence, verifyDeterminism } from '../run/determinism.js';
 import { runnablePlan, withAllOptions } from '../run/draw-plan.js';
 import { executeRun } from '../run/execute-run.js';
 import { type RunEnvironment, RunFolder } from '../run/run-folder.js';
-import { checkStage, recordOf, reportStage } from '../run/stages.js';
-import { commandOn } from '../run/trust.js';
-import { describeDivergence, verifyDeterminism } from '../run/verify-determinism.js';
+import { checkStage, reportStage, runRecordOf } from '../run/stages.js';
+import { commandForRun } from '../run/trust.js';
 import { interruptible } from './interrupt.js';
 import { type Detail, printVerdict, StatusLine } from './output.js';
 
@@ -53,7 +53,7 @@ export async function runStage(
     line.clear();
     if (statSync(folder.historyFile, { throwIfNoEntry: false })?.size) {
       process.stderr.write(
-        `The run stopped early. Check the partial history with: ${commandOn('check', folder.path, plan, catalog)}\n`,
+        `The run stopped early. Check the partial history with: ${commandForRun('check', folder.path, plan, catalog)}\n`,
       );
     }
     throw error;
@@ -90,14 +90,14 @@ export async function testPlan(
     printClaimNotices([{ plan, cluster }], catalog);
     const { folder, environment } = await runStage(plan, cluster, store, signal, catalog);
     const { history, verdict } = await checkStage(folder, plan, catalog, startTimeout(timeout));
-    const record = recordOf(folder, plan, history, verdict, environment, catalog);
+    const record = runRecordOf(folder, plan, history, verdict, environment, catalog);
     const report = replay === undefined ? record : { ...record, replay };
     await reportStage(folder, report, signal, catalog);
     printVerdict(
       {
         run: report,
         data: { ...verdict, run: shortPath(folder.path) },
-        details: `${commandOn('check', folder.path, plan, catalog)} --verbose`,
+        details: `${commandForRun('check', folder.path, plan, catalog)} --verbose`,
       },
       detail,
     );

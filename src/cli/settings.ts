@@ -6,16 +6,15 @@ import { shellQuote } from '../base/escape.js';
 import { isBuiltIn } from '../check/pipeline/registry.js';
 import { formatJson } from '../history/format-json.js';
 import { type Catalog, modulesOf } from '../run/catalog.js';
-import { clustersFor } from '../run/clusters-for.js';
-import { defaultFaultsWith } from '../run/possible-faults.js';
-import { SettingsError } from '../run/settings-error.js';
 import {
   defaultSettings,
   type RunSettings,
   type SettingName,
   settings,
   settings as definitions,
+  SettingsError,
 } from '../run/settings.js';
+import { clustersFor, defaultFaultsWith } from '../run/supported-faults.js';
 import { configFileAt, NO_CONFIG } from './config-path.js';
 import { DefinedOption, parseList, parseValue } from './options.js';
 import { argumentFor, type ConfigOptions, loadProject } from './project.js';
@@ -39,7 +38,7 @@ function formatDefault(name: SettingName): string | undefined {
 /** Returns the command-line option of a setting. */
 function optionOf(name: SettingName): DefinedOption {
   const { help, ...setting } = settings[name];
-  const defaultText = 'usually' in setting ? setting.usually : formatDefault(name);
+  const defaultText = 'defaultHelp' in setting ? setting.defaultHelp : formatDefault(name);
   return new DefinedOption(
     name,
     setting,

@@ -4,15 +4,15 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings';
 import type { Plan } from '../api/plan.js';
 import type { Catalog } from '../run/catalog.js';
-import { planAt } from '../run/plan-at.js';
+import { readPlanAt } from '../run/run-folder.js';
 import { settings } from '../run/settings.js';
 import {
   catalogForFile,
   hasMovedModules,
-  namedIn,
+  modulesNamedIn,
   unloadedNotice,
   UntrustedError,
-  whyUntrusted,
+  untrustedReason,
 } from '../run/trust.js';
 import { isRegressionFile, readRegression } from '../search/campaign/regression.js';
 import { NO_CONFIG } from './config-path.js';
@@ -50,14 +50,16 @@ export async function catalogOfFile(path: string, given: GivenTrust): Promise<Ca
   const catalog = await catalogForReading(path, given);
   let plan: Plan;
   try {
-    ({ plan } = isRegressionFile(path) ? readRegression(path, catalog) : planAt(path, undefined, catalog));
+    ({ plan } = isRegressionFile(path)
+      ? readRegression(path, catalog)
+      : readPlanAt(path, undefined, catalog));
   } catch {
     // The command reports this error itself when it reads the file.
     return catalog;
   }
   // `replay --bin` replaces the plan's command.
   const options = given.bin === undefined ? plan.options : { ...plan.options, bin: given.bin };
-  const refusal = whyUntrusted({ ...plan, options }, catalog);
+  const refusal = untrustedReason({ ...plan, options }, catalog);
   if (refusal !== undefined) throw new UntrustedError(refusal);
   if (!hasMovedModules(plan, catalog)) warnUnloaded(catalog);
   return catalog;
@@ -74,7 +76,7 @@ export function warnUnloaded(catalog: Catalog): void {
  * @throws ModuleError or SettingsError if a module or config file that the user named fails to load
  */
 export function catalogForReading(path: string, given: GivenTrust): Promise<Catalog> {
-  const { modules, target } = namedIn(path);
+  const { modules, target } = modulesNamedIn(path);
   return trustedCatalog(modules, [target], given);
 }
 

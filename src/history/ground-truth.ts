@@ -4,7 +4,7 @@ import type { Value } from './event.js';
 import { parseJson } from './parse-json.js';
 
 /**
- * One line of `truth.jsonl`, which only simulations record: a write of a register reached a replica, which stored it,
+ * One line of `ground-truth.jsonl`, which only simulations record: a write of a register reached a replica, which stored it,
  * or ignored it because it had something newer.
  */
 export interface GroundTruthEvent {
@@ -25,7 +25,7 @@ export interface GroundTruthEvent {
   readonly holds: Value;
 }
 
-/** Formats a revelation as a line of `truth.jsonl`, without the line break. The fields have a fixed order. */
+/** Formats a revelation as a line of `ground-truth.jsonl`, without the line break. The fields have a fixed order. */
 export function formatGroundTruthEvent({
   at,
   node,
@@ -60,7 +60,7 @@ function revelationIn(line: string): GroundTruthEvent | undefined {
 }
 
 /**
- * Reads a `truth.jsonl` file; returns undefined if it does not exist.
+ * Reads a `ground-truth.jsonl` file; returns undefined if it does not exist.
  * @throws Error that names the malformed line
  */
 export function readTruth(path: string): readonly GroundTruthEvent[] | undefined {

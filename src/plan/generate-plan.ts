@@ -11,7 +11,7 @@ import {
   type PlannedOperation,
   type PlanSettings,
 } from '../api/plan.js';
-import { nodesByPlace } from '../api/regions.js';
+import { nodesByRegion } from '../api/regions.js';
 import { requirementsIn } from '../api/verdict.js';
 import type { OperationDraft, StepDraft } from '../api/workload.js';
 import { stream } from '../base/random.js';
@@ -86,7 +86,7 @@ function drawClient(request: PlanRequest, client: number): PlannedClient {
 
 /** Returns the nodes of each place; undefined if they have none. */
 const placed = ({ regions }: PlanRequest): readonly (readonly string[])[] | undefined =>
-  regions && nodesByPlace(regions);
+  regions && nodesByRegion(regions);
 
 /** Draws a fault that strikes once, when the clients have finished; none where the target needs all of its nodes. */
 function drawLastFault(request: PlanRequest, kind: string, durationMs: number): PlannedFault[] {

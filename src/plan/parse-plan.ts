@@ -63,7 +63,7 @@ const schema = z
     timeLimitMs: ms,
     operationTimeoutMs: z.number().positive(),
     quiescenceMs: ms,
-    inStep: z.boolean().optional(),
+    lockstep: z.boolean().optional(),
     containerMemoryMb: z.int().positive().optional(),
     image: z.string().optional(),
     targetVersion: z

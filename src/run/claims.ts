@@ -2,15 +2,17 @@
  * Decides which of a target's claims and of the required guarantees a run checks. The same answer is printed before
  * the run and recorded in its verdict.
  */
-import { type Guarantee, knows } from '../api/checker.js';
+import { type Checker, type Guarantee, knows } from '../api/checker.js';
+import type { Fault, MayBreak } from '../api/fault.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
-import type { Claim } from '../api/verdict.js';
+import type { Target } from '../api/target.js';
+import type { Claim, SuspendedClaims } from '../api/verdict.js';
+import type { Workload } from '../api/workload.js';
 import { weakerThan, withCounterparts } from '../check/pipeline/hierarchy.js';
 import { checkerFor } from '../check/pipeline/pipeline.js';
-import type { Catalog } from './catalog.js';
-import { needsTruth, withRequired } from './required-guarantees.js';
-import { guaranteesShownBy } from './shown-guarantees.js';
+import { guaranteesNamed, isBuiltIn } from '../check/pipeline/registry.js';
+import { builtIn, type Catalog } from './catalog.js';
 
 /** Minimum operation timeout for checking liveness, in milliseconds. With less, clients may give up before any system could respond. */
 const MIN_LIVENESS_TIMEOUT_MS = 300;
@@ -44,7 +46,7 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalog: Catalog):
     const checker = checkerFor(guarantee, workload.model, undefined, catalog.checkers);
     return workload.operations.every((f) => knows(checker, f));
   };
-  const checkable = guaranteesShownBy(workload, catalog).filter(
+  const checkable = checkableGuarantees(workload, catalog).filter(
     (guarantee) =>
       (hasGroundTruth || !needsTruth.has(guarantee)) &&
       (guarantee !== 'liveness' || plan.operationTimeoutMs >= MIN_LIVENESS_TIMEOUT_MS),
@@ -96,7 +98,7 @@ export function whyUnsupported({ guarantee, required }: Claim, plan: Plan, catal
     (workload) =>
       (workload.onlyTarget ?? target) === target &&
       workload.operations.every((f) => knows({ operations }, f)) &&
-      guaranteesShownBy(workload, catalog).includes(guarantee),
+      checkableGuarantees(workload, catalog).includes(guarantee),
   );
   const advice =
     others.length > 0
@@ -124,4 +126,93 @@ export function claimNotices(plan: Plan, isSimulated: boolean, catalog: Catalog)
       `Claims of ${plan.target} that this run of workload ${plan.workload} cannot check: ${unchecked.join(', ')}.`,
     );
   return notices;
+}
+
+/** Guarantees that only a simulation can test, because only there the messages that replicas receive are known. */
+export const needsTruth: ReadonlySet<Guarantee> = new Set<Guarantee>([
+  'strong-eventual-consistency',
+  ...guaranteesNamed(['terry']),
+]);
+
+/**
+ * Returns a plan that requires these guarantees in place of those that it required before; the same plan if no names are
+ * given.
+ * @throws UnknownNameError that lists all names
+ */
+export function withRequiredGuarantees(
+  plan: Plan,
+  names: readonly string[] | undefined,
+  catalog: Catalog = builtIn,
+): Plan {
+  if (names === undefined) return plan;
+  const { required: _, ...rest } = plan;
+  const required = guaranteesNamed(names, catalog.checkers);
+  return required.length > 0 ? { ...rest, required } : rest;
+}
+
+/** Returns the promises that count in a run, together with required guarantees that the target does not promise. */
+export function withRequired(claims: readonly Claim[], required: readonly Guarantee[]): readonly Claim[] {
+  const beside = required.filter((name) => !claims.some(({ guarantee }) => guarantee === name));
+  return [
+    ...claims,
+    ...beside.map((guarantee) => ({ guarantee, because: 'this run requires it', required: true as const })),
+  ];
+}
+
+/** Returns the guarantees that a workload can test: those that it names, and a project's own that suit all of its operations. */
+export function checkableGuarantees(
+  {
+    guarantees: checks,
+    optionalGuarantees = [],
+    operations,
+  }: Pick<Workload, 'guarantees' | 'optionalGuarantees' | 'operations'>,
+  { checkers }: Pick<Catalog, 'checkers'>,
+): readonly Guarantee[] {
+  const others = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee) && !checks.includes(guarantee));
+  const able = others.filter((checker) => operations.every((f) => knows(checker, f)));
+  return [...checks, ...optionalGuarantees, ...able.map(({ guarantee }) => guarantee)];
+}
+
+/**
+ * Returns a project's own checkers that a run may need, because its workload can test or its target promises the guarantee.
+ * @throws UnknownNameError if a guarantee has no checker
+ */
+export function ownCheckersOf(
+  { options, nodes }: Pick<Plan, 'options' | 'nodes'>,
+  target: Target,
+  workload: Workload,
+  catalog: Catalog,
+): readonly Checker[] {
+  const claimed = target.claims(options, nodes.length, workload.name).map(({ guarantee }) => guarantee);
+  const names = new Set([...checkableGuarantees(workload, catalog), ...claimed]);
+  return [...names].filter((name) => !isBuiltIn(name)).map((name) => catalog.checker(name));
+}
+
+/**
+ * Divides a target's promises, including implied ones, into those that count in a run with these faults, and those that one
+ * of the faults may break.
+ */
+export function suspendClaims(
+  claims: readonly Claim[],
+  faults: readonly Pick<Fault, 'kind' | 'mayBreak'>[],
+): { claims: readonly Claim[]; suspended: readonly SuspendedClaims[] } {
+  const breaking = faults.flatMap(({ kind, mayBreak }) => (mayBreak ? [{ kind, mayBreak }] : []));
+  if (breaking.length === 0) return { claims, suspended: [] };
+  const suspended = breaking
+    .map(({ kind, mayBreak }) => ({
+      fault: kind,
+      guarantees: claims.map(({ guarantee }) => guarantee).filter((guarantee) => breaks(mayBreak, guarantee)),
+      because: mayBreak.because,
+    }))
+    .filter(({ guarantees }) => guarantees.length > 0);
+  return {
+    claims: claims.filter(({ guarantee }) => !breaking.some(({ mayBreak }) => breaks(mayBreak, guarantee))),
+    suspended,
+  };
+}
+
+function breaks({ guarantees }: MayBreak, guarantee: Guarantee): boolean {
+  if (guarantees === 'all' || guarantees.includes(guarantee)) return true;
+  const weaker = weakerThan(guarantee);
+  return guarantees.some((broken) => weaker.has(broken));
 }

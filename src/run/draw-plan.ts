@@ -1,33 +1,32 @@
+import type { Arbitrary } from 'fast-check';
 import type { z } from 'zod';
 import type { ClusterKind } from '../api/cluster.js';
 import { defaultFinalRounds, type Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
 import type { ConvergenceBound, Target } from '../api/target.js';
 import { requirementsIn } from '../api/verdict.js';
-import { userName, type Workload } from '../api/workload.js';
+import { type StepDraft, userName, type Workload, type WorkloadContext } from '../api/workload.js';
 import { findNamed } from '../base/collections.js';
 import { guaranteesNamed } from '../check/pipeline/registry.js';
 import { interned } from '../history/interned.js';
 import { generatePlan } from '../plan/generate-plan.js';
 import { builtIn, type Catalog, modulesOf } from './catalog.js';
-import { replicaPatience } from './client-patience.js';
-import { optionProblems } from './option-problems.js';
-import { requireContainers } from './possible-containers.js';
-import { requireFaults, requirePlaces } from './possible-faults.js';
+import { ownCheckersOf } from './claims.js';
+import { type RunSettings, SettingsError } from './settings.js';
+import { requireFaults, requirePlaces } from './supported-faults.js';
+import { scaleReplicaTimeouts } from './timeouts.js';
+import { requireTrusted } from './trust.js';
 import {
+  optionProblems,
   placesOf,
   requireCapacity,
   requireCluster,
+  requireContainers,
   requireMeasure,
   requireNodes,
   requireService,
   requireStartable,
-} from './possible-settings.js';
-import { SettingsError } from './settings-error.js';
-import type { RunSettings } from './settings.js';
-import { ownCheckersOf } from './shown-guarantees.js';
-import { stepOf } from './step-of.js';
-import { requireTrusted } from './trust.js';
+} from './validate-settings.js';
 
 /** Returns names of keys: `x`, `y`, `z`, then `k4`, `k5`, … A few keys then read well. */
 function keyNames(count: number): string[] {
@@ -148,7 +147,7 @@ export function drawPlan(settings: RunSettings, catalog: Catalog = builtIn): Pla
     settings,
     hasFinalReads ? target.convergenceBound?.(given, settings.faults) : undefined,
   );
-  const patience = replicaPatience(
+  const patience = scaleReplicaTimeouts(
     target,
     { nodes, options: given, quiescenceMs: usualMs },
     regions && longestRoundTripMs(regions),
@@ -198,5 +197,42 @@ export function drawPlan(settings: RunSettings, catalog: Catalog = builtIn): Pla
     known: catalog,
     ...(devices !== undefined && { userOf: (client) => userName(client, devices) }),
     step: (client) => stepOf(workload, { client, nodeCount: nodes.length, keys, options: workloadOptions }),
+  });
+}
+
+/** Thrown if a workload draws an impossible operation. The message shows a possible one. */
+export class WorkloadError extends Error {
+  override readonly name = 'WorkloadError';
+}
+
+/**
+ * Returns the arbitrary from which a client's steps are drawn. Each step is checked.
+ * @throws WorkloadError at once if the workload returns no arbitrary, and while drawing if an operation is impossible
+ */
+export function stepOf<Options extends object>(
+  workload: Workload<Options>,
+  context: WorkloadContext<Options>,
+): Arbitrary<StepDraft> {
+  const { name, operations } = workload;
+  const { nodeCount } = context;
+  const drawn = workload.step(context) as Arbitrary<StepDraft> | undefined;
+  if (typeof drawn?.map !== 'function' || typeof drawn.generate !== 'function') {
+    throw new WorkloadError(
+      `The function step of the workload ${name} must return an arbitrary of fast-check, such as fc.constant({ f: 'read', key: keys[0], node: 0 }).`,
+    );
+  }
+  return drawn.map((step) => {
+    for (const draft of Array.isArray(step) ? (step as readonly unknown[]) : [step]) {
+      const { f, node } = (draft ?? {}) as { readonly f?: unknown; readonly node?: unknown };
+      const why = !operations.includes(f as string)
+        ? `f must be one of its operations: ${operations.join(', ')}`
+        : !Number.isInteger(node) || (node as number) < 0 || (node as number) >= nodeCount
+          ? `node must be a position from 0 to ${nodeCount - 1}, as there are ${nodeCount} nodes`
+          : undefined;
+      if (why !== undefined) {
+        throw new WorkloadError(`The workload ${name} drew ${JSON.stringify(draft)}, but ${why}.`);
+      }
+    }
+    return step;
   });
 }

@@ -10,25 +10,21 @@ import { hashFile } from '../history/hash.js';
 import { HistoryWriter } from '../history/jsonl.js';
 import { LineWriter } from '../history/line-writer.js';
 import { builtIn, type Catalog } from './catalog.js';
-import {
-  type ClientPatience,
-  clientPatience,
-  type ReplicaPatience,
-  replicaPatience,
-} from './client-patience.js';
-import { needsFaultyDisks } from './clusters-for.js';
 import { scannerFor } from './controller/log-scanner.js';
 import { type Progress, runPlan } from './controller/run-plan.js';
 import { createCluster } from './create-cluster.js';
 import { runnablePlan } from './draw-plan.js';
-import { MessageFile } from './message-file.js';
-import { NodeLogs } from './node-logs.js';
-import { readNodeLogs } from './read-node-logs.js';
-import { Recording } from './recording.js';
-import { FigureCount } from './run-figures.js';
+import { FigureCount, MessageFile } from './message-log.js';
+import { NodeLogs, readNodeLogs, scanLogFiles } from './node-logs.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
-import { scanLogFiles } from './scan-log-files.js';
 import { type Stall, type Stalls, stallsOf, watchController } from './stalls.js';
+import { needsFaultyDisks } from './supported-faults.js';
+import {
+  type ClientPatience,
+  type ReplicaPatience,
+  scaleClientTimeout,
+  scaleReplicaTimeouts,
+} from './timeouts.js';
 import { version } from './version.js';
 
 export interface ExecuteOptions {
@@ -60,7 +56,7 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
   const logs = new NodeLogs(folder.logs);
   const writer = new HistoryWriter(folder.historyFile, { batch: options.cluster === 'simulation' });
   const groundTruth =
-    options.cluster === 'simulation' ? new LineWriter(folder.truthFile, { batch: true }) : undefined;
+    options.cluster === 'simulation' ? new LineWriter(folder.groundTruthFile, { batch: true }) : undefined;
   const messages = new MessageFile(folder.messagesFile);
   const count = new FigureCount();
   const recording = new Recording();
@@ -101,9 +97,9 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
     let cluster = await create(plan);
     try {
       await cluster.start(signal);
-      patience = await clientPatience(cluster, plan);
+      patience = await scaleClientTimeout(cluster, plan);
       const { operationTimeoutMs, roundTripMs } = patience;
-      slower = replicaPatience(target, plan, roundTripMs);
+      slower = scaleReplicaTimeouts(target, plan, roundTripMs);
       let paced = plan;
       if (slower) {
         const { timeouts, quiescenceMs } = slower;
@@ -173,11 +169,34 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
       ...(patience?.roundTripMs !== undefined && patience),
       ...(slower && { timeouts: slower.timeouts }),
       ...(stalls && { stalls }),
-      ...(figures && { figures }),
-      ...(groundTruth && { truthHash: hashFile(folder.truthFile) }),
+      ...(figures && { statistics: figures }),
+      ...(groundTruth && { groundTruthHash: hashFile(folder.groundTruthFile) }),
       ...(eventHash !== undefined && { eventHash }),
       ...(checkpoints && { checkpoints }),
       ...(interrupted !== undefined && { interrupted }),
     };
+  }
+}
+
+/**
+ * Writes the events of a run to files. The first error of a file ends the run, but is not thrown to the caller: a simulated
+ * replica that logs a line must not be blamed for a full disk.
+ */
+export class Recording {
+  readonly #failed = new AbortController();
+
+  /** Aborted with the error if something cannot be written. */
+  get signal(): AbortSignal {
+    return this.#failed.signal;
+  }
+
+  /** Calls `write`, unless an earlier call has failed. */
+  write(write: () => void): void {
+    if (this.#failed.signal.aborted) return;
+    try {
+      write();
+    } catch (error) {
+      this.#failed.abort(error);
+    }
   }
 }

@@ -8,7 +8,7 @@ import { logAnomalyWords } from '../check/log/anomaly-words.js';
 import { QUORUM_READERS } from '../history/event.js';
 import type { History } from '../history/operation.js';
 import type { Catalog } from './catalog.js';
-import { firstFinalProcess } from './controller/client-name.js';
+import { firstFinalProcess } from './controller/session.js';
 import { defaultSettings } from './settings.js';
 import type { Stalls } from './stalls.js';
 

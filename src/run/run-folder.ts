@@ -15,13 +15,12 @@ import { type GroundTruthEvent, readTruth } from '../history/ground-truth.js';
 import { hashFile } from '../history/hash.js';
 import { parseJson } from '../history/parse-json.js';
 import { parsePlan } from '../plan/parse-plan.js';
-import { type Explanation, explanationSchema } from '../search/causality/explanation.js';
-import type { KeptSchedule } from '../search/model-check/kept-schedule.js';
-import { folderInside } from './folder-inside.js';
-import { datedName, newFolder } from './new-folder.js';
-import type { Figures } from './run-figures.js';
+import { type Explanation, explanationSchema } from './explanation.js';
+import type { Figures } from './message-log.js';
+import { summarizeRun } from './run-summary.js';
+import type { KeptSchedule } from './schedule.js';
 import type { Stalls } from './stalls.js';
-import { summarizeRun } from './summarize-run.js';
+import { createFolderInside, createUniqueFolder, datedName } from './store-paths.js';
 
 /** The circumstances of a run that are not part of its plan. Some are needed to repeat it. */
 export interface RunEnvironment {
@@ -34,8 +33,8 @@ export interface RunEnvironment {
   readonly wallMs: number;
   /** sha256 of `history.jsonl`. */
   readonly historyHash: string;
-  /** sha256 of `truth.jsonl`; only for simulations. */
-  readonly truthHash?: string;
+  /** sha256 of `ground-truth.jsonl`; only for simulations. */
+  readonly groundTruthHash?: string;
   /** Rolling hash over all events; only for simulations. */
   readonly eventHash?: string;
   /** Rolling hash before every thousandth event; only for simulations. */
@@ -49,7 +48,7 @@ export interface RunEnvironment {
   /** Standstills of processes because the machine was too busy; only for real clusters. */
   readonly stalls?: Stalls;
   /** Messages, latencies and availability, if the harness carried the messages. */
-  readonly figures?: Figures;
+  readonly statistics?: Figures;
   /** Reason why the run ended early. */
   readonly interrupted?: string;
 }
@@ -62,14 +61,14 @@ const environmentSchema = z.looseObject({
   startedAt: z.string(),
   wallMs: z.number(),
   historyHash: z.string(),
-  truthHash: z.string().optional(),
+  groundTruthHash: z.string().optional(),
   eventHash: z.string().optional(),
   checkpoints: z.array(z.looseObject({ at: z.number(), hash: z.string() })).optional(),
   interrupted: z.string().optional(),
 });
 
 /** The failure for which a campaign has kept a run, with notes on it. */
-export interface KeptFor {
+export interface SavedFailureKind {
   readonly guarantee: Guarantee;
   readonly kind: AnomalyKind;
   readonly [noted: string]: unknown;
@@ -91,7 +90,7 @@ export class NoRunError extends Error {
 const RUN_FILES: readonly string[] = [
   'plan.json',
   'history.jsonl',
-  'truth.jsonl',
+  'ground-truth.jsonl',
   'messages.jsonl',
   'verdict.json',
   'summary.json',
@@ -127,8 +126,8 @@ export class RunFolder {
    * @throws OutsideError if a link in the store leads out of it
    */
   static create(store: string, plan: Pick<Plan, 'target' | 'workload' | 'seed'>, at: Date): RunFolder {
-    const parent = folderInside(store, plan.target, plan.workload);
-    const path = newFolder(join(parent, datedName(at, plan.seed)));
+    const parent = createFolderInside(store, plan.target, plan.workload);
+    const path = createUniqueFolder(join(parent, datedName(at, plan.seed)));
     const latest = join(store, 'latest');
     if (lstatSync(latest, { throwIfNoEntry: false })?.isSymbolicLink()) rmSync(latest, { force: true });
     try {
@@ -171,8 +170,8 @@ export class RunFolder {
     return join(this.path, 'history.jsonl');
   }
   /** File with the revelations of replicas; only for simulations. */
-  get truthFile(): string {
-    return join(this.path, 'truth.jsonl');
+  get groundTruthFile(): string {
+    return join(this.path, 'ground-truth.jsonl');
   }
   /** File with the messages between clients, nodes and services, if the harness carried them. */
   get messagesFile(): string {
@@ -230,8 +229,8 @@ export class RunFolder {
   }
 
   /** Returns the failure for which a campaign has kept the run; undefined if there is none, or the file is damaged. */
-  readFailure(): KeptFor | undefined {
-    return this.#readOptional(this.failureFile, failureSchema) as KeptFor | undefined;
+  readFailure(): SavedFailureKind | undefined {
+    return this.#readOptional(this.failureFile, failureSchema) as SavedFailureKind | undefined;
   }
 
   /** Returns undefined if there is none, if the file is damaged, or if it explains another run. */
@@ -256,10 +255,10 @@ export class RunFolder {
    * Returns the revelations of replicas, if a simulation recorded them completely. Those of an interrupted run, or of changed
    * files, would not match the history.
    */
-  readTruth(): readonly GroundTruthEvent[] | undefined {
-    if (!existsSync(this.truthFile)) return undefined;
-    const { historyHash, truthHash, interrupted } = this.readEnvironment() ?? {};
-    const hash = hashFile(this.truthFile);
+  readGroundTruth(): readonly GroundTruthEvent[] | undefined {
+    if (!existsSync(this.groundTruthFile)) return undefined;
+    const { historyHash, groundTruthHash: truthHash, interrupted } = this.readEnvironment() ?? {};
+    const hash = hashFile(this.groundTruthFile);
     const isWhole =
       interrupted === undefined &&
       historyHash === hashFile(this.historyFile) &&
@@ -267,14 +266,14 @@ export class RunFolder {
     try {
       if (isWhole) {
         if (this.#groundTruth?.hash !== hash)
-          this.#groundTruth = { hash, truthEvents: readTruth(this.truthFile) };
+          this.#groundTruth = { hash, truthEvents: readTruth(this.groundTruthFile) };
         return this.#groundTruth.truthEvents;
       }
       this.#onLeftOut(
-        `${this.truthFile} is left out: the run was interrupted, or its files have changed since, so it may not match the history.`,
+        `${this.groundTruthFile} is left out: the run was interrupted, or its files have changed since, so it may not match the history.`,
       );
     } catch (error) {
-      this.#onLeftOut(`${this.truthFile} is left out: ${(error as Error).message}`);
+      this.#onLeftOut(`${this.groundTruthFile} is left out: ${(error as Error).message}`);
     }
     return undefined;
   }
@@ -294,3 +293,22 @@ export class RunFolder {
 /** Returns where a link leads, or the path itself: `store/latest` is another run tomorrow. */
 const followed = (path: string): string =>
   lstatSync(path).isSymbolicLink() ? resolve(dirname(path), readlinkSync(path)) : path;
+
+/**
+ * Returns the plan at a path. The folder of a run, or one of its files, stands for the plan of that run; any other file must
+ * be a plan itself.
+ * @param onLeftOut called for each optional file of a run that is damaged
+ * @param known the faults that the plan may have
+ * @throws NoRunError if there is no run at the path; PlanError if the file is not a plan
+ */
+export function readPlanAt(
+  path: string,
+  onLeftOut?: (text: string) => void,
+  known?: KnownFaults,
+): { readonly plan: Plan; readonly run?: RunFolder } {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() && !isRunFile(path)) {
+    return { plan: parsePlan(readFileSync(path, 'utf8'), known) };
+  }
+  const run = RunFolder.open(path, onLeftOut);
+  return { plan: run.readPlan(known), run };
+}

@@ -1,11 +1,16 @@
 import { z } from 'zod';
 import { clusterKinds } from '../api/cluster.js';
-import { placeNames } from '../api/regions.js';
+import { regionNames } from '../api/regions.js';
 import { requirementSchemas } from '../api/verdict.js';
 import { fileNameSchema } from '../base/file-name.js';
 import { thresholdOptions } from '../check/pipeline/evidence.js';
 import { DEFAULT_MEMORY_MB, MIN_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import type { Value } from '../history/event.js';
+
+/** Thrown if settings contradict each other, or name something that does not exist. The message lists what is possible. */
+export class SettingsError extends Error {
+  override readonly name = 'SettingsError';
+}
 
 /**
  * Notation of a value on the command line: `250ms` for a duration, `a,b` for a list, `w=2` for an assignment. A count
@@ -35,7 +40,7 @@ interface Setting {
   /** Description for `--help`. */
   readonly help: string;
   /** Description of the default where it depends on other settings. */
-  readonly usually?: string;
+  readonly defaultHelp?: string;
 }
 
 const ms = z.number().nonnegative();
@@ -57,7 +62,7 @@ export const settings = {
     notation: 'text',
     choices: clusterKinds,
     help: 'where the target runs; existing is a cluster that is there already',
-    usually: 'simulation, if the target allows it',
+    defaultHelp: 'simulation, if the target allows it',
   },
   nodes: {
     schema: z.int().positive(),
@@ -66,17 +71,17 @@ export const settings = {
     help: 'number of nodes',
   },
   regions: {
-    schema: z.partialRecord(z.enum(placeNames), z.int().positive()).readonly().optional(),
+    schema: z.partialRecord(z.enum(regionNames), z.int().positive()).readonly().optional(),
     option: '--regions <counts>',
     notation: 'counts',
-    help: `number of nodes in each place, such as eu=3,us=2; messages between them take as long as in cables. There are ${placeNames.join(', ')}`,
+    help: `number of nodes in each place, such as eu=3,us=2; messages between them take as long as in cables. There are ${regionNames.join(', ')}`,
   },
   capacity: {
     schema: z.number().positive().optional(),
     option: '--capacity <number>',
     notation: 'number',
     help: 'messages per second that a node can process, in simulation',
-    usually: 'no limit',
+    defaultHelp: 'no limit',
   },
   workload: {
     schema: fileNameSchema,
@@ -89,7 +94,7 @@ export const settings = {
     option: '-f, --faults <kinds>',
     notation: 'list',
     help: 'kinds of faults to inject, or "none"',
-    usually: 'all that the cluster can do and that break no promise',
+    defaultHelp: 'all that the cluster can do and that break no promise',
   },
   timeLimitMs: {
     schema: ms,
@@ -138,21 +143,21 @@ export const settings = {
     option: '--container-memory <MB>',
     notation: 'count',
     help: `megabytes of memory that each container of the docker cluster may use, from ${MIN_MEMORY_MB} on`,
-    usually: String(DEFAULT_MEMORY_MB),
+    defaultHelp: String(DEFAULT_MEMORY_MB),
   },
   image: {
     schema: z.string().min(1).optional(),
     option: '--image <name>',
     notation: 'text',
     help: 'image with another version of the database, such as postgres:16, for the nodes of the docker cluster',
-    usually: 'the one that the target builds',
+    defaultHelp: 'the one that the target builds',
   },
   targetVersion: {
     schema: z.string().min(1).optional(),
     option: '--target-version <version>',
     notation: 'text',
     help: 'version of the database, where its packages offer a choice',
-    usually: 'the newest',
+    defaultHelp: 'the newest',
   },
   minEvidence: {
     schema: z.int().nonnegative(),
@@ -178,7 +183,7 @@ export const settings = {
     option: '-s, --seed <seed>',
     notation: 'text',
     help: 'seed of everything random; the same seed gives the same plan',
-    usually: 'a random one',
+    defaultHelp: 'a random one',
   },
   options: {
     schema: values,

@@ -4,27 +4,25 @@ import { picturedMoments } from '../../reports/diagram/scene.js';
 import { renderReport } from '../../reports/html/run/page.js';
 import { renderRunJunit } from '../../reports/junit.js';
 import { renderRunMarkdown } from '../../reports/markdown.js';
-import type { RunRecord } from '../../reports/run/record.js';
-import { verdictSchema } from '../../reports/run/verdict-schema.js';
 import type { Deadline } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import type { Verdict } from '../api/verdict.js';
 import { shortPath, writeFileAtomic } from '../base/files.js';
+import { verdictSchema } from '../check/pipeline/verdict-schema.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
 import { readHistory } from '../history/jsonl.js';
 import type { History } from '../history/operation.js';
 import { parseJson } from '../history/parse-json.js';
-import { carriedMessages } from './carried-messages.js';
 import { builtIn, type Catalog } from './catalog.js';
-import { checkWithoutModules } from './check-without-modules.js';
+import { checkRun, checkWithoutModules } from './check-run.js';
 import { executeRun } from './execute-run.js';
-import { checkRun } from './judge-run.js';
-import { readNodeLogs } from './read-node-logs.js';
+import { loggedMessages } from './message-log.js';
+import { readNodeLogs, type Span } from './node-logs.js';
+import type { RunRecord } from './record.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
-import type { Span } from './shorten-log.js';
-import { chosenOptions } from './summarize-run.js';
+import { nonDefaultOptions } from './run-summary.js';
 import { type TracedMoments, traceMessages } from './trace-messages.js';
-import { commandOn, missingDefinitions } from './trust.js';
+import { commandForRun, missingDefinitions } from './trust.js';
 
 /**
  * Judges the history of a run, and stores the verdict beside it. A partial verdict, made without the run's modules, is not stored;
@@ -43,7 +41,7 @@ export async function checkStage(
       verdict: checkWithoutModules(history, plan, storedVerdict(folder), catalog, deadline),
     };
   }
-  const verdict = checkRun(history, plan, folder.readTruth(), {
+  const verdict = checkRun(history, plan, folder.readGroundTruth(), {
     catalog,
     stalls: folder.readEnvironment()?.stalls,
     deadline,
@@ -54,7 +52,7 @@ export async function checkStage(
 }
 
 /** The parts of a run from which its report is made. */
-export function recordOf(
+export function runRecordOf(
   folder: RunFolder,
   plan: Plan,
   history: History,
@@ -72,10 +70,10 @@ export function recordOf(
     ...(probes && { probes }),
     ...(schedule && { schedule: schedule.steps }),
     plan,
-    chosen: chosenOptions(target, plan.nodes.length, plan.options),
+    nonDefaultOptions: nonDefaultOptions(target, plan.nodes.length, plan.options),
     history,
     verdict,
-    replay: commandOn('replay', folder.path, plan, catalog),
+    replay: commandForRun('replay', folder.path, plan, catalog),
     runPath: shortPath(folder.path),
     ...(environment && {
       clusterKind: environment.cluster,
@@ -116,7 +114,7 @@ function momentsToTell(record: RunRecord): Span[] {
 
 /** Adds the other files of the run's folder to a record. */
 export function withFindings(folder: RunFolder, record: RunRecord): RunRecord {
-  const groundTruth = folder.readTruth();
+  const groundTruth = folder.readGroundTruth();
   const logs = readNodeLogs(folder.logs, momentsToTell(record));
   const explanation = folder.readExplanation();
   return { ...record, ...(groundTruth && { groundTruth }), ...(explanation && { explanation }), logs };
@@ -131,7 +129,7 @@ export async function messagesAround(
   catalog: Catalog = builtIn,
 ): Promise<readonly TracedMessage[]> {
   const environment = folder.readEnvironment();
-  if (plan && existsSync(folder.messagesFile)) return carriedMessages(folder.messagesFile, moments, plan);
+  if (plan && existsSync(folder.messagesFile)) return loggedMessages(folder.messagesFile, moments, plan);
   if (!plan || !Array.isArray(environment?.checkpoints)) return [];
   try {
     return await traceMessages(plan, moments, environment, signal, catalog);
@@ -142,7 +140,7 @@ export async function messagesAround(
 }
 
 /** Simulates a plan with all files and a report, and prints nothing. */
-export async function keepRun(
+export async function saveRun(
   folder: RunFolder,
   plan: Plan,
   replay: string,
@@ -152,7 +150,7 @@ export async function keepRun(
   folder.empty();
   const environment = await executeRun({ plan, catalog, cluster: 'simulation', folder });
   const { history, verdict } = await checkStage(folder, plan, catalog);
-  const record = recordOf(folder, plan, history, verdict, environment, catalog);
+  const record = runRecordOf(folder, plan, history, verdict, environment, catalog);
   await reportStage(folder, { ...record, replay }, signal, catalog);
 }
 
@@ -160,7 +158,7 @@ export async function keepRun(
  * Writes the report of a run that is there without one, such as a copy from another folder.
  * @param replay command that repeats the run; by default the one that replays the folder
  */
-export async function reportKeptRun(
+export async function reportSavedRun(
   folder: RunFolder,
   replay: string | undefined,
   signal: AbortSignal,
@@ -171,7 +169,7 @@ export async function reportKeptRun(
   const { history, verdict } = stored
     ? { history: await readHistory(folder.historyFile), verdict: stored }
     : await checkStage(folder, plan, catalog);
-  const record = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
+  const record = runRecordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
   await reportStage(folder, { ...record, ...(replay !== undefined && { replay }) }, signal, catalog);
 }
 

@@ -33,7 +33,7 @@ export function watchController(): () => Stall | undefined {
  * Returns how long a real node stood still, from its log in the run's time. Pauses by the nemesis, and the time before the
  * first operation, do not count.
  */
-export function stallIn(log: string): Stall | undefined {
+export function stallInLog(log: string): Stall | undefined {
   const paused: { from: number; to: number }[] = [];
   const stood: { from: number; to: number }[] = [];
   for (const line of log.split('\n')) {
@@ -65,7 +65,7 @@ export function stallsOf(
   logs: readonly { readonly node: string; readonly text: string }[],
 ): Stalls {
   const nodes = logs.flatMap(({ node, text }) => {
-    const stood = stallIn(text);
+    const stood = stallInLog(text);
     return stood ? [[node, stood] as const] : [];
   });
   return {

@@ -8,11 +8,11 @@ import { Simulation } from '../cluster/simulation/simulation.js';
 import { EVENTS_PER_CHECKPOINT } from '../cluster/simulation/timeline.js';
 import type { Operation } from '../history/operation.js';
 import { builtIn, type Catalog } from './catalog.js';
-import { clientOf } from './controller/client-name.js';
 import { runPlan } from './controller/run-plan.js';
+import { clientOf } from './controller/session.js';
+import { describeCheckpointMismatch } from './determinism.js';
 import { withAllOptions } from './draw-plan.js';
 import type { RunEnvironment } from './run-folder.js';
-import { describeParting } from './verify-determinism.js';
 
 /** The operations and moments of a run whose messages are wanted. */
 export interface TracedMoments {
@@ -66,7 +66,8 @@ export async function traceMessages(
   });
   if (signal?.aborted) return [];
   const isSame =
-    describeParting(proof, cluster.checkpoints) === undefined && (later !== -1 || cluster.hash === eventHash);
+    describeCheckpointMismatch(proof, cluster.checkpoints) === undefined &&
+    (later !== -1 || cluster.hash === eventHash);
   return isSame ? messages.messages : [];
 }
 

@@ -38,7 +38,10 @@ const fileSchema = z.union([z.object({ plan: namesSchema }).transform(({ plan })
  * Returns the modules and the target that a file names. A missing or damaged file names none; the error is reported when it is parsed.
  * @param path a plan, a regression, a run's folder or one of its files
  */
-export function namedIn(path: string): { readonly modules: readonly string[]; readonly target: string } {
+export function modulesNamedIn(path: string): {
+  readonly modules: readonly string[];
+  readonly target: string;
+} {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
   const file = isFolder ? join(path, 'plan.json') : isRunFile(path) ? join(path, '..', 'plan.json') : path;
   try {
@@ -145,7 +148,7 @@ export function unloadedNotice({ trust }: Catalog): string | undefined {
 }
 
 /** Returns why a plan from a file may not run, with the options that would allow it; undefined if it may. */
-export function whyUntrusted(plan: CodeReferences, catalog: Catalog): string | undefined {
+export function untrustedReason(plan: CodeReferences, catalog: Catalog): string | undefined {
   const { trust } = catalog;
   if (!trust) return undefined;
   const missing = missingDefinitions(plan, catalog);
@@ -163,7 +166,7 @@ export function whyUntrusted(plan: CodeReferences, catalog: Catalog): string | u
  * @throws UntrustedError with the options that would allow it, or with the name that no target could have produced
  */
 export function requireTrusted(plan: Plan, catalog: Catalog): void {
-  const why = whyUntrusted(plan, catalog);
+  const why = untrustedReason(plan, catalog);
   if (why !== undefined) throw new UntrustedError(why);
   const { nodes, bugs } = catalog.target(plan.target);
   if (!catalog.trust || !nodes) return;
@@ -186,7 +189,12 @@ export function hasMovedModules(plan: CodeReferences, catalog: Catalog): boolean
 }
 
 /** Returns the command that replays or checks a stored run, with the options that allow the code it needs. */
-export function commandOn(command: 'replay' | 'check', path: string, plan: Plan, catalog: Catalog): string {
+export function commandForRun(
+  command: 'replay' | 'check',
+  path: string,
+  plan: Plan,
+  catalog: Catalog,
+): string {
   const programs = command === 'replay' ? commandOptions(plan, catalog) : [];
   const modules = hasMovedModules(plan, catalog) ? modulesOf(catalog) : plan.modules;
   return typed(['npx', 'splitbrain', command, shortPath(path), ...loadOption(modules), ...programs]);

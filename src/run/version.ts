@@ -1,8 +1,26 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { packageFolder } from './package-folder.js';
+import { dirname, join } from 'node:path';
+import { dist } from '../base/compiled-file.js';
+
+/** The root folder of this package, which contains `package.json` and `examples`. */
+export const packageFolder = dirname(dist);
 
 /** Version of this package. */
 export const version = (
   JSON.parse(readFileSync(join(packageFolder, 'package.json'), 'utf8')) as { version: string }
 ).version;
+
+/** Returns the checked-out commit, with `-dirty` if files differ from it; undefined outside of a repository. */
+export function currentCommit(): string | undefined {
+  const git = (...args: readonly string[]): string | undefined => {
+    const { status, stdout } = spawnSync('git', args, {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
+    return status === 0 ? stdout.trim() : undefined;
+  };
+  const commit = git('rev-parse', 'HEAD');
+  if (commit === undefined) return undefined;
+  return git('status', '--porcelain', '--untracked-files=no') === '' ? commit : `${commit}-dirty`;
+}

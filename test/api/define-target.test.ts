@@ -3,8 +3,8 @@ import type { Host, Replica } from '../../src/api/host.js';
 import { defineTarget, type TargetDefinition } from '../../src/api/target.js';
 import type { Value } from '../../src/history/event.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings } from '../../src/run/settings.js';
 
 /** Starts a replica that stores each value that it is sent, and forwards it to the others. */

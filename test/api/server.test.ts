@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type MemberCommands, requirePackage, server } from '../../src/api/server.js';
 import { defineTarget } from '../../src/api/target.js';
 import { builtIn } from '../../src/run/catalog.js';
-import { defaultFaults, requireFaults } from '../../src/run/possible-faults.js';
+import { defaultFaults, requireFaults } from '../../src/run/supported-faults.js';
 
 const program = defineTarget({
   name: 'program',

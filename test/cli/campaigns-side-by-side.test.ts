@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Blob } from '../../src/search/campaign/campaign-files.js';
+import type { Blob } from '../../src/search/campaign/campaign-folder.js';
 import { splitbrain } from './splitbrain.js';
 
 let cwd: string;
@@ -43,7 +43,7 @@ test('killed with -9 again and again while the same seeds run, it accuses none o
       during(child) {
         const timer = setInterval(() => {
           const [folder = ''] = campaigns();
-          if (!existsSync(join(folder, 'begun.jsonl')) || pidIn(folder) !== child.pid) return;
+          if (!existsSync(join(folder, 'started.jsonl')) || pidIn(folder) !== child.pid) return;
           clearInterval(timer);
           child.kill('SIGKILL');
         }, 1);

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Explanation } from '../../src/search/causality/explanation.js';
+import type { Explanation } from '../../src/run/explanation.js';
 import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
 

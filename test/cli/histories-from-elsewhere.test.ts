@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { verdictSchema } from '../../reports/run/verdict-schema.js';
+import { verdictSchema } from '../../src/check/pipeline/verdict-schema.js';
 import { readTrace } from '../reports/trace-format.js';
 
 const bin = join(import.meta.dirname, '..', '..', 'bin', 'splitbrain.js');

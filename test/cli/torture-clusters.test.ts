@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Blob } from '../../src/search/campaign/campaign-files.js';
+import type { Blob } from '../../src/search/campaign/campaign-folder.js';
 import { describeWithDocker } from '../cluster/docker/with-docker.js';
 import { splitbrain } from './splitbrain.js';
 

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Blob } from '../../src/search/campaign/campaign-files.js';
+import type { Blob } from '../../src/search/campaign/campaign-folder.js';
 import { type Ended, type SpawnOptions, splitbrain as run } from './splitbrain.js';
 
 let cwd: string;

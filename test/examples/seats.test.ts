@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-
-import { verdictSchema } from '../../reports/run/verdict-schema.js';
+import { verdictSchema } from '../../src/check/pipeline/verdict-schema.js';
 import { splitbrain } from '../cli/splitbrain.js';
 import { packedProjectFolder } from './project-folder.js';
 

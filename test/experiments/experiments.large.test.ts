@@ -3,7 +3,7 @@ import { experiments } from '../../experiments/registry.js';
 import type { Experiment } from '../../src/api/experiment.js';
 import type { Plan } from '../../src/api/plan.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
-import { SettingsError } from '../../src/run/settings-error.js';
+import { SettingsError } from '../../src/run/settings.js';
 import { runCampaign, runExperiment } from '../../src/search/experiment/run-experiment.js';
 import { scriptedPlan, type Stage } from '../../src/search/experiment/scripted-plan.js';
 import { slowMotion } from '../../src/search/experiment/slow-motion.js';

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers';
 import { answerTo } from '../../dist/reports/serve/routes.js';
 import { askedFor } from '../../dist/reports/serve/http.js';
 import { LiveCampaigns } from '../../dist/reports/serve/live-campaigns.js';
-import { StoreIndex } from '../../dist/src/run/store/store-index.js';
+import { StoreIndex } from '../../dist/src/search/store/store-index.js';
 import { runCommand } from '../../dist/src/cli/commands/program.js';
 
 let printed = '';

@@ -61,7 +61,7 @@ test.each([
   { file: 'plan.json', ways: ['empty', 'cut off', 'another type', 'deep', 'another version'], codes: [254] },
   { file: 'history.jsonl', ways: ['another type', 'deep'], codes: [254] },
   { file: 'history.jsonl', ways: ['empty', 'cut off'], codes: [0, 1, 2] },
-  { file: 'truth.jsonl', ways: ['empty', 'cut off', 'another type', 'deep'], codes: [0, 1, 2] },
+  { file: 'ground-truth.jsonl', ways: ['empty', 'cut off', 'another type', 'deep'], codes: [0, 1, 2] },
   { file: 'environment.json', ways: ['empty', 'cut off', 'another type', 'deep'], codes: [0, 1, 2] },
   { file: 'verdict.json', ways: ['empty', 'cut off', 'another type', 'deep'], codes: [0, 1, 2] },
 ])(

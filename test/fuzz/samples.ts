@@ -144,7 +144,7 @@ export async function makeSamples(cwd: string, commands: Commands): Promise<read
   cpSync(campaign, join(cwd, 'store', 'campaigns', 'c'), { recursive: true });
 
   const json = ['plan.json', 'environment.json', 'verdict.json', 'summary.json'];
-  const runFiles = [...json, 'history.jsonl', 'truth.jsonl', 'logs/n1.log'];
+  const runFiles = [...json, 'history.jsonl', 'ground-truth.jsonl', 'logs/n1.log'];
   return [
     {
       folder: ran,

@@ -21,7 +21,7 @@ const one: GroundTruthEvent = {
 };
 
 test('revelations are read back as they were written, except for a torn last line', () => {
-  const file = join(folder, 'truth.jsonl');
+  const file = join(folder, 'ground-truth.jsonl');
   writeFileSync(
     file,
     `${formatGroundTruthEvent(one)}\n${formatGroundTruthEvent({ ...one, at: 13 })}\n{"at":1`,
@@ -30,7 +30,7 @@ test('revelations are read back as they were written, except for a torn last lin
 });
 
 test('the truth is undefined if it was not recorded, and a damaged line is named', () => {
-  const file = join(folder, 'truth.jsonl');
+  const file = join(folder, 'ground-truth.jsonl');
   expect(readTruth(file)).toBeUndefined();
   writeFileSync(file, `${formatGroundTruthEvent(one)}\nnonsense\n`);
   expect(() => readTruth(file)).toThrow('line 2: expected what a replica took in, but found nonsense.');

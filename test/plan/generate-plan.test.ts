@@ -4,8 +4,7 @@ import type { Plan } from '../../src/api/plan.js';
 import { generatePlan, type PlanRequest } from '../../src/plan/generate-plan.js';
 import { parsePlan, PlanError } from '../../src/plan/parse-plan.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { SettingsError } from '../../src/run/settings-error.js';
-import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
+import { defaultSettings, type RunSettings, SettingsError } from '../../src/run/settings.js';
 
 const settings: RunSettings = {
   ...defaultSettings,

@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
-import { varyPlan } from '../../src/plan/vary-plan.js';
+import { perturbPlan } from '../../src/plan/edit-plan.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 
 const plan = drawPlan({ ...defaultSettings, faults: ['kill'], seed: 'root', timeLimitMs: 2_000 });
 
 test('varyPlan returns the plan itself for number 0, and plans with other seeds for all others', () => {
-  expect(varyPlan(plan, 0)).toBe(plan);
-  expect(varyPlan(plan, 7)).toEqual({ ...plan, seed: 'root~7' });
-  expect(varyPlan(varyPlan(plan, 7), 3).seed).toBe('root~3');
+  expect(perturbPlan(plan, 0)).toBe(plan);
+  expect(perturbPlan(plan, 7)).toEqual({ ...plan, seed: 'root~7' });
+  expect(perturbPlan(perturbPlan(plan, 7), 3).seed).toBe('root~3');
 });
 
 test('every second neighbour shifts times slightly and keeps the order of each client', () => {
   for (let number = 2; number < 60; number += 2) {
-    const other = varyPlan(plan, number);
-    expect(varyPlan(plan, number)).toEqual(other);
+    const other = perturbPlan(plan, number);
+    expect(perturbPlan(plan, number)).toEqual(other);
     for (const [client, { operations }] of other.clients.entries()) {
       const before = plan.clients[client]?.operations ?? [];
       expect(operations.map(({ atMs: _, ...rest }) => rest)).toEqual(

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { CampaignRecord } from '../../reports/campaign/record.js';
 import { githubAnnotations } from '../../reports/github.js';
 import { renderCampaignPage } from '../../reports/html/campaign/page.js';
 import { renderJunit } from '../../reports/junit.js';
@@ -11,9 +10,10 @@ import { renderMarkdown } from '../../reports/markdown.js';
 import { besideHint, campaignAnswer } from '../../reports/model/campaign.js';
 import { renderCampaign } from '../../reports/terminal/campaign.js';
 import { defaultSettings } from '../../src/run/settings.js';
-import { cellsOf } from '../../src/search/campaign/matrix.js';
-import type { SeedReport } from '../../src/search/campaign/seed-task.js';
-import { merged, tallied, type Tally } from '../../src/search/campaign/tally.js';
+import { cellsOf } from '../../src/search/campaign/campaign.js';
+import type { CampaignRecord } from '../../src/search/campaign/record.js';
+import type { SeedReport } from '../../src/search/campaign/run-seed.js';
+import { mergeTallies, type Tally, tallyOf } from '../../src/search/campaign/tally.js';
 import { trendOf } from '../../src/search/campaign/trend.js';
 import { hostileStrings } from './hostile-strings.js';
 import { seriousViolations } from './html/app/axe.js';
@@ -27,7 +27,7 @@ const report = (more: Partial<SeedReport>): SeedReport => ({
   seed: 's-0',
   valid: true,
   failures: [],
-  evidence: { durability: { met: 100, needed: 10 } },
+  evidence: { durability: { observed: 100, required: 10 } },
   operations: 500,
   simulatedMs: 10_000,
   wallMs: 20,
@@ -52,7 +52,7 @@ function recordOf(tally: Tally, explanation?: string): CampaignRecord {
     campaign: { seed: 's', cells: [], swarm: true },
     shard: { index: 1, count: 1 },
     tally,
-    kept,
+    saved: kept,
     wallMs: 2_000,
     complete: true,
     startedAt: '2026-01-02T03:04:05.000Z',
@@ -77,7 +77,7 @@ const hostileStory = hostileStrings.map((text) => text.slice(0, 10_000)).join(' 
 
 describe('junit.xml', () => {
   test('has a test case for each cell, with the commands that reproduce its failures', () => {
-    expect(renderJunit(recordOf(tallied(good)))).toMatchInlineSnapshot(`
+    expect(renderJunit(recordOf(tallyOf(good)))).toMatchInlineSnapshot(`
       "<?xml version="1.0" encoding="UTF-8"?>
       <testsuite name="splitbrain torture, seeds s-…" tests="2" failures="0" skipped="0" time="2.000">
         <testcase classname="splitbrain torture" name="w=3, register"/>
@@ -85,7 +85,7 @@ describe('junit.xml', () => {
       </testsuite>
       "
     `);
-    expect(renderJunit(recordOf(tallied(bad), 'It was lost.'))).toMatchInlineSnapshot(`
+    expect(renderJunit(recordOf(tallyOf(bad), 'It was lost.'))).toMatchInlineSnapshot(`
       "<?xml version="1.0" encoding="UTF-8"?>
       <testsuite name="splitbrain torture, seeds s-…" tests="2" failures="1" skipped="0" time="2.000">
         <testcase classname="splitbrain torture" name="w=3, register">
@@ -101,16 +101,16 @@ describe('junit.xml', () => {
   });
 
   test('reports an undetected canary as a failure, and thin evidence as skipped', () => {
-    const canary = tallied([...good, report({ number: 9, canary: true })]);
+    const canary = tallyOf([...good, report({ number: 9, canary: true })]);
     expect(renderJunit(recordOf(canary))).toContain('tests="3" failures="1"');
-    const thin = tallied([report({ evidence: { durability: { met: 3, needed: 10 } } })]);
+    const thin = tallyOf([report({ evidence: { durability: { observed: 3, required: 10 } } })]);
     expect(renderJunit(recordOf(thin))).toContain('<skipped message="too little evidence for durability"/>');
   });
 });
 
 describe('summary.md', () => {
   test('contains the results, and the commands that reproduce failures', () => {
-    expect(renderMarkdown(recordOf(tallied(bad), 'It was *lost*.'))).toMatchInlineSnapshot(`
+    expect(renderMarkdown(recordOf(tallyOf(bad), 'It was *lost*.'))).toMatchInlineSnapshot(`
       "## ❌ 1 of 4 seeds failed.
 
       4 seeds · 2,000 operations · 40 s simulated · 2.0 seeds per second; seeds <code>s-…</code>
@@ -141,7 +141,7 @@ describe('summary.md', () => {
   });
 
   test('keeps its headings and tables, whatever texts it contains', () => {
-    const lines = renderMarkdown(recordOf(tallied(hostile), hostileStrings.join(' '))).split('\n');
+    const lines = renderMarkdown(recordOf(tallyOf(hostile), hostileStrings.join(' '))).split('\n');
     expect(lines.filter((line) => line.startsWith('| '))).toHaveLength(
       2 + new Set(hostileStrings).size + 2 + 1,
     );
@@ -157,7 +157,7 @@ describe('known failures', () => {
     { kind: 'stale-read', issue: 'https://example.org/issues/13', until },
   ];
   const recordAt = (startedAt: string): CampaignRecord => {
-    const tally = tallied(bad, { knownFailures, startedAt });
+    const tally = tallyOf(bad, { knownFailures, startedAt });
     const cells = cellsOf({ ...defaultSettings, faults: [], seed: 's' });
     return { ...recordOf(tally), campaign: { seed: 's', cells, swarm: true }, knownFailures, startedAt };
   };
@@ -192,37 +192,37 @@ describe('known failures', () => {
 test('the answer of a campaign of several targets says which one violated what was not promised', () => {
   const targets = ['leaderless', 'single-leader', 'multi-leader'];
   const cells = cellsOf({ ...defaultSettings, faults: [], seed: 's' }, { targets, nodes: [3, 5] });
-  const tally = merged(
-    tallied([
-      report({ cell: 'leaderless, 3 nodes', beside: ['linearizability'] }),
+  const tally = mergeTallies(
+    tallyOf([
+      report({ cell: 'leaderless, 3 nodes', unclaimedViolations: ['linearizability'] }),
       report({ cell: 'single-leader, 3 nodes' }),
-      report({ cell: 'multi-leader, 3 nodes', beside: ['linearizability'] }),
+      report({ cell: 'multi-leader, 3 nodes', unclaimedViolations: ['linearizability'] }),
     ]),
-    tallied([
+    tallyOf([
       report({ cell: 'leaderless, 3 nodes' }),
-      report({ cell: 'leaderless, 5 nodes', beside: ['read-your-writes', 'linearizability'] }),
+      report({ cell: 'leaderless, 5 nodes', unclaimedViolations: ['read-your-writes', 'linearizability'] }),
     ]),
   );
   expect(campaignAnswer({ ...recordOf(tally), campaign: { seed: 's', cells, swarm: true } })).toBe(
     'Nothing promised was broken in 5 seeds. Not promised by leaderless, and violated: read your writes, linearizability. Not promised by multi-leader, and violated: linearizability.',
   );
   expect(besideHint(recordOf(tally))).toContain('add --require read-your-writes.');
-  expect(besideHint(recordOf(tallied(good)))).toBeUndefined();
+  expect(besideHint(recordOf(tallyOf(good)))).toBeUndefined();
 });
 
 describe('annotations', () => {
   test('take one line each, whatever texts they contain', () => {
-    expect(githubAnnotations(recordOf(tallied(good)))).toEqual([]);
-    const seen = report({ beside: ['linearizability', 'read-your-writes'] });
-    expect(githubAnnotations(recordOf(tallied([seen])))).toEqual([
+    expect(githubAnnotations(recordOf(tallyOf(good)))).toEqual([]);
+    const seen = report({ unclaimedViolations: ['linearizability', 'read-your-writes'] });
+    expect(githubAnnotations(recordOf(tallyOf([seen])))).toEqual([
       '::notice title=splitbrain::Nothing promised was broken in 1 seed. Not promised, and violated: read your writes, linearizability.',
     ]);
-    expect(githubAnnotations(recordOf(tallied(bad), 'It was\nlost: 100%.'))).toMatchInlineSnapshot(`
+    expect(githubAnnotations(recordOf(tallyOf(bad), 'It was\nlost: 100%.'))).toMatchInlineSnapshot(`
       [
         "::error title=lost-write (durability)::lost-write (durability) in w=3, register: 1 seed, the smallest s-3.%0AIt was%0Alost: 100%25.%0AShrunk to 2 operations by 1 client, 1 fault, 3 nodes: npx splitbrain replay failures/seed-1-durability-lost-write%0Anpx splitbrain test --seed s-1",
       ]
     `);
-    for (const line of githubAnnotations(recordOf(tallied(hostile)))) {
+    for (const line of githubAnnotations(recordOf(tallyOf(hostile)))) {
       expect(line).toMatch(/^::error title=[^\r\n:,]*::[^\r\n]*$/);
     }
   });
@@ -244,8 +244,8 @@ function fullRecord(): CampaignRecord {
       'leaderless: an incomplete record is cut off after a crash': 0,
     };
     const evidence = {
-      durability: { met: number, needed: 10 },
-      'operations under kill': { met: 7 * number, needed: 1 },
+      durability: { observed: number, required: 10 },
+      'operations under kill': { observed: 7 * number, required: 1 },
     };
     return report({
       number,
@@ -257,7 +257,7 @@ function fullRecord(): CampaignRecord {
       evidence,
     });
   });
-  const record = recordOf(tallied(reports), 'It was lost.');
+  const record = recordOf(tallyOf(reports), 'It was lost.');
   const trend = trendOf(
     Array.from({ length: 9 }, (_, index) => ({
       startedAt: `2026-01-0${index + 1}T03:00:00.000Z`,
@@ -313,9 +313,9 @@ describe.skipIf(chromiumPath === undefined)('in a browser', { timeout: 120_000 }
   });
 
   test.each([
-    ['good', tallied(good)],
-    ['bad', tallied(bad)],
-    ['hostile', tallied(hostile)],
+    ['good', tallyOf(good)],
+    ['bad', tallyOf(bad)],
+    ['hostile', tallyOf(hostile)],
   ])('the page of a %s campaign escapes all texts, and its XML is well-formed', async (name, tally) => {
     const record = recordOf(tally, name === 'hostile' ? hostileStory : 'It was lost.');
     const file = join(folder, `${name}.html`);

@@ -3,8 +3,8 @@ import { chromeTrace } from '../../reports/chrome-trace.js';
 import { renderReport } from '../../reports/html/run/page.js';
 import { renderRunJunit } from '../../reports/junit.js';
 import { renderRunMarkdown } from '../../reports/markdown.js';
-import type { RunRecord } from '../../reports/run/record.js';
 import { renderVerdict } from '../../reports/terminal/run.js';
+import type { RunRecord } from '../../src/run/record.js';
 import { everyText, type TextPlace } from './every-text.js';
 import { sampleRun } from './sample-run.js';
 

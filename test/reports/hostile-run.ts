@@ -1,5 +1,5 @@
-import type { RunRecord } from '../../reports/run/record.js';
 import type { FaultWindow } from '../../src/history/operation.js';
+import type { RunRecord } from '../../src/run/record.js';
 import { sampleRun } from './sample-run.js';
 
 /** Returns a run in which this text is in every field that others may choose. */

@@ -1,11 +1,11 @@
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
-import type { RunRecord } from '../../reports/run/record.js';
 import type { Plan, PlannedFault } from '../../src/api/plan.js';
 import type { Claim } from '../../src/api/verdict.js';
 import { checkClaims } from '../../src/check/pipeline/pipeline.js';
 import { guarantees } from '../../src/check/pipeline/registry.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../../src/history/event.js';
 import { pair } from '../../src/history/pair.js';
+import type { RunRecord } from '../../src/run/record.js';
 
 /** Options of a sample run, including everything that a system under test or a person may choose. */
 export interface SampleOptions {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { alignLog } from '../../src/run/align-log.js';
+import { alignLog } from '../../src/run/node-logs.js';
 
 test('the log of a real node gets the times of the run', () => {
   const log = [

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { HistoryEvent, Value } from '../../src/history/event.js';
 import { pair } from '../../src/history/pair.js';
+import { checkRun } from '../../src/run/check-run.js';
 import { simulate } from '../../src/run/controller/simulate.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkRun } from '../../src/run/judge-run.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import type { Stalls } from '../../src/run/stalls.js';
 import { seedOutcome } from '../../src/search/campaign/evidence.js';

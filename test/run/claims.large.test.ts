@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import type { Target } from '../../src/api/target.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { builtIn, type Catalog } from '../../src/run/catalog.js';
+import { checkSimulated } from '../../src/run/check-run.js';
 import { claimNotices, claimsOf } from '../../src/run/claims.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 import { runSeed } from '../../src/search/campaign/run-seed.js';
 

@@ -5,10 +5,14 @@ import { server } from '../../src/api/server.js';
 import { defineTarget, type Target } from '../../src/api/target.js';
 import { commandLine, resolveSettings } from '../../src/cli/settings.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
-import { clustersFor, needsFaultyDisks } from '../../src/run/clusters-for.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { defaultFaults, faultsOn } from '../../src/run/possible-faults.js';
 import { defaultSettings } from '../../src/run/settings.js';
+import {
+  clustersFor,
+  defaultFaults,
+  needsFaultyDisks,
+  supportedFaults,
+} from '../../src/run/supported-faults.js';
 import { leaderless } from '../../targets/reference/leaderless/target.js';
 
 const program = defineTarget({
@@ -76,7 +80,7 @@ test('faults of disks must be named where containers need more rights for them, 
   expect(defaultFaults('docker')).not.toContain('disk-error');
   expect(defaultFaults('docker', builtIn, servers)).not.toContain('disk-full');
   const named = ['disk-full', 'disk-error', 'slow-disk', 'lying-disk', 'power-loss'];
-  expect(faultsOn('docker', builtIn, servers)).toEqual(expect.arrayContaining(named));
+  expect(supportedFaults('docker', builtIn, servers)).toEqual(expect.arrayContaining(named));
   const needing = (cluster: ClusterKind, target: Pick<Target, 'nodes'>) =>
     named.filter((kind) => needsFaultyDisks(builtIn.fault(kind), cluster, target));
   expect(needing('docker', servers)).toEqual(named);

@@ -4,14 +4,13 @@ import { gapSentences } from '../../reports/model/campaign-evidence.js';
 import { summarizeVerdict } from '../../reports/terminal/run.js';
 import { pair } from '../../src/history/pair.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
+import { checkRun, checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkRun } from '../../src/run/judge-run.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
 import type { RunSettings } from '../../src/run/settings.js';
 import { reproduce } from '../../src/search/campaign/reproduce.js';
 import { runSeed } from '../../src/search/campaign/run-seed.js';
 import { shrink } from '../../src/search/campaign/shrink.js';
-import { merged, tallied, type Tally, verdictOf } from '../../src/search/campaign/tally.js';
+import { mergeTallies, type Tally, tallyOf, verdictOf } from '../../src/search/campaign/tally.js';
 import { catalog, outages, settingsFor } from './flawed-store.js';
 
 async function run(flaw: string, more: Partial<RunSettings> = {}) {
@@ -30,7 +29,7 @@ async function campaign(
     const settings = settingsFor(flaw, { ...more, seed: String(number) });
     reports.push(await runSeed({ number, cell: 'all', settings }, catalog));
   }
-  return tallied(reports);
+  return tallyOf(reports);
 }
 
 const runner = {
@@ -110,7 +109,7 @@ describe('evidence', () => {
       await campaign('never-writes', {}, 0, 2),
       await campaign('never-writes', {}, 2, 2),
     ];
-    expect(merged(late, early).cells).toEqual((await campaign('never-writes', {}, 0, 4)).cells);
+    expect(mergeTallies(late, early).cells).toEqual((await campaign('never-writes', {}, 0, 4)).cells);
   });
 
   test('a run that falls far behind its plan says so, and is unknown below the threshold', async () => {
@@ -157,7 +156,7 @@ describe('a minimum availability', () => {
       concurrency: 2,
     });
     const failure = { guarantee: 'availability', kind: 'low-availability' };
-    const shrunk = await shrink({ plan, failure, runner, catalog: catalog, patience: 1, maxRuns: 40 });
+    const shrunk = await shrink({ plan, failure, runner, catalog: catalog, attempts: 1, maxRuns: 40 });
     expect(shrunk?.plan.faults).toEqual([]);
     const { verdict } = await checkSimulated(
       { ...(shrunk?.plan ?? plan), options: {} },
@@ -192,7 +191,7 @@ describe('a forbidden log pattern', () => {
     expect(verdictOf(await campaign('panics-after-restart', { failOnLog }, 0, 3))).toBe(false);
     const { plan } = await run('panics-after-restart', { failOnLog });
     const failure = { guarantee: 'clean-logs', kind: 'forbidden-log-line' };
-    const shrunk = await shrink({ plan, failure, runner, catalog: catalog, patience: 1, maxRuns: 100 });
+    const shrunk = await shrink({ plan, failure, runner, catalog: catalog, attempts: 1, maxRuns: 100 });
     expect(shrunk?.plan.faults).toMatchObject([{ kind: 'kill' }]);
   });
 

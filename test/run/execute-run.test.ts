@@ -14,7 +14,7 @@ afterEach(() => rmSync(path, { recursive: true }));
 const plan = drawPlan({ ...defaultSettings, seed: 'full', nodes: 3, faults: ['kill'], timeLimitMs: 1_000 });
 
 // A device that is always full, as a disk may become at any moment of a run.
-test.runIf(existsSync('/dev/full')).each(['history.jsonl', 'truth.jsonl', 'logs/n1.log'])(
+test.runIf(existsSync('/dev/full')).each(['history.jsonl', 'ground-truth.jsonl', 'logs/n1.log'])(
   'a run ends when the disk is full, and no replica is blamed: %s',
   async (file) => {
     mkdirSync(join(path, 'logs'));

@@ -1,16 +1,14 @@
 import { expect, test } from 'vitest';
 import { ContradictionError } from '../../src/api/checker.js';
+import { checkRun, checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkRun } from '../../src/run/judge-run.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
-import { SettingsError } from '../../src/run/settings-error.js';
-import { defaultSettings } from '../../src/run/settings.js';
+import { defaultSettings, SettingsError } from '../../src/run/settings.js';
 
 const plan = drawPlan({ ...defaultSettings, faults: [], seed: 'contradicted', timeLimitMs: 500 });
 
 test('a verdict that contradicts what the simulation knows is an error that names the seed', async () => {
   const { run, history } = await checkSimulated(plan);
-  const lies = run.revealed.map((one) => ({ ...one, holds: 'something else' }));
+  const lies = run.groundTruth.map((one) => ({ ...one, holds: 'something else' }));
   const checking = () => checkRun(history, plan, lies);
   expect(checking).toThrow(ContradictionError);
   expect(checking).toThrow(

@@ -1,6 +1,6 @@
 import type { PipelineOptions } from '../../src/check/pipeline/pipeline.js';
+import { type CheckedSimulation, checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { type CheckedSimulation, checkSimulated } from '../../src/run/judge-simulated.js';
 import type { RunSettings } from '../../src/run/settings.js';
 
 /**

@@ -1,7 +1,6 @@
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { builtIn, modulesOf } from '../../src/run/catalog.js';
-import { loadCatalog, ModuleError } from '../../src/run/load-catalog.js';
+import { builtIn, loadCatalog, ModuleError, modulesOf } from '../../src/run/catalog.js';
 import { projectFolder } from '../examples/project-folder.js';
 
 const target = (name: string): string => `{ name: ${JSON.stringify(name)}, start() {}, connect() {} }`;

@@ -2,12 +2,16 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { newFolder } from '../../src/run/new-folder.js';
+import { createUniqueFolder } from '../../src/run/store-paths.js';
 
 test('each gets a folder of its own, whatever is there', () => {
   const root = mkdtempSync(join(tmpdir(), 'splitbrain-folders-'));
   const base = join(root, 'deep', 'run');
-  expect([newFolder(base), newFolder(base), newFolder(base)]).toEqual([base, `${base}-2`, `${base}-3`]);
+  expect([createUniqueFolder(base), createUniqueFolder(base), createUniqueFolder(base)]).toEqual([
+    base,
+    `${base}-2`,
+    `${base}-3`,
+  ]);
   expect(readdirSync(join(root, 'deep'))).toHaveLength(3);
   rmSync(root, { recursive: true });
 });
@@ -18,7 +22,7 @@ test('a working directory that has been removed is an error, and not waited for'
   process.chdir(gone);
   rmSync(gone, { recursive: true });
   try {
-    expect(() => newFolder('store/run')).toThrow(/has been removed/);
+    expect(() => createUniqueFolder('store/run')).toThrow(/has been removed/);
   } finally {
     process.chdir(before);
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { optionProblems } from '../../src/run/option-problems.js';
+import { optionProblems } from '../../src/run/validate-settings.js';
 
 const schema = z
   .strictObject({

@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { planAt } from '../../src/run/plan-at.js';
-import { RunFolder } from '../../src/run/run-folder.js';
+import { readPlanAt, RunFolder } from '../../src/run/run-folder.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { Corpus } from '../../src/search/campaign/regression.js';
 
@@ -25,17 +24,17 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 test('a file that is named is the one that is taken, not what lies beside it', () => {
   for (const name of ['x.json', 'link.json']) {
-    expect(planAt(at(name))).toMatchObject({ plan: { seed: 'x' } });
-    expect(planAt(at(name)).run).toBeUndefined();
+    expect(readPlanAt(at(name))).toMatchObject({ plan: { seed: 'x' } });
+    expect(readPlanAt(at(name)).run).toBeUndefined();
   }
-  expect(() => planAt(at('other.json'))).toThrow('not a plan');
+  expect(() => readPlanAt(at('other.json'))).toThrow('not a plan');
 });
 
 test("a run's folder and its own files mean the run", () => {
   for (const path of [folder, at('plan.json'), at('history.jsonl')]) {
-    expect(planAt(path)).toMatchObject({ plan: { seed: 'of the run' }, run: { path: folder } });
+    expect(readPlanAt(path)).toMatchObject({ plan: { seed: 'of the run' }, run: { path: folder } });
   }
-  expect(() => planAt(at('nothing'))).toThrow('There is no run at');
+  expect(() => readPlanAt(at('nothing'))).toThrow('There is no run at');
   expect(() => RunFolder.open(at('x.json'))).toThrow('is neither the folder of a run');
 });
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { countProbes, parseOmittedLines } from '../../src/api/node-log.js';
-import { readNodeLogs } from '../../src/run/read-node-logs.js';
+import { readNodeLogs } from '../../src/run/node-logs.js';
 
 let dir: string;
 beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'splitbrain-logs-'))));

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { parsePlan } from '../../src/plan/parse-plan.js';
+import { checkSimulated } from '../../src/run/check-run.js';
+import { withRequiredGuarantees } from '../../src/run/claims.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
-import { requiring } from '../../src/run/required-guarantees.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
-import { originOf } from '../../src/search/campaign/origin.js';
+import { originOf } from '../../src/search/campaign/regression.js';
 import { reproduce } from '../../src/search/campaign/reproduce.js';
 import { runSeed } from '../../src/search/campaign/run-seed.js';
 
@@ -47,8 +47,11 @@ describe('a guarantee that a run requires', () => {
     const [failure] = report.failures;
     if (!failure) throw new Error('no failure');
     const plan = drawPlan(required);
-    expect(await reproduce({ plan, failure, neighbors: [0] })).toEqual({ neighbor: 0, hash: report.hash });
-    expect(await reproduce({ plan: drawn({}), failure, neighbors: [0] })).toBeUndefined();
+    expect(await reproduce({ plan, failure, perturbations: [0] })).toEqual({
+      neighbor: 0,
+      hash: report.hash,
+    });
+    expect(await reproduce({ plan: drawn({}), failure, perturbations: [0] })).toBeUndefined();
   });
 
   test('stands in the plan, whose operations and faults are the same without it', () => {
@@ -58,8 +61,8 @@ describe('a guarantee that a run requires', () => {
     expect(originOf(plan)?.settings.require).toEqual(plan.required);
     const { required: _, ...rest } = plan;
     expect(drawn({})).toEqual(rest);
-    expect(requiring(plan, ['none'].slice(1))).toEqual(rest);
-    expect(requiring(rest, ['read-your-writes']).required).toEqual(['read-your-writes']);
+    expect(withRequiredGuarantees(plan, ['none'].slice(1))).toEqual(rest);
+    expect(withRequiredGuarantees(rest, ['read-your-writes']).required).toEqual(['read-your-writes']);
   });
 
   test('is refused if there is no guarantee of that name', () => {

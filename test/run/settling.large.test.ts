@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 
 const settings: RunSettings = {

@@ -8,7 +8,7 @@ import { readHistory } from '../../src/history/jsonl.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { RunFolder } from '../../src/run/run-folder.js';
 import { defaultSettings } from '../../src/run/settings.js';
-import { keepRun, recordOf, reportStage, storedVerdict } from '../../src/run/stages.js';
+import { reportStage, runRecordOf, saveRun, storedVerdict } from '../../src/run/stages.js';
 
 describe('a report', () => {
   const faults = ['partition', 'kill'];
@@ -23,7 +23,7 @@ describe('a report', () => {
 
   beforeAll(async () => {
     run = new RunFolder(mkdtempSync(join(tmpdir(), 'splitbrain-stages-')));
-    await keepRun(run, plan, 'npx splitbrain replay store/latest');
+    await saveRun(run, plan, 'npx splitbrain replay store/latest');
   });
 
   afterAll(() => rmSync(run.path, { recursive: true }));
@@ -32,7 +32,7 @@ describe('a report', () => {
   async function hasMessages(signal?: AbortSignal): Promise<boolean> {
     const history = await readHistory(run.historyFile);
     const verdict = storedVerdict(run) as Verdict;
-    await reportStage(run, recordOf(run, run.readPlan(), history, verdict, run.readEnvironment()), signal);
+    await reportStage(run, runRecordOf(run, run.readPlan(), history, verdict, run.readEnvironment()), signal);
     return /class="message (request|reply|message)/.test(readFileSync(run.reportFile, 'utf8'));
   }
 
@@ -45,7 +45,7 @@ describe('a report', () => {
     const verdict = storedVerdict(run) as Verdict;
     const dataTypeWith = (options: typeof plan.options): string | undefined => {
       const changed = { ...plan, options: { ...plan.options, ...options } };
-      const { text } = verdictSection(recordOf(run, changed, history, verdict, undefined));
+      const { text } = verdictSection(runRecordOf(run, changed, history, verdict, undefined));
       return /class="subject">([^<]*)/.exec(text)?.[1];
     };
     expect(dataTypeWith({})).toContain('leaderless · register · 5 nodes');

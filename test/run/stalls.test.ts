@@ -4,23 +4,23 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { dist } from '../../src/base/compiled-file.js';
 import { builtIn } from '../../src/run/catalog.js';
-import { clientPatience, replicaPatience } from '../../src/run/client-patience.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
-import { stallIn, stallsOf } from '../../src/run/stalls.js';
+import { stallInLog, stallsOf } from '../../src/run/stalls.js';
+import { scaleClientTimeout, scaleReplicaTimeouts } from '../../src/run/timeouts.js';
 
 describe('a node stood still by its log', () => {
   test('for as long as it says, and not before the operations', () => {
     const log = '0.000 @stall {"ms":900}\n500.000 @stall {"ms":800}\n4000.000 @stall {"ms":2000}';
-    expect(stallIn(log)).toEqual({ longestMs: 2_000, totalMs: 2_500 });
+    expect(stallInLog(log)).toEqual({ longestMs: 2_000, totalMs: 2_500 });
   });
 
   test('but not for what the nemesis did', () => {
     const paused = ['1000.000 --- paused', '3000.000 --- resumed', '3050.000 @stall {"ms":2050}'];
-    expect(stallIn(paused.join('\n'))).toBeUndefined();
+    expect(stallInLog(paused.join('\n'))).toBeUndefined();
     // Its own line may come before the controller's.
-    expect(stallIn([paused[0], paused[2], paused[1]].join('\n'))).toBeUndefined();
-    expect(stallIn([...paused, '9000.000 @stall {"ms":1500}'].join('\n'))).toEqual({
+    expect(stallInLog([paused[0], paused[2], paused[1]].join('\n'))).toBeUndefined();
+    expect(stallInLog([...paused, '9000.000 @stall {"ms":1500}'].join('\n'))).toEqual({
       longestMs: 1_500,
       totalMs: 1_500,
     });
@@ -57,22 +57,22 @@ test('a controller that is stopped for a second says so afterwards', async () =>
 
 test('clients wait in proportion to how slowly nodes answer, never less than planned, and as planned in simulation', async () => {
   const plan = { operationTimeoutMs: 1_000 };
-  const on = (ms: number) => clientPatience({ roundTripMs: () => Promise.resolve(ms) }, plan);
+  const on = (ms: number) => scaleClientTimeout({ roundTripMs: () => Promise.resolve(ms) }, plan);
   expect(await on(0.3)).toEqual({ roundTripMs: 0.3, operationTimeoutMs: 1_000 });
   expect(await on(42)).toEqual({ roundTripMs: 42, operationTimeoutMs: 4_200 });
   expect(await on(900)).toEqual({ roundTripMs: 900, operationTimeoutMs: 10_000 });
-  expect(await clientPatience({}, plan)).toEqual(plan);
+  expect(await scaleClientTimeout({}, plan)).toEqual(plan);
 });
 
 test('replicaPatience lengthens timeouts between replicas in proportion, unless one of them was set', () => {
   const target = builtIn.target('single-leader');
   const drawn = (options = {}) =>
     drawPlan({ ...defaultSettings, target: target.name, faults: [], seed: 'a1', options });
-  expect(replicaPatience(target, drawn(), 30)).toBeUndefined();
-  expect(replicaPatience(target, drawn(), 90)).toMatchObject({
+  expect(scaleReplicaTimeouts(target, drawn(), 30)).toBeUndefined();
+  expect(scaleReplicaTimeouts(target, drawn(), 90)).toMatchObject({
     timeouts: { electionTimeoutMs: 900, demoteMs: 1_800, leaseMs: 600 },
     quiescenceMs: 3 * drawn().quiescenceMs,
   });
-  expect(replicaPatience(target, drawn(), 5_000)?.timeouts).toMatchObject({ electionTimeoutMs: 3_000 });
-  expect(replicaPatience(target, drawn({ demoteMs: 700 }), 90)).toBeUndefined();
+  expect(scaleReplicaTimeouts(target, drawn(), 5_000)?.timeouts).toMatchObject({ electionTimeoutMs: 3_000 });
+  expect(scaleReplicaTimeouts(target, drawn({ demoteMs: 700 }), 90)).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Guarantee } from '../../src/api/checker.js';
-import { suspendClaims } from '../../src/run/suspend-promises.js';
+import { suspendClaims } from '../../src/run/claims.js';
 
 const claims = (...guarantees: Guarantee[]) =>
   guarantees.map((guarantee) => ({ guarantee, because: 'the test says so' }));

@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { Plan } from '../../src/api/plan.js';
 import { NEMESIS } from '../../src/history/event.js';
-import { clientOf } from '../../src/run/controller/client-name.js';
+import { type CheckedSimulation, checkSimulated } from '../../src/run/check-run.js';
+import { clientOf } from '../../src/run/controller/session.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { type CheckedSimulation, checkSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 import { traceMessages } from '../../src/run/trace-messages.js';
 
@@ -51,7 +51,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
 
   test('tell what brought replicas to take in what they did', async () => {
     const { run, history } = await checkSimulated(plan);
-    const arrivals = run.revealed.filter(({ life }) => life === 1).slice(20, 40);
+    const arrivals = run.groundTruth.filter(({ life }) => life === 1).slice(20, 40);
     const operations = history.operations.slice(0, 1);
     const messages = await traceMessages(plan, { operations, arrivals }, hashesOf(run));
     const brought = messages.flatMap(({ to, brought: moments }) => moments.map((at) => `${to} ${at}`));
@@ -113,7 +113,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
       quiescenceMs: 10,
     };
     const { run, history } = await checkSimulated(short);
-    expect(run.happenings).toBeLessThan(1_000);
+    expect(run.eventCount).toBeLessThan(1_000);
     const moments = { operations: history.operations, arrivals: [] };
     expect(await traceMessages(short, moments, hashesOf(run))).not.toEqual([]);
     expect(await traceMessages({ ...short, seed: 'another' }, moments, hashesOf(run))).toEqual([]);

@@ -3,8 +3,8 @@ import type { Value } from '../../src/history/event.js';
 import { isReadStep, stepsOf } from '../../src/history/steps.js';
 import { defineTarget } from '../../src/index.js';
 import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
 import { defaultSettings } from '../../src/run/settings.js';
 
 interface Store {

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { Target } from '../../src/api/target.js';
 import type { Value } from '../../src/history/event.js';
 import { builtIn } from '../../src/run/catalog.js';
-import { serves } from '../../src/run/possible-settings.js';
 import { defaultSettings } from '../../src/run/settings.js';
+import { supportsWorkload } from '../../src/run/validate-settings.js';
 import { checkedSeeds } from '../run/judged-seeds.js';
 
 /** Number of runs, each with its own options, workload and number of nodes. */
@@ -32,7 +32,7 @@ export async function brokenClaims<Options extends Record<string, Value>>(
         )
         .map((drawn) => Object.fromEntries(drawn) as Readonly<Record<string, Value>>),
       workload: fc.constantFrom(
-        ...builtIn.workloads.filter((workload) => serves(target, workload)).map(({ name }) => name),
+        ...builtIn.workloads.filter((workload) => supportsWorkload(target, workload)).map(({ name }) => name),
       ),
       nodes: fc.integer({ min: 2, max: 5 }),
     })

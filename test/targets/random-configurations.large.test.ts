@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { drawConfiguration, runConfiguration } from '../../bench/random-configurations.js';
 import { type GivenSettings, resolveSettings } from '../../src/cli/settings.js';
 import { builtIn } from '../../src/run/catalog.js';
+import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { checkSimulated } from '../../src/run/judge-simulated.js';
 
 const [CONFIGURATIONS, SEEDS] = process.env['SPLITBRAIN_NIGHTLY'] ? [2_000, 5] : [200, 1];
 

@@ -2,16 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { type Guarantee, knows } from '../../src/api/checker.js';
 import { defaultFinalRounds } from '../../src/api/plan.js';
 import { checkerFor } from '../../src/check/pipeline/pipeline.js';
-import { clustersFor } from '../../src/run/clusters-for.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
-import { serves } from '../../src/run/possible-settings.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
+import { clustersFor } from '../../src/run/supported-faults.js';
+import { supportsWorkload } from '../../src/run/validate-settings.js';
 import { targets } from '../../targets/registry.js';
 import { workloads } from '../../workloads/registry.js';
 import { checkedSeeds } from '../run/judged-seeds.js';
 
 describe.each(workloads.map((workload) => [workload.name, workload] as const))('%s', (name, workload) => {
-  const target = targets.find((target) => serves(target, workload));
+  const target = targets.find((target) => supportsWorkload(target, workload));
   const [cluster = 'simulation'] = target ? clustersFor(target) : [];
   const isSimulated = cluster === 'simulation';
   const where = { cluster, ...(target?.name === 'maelstrom' && { options: { bin: 'node' } }) };

@@ -1,11 +1,10 @@
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
-import { campaignVerdict, type Tally } from '../../../src/search/campaign/tally.js';
-import type { CampaignRecord, KeptFailure } from '../../campaign/record.js';
+import type { CampaignRecord, SavedFailure } from '../../../src/search/campaign/record.js';
+import { campaignVerdict, failuresByFrequency, type Tally } from '../../../src/search/campaign/tally.js';
 import {
   besideHint,
   campaignAnswer,
-  failuresByFrequency,
   failureTitle,
   keptOf,
   kindsByFrequency,
@@ -130,7 +129,7 @@ function probesSection({ tally: { probes } }: CampaignRecord): Markup | false {
 
 /** Renders each failure with its proof, its smallest plan, and the command that reproduces it. */
 export function failuresSection(record: CampaignRecord): Markup {
-  const { tally, kept } = record;
+  const { tally, saved: kept } = record;
   const failures = failuresByFrequency(tally);
   return html`<section id="failures">
     <h2>Failures</h2>
@@ -145,8 +144,8 @@ export function failuresSection(record: CampaignRecord): Markup {
   </section>`;
 }
 
-function failureArticle(kept: KeptFailure, at: number): Markup {
-  const { failure, report, command, shrunk } = kept;
+function failureArticle(kept: SavedFailure, at: number): Markup {
+  const { failure, report, command, counterexample: shrunk } = kept;
   const search = searchWords(kept);
   const { cell, seeds, first, smallest } = failure;
   const known = knownWords(failure);

@@ -1,8 +1,8 @@
 import { groupBy } from '../../../src/base/collections.js';
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize } from '../../../src/base/format.js';
+import type { CampaignRecord } from '../../../src/search/campaign/record.js';
 import { campaignVerdict, type Tally } from '../../../src/search/campaign/tally.js';
-import type { CampaignRecord } from '../../campaign/record.js';
 import { evidenceRows, faultRows, gapSentences } from '../../model/campaign-evidence.js';
 import { kindsByFrequency, sizeWords } from '../../model/campaign.js';
 import { titleOf } from '../../model/guarantees.js';
@@ -139,7 +139,7 @@ export interface PlantedBugRow {
 }
 
 /** Returns the results of each planted bug in each cell of a campaign. */
-export function plantedBugRows({ campaign, tally, kept }: CampaignRecord): PlantedBugRow[] {
+export function plantedBugRows({ campaign, tally, saved: kept }: CampaignRecord): PlantedBugRow[] {
   return campaign.cells.flatMap(({ name, settings }): PlantedBugRow[] => {
     const outcomes = Object.hasOwn(tally.cells, name) ? tally.cells[name] : undefined;
     if (settings.bugs.length === 0 || !outcomes) return [];
@@ -150,7 +150,7 @@ export function plantedBugRows({ campaign, tally, kept }: CampaignRecord): Plant
     const first = Math.min(...failures.map((failure) => failure.first));
     const [smallest] = kept
       .filter(({ failure }) => failures.includes(failure))
-      .flatMap(({ shrunk }) => shrunk?.size ?? [])
+      .flatMap(({ counterexample: shrunk }) => shrunk?.size ?? [])
       .sort((a, b) => a.operations + a.faults - b.operations - b.faults);
     return [
       {
@@ -260,7 +260,7 @@ function faultsByCell({ tally: { cells, faults } }: CampaignRecord): Markup | fa
   const kinds = Object.keys(faults).sort();
   if (names.length < 2 || names.length > MAX_CELLS || kinds.length === 0) return false;
   const count = (cell: string, kind: string): number =>
-    cells[cell]?.evidence[`operations under ${kind}`]?.met ?? 0;
+    cells[cell]?.evidence[`operations under ${kind}`]?.observed ?? 0;
   const most = Math.max(1, ...names.flatMap((cell) => kinds.map((kind) => count(cell, kind))));
   const shade = (met: number): number =>
     met === 0 ? 0 : Math.max(1, Math.round((Math.log1p(met) / Math.log1p(most)) * SHADES));
@@ -318,10 +318,10 @@ export function evidenceSection({ tally }: CampaignRecord): Markup | false {
                   </td>
                   <td>${formatCount(all)}×</td>
                   <td>
-                    ${formatCount(least.met)}× in
+                    ${formatCount(least.observed)}× in
                     ${showText(least.cell, 80)}${isThin && html` <strong>(too little)</strong>`}
                   </td>
-                  <td>${formatCount(least.needed)}</td>
+                  <td>${formatCount(least.required)}</td>
                 </tr>`,
             )}
           </tbody>

@@ -1,6 +1,6 @@
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize } from '../../../src/base/format.js';
-import type { TrendNight } from '../../../src/search/campaign/trend.js';
+import type { TrendEntry } from '../../../src/search/campaign/trend.js';
 import { html, type Markup } from '../base/markup.js';
 import { percent } from './tables.js';
 
@@ -15,7 +15,7 @@ const WIDTH = 240;
 const HEIGHT = 64;
 
 /** Renders how campaigns with the same matrix developed from night to night; nothing where this is the first. */
-export function trendSection(nights: readonly TrendNight[]): Markup | false {
+export function trendSection(nights: readonly TrendEntry[]): Markup | false {
   return (
     nights.length > 1 &&
     html`<section id="trend">
@@ -29,7 +29,7 @@ export function trendSection(nights: readonly TrendNight[]): Markup | false {
 }
 
 /** Renders the trend as small pictures in which the same column is the same night; nothing for a single night. */
-export function trendPanels(all: readonly TrendNight[]): Markup | false {
+export function trendPanels(all: readonly TrendEntry[]): Markup | false {
   const nights = all.slice(-MAX_NIGHTS);
   const last = nights.at(-1);
   if (nights.length < 2 || !last) return false;
@@ -61,7 +61,7 @@ export function trendPanels(all: readonly TrendNight[]): Markup | false {
   </div>`;
 }
 
-function kindsIn(nights: readonly TrendNight[]): string[] {
+function kindsIn(nights: readonly TrendEntry[]): string[] {
   const sums = new Map<string, number>();
   for (const { kinds } of nights)
     for (const [kind, seeds] of Object.entries(kinds)) sums.set(kind, (sums.get(kind) ?? 0) + seeds);
@@ -71,10 +71,10 @@ function kindsIn(nights: readonly TrendNight[]): string[] {
     .map(([kind]) => kind);
 }
 
-const ofKind = ({ kinds }: TrendNight, kind: string): number =>
+const ofKind = ({ kinds }: TrendEntry, kind: string): number =>
   Object.hasOwn(kinds, kind) ? (kinds[kind] as number) : 0;
 
-function passRate({ valid, seeds }: TrendNight): number | undefined {
+function passRate({ valid, seeds }: TrendEntry): number | undefined {
   return seeds === 0 ? undefined : valid / seeds;
 }
 
@@ -88,15 +88,15 @@ function panel(title: string, now: string, diagram: Markup): Markup {
   </li>`;
 }
 
-const day = ({ startedAt }: TrendNight): string => showText(startedAt.slice(0, 16).replace('T', ' '), 20);
-const placeWidth = (nights: readonly TrendNight[]): number => WIDTH / Math.max(FEWEST_PLACES, nights.length);
+const day = ({ startedAt }: TrendEntry): string => showText(startedAt.slice(0, 16).replace('T', ' '), 20);
+const placeWidth = (nights: readonly TrendEntry[]): number => WIDTH / Math.max(FEWEST_PLACES, nights.length);
 
 function frame(label: string, content: Markup): Markup {
   return html`<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${label}">${content}</svg>`;
 }
 
 /** Draws the pass rate of each night; nights without a failure have another colour. */
-function passRateDiagram(nights: readonly TrendNight[]): Markup {
+function passRateDiagram(nights: readonly TrendEntry[]): Markup {
   const shares = nights.map(passRate);
   const known = shares.filter((share) => share !== undefined);
   const least = Math.min(...known, 1);
@@ -121,14 +121,14 @@ function passRateDiagram(nights: readonly TrendNight[]): Markup {
             cy="${height.toFixed(1)}"
             r="${nights.length > 30 ? 2 : 3}"
           >
-            <title>${day(nights[at] as TrendNight)}: ${percent(share)}</title>
+            <title>${day(nights[at] as TrendEntry)}: ${percent(share)}</title>
           </circle>`,
       )}`,
   );
 }
 
 function columns(
-  nights: readonly TrendNight[],
+  nights: readonly TrendEntry[],
   figures: readonly number[],
   name: string,
   words: (figure: number) => string,
@@ -147,7 +147,7 @@ function columns(
             width="${Math.max(1, width - Math.min(4, width * 0.3)).toFixed(1)}"
             height="${height.toFixed(1)}"
           >
-            <title>${day(nights[index] as TrendNight)}: ${words(figure)}</title>
+            <title>${day(nights[index] as TrendEntry)}: ${words(figure)}</title>
           </rect>`;
         },
       )}`,
@@ -155,7 +155,7 @@ function columns(
 }
 
 /** Draws the number of new failures upwards, and of those that are gone downwards. */
-function comings(nights: readonly TrendNight[]): Markup {
+function comings(nights: readonly TrendEntry[]): Markup {
   const counts = nights.map(
     ({ appeared = [], vanished = [] }) => [appeared.length, vanished.length] as const,
   );
@@ -173,7 +173,7 @@ function comings(nights: readonly TrendNight[]): Markup {
         width="${Math.max(1, width - Math.min(4, width * 0.3)).toFixed(1)}"
         height="${height.toFixed(1)}"
       >
-        <title>${day(nights[index] as TrendNight)}: ${formatCount(count)} ${name}</title>
+        <title>${day(nights[index] as TrendEntry)}: ${formatCount(count)} ${name}</title>
       </rect>`
     );
   };
@@ -185,7 +185,7 @@ function comings(nights: readonly TrendNight[]): Markup {
 }
 
 /** Lists the failures that are new in the last night, and those that are gone. */
-function changes({ appeared = [], vanished = [] }: TrendNight): Markup | false {
+function changes({ appeared = [], vanished = [] }: TrendEntry): Markup | false {
   const list = (title: string, tone: string, names: readonly string[]): Markup | false =>
     names.length > 0 &&
     html`<div class="${tone}">
@@ -204,7 +204,7 @@ function changes({ appeared = [], vanished = [] }: TrendNight): Markup | false {
   );
 }
 
-function table(nights: readonly TrendNight[]): Markup {
+function table(nights: readonly TrendEntry[]): Markup {
   return html`<details>
     <summary>${pluralize(nights.length, 'night')} as a table</summary>
     <div class="scroll" tabindex="0" role="group" aria-label="Nights">

@@ -1,6 +1,6 @@
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize } from '../../../src/base/format.js';
-import type { ExperimentOutcome, ExperimentTable } from '../../../src/run/store/experiment-outcomes.js';
+import type { ExperimentOutcome, ExperimentTable } from '../../../src/search/store/experiment-outcomes.js';
 import { figuresList, icon, momentMarkup } from '../base/components.js';
 import { aboutManyRuns, encodePath } from '../base/document.js';
 import { html, type Markup } from '../base/markup.js';

@@ -4,6 +4,7 @@ import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize, timeFormat } from '../../../src/base/format.js';
 import { describeOperation } from '../../../src/history/describe-operation.js';
 import type { History } from '../../../src/history/operation.js';
+import type { RunRecord } from '../../../src/run/record.js';
 import { PICTURED, replicaSteps, type Scene, sceneOf } from '../../diagram/scene.js';
 import {
   type AnomalyExplanation,
@@ -15,7 +16,6 @@ import { meanwhile } from '../../model/faults.js';
 import { inSentence, titleOf } from '../../model/guarantees.js';
 import { logsDuring, rivalLeaders, takenBackAmong } from '../../model/logs.js';
 import { similarExperiment } from '../../model/similar-experiment.js';
-import type { RunRecord } from '../../run/record.js';
 import { sentenceMarkup } from '../base/components.js';
 import { html, type Markup } from '../base/markup.js';
 import { reasonClass } from '../diagram/arrows.js';

@@ -4,9 +4,9 @@ import { showText } from '../../../src/base/escape.js';
 import { formatCount } from '../../../src/base/format.js';
 import { followsAtOnce, worthTelling } from '../../../src/check/pipeline/hierarchy.js';
 import { checkers } from '../../../src/check/pipeline/registry.js';
+import type { RunRecord } from '../../../src/run/record.js';
 import { factsWords } from '../../model/activity.js';
 import { chancesWords, meaningOf, suspendedSentence, titleOf } from '../../model/guarantees.js';
-import type { RunRecord } from '../../run/record.js';
 import { icon, toneOf } from '../base/components.js';
 import { html, type Markup } from '../base/markup.js';
 

@@ -2,8 +2,8 @@ import { parseLogRecord, parseOmittedLines } from '../../../src/api/node-log.js'
 import { showName, showText } from '../../../src/base/escape.js';
 import { pluralize } from '../../../src/base/format.js';
 import type { Operation } from '../../../src/history/operation.js';
+import type { NodeLog } from '../../../src/run/record.js';
 import { isForPrograms, type LogLine, logLines, takenBackByNode, takenBackIn } from '../../model/logs.js';
-import type { NodeLog } from '../../run/record.js';
 import { html, type Markup } from '../base/markup.js';
 
 /** Number of lines that the page contains of a log: the first, the last, and in between those around anomalies. */

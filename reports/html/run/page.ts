@@ -1,10 +1,10 @@
 import { showText } from '../../../src/base/escape.js';
-import type { ScheduledStep } from '../../../src/search/model-check/kept-schedule.js';
+import type { RunRecord } from '../../../src/run/record.js';
+import type { ScheduledStep } from '../../../src/run/schedule.js';
 import { picturedMoments } from '../../diagram/scene.js';
 import { anomalyGroups } from '../../model/anomalies.js';
 import { scheduleLines } from '../../model/schedule.js';
 import { answer, verdictLabel } from '../../model/verdict.js';
-import type { RunRecord } from '../../run/record.js';
 import { encodePageData } from '../../timeline/encode.js';
 import { icon, toneOfVerdict } from '../base/components.js';
 import { pageAssets, standalonePage } from '../base/document.js';

@@ -6,9 +6,9 @@ import { describeFailedFault } from '../../../src/check/pipeline/evidence.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/operation.js';
 import { showValue } from '../../../src/history/show-value.js';
+import type { RunRecord } from '../../../src/run/record.js';
 import { figureWords } from '../../model/activity.js';
 import { describeFault, describeOtherAction } from '../../model/faults.js';
-import type { RunRecord } from '../../run/record.js';
 import { type Content, html, type Markup } from '../base/markup.js';
 import { faultClass } from '../diagram/frame.js';
 

@@ -7,6 +7,7 @@ import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
 import { worthTelling } from '../../../src/check/pipeline/hierarchy.js';
 import { formatHistoryDuration, hasTimes } from '../../../src/history/operation.js';
+import type { RunRecord } from '../../../src/run/record.js';
 import { activityWords, mostlyUnserved } from '../../model/activity.js';
 import { type AnomalyGroup, anomalyGroups } from '../../model/anomalies.js';
 import {
@@ -17,7 +18,6 @@ import {
   titleOf,
 } from '../../model/guarantees.js';
 import { besideWords, headline } from '../../model/verdict.js';
-import type { RunRecord } from '../../run/record.js';
 import { figuresList, icon, toneOfVerdict } from '../base/components.js';
 import { type Content, html, type Markup } from '../base/markup.js';
 
@@ -77,7 +77,14 @@ export function reasonsList(verdict: Verdict): Markup | false {
 }
 
 /** Describes the target and workload, the options that differ from the defaults, and the cluster. */
-function dataType({ title, plan, chosen = [], clusterKind, history, verdict }: RunRecord): string {
+function dataType({
+  title,
+  plan,
+  nonDefaultOptions: chosen = [],
+  clusterKind,
+  history,
+  verdict,
+}: RunRecord): string {
   const options = chosen.map((name) => {
     const value = plan?.options[name];
     return showText(`${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`, 60);

@@ -2,18 +2,18 @@ import { basename } from 'node:path';
 import { groupBy } from '../../../src/base/collections.js';
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
-import type { CampaignSummary } from '../../../src/run/store/campaign-summary.js';
-import type { StoreListing } from '../../../src/run/store/store-index.js';
-import type { Blob } from '../../../src/search/campaign/campaign-files.js';
-import type { Running } from '../../../src/search/campaign/running.js';
-import { campaignVerdict, newFailures } from '../../../src/search/campaign/tally.js';
-import { nightOf, trendOf } from '../../../src/search/campaign/trend.js';
+import type { Blob } from '../../../src/search/campaign/campaign-folder.js';
+import type { CampaignLock } from '../../../src/search/campaign/lock.js';
+import { campaignVerdict, failuresByFrequency, newFailures } from '../../../src/search/campaign/tally.js';
+import { trendOf, trendPointOf } from '../../../src/search/campaign/trend.js';
+import type { CampaignSummary } from '../../../src/search/store/campaign-summary.js';
+import type { StoreListing } from '../../../src/search/store/store-index.js';
 import { figuresList, icon, momentMarkup } from '../../html/base/components.js';
 import { encodePath } from '../../html/base/document.js';
 import { html, type Markup } from '../../html/base/markup.js';
 import { campaignTone, cellsTable } from '../../html/campaign/tables.js';
 import { trendPanels } from '../../html/campaign/trend.js';
-import { campaignAnswer, failuresByFrequency, failureTitle, kindsByFrequency } from '../../model/campaign.js';
+import { campaignAnswer, failureTitle, kindsByFrequency } from '../../model/campaign.js';
 import { verdictLabel } from '../../model/verdict.js';
 import { fileAddress, liveAddress, storeDocument } from './layout.js';
 
@@ -40,7 +40,7 @@ export function campaignsPage({ campaigns }: StoreListing, store: string): strin
 function matrixSection(campaigns: readonly CampaignSummary[], at: number): Markup {
   const [newest] = campaigns;
   const whole = campaigns.filter(({ running, blob }) => !running && blob.shard.count === 1);
-  const nights = trendOf(whole.map(({ blob }) => nightOf(blob)));
+  const nights = trendOf(whole.map(({ blob }) => trendPointOf(blob)));
   const title = newest ? cellWords(newest.blob.campaign.cells.map(({ name }) => name)) : '';
   return html`<section aria-labelledby="matrix-${at}">
     <h2 id="matrix-${at}">${title}</h2>
@@ -108,7 +108,7 @@ export interface LiveView {
   readonly path: string;
   readonly name: string;
   readonly blob: Blob;
-  readonly running?: Running;
+  readonly running?: CampaignLock;
   /** Current number of seeds per second; absent when no process runs the campaign. */
   readonly rate?: number;
   /** Seeds per second over the last minutes, one value for each sample. */
@@ -178,7 +178,7 @@ function heading({ path, name, blob, running, rate, rates, leftMs, hasReport }: 
   </header>`;
 }
 
-function answer(blob: Blob, running: Running | undefined): string {
+function answer(blob: Blob, running: CampaignLock | undefined): string {
   if (!running) return campaignAnswer(blob);
   if (running.phase === 'failures') return 'All seeds have ended';
   const failures = Object.keys(blob.tally.failures).length;
@@ -186,7 +186,7 @@ function answer(blob: Blob, running: Running | undefined): string {
 }
 
 /** Returns how much of the campaign is done, from 0 to 1. */
-function progress({ tally }: Blob, running: Running | undefined): number | undefined {
+function progress({ tally }: Blob, running: CampaignLock | undefined): number | undefined {
   if (!running) return undefined;
   if (running.phase === 'failures') return 1;
   const bySeeds = running.seeds === undefined ? 0 : tally.seeds / running.seeds;

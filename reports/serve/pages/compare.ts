@@ -4,7 +4,7 @@ import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
 import type { Value } from '../../../src/history/event.js';
 import { showValue } from '../../../src/history/show-value.js';
-import type { LoadedRun } from '../../../src/run/store/load-run.js';
+import type { LoadedRun } from '../../../src/search/store/stored-runs.js';
 import { icon, momentMarkup, toneOf, toneOfVerdict } from '../../html/base/components.js';
 import { html, type Markup } from '../../html/base/markup.js';
 import { titleOf } from '../../model/guarantees.js';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { showText } from '../../../src/base/escape.js';
-import type { StoreListing } from '../../../src/run/store/store-index.js';
+import type { StoreListing } from '../../../src/search/store/store-index.js';
 import { icon, momentMarkup } from '../../html/base/components.js';
 import { encodePath } from '../../html/base/document.js';
 import { html, type Markup } from '../../html/base/markup.js';

@@ -1,9 +1,14 @@
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize } from '../../../src/base/format.js';
-import type { CampaignSummary } from '../../../src/run/store/campaign-summary.js';
-import { anomaliesOf, filterRuns, type RunFilter, verdictName } from '../../../src/run/store/filter-runs.js';
-import type { RunSummary } from '../../../src/run/store/run-summary.js';
-import type { StoreListing } from '../../../src/run/store/store-index.js';
+import type { CampaignSummary } from '../../../src/search/store/campaign-summary.js';
+import type { StoreListing } from '../../../src/search/store/store-index.js';
+import {
+  anomaliesOf,
+  filterRuns,
+  type RunFilter,
+  type RunSummary,
+  verdictName,
+} from '../../../src/search/store/stored-runs.js';
 import { figuresList, icon, momentMarkup, toneOf } from '../../html/base/components.js';
 import { encodePath } from '../../html/base/document.js';
 import { html, type Markup } from '../../html/base/markup.js';
@@ -216,7 +221,7 @@ export function runRow(run: RunSummary): Markup {
 }
 
 /** Describes the cluster and all settings that differ from the defaults: `5 nodes, simulation · w=1 · r=1`. */
-export function optionWords({ nodes, cluster, chosen, bugs }: RunSummary): string {
+export function optionWords({ nodes, cluster, nonDefaultOptions: chosen, bugs }: RunSummary): string {
   const place = `${pluralize(nodes, 'node')}${cluster === 'unknown' ? '' : `, ${showText(cluster, 20)}`}`;
   const more = chosen.length - MAX_OPTIONS;
   return [

@@ -6,7 +6,7 @@
 // - activity: enough of the planned operations were executed, enough of those succeeded, every kind of operation succeeded
 //   at some time, and the workload did not end in a long outage;
 // - recovery: after all faults had healed, the final reads completed on every node, and kinds of operations that had stopped
-//   working were served again (see src/run/controller/probe-recovery.ts). No long outage happened without a fault.
+//   working were served again (see src/run/controller/recovery-prober.ts). No long outage happened without a fault.
 //
 // A shortfall makes the verdict unknown. It never turns a failure into anything else. Campaigns add up the activity of their
 // seeds, because faults may rightly keep a system from serving most of one seed, but each seed must recover by itself.
@@ -49,35 +49,35 @@ export const thresholdOptions = {
     option: '--min-success <share>',
     notation: 'share',
     help: 'share of operations that must succeed for a pass; less is unknown',
-    usually: formatPercent(defaultThresholds.minSuccess),
+    defaultHelp: formatPercent(defaultThresholds.minSuccess),
   },
   minExecuted: {
     schema: requirementSchemas.minExecuted,
     option: '--min-executed <share>',
     notation: 'share',
     help: 'share of the planned operations that must be executed for a pass',
-    usually: formatPercent(defaultThresholds.minExecuted),
+    defaultHelp: formatPercent(defaultThresholds.minExecuted),
   },
   minRecovery: {
     schema: requirementSchemas.minRecovery,
     option: '--min-recovery <share>',
     notation: 'share',
     help: 'share of final reads that must complete for a pass; 0 does not require recovery at all',
-    usually: formatPercent(defaultThresholds.minRecovery),
+    defaultHelp: formatPercent(defaultThresholds.minRecovery),
   },
   minDuringFaults: {
     schema: requirementSchemas.minDuringFaults,
     option: '--min-during-faults <count>',
     notation: 'whole',
     help: 'operations that must succeed during faults for a pass',
-    usually: String(defaultThresholds.minDuringFaults),
+    defaultHelp: String(defaultThresholds.minDuringFaults),
   },
   maxOutageMs: {
     schema: requirementSchemas.maxOutageMs,
     option: '--max-outage <duration>',
     notation: 'duration',
     help: 'longest outage that a pass may have at the end of the workload, or while no fault lasts',
-    usually: `half of the workload, at least ${TOLERATED_OUTAGE_MS / 1000}s and ${TOLERATED_FAULT_FREE_OUTAGE_MS / 1000}s`,
+    defaultHelp: `half of the workload, at least ${TOLERATED_OUTAGE_MS / 1000}s and ${TOLERATED_FAULT_FREE_OUTAGE_MS / 1000}s`,
   },
 } as const;
 

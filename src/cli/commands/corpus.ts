@@ -6,27 +6,27 @@ import type { Plan } from '../../api/plan.js';
 import { escapeControls, showText } from '../../base/escape.js';
 import { shortPath } from '../../base/files.js';
 import { pluralize } from '../../base/format.js';
-import { planSize } from '../../plan/shrinking/plan-size.js';
+import { planSize } from '../../plan/edit-plan.js';
 import type { Catalog } from '../../run/catalog.js';
-import { clustersFor } from '../../run/clusters-for.js';
-import { currentCommit } from '../../run/current-commit.js';
+import { checkSimulated } from '../../run/check-run.js';
+import { withRequiredGuarantees } from '../../run/claims.js';
 import { runnablePlan } from '../../run/draw-plan.js';
-import { checkSimulated } from '../../run/judge-simulated.js';
-import { planAt } from '../../run/plan-at.js';
-import { requiring } from '../../run/required-guarantees.js';
-import { SettingsError } from '../../run/settings-error.js';
-import { catalogForFile, namedIn } from '../../run/trust.js';
-import type { Confirmed } from '../../search/campaign/confirm-regression.js';
-import { measureRates } from '../../search/campaign/count-sightings.js';
-import { failuresOf } from '../../search/campaign/failure.js';
-import { type Origin, originOf } from '../../search/campaign/origin.js';
+import { readPlanAt } from '../../run/run-folder.js';
+import { SettingsError } from '../../run/settings.js';
+import { clustersFor } from '../../run/supported-faults.js';
+import { catalogForFile, modulesNamedIn } from '../../run/trust.js';
+import { currentCommit } from '../../run/version.js';
+import type { RegressionResult } from '../../search/campaign/confirm-regression.js';
+import { type FailureKind, failuresOf, hasFailure } from '../../search/campaign/failure.js';
 import {
   Corpus,
+  type Origin,
+  originOf,
   readRegression,
   type Regression,
   RegressionError,
 } from '../../search/campaign/regression.js';
-import { type FailureKind, shows } from '../../search/campaign/reproduce.js';
+import { measureRates } from '../../search/campaign/reproduce.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import { parseDuration, parseList, parsePositiveCount, storeOption } from '../options.js';
@@ -80,8 +80,8 @@ function addCommand() {
     .option('--require <names>', REQUIRE_HELP, parseList)
     .action(async (run, { name, seeds, workers, replace, corpus, require: required, ...given }) => {
       const catalog = await catalogOfFile(run, given);
-      const { plan: stored, run: folder } = planAt(run, warnOnce, catalog);
-      const plan = requiring(stored, required, catalog);
+      const { plan: stored, run: folder } = readPlanAt(run, warnOnce, catalog);
+      const plan = withRequiredGuarantees(stored, required, catalog);
       const known = folder?.readFailure() as (FailureKind & { readonly origin?: Origin }) | undefined;
       const { failure, hash } = await failureOf(plan, known, catalog);
       const origin = known?.origin ?? originOf(plan, catalog);
@@ -100,7 +100,7 @@ function addCommand() {
           version: 1,
           name: regressionName,
           failure,
-          seen,
+          failureRate: seen,
           origin: { ...origin, seen: fresh },
           hash,
           ...(commit !== undefined && { commit }),
@@ -139,7 +139,7 @@ async function failureOf(
   runnablePlan(plan, 'simulation', catalog);
   const { run, history, verdict } = await checkSimulated(plan, { claimedOnly: true, catalog });
   const failure = wanted ?? failuresOf(verdict, history)[0];
-  if (!failure || !shows(verdict, failure)) {
+  if (!failure || !hasFailure(verdict, failure)) {
     throw new SettingsError(
       `This plan ${wanted ? `does not reproduce ${wanted.kind}` : 'violates no claim'} in simulation, so there is no failure to save. Use \`splitbrain replay\` to see its result.`,
     );
@@ -162,10 +162,14 @@ function listCommand() {
       }
       const rowOf = (file: string): string[] => {
         try {
-          const { name, failure, seen, commit, addedAt, plan } = readRegression(
-            file,
-            catalogForFile(namedIn(file).modules),
-          );
+          const {
+            name,
+            failure,
+            failureRate: seen,
+            commit,
+            addedAt,
+            plan,
+          } = readRegression(file, catalogForFile(modulesNamedIn(file).modules));
           const { operations, faults } = planSize(plan);
           return [
             name,
@@ -185,7 +189,7 @@ function listCommand() {
 }
 
 /** The outcome of a regression; `broken` if its file cannot be read or its plan cannot be run. */
-type Outcome = Confirmed['outcome'] | 'broken';
+type Outcome = RegressionResult['outcome'] | 'broken';
 
 function runCommand() {
   return withTrust(withCorpus('run'))

@@ -3,7 +3,7 @@ import { experimentGroups, experimentNamed, experiments } from '../../../experim
 import { listedExperiment } from '../../../reports/model/experiment.js';
 import { experimentList } from '../../../reports/terminal/experiment.js';
 import type { Experiment } from '../../api/experiment.js';
-import { SettingsError } from '../../run/settings-error.js';
+import { SettingsError } from '../../run/settings.js';
 import { parseCount, parsePositiveCount } from '../options.js';
 import { printing } from '../output.js';
 import { runExperiments } from '../run-experiments.js';

@@ -9,19 +9,18 @@ import { shortPath } from '../../base/files.js';
 import { formatDuration, pluralize } from '../../base/format.js';
 import { formatJson } from '../../history/format-json.js';
 import type { Catalog } from '../../run/catalog.js';
+import { checkSimulated } from '../../run/check-run.js';
+import { withRequiredGuarantees } from '../../run/claims.js';
 import { drawPlan, runnablePlan } from '../../run/draw-plan.js';
-import { checkSimulated } from '../../run/judge-simulated.js';
-import { planAt } from '../../run/plan-at.js';
-import { requiring } from '../../run/required-guarantees.js';
-import type { RunFolder } from '../../run/run-folder.js';
-import { SettingsError } from '../../run/settings-error.js';
-import { checkStage, recordOf, reportStage } from '../../run/stages.js';
-import { commandOn } from '../../run/trust.js';
+import type { Explanation } from '../../run/explanation.js';
+import { readPlanAt, type RunFolder } from '../../run/run-folder.js';
+import { SettingsError } from '../../run/settings.js';
+import { checkStage, reportStage, runRecordOf } from '../../run/stages.js';
+import { commandForRun } from '../../run/trust.js';
+import type { FailureKind } from '../../search/campaign/failure.js';
 import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
-import type { FailureKind } from '../../search/campaign/reproduce.js';
-import { SeedPool } from '../../search/campaign/seed-pool.js';
+import { WorkerPool } from '../../search/campaign/worker-pool.js';
 import { explainRun, type FailedRun } from '../../search/causality/explain-run.js';
-import type { Explanation } from '../../search/causality/explanation.js';
 import { type ShownFailure, shownFailures } from '../../search/causality/failure-to-explain.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible, withPartialResult } from '../interrupt.js';
@@ -78,7 +77,7 @@ Exit codes: 0 explained, 2 out of time, 254 the run did not fail or was not simu
         return;
       }
       folder.write(folder.explanationFile, explanation);
-      const record = recordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
+      const record = runRecordOf(folder, plan, history, verdict, folder.readEnvironment(), catalog);
       const report = await reportStage(folder, record, undefined, catalog);
       if (json) {
         process.stdout.write(`${formatJson({ ...explanation, run: shortPath(folder.path) }, 2)}\n`);
@@ -124,20 +123,20 @@ async function readInput(path: string | undefined, given: GivenSettings): Promis
   const catalog = await catalogOfFile(path, given);
   if (isRegressionFile(path)) {
     const { plan, failure } = readRegression(path, catalog);
-    return { plan: requiring(plan, given.require, catalog), catalog, wanted: failure };
+    return { plan: withRequiredGuarantees(plan, given.require, catalog), catalog, wanted: failure };
   }
-  const { plan, run } = planAt(path, warnOnce, catalog);
+  const { plan, run } = readPlanAt(path, warnOnce, catalog);
   const { cluster = 'simulation' } = run?.readEnvironment() ?? {};
   if (cluster !== 'simulation') {
     throw new SettingsError(
-      `${path} ran in real time on the ${cluster} cluster, so it cannot be forked. Check whether its plan also fails in simulation: ${commandOn('replay', path, plan, catalog)} --cluster simulation; then explain that run.`,
+      `${path} ran in real time on the ${cluster} cluster, so it cannot be forked. Check whether its plan also fails in simulation: ${commandForRun('replay', path, plan, catalog)} --cluster simulation; then explain that run.`,
     );
   }
   const wanted = run?.readFailure();
   // With different required guarantees it is a different run, so it must not overwrite this one.
   return given.require === undefined
     ? { plan, catalog, run, wanted }
-    : { plan: requiring(plan, given.require, catalog), catalog };
+    : { plan: withRequiredGuarantees(plan, given.require, catalog), catalog };
 }
 
 /**
@@ -174,7 +173,7 @@ async function failedRun(
 /** Searches, with progress on stderr. Ctrl-C stops the search and returns the partial result. */
 async function searchWithProgress(
   failed: FailedRun,
-  { pool, futures, budget, catalog }: { pool: SeedPool; futures: number; budget: number; catalog: Catalog },
+  { pool, futures, budget, catalog }: { pool: WorkerPool; futures: number; budget: number; catalog: Catalog },
 ): Promise<Explanation | undefined> {
   const line = new StatusLine();
   try {

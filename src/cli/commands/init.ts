@@ -2,8 +2,8 @@ import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync } fro
 import { dirname, join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { shortPath } from '../../base/files.js';
-import { packageFolder } from '../../run/package-folder.js';
-import { SettingsError } from '../../run/settings-error.js';
+import { SettingsError } from '../../run/settings.js';
+import { packageFolder } from '../../run/version.js';
 
 /** The files of a new project, each with its source in the example. */
 const files: readonly (readonly [file: string, example: string])[] = [

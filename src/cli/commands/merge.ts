@@ -3,12 +3,12 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { leftOutWords } from '../../../reports/model/campaign.js';
-import { SettingsError } from '../../run/settings-error.js';
-import { whyUntrusted } from '../../run/trust.js';
+import { SettingsError } from '../../run/settings.js';
+import { untrustedReason } from '../../run/trust.js';
 import { CampaignFolder } from '../../search/campaign/campaign-folder.js';
-import { failuresToKeep } from '../../search/campaign/conclude-campaign.js';
-import { earlierNights } from '../../search/campaign/earlier-nights.js';
-import { copyKept, mergeCampaigns } from '../../search/campaign/merge-campaigns.js';
+import { failuresToSave } from '../../search/campaign/conclude-campaign.js';
+import { copySavedRuns, mergeCampaigns } from '../../search/campaign/merge-campaigns.js';
+import { earlierCampaigns } from '../../search/campaign/trend.js';
 import { printConclusion } from '../campaign.js';
 import { exitCodeOf } from '../exit-code.js';
 import { parsePositiveCount, shrinkBudgetOption, storeOption, trendOption } from '../options.js';
@@ -50,7 +50,7 @@ Exit codes: the same as torture. A campaign with missing or unfinished shards is
         cells.map(({ target }) => target),
         given,
       );
-      const refusals = cells.flatMap((cell) => whyUntrusted(cell, catalog) ?? []);
+      const refusals = cells.flatMap((cell) => untrustedReason(cell, catalog) ?? []);
       for (const why of refusals) warnOnce(`Failures are merged but not rerun or shrunk. ${why}`);
       if (refusals.length === 0) warnUnloaded(catalog);
       const header = {
@@ -63,8 +63,8 @@ Exit codes: the same as torture. A campaign with missing or unfinished shards is
         out === undefined
           ? CampaignFolder.create(store, header, new Date())
           : CampaignFolder.at(out, header, new Date());
-      for (const failure of failuresToKeep(blob.tally)) copyKept(failure, folders, folder);
-      const earlier = earlierNights({ campaign, folder, store, regions: trend });
+      for (const failure of failuresToSave(blob.tally)) copySavedRuns(failure, folders, folder);
+      const earlier = earlierCampaigns({ campaign, folder, store, regions: trend });
       const pool = seedPool(catalog, { workers });
       try {
         const valid = await printConclusion({
@@ -76,7 +76,7 @@ Exit codes: the same as torture. A campaign with missing or unfinished shards is
           reruns: 0,
           earlier,
         });
-        if (blob.lacking) {
+        if (blob.incompleteShards) {
           process.stderr.write(
             `${leftOutWords(blob) ?? ''} Run the remaining shards with --shard, then merge again.\n`,
           );

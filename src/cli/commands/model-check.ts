@@ -14,8 +14,8 @@ import { formatJson } from '../../history/format-json.js';
 import type { Catalog } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { RunFolder } from '../../run/run-folder.js';
-import { checkStage, recordOf, reportStage } from '../../run/stages.js';
-import { commandOn } from '../../run/trust.js';
+import { checkStage, reportStage, runRecordOf } from '../../run/stages.js';
+import { commandForRun } from '../../run/trust.js';
 import { exhaust, type Exhausted } from '../../search/model-check/exhaust.js';
 import { keepSchedule } from '../../search/model-check/keep-schedule.js';
 import { parseOperations } from '../../search/model-check/parse-operations.js';
@@ -164,7 +164,7 @@ async function printCounterexample(
   const folder = RunFolder.create(store, plan, new Date());
   const environment = keepSchedule(folder, plan, system, violation, crashes);
   const { history, verdict } = await checkStage(folder, plan, catalog);
-  const run = recordOf(folder, plan, history, verdict, environment, catalog);
+  const run = runRecordOf(folder, plan, history, verdict, environment, catalog);
   await reportStage(folder, run, undefined, catalog);
   const { schedule = [] } = run;
   const steps = scheduleLines(schedule).map((text, index) => `${String(index + 1).padStart(3)}. ${text}`);
@@ -174,7 +174,7 @@ async function printCounterexample(
       run,
       data: { ...verdict, states, schedule, run: shortPath(folder.path) },
       more: detail.quiet ? '' : `\n\n${[title, ...steps].join('\n')}`,
-      details: `${commandOn('check', folder.path, plan, catalog)} --verbose`,
+      details: `${commandForRun('check', folder.path, plan, catalog)} --verbose`,
     },
     detail,
   );

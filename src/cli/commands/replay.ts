@@ -4,14 +4,13 @@ import { requirementsIn } from '../../api/verdict.js';
 import { shortPath } from '../../base/files.js';
 import { guaranteesNamed } from '../../check/pipeline/registry.js';
 import type { Catalog } from '../../run/catalog.js';
-import { clustersFor } from '../../run/clusters-for.js';
+import { withRequiredGuarantees } from '../../run/claims.js';
+import { describeCheckpointMismatch } from '../../run/determinism.js';
 import { drawPlan } from '../../run/draw-plan.js';
-import { planAt } from '../../run/plan-at.js';
-import { requiring } from '../../run/required-guarantees.js';
-import { type RunEnvironment, RunFolder } from '../../run/run-folder.js';
-import { SettingsError } from '../../run/settings-error.js';
-import { commandOn } from '../../run/trust.js';
-import { describeParting } from '../../run/verify-determinism.js';
+import { readPlanAt, type RunEnvironment, RunFolder } from '../../run/run-folder.js';
+import { SettingsError } from '../../run/settings.js';
+import { clustersFor } from '../../run/supported-faults.js';
+import { commandForRun } from '../../run/trust.js';
 import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
 import { exitCodeOf } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
@@ -76,9 +75,9 @@ async function replayFile(path: string, given: GivenSettings, options: ReplayOpt
   const catalog = await catalogOfFile(path, given);
   const { plan: stored, run: original } = isRegressionFile(path)
     ? { plan: readRegression(path, catalog).plan, run: undefined }
-    : planAt(path, warnOnce, catalog);
+    : readPlanAt(path, warnOnce, catalog);
   const plan: Plan = {
-    ...requiring(stored, given.require, catalog),
+    ...withRequiredGuarantees(stored, given.require, catalog),
     ...requirementsIn(given),
     ...(given.allowUnchecked && { allowUnchecked: guaranteesNamed(given.allowUnchecked, catalog.checkers) }),
     ...(given.bin !== undefined && { options: { ...stored.options, bin: given.bin } }),
@@ -113,7 +112,7 @@ async function replayPlan(
   }
   const { folder } = await interruptible((signal) => runStage(plan, cluster, options.store, signal, catalog));
   process.stdout.write(
-    `${shortPath(folder.historyFile)}\nCheck it with: ${commandOn('check', folder.path, plan, catalog)}\n`,
+    `${shortPath(folder.historyFile)}\nCheck it with: ${commandForRun('check', folder.path, plan, catalog)}\n`,
   );
   return { exitCode: 0, folder };
 }
@@ -122,6 +121,6 @@ function compareHistories(before: RunEnvironment, after: RunEnvironment, origina
   const [expected, found] = [before, after].map(({ historyHash }) => `${historyHash.slice(0, 16)}…`);
   if (before.historyHash === after.historyHash)
     return `The history is identical, byte for byte (sha256 ${found}).`;
-  const divergence = describeParting(before.checkpoints ?? [], after.checkpoints ?? []) ?? '';
+  const divergence = describeCheckpointMismatch(before.checkpoints ?? [], after.checkpoints ?? []) ?? '';
   return `The history differs from that of ${original} because the code has changed (sha256 ${found}, was ${expected}). ${divergence}`.trimEnd();
 }

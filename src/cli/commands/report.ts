@@ -2,16 +2,16 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileS
 import { basename, dirname, join } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import { renderReport } from '../../../reports/html/run/page.js';
-import type { RunRecord } from '../../../reports/run/record.js';
 import { serveStore } from '../../../reports/serve/server.js';
 import { requirementsIn } from '../../api/verdict.js';
 import { shortPath } from '../../base/files.js';
 import { isMachineError } from '../../cluster/replica/machine-error.js';
 import { hashFile } from '../../history/hash.js';
 import { readHistory } from '../../history/jsonl.js';
+import type { RunRecord } from '../../run/record.js';
 import { RunFolder } from '../../run/run-folder.js';
-import { SettingsError } from '../../run/settings-error.js';
-import { recordOf, reportStage, storedVerdict } from '../../run/stages.js';
+import { SettingsError } from '../../run/settings.js';
+import { reportStage, runRecordOf, storedVerdict } from '../../run/stages.js';
 import { version } from '../../run/version.js';
 import { checkInput, checksClaims, type GivenChecking, withChecking } from '../check-input.js';
 import { exportFormats, exportHistory } from '../export-history.js';
@@ -126,7 +126,7 @@ async function reportRun(
   const stored = canChange ? undefined : storedVerdict(folder);
   if (stored) {
     const history = await readHistory(folder.historyFile);
-    const run = recordOf(folder, plan, history, stored, folder.readEnvironment(), catalog);
+    const run = runRecordOf(folder, plan, history, stored, folder.readEnvironment(), catalog);
     try {
       return await write({ run, data: stored });
     } catch (error) {

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { drawPlan } from '../../run/draw-plan.js';
-import { SettingsError } from '../../run/settings-error.js';
+import { SettingsError } from '../../run/settings.js';
 import { exitCodeOf } from '../exit-code.js';
 import { storeOption, timeoutOption } from '../options.js';
 import { jsonOption, quietOption, verboseOption } from '../output.js';

@@ -13,9 +13,7 @@ import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/format-json.js';
 import { INSPECT } from '../../history/operation.js';
 import { isReadStep, stepsOf } from '../../history/steps.js';
-import { firstFinalProcess } from './client-name.js';
-import type { Recorder } from './recorder.js';
-import type { Session } from './session.js';
+import { firstFinalProcess, type Recorder, type Session } from './session.js';
 
 /** Maximum number of times that an unsuccessful final operation is retried, and the pause between two attempts. */
 const MAX_RETRIES = 10;

@@ -3,7 +3,7 @@ import { FaultError, FaultNotAppliedError, type Heal, type KnownFaults } from '.
 import type { PlannedFault } from '../../api/plan.js';
 import { NEMESIS, NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../history/event.js';
 import type { PlanClock } from './plan-clock.js';
-import type { Recorder } from './recorder.js';
+import type { Recorder } from './session.js';
 
 /** Time limit of an operator's request to a node. */
 const ORDER_TIMEOUT_MS = 1_000;

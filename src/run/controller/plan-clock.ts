@@ -1,13 +1,13 @@
 import type { Cluster } from '../../api/cluster.js';
 
 /**
- * The time to which a plan refers, counted from the start of its operations. In a plan with `inStep` it stands still
+ * The time to which a plan refers, counted from the start of its operations. In a plan with `lockstep` it stands still
  * while the nemesis is at work. An operation that follows a fault in the plan therefore also follows it in the run,
  * however long the fault took to inject.
  */
 export class PlanClock {
   readonly #cluster: Pick<Cluster, 'now' | 'after'>;
-  readonly #inStep: boolean;
+  readonly #lockstep: boolean;
   readonly #beganAt: number;
   /**
    * Number of reasons to stand still now; the time at which the first of them began; and nanoseconds that the clock
@@ -18,9 +18,9 @@ export class PlanClock {
   #heldNs = 0;
   #waiting: (() => void)[] = [];
 
-  constructor(cluster: Pick<Cluster, 'now' | 'after'>, inStep: boolean) {
+  constructor(cluster: Pick<Cluster, 'now' | 'after'>, lockstep: boolean) {
     this.#cluster = cluster;
-    this.#inStep = inStep;
+    this.#lockstep = lockstep;
     this.#beganAt = cluster.now();
   }
 
@@ -30,7 +30,7 @@ export class PlanClock {
 
   /** Calls back when this many milliseconds of the plan's time have passed. */
   after(delayMs: number, action: () => void): void {
-    if (!this.#inStep) {
+    if (!this.#lockstep) {
       this.#cluster.after(delayMs, action);
       return;
     }
@@ -41,7 +41,7 @@ export class PlanClock {
 
   /** Stops the clock until the returned function is called. */
   hold(): () => void {
-    if (!this.#inStep) return () => {};
+    if (!this.#lockstep) return () => {};
     if (this.#holds++ === 0) this.#since = this.#cluster.now();
     return () => {
       if (--this.#holds > 0) return;

@@ -13,7 +13,7 @@ import { type Progress, runPlan } from './run-plan.js';
 export interface SimulatedRun {
   readonly events: readonly HistoryEvent[];
   /** Every write that reached a replica, in the order of arrival. */
-  readonly revealed: readonly GroundTruthEvent[];
+  readonly groundTruth: readonly GroundTruthEvent[];
   /** Rolling hash of everything that happened in the cluster. */
   readonly hash: string;
   /** Number of times that replicas marked each of the target's probes. */
@@ -21,7 +21,7 @@ export interface SimulatedRun {
   /** The rolling hash before every thousandth happening. */
   readonly checkpoints: readonly Checkpoint[];
   /** Number of things that happened in the cluster: messages, timers, syncs and so on. */
-  readonly happenings: number;
+  readonly eventCount: number;
 }
 
 export interface SimulateOptions extends SimulationOptions {
@@ -84,10 +84,10 @@ export async function simulate(
   if (scanner) record(scanner.eventAfter(events.at(-1)));
   return {
     events,
-    revealed,
+    groundTruth: revealed,
     hash: cluster.hash,
     probes: Object.fromEntries(probes),
     checkpoints: cluster.checkpoints,
-    happenings: cluster.events,
+    eventCount: cluster.events,
   };
 }

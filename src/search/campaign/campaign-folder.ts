@@ -5,21 +5,136 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  rmSync,
   truncateSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { fileNameFor } from '../../base/file-name.js';
+import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parse-json.js';
 import { migrate } from '../../plan/migrate.js';
-import { folderInside } from '../../run/folder-inside.js';
-import { datedName, newFolder } from '../../run/new-folder.js';
-import { type Blob, blobSchema, type CampaignFile, fileSchema } from './campaign-files.js';
-import type { FailureKind } from './reproduce.js';
-import { seedReportSchema } from './seed-report-schema.js';
-import type { SeedReport } from './seed-task.js';
-import { inOrder, tallied } from './tally.js';
+import { createFolderInside, createUniqueFolder, datedName } from '../../run/store-paths.js';
+import type { Campaign, Shard } from './campaign.js';
+import { type FailureKind, failureSchema, type KnownFailure, knownFailureSchema } from './failure.js';
+import { type SeedReport, seedReportSchema } from './run-seed.js';
+import { sortTally, type Tally, tallyOf } from './tally.js';
+
+/** Contents of `campaign.json`. */
+export interface CampaignFile {
+  readonly version: 1;
+  readonly campaign: Campaign;
+  readonly shard: Shard;
+  /**
+   * Commit of the code under test, with the suffix `-dirty` where files differ from it; absent outside of a repository.
+   */
+  readonly commit?: string;
+  /** Time at which the campaign began, in ISO 8601. */
+  readonly startedAt: string;
+  /** Failures that do not fail the campaign; absent if there are none. */
+  readonly knownFailures?: readonly KnownFailure[];
+}
+
+/** Contents of `blob.json`: the results of one shard, for `splitbrain merge`. */
+export interface Blob extends CampaignFile {
+  readonly tally: Tally;
+  /** Milliseconds that this machine worked on the campaign, all its sessions together. */
+  readonly wallMs: number;
+  /** True if every seed that was asked for has run, all of the time was used, or `stoppedAfter` is set. */
+  readonly complete: boolean;
+  /** Number of different new failures after which the campaign stopped, as asked; absent if it did not. */
+  readonly stoppedAfter?: number;
+  /** Shards that a merged campaign lacks, in part or as a whole; absent if it lacks none. */
+  readonly incompleteShards?: LackingShards;
+}
+
+/** Shards that a merged campaign lacks. */
+export interface LackingShards {
+  /** Number of shards that the campaign was divided into. */
+  readonly count: number;
+  /** Numbers of the shards that were not given. */
+  readonly missing: readonly number[];
+  /** Numbers of the shards that were interrupted: only the seeds that had ended are counted. */
+  readonly interrupted: readonly number[];
+}
+
+const count = z.number().nonnegative();
+const counts = z.record(z.string(), count);
+
+const cellSchema = z.looseObject({
+  name: z.string(),
+  settings: z.looseObject({
+    target: fileNameSchema,
+    workload: fileNameSchema,
+    cluster: z.string(),
+    bugs: z.array(z.string()),
+  }),
+});
+/** Schema of `campaign.json`. */
+export const fileSchema = z.looseObject({
+  version: z.literal(1),
+  campaign: z.looseObject({
+    seed: z.string(),
+    cells: z.array(cellSchema),
+    modules: z.array(z.string()).optional(),
+    seeds: z.int().positive().optional(),
+    swarm: z.boolean(),
+    checkTimeoutMs: z.number().nonnegative().optional(),
+    canary: z.string().optional(),
+  }),
+  shard: z.looseObject({ index: z.int().positive(), count: z.int().positive() }),
+  commit: z.string().optional(),
+  startedAt: z.string(),
+  knownFailures: z.array(knownFailureSchema).optional(),
+});
+
+const keptSchema = z.looseObject({
+  number: z.int().nonnegative(),
+  seed: z.string(),
+  operations: count,
+  simulatedMs: count,
+});
+const tallySchema = z.looseObject({
+  seeds: count,
+  operations: count,
+  simulatedMs: count,
+  cells: z.record(
+    z.string(),
+    z.looseObject({
+      valid: count,
+      unknown: count,
+      invalid: count,
+      evidence: z.record(z.string(), z.looseObject({ observed: count, required: count })),
+      unclaimedViolations: counts.optional(),
+      firstUnknown: z.looseObject({ number: count, seed: z.string(), why: z.string() }).optional(),
+    }),
+  ),
+  failures: z.record(
+    z.string(),
+    z.looseObject({
+      cell: z.string(),
+      failure: failureSchema.optional(),
+      crash: z.string().optional(),
+      seeds: count,
+      first: count,
+      smallest: keptSchema,
+      fastest: keptSchema,
+      known: knownFailureSchema.optional(),
+      overdue: knownFailureSchema.optional(),
+    }),
+  ),
+  canaries: z.looseObject({ planted: count, reported: count }),
+  faults: counts,
+  probes: counts,
+});
+/** Schema of `blob.json`. */
+export const blobSchema = fileSchema.extend({
+  tally: tallySchema,
+  wallMs: count,
+  complete: z.boolean(),
+  stoppedAfter: count.optional(),
+  incompleteShards: z.looseObject({ count, missing: z.array(count), interrupted: z.array(count) }).optional(),
+});
 
 /** Thrown when a folder does not belong to a campaign, or its blob is of another version. */
 export class CampaignFolderError extends Error {
@@ -48,8 +163,8 @@ export class CampaignFolder {
   static create(store: string, file: Omit<CampaignFile, 'version' | 'startedAt'>, at: Date): CampaignFolder {
     const { campaign, shard } = file;
     const part = shard.count > 1 ? `-shard-${shard.index}-of-${shard.count}` : '';
-    const base = join(folderInside(store, 'campaigns'), `${datedName(at, campaign.seed)}${part}`);
-    return CampaignFolder.at(newFolder(base), file, at);
+    const base = join(createFolderInside(store, 'campaigns'), `${datedName(at, campaign.seed)}${part}`);
+    return CampaignFolder.at(createUniqueFolder(base), file, at);
   }
 
   /** Creates a campaign's folder at this path. */
@@ -127,7 +242,7 @@ export class CampaignFolder {
     }
     const reports = this.reports();
     const wallMs = blob?.wallMs ?? reports.reduce((sum, report) => sum + report.wallMs, 0);
-    return { ...file, tally: inOrder(tallied(reports, file)), wallMs, complete: false };
+    return { ...file, tally: sortTally(tallyOf(reports, file)), wallMs, complete: false };
   }
 
   writeBlob(blob: Blob): void {
@@ -135,7 +250,7 @@ export class CampaignFolder {
   }
 
   /** Appends a seed's report to the journal. It is in the file when this returns. */
-  note(report: SeedReport): void {
+  appendReport(report: SeedReport): void {
     if (!this.#endsWhole) cutTornLine(this.journal);
     this.#endsWhole = true;
     appendFileSync(this.journal, `${JSON.stringify(report)}\n`);
@@ -168,7 +283,7 @@ export class CampaignFolder {
    * Returns the folder of a kept seed's run or, given a failure, of the smaller run that shrinking it for that failure
    * gave.
    */
-  keptSeed(number: number, failure?: FailureKind): string {
+  savedRunPath(number: number, failure?: FailureKind): string {
     const shrunk = failure ? `-${failure.guarantee}-${fileNameFor(failure.kind)}` : '';
     return join(this.path, 'failures', `seed-${number}${shrunk}`);
   }
@@ -206,4 +321,42 @@ function cutTornLine(file: string): void {
 function hasLinks(path: string): boolean {
   if (!lstatSync(path).isDirectory()) return lstatSync(path).isSymbolicLink();
   return readdirSync(path, { withFileTypes: true }).some((entry) => entry.isSymbolicLink());
+}
+
+/**
+ * The numbers of the seeds that a campaign has begun, in `started.jsonl`, one on each line. A seed that is listed there but
+ * has no report in the journal was running when an earlier process of the campaign ended, whether it ended itself or was
+ * killed.
+ */
+export class StartedSeeds {
+  readonly #file: string;
+
+  constructor(folder: string) {
+    this.#file = join(folder, 'started.jsonl');
+  }
+
+  /** Adds a seed's number. It is in the file when this returns. */
+  note(number: number): void {
+    appendFileSync(this.#file, `${number}\n`);
+  }
+
+  /**
+   * Returns the numbers in ascending order, each once. Lines that are not numbers, such as one that was cut off, are
+   * skipped.
+   */
+  numbers(): readonly number[] {
+    if (!existsSync(this.#file)) return [];
+    const lines = readFileSync(this.#file, 'utf8').split('\n').slice(0, -1);
+    const numbers = lines.filter((line) => /^\d{1,15}$/.test(line)).map(Number);
+    return [...new Set(numbers)].sort((a, b) => a - b);
+  }
+
+  /** Removes all numbers but these. Called when the process ends in good order. */
+  keepOnly(numbers: readonly number[]): void {
+    if (numbers.length === 0) {
+      rmSync(this.#file, { force: true });
+      return;
+    }
+    writeFileAtomic(this.#file, numbers.map((number) => `${number}\n`).join(''));
+  }
 }

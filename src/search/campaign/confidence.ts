@@ -1,7 +1,7 @@
-import type { Frequency } from './regression.js';
+import type { Frequency } from './failure.js';
 
 /** Significance level: a difference counts as real when chance would bring it about less often than this. */
-export const CONVINCING = 0.01;
+export const SIGNIFICANCE_LEVEL = 0.01;
 
 /** Failure frequencies of one kind of run, before and now. */
 export interface Comparison {
@@ -15,7 +15,7 @@ export interface Comparison {
  * ratio", 1970). The total number of failures of each kind, before and now together, is taken as given; the result is the
  * probability that so few of them fall among the runs of now.
  */
-export function chanceOfLuck(comparisons: readonly Comparison[]): number {
+export function fisherPValue(comparisons: readonly Comparison[]): number {
   const seen = comparisons.reduce((sum, { now }) => sum + now.failed, 0);
   /** Probability that 0, 1, 2, … failures fall among the runs of now, for the kinds added up so far. */
   let checked = [1];
@@ -47,9 +47,9 @@ function spread({ before, now }: Comparison, most: number): readonly number[] {
  * Returns the number of runs of each kind that are needed for a significant difference if none of them fails; Infinity
  * when no number is enough.
  */
-export function runsToConvince(before: readonly Frequency[]): number {
+export function runsForSignificance(before: readonly Frequency[]): number {
   const convinces = (of: number): boolean =>
-    chanceOfLuck(before.map((one) => ({ before: one, now: { failed: 0, of } }))) < CONVINCING;
+    fisherPValue(before.map((one) => ({ before: one, now: { failed: 0, of } }))) < SIGNIFICANCE_LEVEL;
   if (before.every(({ failed }) => failed === 0)) return Infinity;
   let enough = 1;
   while (!convinces(enough)) {
@@ -80,11 +80,11 @@ const ASSUMED_RATE = 0.01;
  * @param before failure rate of each sample; undefined where it was not measured
  */
 export function requiredRuns(before: readonly (Frequency | undefined)[]): number[] {
-  const together = runsToConvince(before.filter((rate) => rate !== undefined));
+  const together = runsForSignificance(before.filter((rate) => rate !== undefined));
   const max = Math.min(Math.max(together, MAX_RUNS.withOthers), MAX_RUNS.alone);
   return before.map((rate) => {
-    if (!rate?.failed) return Math.ceil(Math.log(CONVINCING) / Math.log(1 - ASSUMED_RATE));
-    const needed = runsToConvince([{ failed: rate.failed, of: rate.of * RATE_MARGIN }]);
+    if (!rate?.failed) return Math.ceil(Math.log(SIGNIFICANCE_LEVEL) / Math.log(1 - ASSUMED_RATE));
+    const needed = runsForSignificance([{ failed: rate.failed, of: rate.of * RATE_MARGIN }]);
     return Math.max(MIN_RUNS, Math.min(needed, max));
   });
 }

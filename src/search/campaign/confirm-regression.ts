@@ -3,26 +3,22 @@
 // must all pass, each sample in a number that follows from how often it used to fail.
 import type { Plan } from '../../api/plan.js';
 import { formatCount, pluralize } from '../../base/format.js';
-import { varyPlan } from '../../plan/vary-plan.js';
+import { perturbPlan } from '../../plan/edit-plan.js';
 import type { Catalog } from '../../run/catalog.js';
-import { checkSimulated } from '../../run/judge-simulated.js';
-import { chanceOfLuck, CONVINCING, requiredRuns } from './confidence.js';
-import { freshPlanOf } from './count-sightings.js';
-import { ACTIVITY, type EvidenceByName, summedEvidence, thinEvidence } from './evidence.js';
-import { type KnownFailure, markedOccurrences, type Occurrence } from './known-failures.js';
-import { cellsOf } from './matrix.js';
-import { type Origin, originOf } from './origin.js';
-import type { Frequency, Regression } from './regression.js';
-import type { SeedRunner } from './run-campaign.js';
-import { seedReport } from './run-seed.js';
-import { isThreadEnd } from './seed-pool.js';
-import type { SeedReport, SeedTask } from './seed-task.js';
+import { checkSimulated } from '../../run/check-run.js';
+import { cellsOf } from './campaign.js';
+import { fisherPValue, requiredRuns, SIGNIFICANCE_LEVEL } from './confidence.js';
+import { ACTIVITY, type EvidenceByName, insufficientEvidence, sumEvidence } from './evidence.js';
+import { type Frequency, type KnownFailure, markedOccurrences, type Occurrence } from './failure.js';
+import { freshPlanOf, type Origin, originOf, type Regression } from './regression.js';
+import { seedReport, type SeedReport, type SeedRunner, type SeedTask } from './run-seed.js';
+import { isThreadEnd } from './worker-pool.js';
 
 /** A regression to run again, and the limits on its runs. */
 export interface Confirmation {
   /** Without a `failure`, every violation and every crash counts as the regression's own. */
   readonly regression: Pick<Regression, 'name' | 'plan'> &
-    Partial<Pick<Regression, 'failure' | 'seen' | 'origin'>>;
+    Partial<Pick<Regression, 'failure' | 'failureRate' | 'origin'>>;
   readonly catalog: Catalog;
   /** Runs the perturbed and fresh plans. It is not used if the regression's own plan decides the result. */
   readonly runner: SeedRunner;
@@ -43,7 +39,7 @@ export interface Confirmation {
 }
 
 /** The result of running a regression again. */
-export interface Confirmed {
+export interface RegressionResult {
   /** `back`: its anomaly occurred. `other`: only something else failed. `gone`: all runs passed, and there were enough. */
   readonly outcome: 'back' | 'other' | 'unknown' | 'gone';
   /** What was run and what follows from it, in one or more lines. */
@@ -69,7 +65,7 @@ interface Sample {
  * Runs a regression's plan, perturbed plans and fresh plans from its settings.
  * @throws Error if the regression's own plan cannot be run, or no plan can be generated from its settings
  */
-export async function confirmRegression(confirmation: Confirmation): Promise<Confirmed> {
+export async function confirmRegression(confirmation: Confirmation): Promise<RegressionResult> {
   const {
     regression,
     catalog,
@@ -91,9 +87,9 @@ export async function confirmRegression(confirmation: Confirmation): Promise<Con
   const samples: readonly Sample[] = [
     {
       noun: 'perturbed plan',
-      planOf: (number) => varyPlan(plan, number + 1),
+      planOf: (number) => perturbPlan(plan, number + 1),
       isFresh: false,
-      before: regression.seen,
+      before: regression.failureRate,
       now: { failed: 0, of: 0 },
     },
     {
@@ -159,8 +155,8 @@ class Reruns {
 
   /** True if all runs together had enough operations that could have violated the guarantee, and the system served its clients. */
   get hasEvidence(): boolean {
-    if (thinEvidence(this.#freshEvidence).some((name) => name.startsWith(ACTIVITY))) return false;
-    const thin = thinEvidence(this.#evidence);
+    if (insufficientEvidence(this.#freshEvidence).some((name) => name.startsWith(ACTIVITY))) return false;
+    const thin = insufficientEvidence(this.#evidence);
     return Object.keys(this.#evidence).some((name) => this.#isAbout(name) && !thin.includes(name));
   }
 
@@ -182,8 +178,8 @@ class Reruns {
   add(plan: Plan, name: string, report: SeedReport, isFresh = false): boolean {
     const { regression, knownFailures = [] } = this.#confirmation;
     const { failure } = regression;
-    this.#evidence = summedEvidence(this.#evidence, report.evidence);
-    if (isFresh) this.#freshEvidence = summedEvidence(this.#freshEvidence, report.evidence);
+    this.#evidence = sumEvidence(this.#evidence, report.evidence);
+    if (isFresh) this.#freshEvidence = sumEvidence(this.#freshEvidence, report.evidence);
     const wasStopped = report.crash !== undefined && isThreadEnd(report.crash);
     const found = wasStopped ? [] : markedOccurrences(report, { knownFailures, startedAt: this.#startedAt });
     const unexpected = found.find(({ known }) => !known);
@@ -206,7 +202,7 @@ function conclusion(
   { back, other, undecided, hasEvidence, guarantee }: Reruns,
   samples: readonly Sample[],
   required: readonly number[],
-): Omit<Confirmed, 'hash'> {
+): Omit<RegressionResult, 'hash'> {
   const rates = samples
     .filter(({ now }) => now.of > 0)
     .map(({ noun, before, now }) => {
@@ -214,7 +210,10 @@ function conclusion(
       return `\n  ${formatCount(now.failed)} of ${pluralize(now.of, noun)} showed it (before: ${then}).`;
     })
     .join('');
-  const result = (outcome: Confirmed['outcome'], text: string) => ({ outcome, text: `${text}${rates}` });
+  const result = (outcome: RegressionResult['outcome'], text: string) => ({
+    outcome,
+    text: `${text}${rates}`,
+  });
   if (back) return { ...result('back', `It is still there: ${back.what}.`), plan: back.plan };
   if (other) return { ...result('other', `Something else failed: ${other.what}.`), plan: other.plan };
   if (undecided.length > 0) {
@@ -232,13 +231,13 @@ function conclusion(
   if (!hasEvidence) return result('unknown', `Too few operations succeeded to check ${guarantee}.`);
   const measured = samples.flatMap(({ before, now }) => (before ? [{ before, now }] : []));
   if (measured.length === 0) {
-    const rate = 1 - CONVINCING ** (1 / Math.min(...samples.map(({ now }) => now.of)));
-    const excluded = `rates above ${(100 * rate).toPrecision(2)}% are excluded with ${100 - 100 * CONVINCING}% confidence`;
+    const rate = 1 - SIGNIFICANCE_LEVEL ** (1 / Math.min(...samples.map(({ now }) => now.of)));
+    const excluded = `rates above ${(100 * rate).toPrecision(2)}% are excluded with ${100 - 100 * SIGNIFICANCE_LEVEL}% confidence`;
     return result('gone', `Its failure rate was never measured, but ${excluded}.`);
   }
-  const chance = chanceOfLuck(measured);
+  const chance = fisherPValue(measured);
   const p = chance < 0.0001 ? 'p < 0.0001' : `p = ${chance.toPrecision(2)}`;
-  if (chance < CONVINCING) return result('gone', `The failure is fixed (${p}).`);
+  if (chance < SIGNIFICANCE_LEVEL) return result('gone', `The failure is fixed (${p}).`);
   const advice = 'Run more plans (--seeds), or add the regression again with a plan that fails more often.';
   return result('unknown', `That may be luck (${p}): it failed too rarely before. ${advice}`);
 }

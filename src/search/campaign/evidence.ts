@@ -5,8 +5,8 @@ import { weakerThan } from '../../check/pipeline/hierarchy.js';
 
 /** Number of chances that a guarantee had to fail (`met`), and the number required for a verdict (`needed`). */
 export interface Evidence {
-  readonly met: number;
-  readonly needed: number;
+  readonly observed: number;
+  readonly required: number;
   /** Present if `needed` is a share of the seed's operations, so that it adds up like `met`. */
   readonly isShare?: true;
 }
@@ -45,10 +45,10 @@ export function seedOutcome(
   for (const { guarantee, evidence: own, impliedBy } of checked) {
     // Evidence for another promise is counted there, not twice.
     const isElsewhere = checked.some((one) => one.guarantee === impliedBy);
-    evidence[guarantee] = { met: isElsewhere ? 0 : own.checked, needed };
+    evidence[guarantee] = { observed: isElsewhere ? 0 : own.checked, required: needed };
   }
   for (const { kind, operations } of faults)
-    evidence[`operations under ${kind}`] = { met: operations, needed: 1 };
+    evidence[`operations under ${kind}`] = { observed: operations, required: 1 };
   const undecided = checked.find(
     ({ holds, evidence: own, facts }) =>
       holds === 'unknown' && (own.checked >= needed || facts?.['undecidedAnomalies'] !== undefined),
@@ -74,8 +74,8 @@ function activityOf(
   } = thresholds;
   // Whole numbers add up to the same sum in any order.
   const share = (met: number, minimum: number, all: number): Evidence => ({
-    met,
-    needed: all < MIN_SAMPLE ? 0 : Math.ceil(minimum * all),
+    observed: met,
+    required: all < MIN_SAMPLE ? 0 : Math.ceil(minimum * all),
     isShare: true,
   });
   const evidence: Record<string, Evidence> = {
@@ -84,29 +84,29 @@ function activityOf(
   };
   for (const kind of kinds) {
     const needed = minSuccess > 0 && kind.unserved >= MIN_SAMPLE ? 1 : 0;
-    evidence[`${ACTIVITY}succeeded (${kind.f})`] = { met: kind.succeeded, needed };
+    evidence[`${ACTIVITY}succeeded (${kind.f})`] = { observed: kind.succeeded, required: needed };
   }
   if (duringFaults !== undefined) {
-    evidence[`${ACTIVITY}succeeded during faults`] = { met: duringFaults, needed: minDuringFaults };
+    evidence[`${ACTIVITY}succeeded during faults`] = { observed: duringFaults, required: minDuringFaults };
   }
   return evidence;
 }
 
 /** Adds up the evidence of two parts of a campaign. */
-export function summedEvidence(one: EvidenceByName, other: EvidenceByName): EvidenceByName {
+export function sumEvidence(one: EvidenceByName, other: EvidenceByName): EvidenceByName {
   const sum: Record<string, Evidence> = { ...one };
-  for (const [name, { met, needed, isShare }] of Object.entries(other)) {
-    const known = sum[name] ?? { met: 0, needed: 0 };
+  for (const [name, { observed: met, required: needed, isShare }] of Object.entries(other)) {
+    const known = sum[name] ?? { observed: 0, required: 0 };
     sum[name] = isShare
-      ? { met: known.met + met, needed: known.needed + needed, isShare }
-      : { met: known.met + met, needed: Math.max(known.needed, needed) };
+      ? { observed: known.observed + met, required: known.required + needed, isShare }
+      : { observed: known.observed + met, required: Math.max(known.required, needed) };
   }
   return sum;
 }
 
 /** Returns the strongest promise with enough evidence from which a guarantee follows; undefined if there is none. */
 export function impliedIn(evidence: EvidenceByName, guarantee: string): string | undefined {
-  const stronger = Object.entries(evidence).flatMap(([name, { met, needed }]) =>
+  const stronger = Object.entries(evidence).flatMap(([name, { observed: met, required: needed }]) =>
     met >= needed && weakerThan(name).has(guarantee) ? [name] : [],
   );
   return stronger.sort((a, b) => weakerThan(b).size - weakerThan(a).size)[0];
@@ -116,8 +116,8 @@ export function impliedIn(evidence: EvidenceByName, guarantee: string): string |
  * Lists the guarantees and kinds of faults with too little evidence, except guarantees implied by a promise that has
  * enough.
  */
-export function thinEvidence(evidence: EvidenceByName): string[] {
-  return Object.entries(evidence).flatMap(([name, { met, needed }]) =>
+export function insufficientEvidence(evidence: EvidenceByName): string[] {
+  return Object.entries(evidence).flatMap(([name, { observed: met, required: needed }]) =>
     met < needed && impliedIn(evidence, name) === undefined ? [name] : [],
   );
 }

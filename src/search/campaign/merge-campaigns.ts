@@ -1,9 +1,8 @@
 import { cpSync, existsSync, lstatSync } from 'node:fs';
 import { basename, relative } from 'node:path';
+import { type Blob, CampaignFolder, CampaignFolderError } from './campaign-folder.js';
 import type { Campaign } from './campaign.js';
-import type { Blob } from './campaign-files.js';
-import { CampaignFolder, CampaignFolderError } from './campaign-folder.js';
-import { emptyTally, type FailureTally, inOrder, merged } from './tally.js';
+import { emptyTally, type FailureTally, mergeTallies, sortTally } from './tally.js';
 
 /**
  * Merges the results of a campaign's shards.
@@ -49,11 +48,11 @@ export function mergeCampaigns(folders: readonly CampaignFolder[]): Blob {
     ...(first.blob.commit !== undefined && { commit: first.blob.commit }),
     startedAt: sorted.map(({ startedAt }) => startedAt).sort()[0] as string,
     ...(first.blob.knownFailures && { knownFailures: first.blob.knownFailures }),
-    tally: inOrder(sorted.reduce((sum, { tally }) => merged(sum, tally), emptyTally)),
+    tally: sortTally(sorted.reduce((sum, { tally }) => mergeTallies(sum, tally), emptyTally)),
     wallMs: sorted.reduce((sum, { wallMs }) => sum + wallMs, 0),
     complete,
     ...(stopped?.stoppedAfter !== undefined && { stoppedAfter: stopped.stoppedAfter }),
-    ...(!complete && { lacking: { count, missing, cutOff } }),
+    ...(!complete && { incompleteShards: { count, missing, interrupted: cutOff } }),
   };
 }
 
@@ -64,15 +63,15 @@ const REPORTS: readonly string[] = ['index.html', 'junit.xml', 'summary.md'];
  * Copies the runs that shards kept of a failure into the merged campaign's folder, so that nothing is run or shrunk
  * twice. Their reports are left out: written again, they name the new folder.
  */
-export function copyKept(
+export function copySavedRuns(
   { failure, smallest }: FailureTally,
   from: readonly CampaignFolder[],
   to: CampaignFolder,
 ): void {
   for (const kept of failure ? [undefined, failure] : [undefined]) {
-    const place = to.keptSeed(smallest.number, kept);
+    const place = to.savedRunPath(smallest.number, kept);
     const source = from
-      .map((folder) => folder.keptSeed(smallest.number, kept))
+      .map((folder) => folder.savedRunPath(smallest.number, kept))
       .find((path) => existsSync(path));
     if (source !== undefined && basename(source) === basename(place) && !existsSync(place)) {
       const isReport = (path: string): boolean => REPORTS.includes(relative(source, path));

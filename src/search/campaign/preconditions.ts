@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import type { Guarantee } from '../../api/checker.js';
 import type { Plan, PlannedFault } from '../../api/plan.js';
-import { nodesByPlace } from '../../api/regions.js';
+import { nodesByRegion } from '../../api/regions.js';
 import type { Catalog } from '../../run/catalog.js';
 
 /** Number of draws from which the most nodes that a fault can affect is estimated. Too low an estimate only shrinks less. */
@@ -14,7 +14,7 @@ const FAULT_SAMPLES = 200;
 const EPSILON_MS = 0.0005;
 
 /** A failing plan, and the claim that it violates. */
-export interface Counterexample {
+export interface FailingPlan {
   readonly plan: Plan;
   readonly guarantee: Guarantee;
   /** True if candidates run in real time, where short timeouts between replicas expire without any bug. */
@@ -23,7 +23,7 @@ export interface Counterexample {
 
 /** Returns a predicate that accepts the candidates under which the violated claim is still made. */
 export function preconditionsOf(
-  { plan: original, guarantee, realTime }: Counterexample,
+  { plan: original, guarantee, realTime }: FailingPlan,
   catalog: Catalog,
 ): (candidate: Plan) => boolean {
   const target = catalog.target(original.target);
@@ -58,7 +58,7 @@ export function preconditionsOf(
     const fault = catalog.fault(kind);
     const { nodes } = plan;
     const quorum = fault.atEnd && (target.quorumSize?.(optionsOf(plan), nodes.length) ?? nodes.length);
-    const regions = (plan.regions && nodesByPlace(plan.regions))
+    const regions = (plan.regions && nodesByRegion(plan.regions))
       ?.map((region) => region.filter((node) => nodes.includes(node)))
       .filter((region) => region.length > 0);
     try {

@@ -4,15 +4,95 @@ import { z } from 'zod';
 import { guaranteeSchema } from '../../api/checker.js';
 import type { KnownFaults } from '../../api/fault.js';
 import type { Plan } from '../../api/plan.js';
+import { requirementsIn } from '../../api/verdict.js';
 import { findNamed } from '../../base/collections.js';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parse-json.js';
 import { migrate } from '../../plan/migrate.js';
 import { parsePlan, PlanError } from '../../plan/parse-plan.js';
-import { settingsSchema } from '../../run/settings.js';
-import type { Origin } from './origin.js';
-import type { FailureKind } from './reproduce.js';
+import { builtIn, type Catalog } from '../../run/catalog.js';
+import { drawPlan } from '../../run/draw-plan.js';
+import { defaultSettings, type RunSettings, settingsSchema } from '../../run/settings.js';
+import type { FailureKind, Frequency } from './failure.js';
+import { drawSwarm } from './swarm.js';
+
+/** The settings that a plan was drawn from. Other seeds give new plans of the same settings. */
+export interface Origin {
+  readonly settings: Omit<RunSettings, 'seed'>;
+  /** True if faults, rates and clients were drawn around the settings. */
+  readonly swarm: boolean;
+  /** Name of the matrix cell that had these settings, which known failures may refer to. */
+  readonly cell?: string;
+}
+
+/** Draws a new plan from the same settings, for simulation even where the original ran on a cluster. */
+export function freshPlan({ settings, swarm }: Origin, seed: string, catalog: Catalog = builtIn): Plan {
+  const own: RunSettings = { ...settings, cluster: 'simulation', seed };
+  return drawPlan(swarm ? drawSwarm(own, catalog) : own, catalog);
+}
+
+/**
+ * Returns the settings that a plan was drawn from. A plan that was changed since, as by shrinking, no longer has its original
+ * length, and gets at least the default one.
+ */
+export function originOf(plan: Plan, catalog: Catalog = builtIn): Origin {
+  const {
+    target,
+    workload,
+    options,
+    bugs,
+    timeLimitMs,
+    operationTimeoutMs,
+    quiescenceMs,
+    minEvidence,
+    required,
+    containerMemoryMb,
+  } = plan;
+  const { rate, concurrency, faults, faultIntervalMs, faultDurationMs, workloadOptions } = plan.settings;
+  const settings: Omit<RunSettings, 'seed'> = {
+    target,
+    cluster: 'simulation',
+    nodes: plan.nodes.length,
+    workload,
+    faults,
+    timeLimitMs,
+    rate,
+    concurrency,
+    options,
+    workloadOptions,
+    bugs,
+    faultIntervalMs,
+    faultDurationMs,
+    operationTimeoutMs,
+    quiescenceMs,
+    minEvidence,
+    ...(containerMemoryMb !== undefined && { containerMemoryMb }),
+    ...requirementsIn(plan),
+    ...(plan.regions && { regions: countByRegion(plan) }),
+    ...(plan.capacity !== undefined && { capacity: plan.capacity }),
+    ...(required && { require: required }),
+    ...(plan.allowUnchecked && { allowUnchecked: plan.allowUnchecked }),
+  };
+  const origin: Origin = { settings, swarm: false };
+  return JSON.stringify(freshPlan(origin, plan.seed, catalog)) === JSON.stringify(plan)
+    ? origin
+    : {
+        ...origin,
+        settings: { ...settings, timeLimitMs: Math.max(timeLimitMs, defaultSettings.timeLimitMs) },
+      };
+}
+
+function countByRegion({ nodes, regions }: Plan): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const region of nodes.flatMap((node) => regions?.nodes[node] ?? []))
+    counts[region] = (counts[region] ?? 0) + 1;
+  return counts;
+}
+
+/** Returns a regression's fresh plan with this number. The same plans are used to measure its failure rate and to check a fix. */
+export const freshPlanOf = (origin: Origin, name: string, number: number, catalog: Catalog): Plan =>
+  freshPlan(origin, `${name} fresh ${number}`, catalog);
 
 /**
  * A failure that must not come back, with the whole plan that showed it, so that it still works when plans are drawn
@@ -23,7 +103,7 @@ export interface Regression {
   readonly name: string;
   readonly failure: FailureKind;
   /** Number of neighbours of the plan that were run when the failure was found, and of those that showed it; absent if unknown. */
-  readonly seen?: Frequency;
+  readonly failureRate?: Frequency;
   /**
    * The settings that its plan was drawn from, and how often new plans from them showed the failure when it was found;
    * absent where these are unknown.
@@ -36,12 +116,6 @@ export interface Regression {
   /** Time at which it was added, in ISO 8601. */
   readonly addedAt: string;
   readonly plan: Plan;
-}
-
-/** A proportion of runs: `failed` out of `of`. */
-export interface Frequency {
-  readonly failed: number;
-  readonly of: number;
 }
 
 /** Thrown when a file is not a regression of this version. */
@@ -57,7 +131,7 @@ const schema = z.looseObject({
   version: z.literal(1),
   name: fileNameSchema,
   failure: z.looseObject({ guarantee: guaranteeSchema, kind: fileNameSchema }),
-  seen: frequency.optional(),
+  failureRate: frequency.optional(),
   origin: z
     .looseObject({
       settings: settingsSchema.partial({ seed: true }),

@@ -1,15 +1,90 @@
+import { z } from 'zod';
+import type { Guarantee } from '../../api/checker.js';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
 import { violatedBeside } from '../../check/pipeline/hierarchy.js';
 import type { History } from '../../history/operation.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
+import { checkSimulated } from '../../run/check-run.js';
 import { simulate } from '../../run/controller/simulate.js';
+import { describeDivergence, verifyDeterminism } from '../../run/determinism.js';
 import { drawPlan, withAllOptions } from '../../run/draw-plan.js';
-import { checkSimulated } from '../../run/judge-simulated.js';
-import { describeDivergence, verifyDeterminism } from '../../run/verify-determinism.js';
-import { seedOutcome } from './evidence.js';
-import { failuresOf } from './failure.js';
-import type { SeedReport, SeedTask } from './seed-task.js';
+import type { RunSettings } from '../../run/settings.js';
+import { type EvidenceByName, seedOutcome } from './evidence.js';
+import { type Failure, failureSchema, failuresOf } from './failure.js';
+
+/** A seed of a campaign and how to run it. */
+export interface SeedTask {
+  /** Position in the campaign, from 0, counted over all shards. */
+  readonly number: number;
+  /** Name of its cell in the matrix. */
+  readonly cell: string;
+  readonly settings: RunSettings;
+  /** Plan to simulate; default: the one that the settings generate. */
+  readonly plan?: Plan;
+  /** Present when the run has a planted bug, to check that the campaign would find one. */
+  readonly canary?: true;
+  /** Present when the seed is to be run twice and compared, whatever its outcome. */
+  readonly twice?: true;
+  /** Time limit for checking each seed's history, in milliseconds; absent for no limit. */
+  readonly checkTimeoutMs?: number;
+}
+
+/** The result of a seed: all that a campaign keeps of its run. */
+export interface SeedReport {
+  readonly number: number;
+  readonly cell: string;
+  readonly seed: string;
+  /** Also `false` when the run crashed, hung, or differed when repeated. */
+  readonly valid: boolean | 'unknown';
+  readonly canary?: true;
+  /** Ways in which promises were broken, one for each kind and shape of anomaly. */
+  readonly failures: readonly Failure[];
+  /** Guarantees that were violated but not promised; absent where only promises were judged. */
+  readonly unclaimedViolations?: readonly Guarantee[];
+  /** The crash in a sentence: the run threw, took too long, ran out of memory, or differed when repeated. */
+  readonly crash?: string;
+  /** Present if the target's code cannot be simulated: the message of the error, which ends the campaign. */
+  readonly replicaError?: string;
+  /** Further crashes in the same run, so that a known crash does not hide them. */
+  readonly otherCrashes?: readonly string[];
+  /** The reason why the seed is unknown, if it is. */
+  readonly unknownReason?: string;
+  /** The simulation's rolling hash over everything that happened; absent after a crash. */
+  readonly hash?: string;
+  /** Evidence for the promised guarantees and for faults, which the campaign adds up. */
+  readonly evidence: EvidenceByName;
+  /** Number of client operations. */
+  readonly operations: number;
+  /** Length of the run in simulated time. `wallMs` is the real time that it took. */
+  readonly simulatedMs: number;
+  readonly wallMs: number;
+  /** Number of times that each kind of fault struck. */
+  readonly faults: Readonly<Record<string, number>>;
+  /** Number of times that each probe fired. */
+  readonly probes: Readonly<Record<string, number>>;
+}
+
+const count = z.number().nonnegative();
+
+/** Schema of a seed's report, a line of a campaign's journal. */
+export const seedReportSchema = z.looseObject({
+  number: z.int().nonnegative(),
+  cell: z.string(),
+  seed: z.string(),
+  valid: z.union([z.boolean(), z.literal('unknown')]),
+  canary: z.literal(true).optional(),
+  failures: z.array(failureSchema),
+  crash: z.string().optional(),
+  otherCrashes: z.array(z.string()).optional(),
+  unknownReason: z.string().optional(),
+  evidence: z.record(z.string(), z.looseObject({ observed: count, required: count })),
+  operations: count,
+  simulatedMs: count,
+  wallMs: count,
+  faults: z.record(z.string(), count),
+  probes: z.record(z.string(), count),
+});
 
 /**
  * Draws, simulates and judges one seed. It is judged only by what the target promises, because a campaign reports nothing
@@ -44,7 +119,7 @@ export async function runSeed(task: SeedTask, catalog: Catalog = builtIn): Promi
     };
   } catch (error) {
     const { name, message } = error as Error;
-    const report = crashed(task, message, performance.now() - began);
+    const report = crashReport(task, message, performance.now() - began);
     // By name, because a project's module may have another copy of the class.
     return name === 'ReplicaError' ? { ...report, replicaError: message } : report;
   }
@@ -71,9 +146,9 @@ export function seedReport(
     ...(canary && { canary }),
     valid: crash === undefined ? valid : false,
     failures: failuresOf(verdict, history),
-    ...(beside.length > 0 && { beside }),
+    ...(beside.length > 0 && { unclaimedViolations: beside }),
     evidence,
-    ...(why !== undefined && { whyUnknown: why }),
+    ...(why !== undefined && { unknownReason: why }),
     ...(crash !== undefined && { crash }),
     ...(otherCrashes.length > 0 && { otherCrashes }),
     operations: history.operations.length,
@@ -98,7 +173,7 @@ export function probesOf(target: string, probes: Readonly<Record<string, number>
 }
 
 /** Returns the report of a seed whose run did not finish. */
-export function crashed(
+export function crashReport(
   { number, cell, settings, canary }: SeedTask,
   crash: string,
   wallMs: number,
@@ -118,4 +193,15 @@ export function crashed(
     faults: {},
     probes: {},
   };
+}
+
+/** Runs the seeds of a campaign, on threads that simulate or on real clusters. */
+export interface SeedRunner {
+  /** Number of seeds that run at the same time. */
+  readonly workers: number;
+  /**
+   * Runs a seed. A run that throws is reported as a crash; this rejects only when the machine itself fails, which ends
+   * the campaign.
+   */
+  readonly run: (task: SeedTask, signal?: AbortSignal) => Promise<SeedReport>;
 }

@@ -1,21 +1,18 @@
 import type { Plan } from '../../api/plan.js';
-import { type AboutTarget, allCuts, type CutStep, gapCuts, largeCuts } from '../../plan/shrinking/cuts.js';
-import type { Edit } from '../../plan/shrinking/edit.js';
-import { type PlanPart, planParts } from '../../plan/shrinking/plan-parts.js';
-import { simplifications } from '../../plan/shrinking/simplifications.js';
-import { tidyPlan } from '../../plan/shrinking/tidy-plan.js';
-import { varyPlan } from '../../plan/vary-plan.js';
+import { type Edit, perturbPlan, tidyPlan } from '../../plan/edit-plan.js';
+import {
+  type AboutTarget,
+  allReductions,
+  coarseReductions,
+  gapReductions,
+  type ReductionPass,
+} from '../../plan/reductions.js';
+import { type PlanPart, planParts, simplifications } from '../../plan/simplifications.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
-import { optionsFor } from './options-for.js';
+import type { FailureKind } from './failure.js';
 import { preconditionsOf } from './preconditions.js';
-import type { FailureKind, ReproduceTask, Reproduction } from './reproduce.js';
-import { smallerTunings } from './smaller-tunings.js';
-
-/** Runs candidate plans, on this thread or on worker threads. */
-export interface CandidateRunner {
-  readonly workers: number;
-  readonly reproduce: (task: ReproduceTask) => Promise<Reproduction | undefined>;
-}
+import type { CandidateRunner, Reproduction } from './reproduce.js';
+import { optionsForNodeCount, smallerSwarmOptions } from './swarm.js';
 
 export interface ShrinkOptions {
   readonly plan: Plan;
@@ -27,7 +24,7 @@ export interface ShrinkOptions {
    * Number of runs after which a smaller plan counts as one that does not fail. By default it grows from stage to stage,
    * since simulations are cheap.
    */
-  readonly patience?: number;
+  readonly attempts?: number;
   /** True if candidates run on a real cluster. */
   readonly realTime?: boolean;
   /** Maximum number of runs, approximately. Unlike a time limit it gives the same result on every machine. */
@@ -49,13 +46,13 @@ export interface ShrinkProgress {
 }
 
 /** Reason why a search ended while there were simpler plans left to try. */
-export type CutOff = 'runs' | 'time' | 'interrupt';
+export type StopReason = 'runs' | 'time' | 'interrupt';
 
-export interface Shrunk extends ShrinkProgress {
+export interface ShrinkResult extends ShrinkProgress {
   /** The rolling hash over everything that happened in the plan's run. */
   readonly hash: string;
   /** Absent when no simpler plan was left to try. */
-  readonly cutOffBy?: CutOff;
+  readonly stoppedBy?: StopReason;
   readonly wallMs: number;
 }
 
@@ -67,19 +64,19 @@ export interface Shrunk extends ShrinkProgress {
  */
 function stagesFor({
   catalog = builtIn,
-  patience: given,
-}: ShrinkOptions): readonly { readonly cuts: readonly CutStep[]; readonly patience: number }[] {
+  attempts: given,
+}: ShrinkOptions): readonly { readonly cuts: readonly ReductionPass[]; readonly patience: number }[] {
   const about: AboutTarget = {
-    optionsFor: (plan, nodes) => optionsFor(plan, nodes, catalog),
-    simplerOptions: (plan) => smallerTunings(plan, catalog),
+    optionsFor: (plan, nodes) => optionsForNodeCount(plan, nodes, catalog),
+    simplerOptions: (plan) => smallerSwarmOptions(plan, catalog),
     known: catalog,
   };
   if (given !== undefined) {
-    return [largeCuts(about), allCuts(about)].map((cuts) => ({ cuts, patience: given }));
+    return [coarseReductions(about), allReductions(about)].map((cuts) => ({ cuts, patience: given }));
   }
   return [
-    ...[1, 12].map((patience) => ({ cuts: largeCuts(about), patience })),
-    ...[1, 8, 40, 120].map((patience) => ({ cuts: allCuts(about), patience })),
+    ...[1, 12].map((patience) => ({ cuts: coarseReductions(about), patience })),
+    ...[1, 8, 40, 120].map((patience) => ({ cuts: allReductions(about), patience })),
   ];
 }
 /**
@@ -95,7 +92,7 @@ const ROUNDS_OF_NUMBERS = 3;
  * alone, not on the number of threads. Candidates that break a precondition of the violated claim are never run.
  * @returns undefined when the plan itself does not fail in this way under its own seed
  */
-export async function shrink(given: ShrinkOptions): Promise<Shrunk | undefined> {
+export async function shrink(given: ShrinkOptions): Promise<ShrinkResult | undefined> {
   // A minimum availability is about the whole workload. The few operations that remain may all fall into a fault.
   const { minAvailability: _, ...withoutMinimum } = given.plan;
   const options = given.failure.guarantee === 'availability' ? given : { ...given, plan: withoutMinimum };
@@ -103,7 +100,7 @@ export async function shrink(given: ShrinkOptions): Promise<Shrunk | undefined> 
   const first = await options.runner.reproduce({
     plan: options.plan,
     failure: options.failure,
-    neighbors: Array.from({ length: options.patience ?? 1 }, (_, number) => number),
+    perturbations: Array.from({ length: options.attempts ?? 1 }, (_, number) => number),
   });
   if (!first) return undefined;
   search.take(options.plan, first);
@@ -141,24 +138,24 @@ class Search {
   }
 
   /** Continues from the neighbour of a plan that showed the failure. */
-  take(plan: Plan, { neighbor, hash }: Reproduction): void {
-    this.#plan = varyPlan(plan, neighbor);
+  take(plan: Plan, { perturbation: neighbor, hash }: Reproduction): void {
+    this.#plan = perturbPlan(plan, neighbor);
     this.#hash = hash;
   }
 
-  result(): Shrunk {
+  result(): ShrinkResult {
     const cutOffBy = this.#cutOffBy();
     return {
       plan: this.#plan,
       runs: this.#runs,
       hash: this.#hash,
-      ...(cutOffBy && { cutOffBy }),
+      ...(cutOffBy && { stoppedBy: cutOffBy }),
       wallMs: performance.now() - this.#began,
     };
   }
 
   /** Applies cuts in rounds until a whole round has changed nothing. */
-  async cut(cuts: readonly CutStep[], patience: number): Promise<void> {
+  async cut(cuts: readonly ReductionPass[], patience: number): Promise<void> {
     this.#neighbors = Array.from({ length: patience }, (_, number) => number);
     await this.#rounds(async () => {
       for (const step of cuts) await this.#tryEdits(step(this.#plan));
@@ -173,7 +170,7 @@ class Search {
       index === 0 ? 0 : 2 * index - 1,
     );
     await this.#rounds(async () => {
-      await this.#tryEdits(gapCuts(this.#plan));
+      await this.#tryEdits(gapReductions(this.#plan));
       await this.#tryEdits(simplifications(this.#plan));
       const { catalog = builtIn } = this.#options;
       const count = planParts(this.#plan, catalog).length;
@@ -260,7 +257,7 @@ class Search {
         if (text === ownText || plan.clients.length === 0 || !this.#keepsPreconditions(plan)) continue;
         const neighbors = this.#untried(text);
         if (neighbors.length === 0) continue;
-        const task = { plan, failure, neighbors };
+        const task = { plan, failure, perturbations: neighbors };
         running.push({ position, plan, text, neighbors, reproduction: runner.reproduce(task) });
       }
       const next = running.shift();
@@ -269,7 +266,9 @@ class Search {
       if (this.#isOver()) return undefined;
       // Another worker may have run the same plan in the meantime.
       if (this.#untried(next.text).length === 0) continue;
-      this.#runs += reproduction ? next.neighbors.indexOf(reproduction.neighbor) + 1 : next.neighbors.length;
+      this.#runs += reproduction
+        ? next.neighbors.indexOf(reproduction.perturbation) + 1
+        : next.neighbors.length;
       if (!reproduction) {
         this.#tried.set(next.text, this.#neighbors.length);
         continue;
@@ -294,7 +293,7 @@ class Search {
     return this.#cutOffBy() !== undefined;
   }
 
-  #cutOffBy(): CutOff | undefined {
+  #cutOffBy(): StopReason | undefined {
     const { budgetMs = Infinity, maxRuns = Infinity, signal } = this.#options;
     if (signal?.aborted) return 'interrupt';
     if (this.#runs >= maxRuns) return 'runs';

@@ -1,9 +1,11 @@
 import fc, { type Arbitrary } from 'fast-check';
+import type { ZodType } from 'zod';
+import type { Plan } from '../../api/plan.js';
+import type { Target } from '../../api/target.js';
 import { stream } from '../../base/random.js';
 import type { Value } from '../../history/event.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
 import type { RunSettings } from '../../run/settings.js';
-import { claimed } from './promised.js';
 
 /** The values drawn for a seed; factors multiply the values in the settings. */
 interface Draw {
@@ -71,5 +73,68 @@ function tunedOptions(
     if (choice !== undefined && !Object.hasOwn(options, option)) drawn[option] = choice;
   }
   const tuned = { ...options, ...drawn };
-  return claimed(target, tuned, nodes) === claimed(target, options, nodes) ? tuned : options;
+  return claimsKey(target, tuned, nodes) === claimsKey(target, options, nodes) ? tuned : options;
+}
+
+/**
+ * Returns the guarantees that a target promises under the given options as one text, so that two sets of promises can be
+ * compared.
+ */
+export function claimsKey(target: Target, options: Plan['options'], nodeCount: number): string {
+  return target
+    .claims(target.options(nodeCount).parse(options), nodeCount)
+    .map(({ guarantee }) => guarantee)
+    .join();
+}
+
+/**
+ * Returns the options of a plan's target with one of its tunings made smaller, if the target promises the same with them;
+ * the smallest value of each tuning comes first. For example, a store that takes a snapshot after every few log entries
+ * shows in a few operations what otherwise takes hundreds.
+ */
+export function smallerSwarmOptions(
+  { target: name, options, nodes }: Plan,
+  catalog: Catalog = builtIn,
+): Plan['options'][] {
+  const target = catalog.target(name);
+  const before = claimsKey(target, options, nodes.length);
+  return Object.entries(target.swarmOptions ?? {}).flatMap(([tuning, values]) => {
+    const now = options[tuning];
+    const smaller = values.filter(
+      (value): value is number => typeof value === 'number' && typeof now === 'number' && value < now,
+    );
+    return smaller
+      .sort((a, b) => a - b)
+      .map((value) => ({ ...options, [tuning]: value }))
+      .filter((tuned) => claimsKey(target, tuned, nodes.length) === before);
+  });
+}
+
+/**
+ * Returns target options that fit a plan with another number of nodes, the likeliest first:
+ * 1. options that equal the target's default for the old number get its default for the new one;
+ * 2. all options unchanged;
+ * 3. options that equal the old number of nodes get the new number.
+ */
+export function optionsForNodeCount(
+  { target, options, nodes }: Plan,
+  count: number,
+  catalog: Catalog = builtIn,
+): Plan['options'][] {
+  const schemaFor = (nodeCount: number): ZodType => catalog.target(target).options(nodeCount);
+  const [chosen, chooses] = [nodes.length, count].map(
+    (nodeCount) => schemaFor(nodeCount).safeParse({}).data as Plan['options'] | undefined,
+  );
+  const changed = (change: (name: string, value: Value) => Value | undefined): Plan['options'] =>
+    Object.fromEntries(Object.entries(options).map(([name, value]) => [name, change(name, value) ?? value]));
+  const ways = [
+    changed((name, value) => (chosen?.[name] === value ? chooses?.[name] : value)),
+    options,
+    changed((_, value) => (value === nodes.length ? count : value)),
+  ];
+  const fitting = ways.flatMap((way) => {
+    const { success, data } = schemaFor(count).safeParse(way);
+    return success ? [data as Plan['options']] : [];
+  });
+  return [...new Map(fitting.map((way) => [JSON.stringify(way), way])).values()];
 }

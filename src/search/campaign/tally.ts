@@ -1,7 +1,6 @@
-import { type EvidenceByName, summedEvidence, thinEvidence } from './evidence.js';
-import type { Failure } from './failure.js';
-import { type KnownFailures, type KnownMark, markedOccurrences } from './known-failures.js';
-import type { SeedReport } from './seed-task.js';
+import { type EvidenceByName, insufficientEvidence, sumEvidence } from './evidence.js';
+import { type Failure, type KnownFailures, type KnownMark, markedOccurrences } from './failure.js';
+import type { SeedReport } from './run-seed.js';
 
 /** Number of seeds by outcome. */
 export interface Outcomes {
@@ -14,7 +13,7 @@ export interface Outcomes {
    * Guarantees that were violated but not promised, with the number of seeds that violated them. Only some seeds are
    * judged by these.
    */
-  readonly beside?: Readonly<Record<string, number>>;
+  readonly unclaimedViolations?: Readonly<Record<string, number>>;
   /** The unknown seed with the lowest number, and why it is unknown. */
   readonly firstUnknown?: { readonly number: number; readonly seed: string; readonly why: string };
 }
@@ -30,12 +29,12 @@ export interface FailureTally extends KnownMark {
   /** Number of the first seed that showed it, from 0. */
   readonly first: number;
   /** The seed with the fewest operations. */
-  readonly smallest: KeptSeed;
+  readonly smallest: SeedSize;
   /** The seed with the shortest run in simulated time. */
-  readonly fastest: KeptSeed;
+  readonly fastest: SeedSize;
 }
 
-export interface KeptSeed {
+export interface SeedSize {
   readonly number: number;
   readonly seed: string;
   readonly operations: number;
@@ -69,14 +68,14 @@ export const emptyTally: Tally = {
 };
 
 /** Adds a seed to a tally. Seeds with a canary are counted apart from all others. */
-export function withReport(tally: Tally, report: SeedReport, known?: KnownFailures): Tally {
+export function addReport(tally: Tally, report: SeedReport, known?: KnownFailures): Tally {
   const { cell, valid, canary, operations, simulatedMs, faults, probes } = report;
   const { planted, reported } = tally.canaries;
   const all = { ...tally, faults: added(tally.faults, faults), probes: added(tally.probes, probes) };
   if (canary) {
     return { ...all, canaries: { planted: planted + 1, reported: reported + (valid === false ? 1 : 0) } };
   }
-  const { number, seed, whyUnknown, crash } = report;
+  const { number, seed, unknownReason: whyUnknown, crash } = report;
   const failures = failuresIn(report, known);
   // A known anomaly does not excuse the claims that its seed left undecided. A known crash explains them.
   const isOnlyKnown = crash === undefined && Object.values(failures).every((failure) => failure.known);
@@ -90,8 +89,11 @@ export function withReport(tally: Tally, report: SeedReport, known?: KnownFailur
       [cell]: {
         ...before,
         [outcome]: before[outcome] + 1,
-        evidence: summedEvidence(before.evidence, report.evidence),
-        ...besideOf(before.beside, Object.fromEntries((report.beside ?? []).map((name) => [name, 1]))),
+        evidence: sumEvidence(before.evidence, report.evidence),
+        ...besideOf(
+          before.unclaimedViolations,
+          Object.fromEntries((report.unclaimedViolations ?? []).map((name) => [name, 1])),
+        ),
         ...earlierUnknown(before.firstUnknown, why === undefined ? undefined : { number, seed, why }),
       },
     },
@@ -103,8 +105,8 @@ export function withReport(tally: Tally, report: SeedReport, known?: KnownFailur
 }
 
 /** Returns the tally of some seeds. */
-export function tallied(reports: readonly SeedReport[], known?: KnownFailures): Tally {
-  return reports.reduce((tally, report) => withReport(tally, report, known), emptyTally);
+export function tallyOf(reports: readonly SeedReport[], known?: KnownFailures): Tally {
+  return reports.reduce((tally, report) => addReport(tally, report, known), emptyTally);
 }
 
 const noOutcomes: Outcomes = { valid: 0, unknown: 0, invalid: 0, evidence: {} };
@@ -117,18 +119,19 @@ function outcomesOf(cells: Tally['cells'], name: string): Outcomes {
 }
 
 /** Merges the tallies of two parts of a campaign. */
-export function merged(one: Tally, other: Tally): Tally {
+export function mergeTallies(one: Tally, other: Tally): Tally {
   const cells = { ...one.cells };
-  for (const [name, { valid, unknown, invalid, evidence, beside, firstUnknown }] of Object.entries(
-    other.cells,
-  )) {
+  for (const [
+    name,
+    { valid, unknown, invalid, evidence, unclaimedViolations: beside, firstUnknown },
+  ] of Object.entries(other.cells)) {
     const known = outcomesOf(cells, name);
     cells[name] = {
       valid: known.valid + valid,
       unknown: known.unknown + unknown,
       invalid: known.invalid + invalid,
-      evidence: summedEvidence(known.evidence, evidence),
-      ...besideOf(known.beside, beside),
+      evidence: sumEvidence(known.evidence, evidence),
+      ...besideOf(known.unclaimedViolations, beside),
       ...earlierUnknown(known.firstUnknown, firstUnknown),
     };
   }
@@ -148,11 +151,11 @@ export function merged(one: Tally, other: Tally): Tally {
 }
 
 /** Returns a tally with all names sorted, so that files do not depend on the order in which seeds ended. */
-export function inOrder(tally: Tally): Tally {
+export function sortTally(tally: Tally): Tally {
   const sorted = <T>(record: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)));
   const cells = Object.entries(tally.cells).map(
-    ([name, { evidence, beside, ...counts }]) =>
+    ([name, { evidence, unclaimedViolations: beside, ...counts }]) =>
       [name, { ...counts, evidence: sorted(evidence), ...(beside && { beside: sorted(beside) }) }] as const,
   );
   return {
@@ -177,7 +180,7 @@ export function verdictOf({ cells, failures, canaries, seeds }: Tally): boolean 
   if (newFailures({ failures }).length > 0) return false;
   if (canaries.planted > 0 && canaries.reported === 0) return false;
   const isDoubtful = ({ unknown, evidence }: Outcomes): boolean =>
-    unknown > 0 || thinEvidence(evidence).length > 0;
+    unknown > 0 || insufficientEvidence(evidence).length > 0;
   return seeds === 0 || Object.values(cells).some(isDoubtful) ? 'unknown' : true;
 }
 
@@ -195,7 +198,7 @@ export function campaignVerdict({
 
 function failuresIn(report: SeedReport, knownFailures?: KnownFailures): Record<string, FailureTally> {
   const { cell, number, seed, operations, simulatedMs } = report;
-  const kept: KeptSeed = { number, seed, operations, simulatedMs };
+  const kept: SeedSize = { number, seed, operations, simulatedMs };
   const found: Record<string, FailureTally> = {};
   for (const occurrence of markedOccurrences(report, knownFailures)) {
     const { failure, crash = '', known } = occurrence;
@@ -233,7 +236,7 @@ function mergedFailure(one: FailureTally, other: FailureTally): FailureTally {
   };
 }
 
-function least(one: KeptSeed, other: KeptSeed, by: 'operations' | 'simulatedMs'): KeptSeed {
+function least(one: SeedSize, other: SeedSize, by: 'operations' | 'simulatedMs'): SeedSize {
   return one[by] < other[by] || (one[by] === other[by] && one.number <= other.number) ? one : other;
 }
 
@@ -241,9 +244,12 @@ function least(one: KeptSeed, other: KeptSeed, by: 'operations' | 'simulatedMs')
  * Adds up guarantees violated but not promised; the field is absent where there are none, as in tallies of earlier
  * versions.
  */
-function besideOf(one: Outcomes['beside'] = {}, other: Outcomes['beside'] = {}): Pick<Outcomes, 'beside'> {
+function besideOf(
+  one: Outcomes['unclaimedViolations'] = {},
+  other: Outcomes['unclaimedViolations'] = {},
+): Pick<Outcomes, 'unclaimedViolations'> {
   const beside = added(one, other);
-  return Object.keys(beside).length > 0 ? { beside } : {};
+  return Object.keys(beside).length > 0 ? { unclaimedViolations: beside } : {};
 }
 
 function earlierUnknown(
@@ -261,4 +267,10 @@ function added(
   const sum = { ...one };
   for (const [name, count] of Object.entries(other)) sum[name] = (sum[name] ?? 0) + count;
   return sum;
+}
+
+/** Returns the failures, new ones before known ones, and of each the most frequent first. */
+export function failuresByFrequency({ failures }: Tally): FailureTally[] {
+  const rank = ({ known }: FailureTally): number => (known ? 1 : 0);
+  return Object.values(failures).sort((a, b) => rank(a) - rank(b) || b.seeds - a.seeds || a.first - b.first);
 }

@@ -1,9 +1,11 @@
-import type { Blob } from './campaign-files.js';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Blob, CampaignFolder, CampaignFolderError } from './campaign-folder.js';
 import type { Campaign } from './campaign.js';
 import type { FailureTally } from './tally.js';
 
 /** Summary of one campaign, shown as a point of the trend. */
-export interface Night {
+export interface TrendPoint {
   /** Time at which the campaign began, in ISO 8601. */
   readonly startedAt: string;
   readonly commit?: string;
@@ -21,7 +23,7 @@ export interface Night {
 }
 
 /** A campaign compared with the one before it. */
-export interface TrendNight extends Night {
+export interface TrendEntry extends TrendPoint {
   /** Failures that the campaign before did not have; undefined for the first campaign. */
   readonly appeared?: readonly string[];
   /** Failures that only the campaign before had. */
@@ -38,7 +40,7 @@ export function matrixOf({ cells, swarm }: Campaign): string {
 }
 
 /** Summarises a campaign for the trend. */
-export function nightOf({ tally, startedAt, commit, wallMs, complete }: Blob): Night {
+export function trendPointOf({ tally, startedAt, commit, wallMs, complete }: Blob): TrendPoint {
   const cells = Object.values(tally.cells);
   const sum = (of: (one: (typeof cells)[number]) => number): number =>
     cells.reduce((total, one) => total + of(one), 0);
@@ -62,7 +64,7 @@ export function nightOf({ tally, startedAt, commit, wallMs, complete }: Blob): N
 }
 
 /** Sorts campaigns by time and compares each with the one before it. */
-export function trendOf(nights: readonly Night[]): TrendNight[] {
+export function trendOf(nights: readonly TrendPoint[]): TrendEntry[] {
   const sorted = [...nights].sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
   return sorted.map((night, index) => {
     const before = sorted[index - 1];
@@ -84,3 +86,59 @@ function essence({ cell, failure, crash }: FailureTally): string {
   if (failure) return `${failure.kind} (${failure.guarantee}) in ${cell}`;
   return `crash in ${cell}: ${(crash ?? '').replace(/\d+/g, '#')}`;
 }
+
+export interface EarlierNightsOptions {
+  /** The current campaign; only earlier ones with the same matrix are found. */
+  readonly campaign: Campaign;
+  /** Folder of the current campaign, which is left out. */
+  readonly folder: CampaignFolder;
+  readonly store: string;
+  /** Further folders to search, each that of a campaign or of several. */
+  readonly regions: readonly string[];
+}
+
+/**
+ * Finds the results of earlier campaigns with the same cells and settings, in the store and in the given places. Single
+ * shards are left out: they are only parts of a campaign.
+ * @throws CampaignFolderError when one of the places neither belongs to a campaign nor contains one
+ */
+export function earlierCampaigns({ campaign, folder, store, regions }: EarlierNightsOptions): TrendPoint[] {
+  const matrix = matrixOf(campaign);
+  const own = real(folder.path);
+  const blobs = new Map<string, Blob>();
+  const take = (path: string, blob: Blob | undefined): void => {
+    if (!blob || real(path) === own || blob.shard.count > 1 || matrixOf(blob.campaign) !== matrix) return;
+    // The same campaign may be both in the store and in one of the places.
+    blobs.set(`${blob.startedAt} ${blob.campaign.seed}`, blob);
+  };
+  for (const path of foldersIn(join(store, 'campaigns'))) take(path, readable(path));
+  for (const place of regions) {
+    const found = existsSync(join(place, 'blob.json')) ? [place] : foldersIn(place);
+    const read = found.map((path) => [path, new CampaignFolder(path).readBlob()] as const);
+    if (!read.some(([, blob]) => blob)) {
+      throw new CampaignFolderError(
+        `${place} holds no blob.json, nor does a folder in it: name the folder of an earlier campaign, or one with several of them.`,
+      );
+    }
+    for (const one of read) take(...one);
+  }
+  return [...blobs.values()].map(trendPointOf);
+}
+
+function foldersIn(path: string): string[] {
+  if (!existsSync(path)) return [];
+  return readdirSync(path, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map((entry) => join(path, entry.name));
+}
+
+/** Reads a blob; returns undefined for a damaged one, which must not keep the current campaign from being reported. */
+function readable(path: string): Blob | undefined {
+  try {
+    return new CampaignFolder(path).readBlob();
+  } catch {
+    return undefined;
+  }
+}
+
+const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);

@@ -4,7 +4,7 @@ import { type DrawsOf, stream } from '../../base/random.js';
 import { type Loss, MessageTrace, type WantedMessages } from '../../cluster/simulation/message-trace.js';
 import { paceOf } from '../../cluster/simulation/network.js';
 import type { SimulatedEvent } from '../../cluster/simulation/simulated-event.js';
-import type { Decision } from './decision.js';
+import type { Decision } from '../../run/explanation.js';
 
 type MessageDecision = Extract<Decision, { kind: 'message' }>;
 

@@ -1,15 +1,13 @@
 import type { Plan } from '../../api/plan.js';
 import type { History } from '../../history/operation.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
-import { clientOf } from '../../run/controller/client-name.js';
+import { clientOf } from '../../run/controller/session.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { withAllOptions } from '../../run/draw-plan.js';
-import { countReproductions, futuresOf } from '../campaign/count-sightings.js';
-import type { CandidateRunner } from '../campaign/shrink.js';
-import type { Decision } from './decision.js';
+import type { Decision, Explanation } from '../../run/explanation.js';
+import { type CandidateRunner, countReproductions, forksOf } from '../campaign/reproduce.js';
 import { DrawLog } from './draw-log.js';
 import { DrawWitness } from './draw-witness.js';
-import type { Explanation } from './explanation.js';
 import type { ShownFailure } from './failure-to-explain.js';
 import { findSteps } from './find-steps.js';
 
@@ -61,8 +59,8 @@ export async function explainRun(
   const isShownSoon = await runner.reproduce({
     plan,
     failure,
-    neighbors: [0],
-    moment: { shared: Infinity, untilMs: soon },
+    perturbations: [0],
+    forkPoint: { shared: Infinity, untilMs: soon },
   });
   const untilMs = isShownSoon && soon;
   const until = untilMs === undefined ? Infinity : Math.round(untilMs * 1e6);
@@ -77,7 +75,7 @@ export async function explainRun(
     ),
     async count(shared, from, count) {
       const seen = await countReproductions({
-        sample: futuresOf(plan, { shared, untilMs }),
+        sample: forksOf(plan, { shared, untilMs }),
         failure,
         runner,
         from,

@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import type { Verdict } from '../../api/verdict.js';
 import type { History } from '../../history/operation.js';
-import type { FailureKind } from '../campaign/reproduce.js';
+import type { FailureKind } from '../campaign/failure.js';
 
 /** A way in which a run broke its promises, and when it had done so. */
 export interface ShownFailure extends FailureKind {

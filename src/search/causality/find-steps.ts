@@ -1,4 +1,4 @@
-import type { Frequency } from '../campaign/regression.js';
+import type { Frequency } from '../campaign/failure.js';
 import { leastRise, shareOf } from './rise.js';
 
 /**

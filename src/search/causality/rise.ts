@@ -1,4 +1,4 @@
-import type { Frequency } from '../campaign/regression.js';
+import type { Frequency } from '../campaign/failure.js';
 
 /** Number of standard deviations on either side of the mean that hold 95 % of a normal distribution. */
 const Z = 1.96;

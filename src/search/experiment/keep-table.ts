@@ -1,14 +1,13 @@
 import { join, relative, sep } from 'node:path';
 import { renderExperimentTable } from '../../../reports/html/experiment/page.js';
 import { writeFileAtomic } from '../../base/files.js';
-import { currentCommit } from '../../run/current-commit.js';
-import { folderInside } from '../../run/folder-inside.js';
-import { datedName, newFolder } from '../../run/new-folder.js';
+import { createFolderInside, createUniqueFolder, datedName } from '../../run/store-paths.js';
+import { currentCommit } from '../../run/version.js';
 import {
   type ExperimentOutcome,
   type ExperimentTable,
   writeExperimentTable,
-} from '../../run/store/experiment-outcomes.js';
+} from '../store/experiment-outcomes.js';
 
 /** Settings with which experiments are run. */
 export interface ExperimentTableSettings {
@@ -30,7 +29,7 @@ export class ExperimentTableKeeper {
   #table: ExperimentTable;
 
   constructor({ store, seed, cluster, asked }: ExperimentTableSettings, at = new Date()) {
-    this.path = newFolder(join(folderInside(store, 'experiments'), datedName(at, seed)));
+    this.path = createUniqueFolder(join(createFolderInside(store, 'experiments'), datedName(at, seed)));
     this.#store = store;
     const commit = currentCommit();
     const about = { startedAt: at.toISOString(), ...(commit !== undefined && { commit }) };

@@ -4,8 +4,7 @@ import { pair } from '../../history/pair.js';
 import type { Catalog } from '../../run/catalog.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { drawPlan } from '../../run/draw-plan.js';
-import { SettingsError } from '../../run/settings-error.js';
-import type { RunSettings } from '../../run/settings.js';
+import { type RunSettings, SettingsError } from '../../run/settings.js';
 
 /** Availability and latency of one kind of operation. */
 export interface Service {

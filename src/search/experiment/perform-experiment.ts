@@ -1,6 +1,5 @@
 import { relative, sep } from 'node:path';
 import { experimentOutcome, experimentStory } from '../../../reports/model/experiment.js';
-import type { RunRecord } from '../../../reports/run/record.js';
 import type { ClusterKind } from '../../api/cluster.js';
 import type { Experiment } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
@@ -8,11 +7,12 @@ import { shellQuote } from '../../base/escape.js';
 import { plainText } from '../../base/sentence.js';
 import { readHistory } from '../../history/jsonl.js';
 import { builtIn } from '../../run/catalog.js';
-import { readNodeLogs } from '../../run/read-node-logs.js';
+import { readNodeLogs } from '../../run/node-logs.js';
+import type { RunRecord } from '../../run/record.js';
 import type { RunEnvironment, RunFolder } from '../../run/run-folder.js';
-import { SettingsError } from '../../run/settings-error.js';
-import { recordOf, reportStage } from '../../run/stages.js';
-import type { ExperimentOutcome } from '../../run/store/experiment-outcomes.js';
+import { SettingsError } from '../../run/settings.js';
+import { reportStage, runRecordOf } from '../../run/stages.js';
+import type { ExperimentOutcome } from '../store/experiment-outcomes.js';
 import {
   type CampaignOutcome,
   checkExperiment,
@@ -162,11 +162,11 @@ async function runScript(
   const logs = readNodeLogs(folder.logs).flatMap(({ node, text }) =>
     text.split('\n').map((line) => ({ node, text: line })),
   );
-  const run = checkExperiment(experiment, plan, { history, groundTruth: folder.readTruth(), logs });
+  const run = checkExperiment(experiment, plan, { history, groundTruth: folder.readGroundTruth(), logs });
   folder.writeVerdict(plan, run.verdict, builtIn.targets);
   const where = cluster === 'simulation' ? '--seeds 0' : `--cluster ${cluster}`;
   const record: RunRecord = {
-    ...recordOf(folder, plan, history, run.verdict, environment),
+    ...runRecordOf(folder, plan, history, run.verdict, environment),
     title: `${experiment.id}: ${experiment.design}`,
     notes: experimentStory(experiment, run).map(plainText),
     replay: [

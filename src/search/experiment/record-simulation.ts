@@ -18,7 +18,11 @@ export interface SimulationRecord {
 /** Simulates a plan and records what a picture of it needs. */
 export async function recordSimulation(plan: Plan): Promise<SimulationRecord> {
   const lines = new Map<string, string[]>(plan.nodes.map((node) => [node, []]));
-  const { revealed, checkpoints, hash } = await simulate(plan, builtIn.target(plan.target), {
+  const {
+    groundTruth: revealed,
+    checkpoints,
+    hash,
+  } = await simulate(plan, builtIn.target(plan.target), {
     onLog: (node, atMs, text) => lines.get(node)?.push(logLine(atMs, text)),
   });
   return {

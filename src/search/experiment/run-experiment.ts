@@ -9,8 +9,8 @@ import { pair } from '../../history/pair.js';
 import { builtIn } from '../../run/catalog.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { drawPlan } from '../../run/draw-plan.js';
-import { defaultFaults } from '../../run/possible-faults.js';
 import { defaultSettings, type RunSettings } from '../../run/settings.js';
+import { defaultFaults } from '../../run/supported-faults.js';
 import { drawSwarm } from '../campaign/swarm.js';
 import { checkParts } from './judge-parts.js';
 
@@ -41,7 +41,7 @@ const MAX_ANOMALIES = 1_000;
 /** Simulates a plan of an experiment, and judges the run. */
 export async function runExperiment(experiment: Experiment, plan: Plan): Promise<ExperimentRun> {
   const logs: Traces['logs'][number][] = [];
-  const { events, revealed } = await simulate(plan, builtIn.target(plan.target), {
+  const { events, groundTruth: revealed } = await simulate(plan, builtIn.target(plan.target), {
     onLog: (node, _, text) => logs.push({ node, text }),
   });
   return checkExperiment(experiment, plan, { history: pair(events), groundTruth: revealed, logs });

@@ -3,8 +3,8 @@ import type { Experiment } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
 import { planOf, type Script } from '../../api/script.js';
 import { builtIn } from '../../run/catalog.js';
-import { requireFaults } from '../../run/possible-faults.js';
-import { SettingsError } from '../../run/settings-error.js';
+import { SettingsError } from '../../run/settings.js';
+import { requireFaults } from '../../run/supported-faults.js';
 
 /** The cluster on which a script is to run. */
 export interface Stage {

@@ -10,7 +10,7 @@ import type { Value } from '../../history/event.js';
 export function slowMotion(plan: Plan, factor: number): Plan {
   return {
     ...plan,
-    inStep: true,
+    lockstep: true,
     options: slowed(plan.options, factor),
     timeLimitMs: plan.timeLimitMs * factor,
     operationTimeoutMs: plan.operationTimeoutMs * factor,

@@ -3,8 +3,7 @@ import type { Body } from '../../api/message.js';
 import type { Plan } from '../../api/plan.js';
 import type { Target } from '../../api/target.js';
 import type { HistoryEvent } from '../../history/event.js';
-import { Recorder } from '../../run/controller/recorder.js';
-import { Session } from '../../run/controller/session.js';
+import { Recorder, Session } from '../../run/controller/session.js';
 import { LocalTimers } from './local-timers.js';
 import type { Messages } from './messages.js';
 

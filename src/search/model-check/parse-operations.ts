@@ -1,5 +1,5 @@
 import type { PlannedClient, PlannedOperation } from '../../api/plan.js';
-import { SettingsError } from '../../run/settings-error.js';
+import { SettingsError } from '../../run/settings.js';
 
 const HOW =
   'Write the operations of different clients with commas between them, and those of one client with "then": "write x then read x, write x at n2".';

@@ -1,4 +1,4 @@
-import type { ScheduledStep } from './kept-schedule.js';
+import type { ScheduledStep } from '../../run/schedule.js';
 import type { Taken } from './search.js';
 import type { System } from './system.js';
 

@@ -6,7 +6,7 @@ import { checkObject } from '../../../src/check/pipeline/check-object.js';
 import { check } from '../../../src/check/pipeline/pipeline.js';
 import { fastestFirst } from '../../../src/check/pipeline/run-checkers.js';
 import { toSatisfy } from '../../../src/matchers.js';
-import { deadlineIn } from '../../../src/run/deadline-in.js';
+import { deadlineIn } from '../../../src/run/deadline.js';
 import { fromLines } from '../data-types/from-lines.js';
 import { makeHistory, r, w } from '../make-history.js';
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { stream } from '../../../src/base/random.js';
 import { faults } from '../../../src/nemesis/registry.js';
-import { clustersFor } from '../../../src/run/clusters-for.js';
+import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { checkSimulated } from '../../../src/run/judge-simulated.js';
-import { serves } from '../../../src/run/possible-settings.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
+import { clustersFor } from '../../../src/run/supported-faults.js';
+import { supportsWorkload } from '../../../src/run/validate-settings.js';
 import { drawSwarm } from '../../../src/search/campaign/swarm.js';
 import { targets } from '../../../targets/registry.js';
 import { workloads } from '../../../workloads/registry.js';
@@ -94,7 +94,7 @@ function drawSettings(seed: string): RunSettings {
   const settings = {
     ...defaultSettings,
     target: target.name,
-    workload: pick(workloads.filter((workload) => serves(target, workload))).name,
+    workload: pick(workloads.filter((workload) => supportsWorkload(target, workload))).name,
     nodes,
     options: unit() < 0.7 ? (optionsOf[target.name]?.(nodes, { pick, upTo }) ?? {}) : {},
     faults: possible.filter(() => unit() < 0.5).map(({ kind }) => kind),

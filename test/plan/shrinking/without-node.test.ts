@@ -1,9 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Plan, PlannedFault } from '../../../src/api/plan.js';
+import { withoutNode, withoutWindow } from '../../../src/plan/edit-plan.js';
 import { parsePlan } from '../../../src/plan/parse-plan.js';
-import { withoutNode } from '../../../src/plan/shrinking/without-node.js';
-import { withoutWindow } from '../../../src/plan/shrinking/without-window.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 

@@ -7,9 +7,9 @@ const cell = (durability: number, pram: number, underKill: number) => ({
   unknown: 0,
   invalid: 0,
   evidence: {
-    durability: { met: durability, needed: 10 },
-    pram: { met: pram, needed: 10 },
-    'operations under kill': { met: underKill, needed: 1 },
+    durability: { observed: durability, required: 10 },
+    pram: { observed: pram, required: 10 },
+    'operations under kill': { observed: underKill, required: 1 },
   },
 });
 const tally: Tally = {
@@ -20,13 +20,13 @@ const tally: Tally = {
 
 test('evidenceRows adds up the evidence of all cells, and names the cell with the least', () => {
   expect(evidenceRows(tally)).toEqual([
-    { name: 'pram', all: 16, least: { cell: 'a', met: 7, needed: 10 }, isThin: true },
-    { name: 'durability', all: 60, least: { cell: 'b', met: 20, needed: 10 }, isThin: false },
+    { name: 'pram', all: 16, least: { cell: 'a', observed: 7, required: 10 }, isThin: true },
+    { name: 'durability', all: 60, least: { cell: 'b', observed: 20, required: 10 }, isThin: false },
   ]);
 });
 
 test('a promise that is implied by one with enough evidence is not thin, names that one, and comes after it', () => {
-  const evidence = { pram: { met: 1, needed: 10 }, linearizability: { met: 30, needed: 10 } };
+  const evidence = { pram: { observed: 1, required: 10 }, linearizability: { observed: 30, required: 10 } };
   const [, pram] = evidenceRows({ ...tally, cells: { a: { ...cell(0, 0, 0), evidence } } });
   expect(pram).toMatchObject({ name: 'pram', isThin: false, impliedBy: 'linearizability' });
 });

@@ -5,8 +5,7 @@ import { renderReport } from '../../../reports/html/run/page.js';
 import { explanationWords } from '../../../reports/model/causality.js';
 import { renderExplanation } from '../../../reports/terminal/causality.js';
 import { plainText } from '../../../src/base/sentence.js';
-import type { Decision } from '../../../src/search/causality/decision.js';
-import { type Explanation, explanationSchema } from '../../../src/search/causality/explanation.js';
+import { type Decision, type Explanation, explanationSchema } from '../../../src/run/explanation.js';
 import { hostileStrings } from '../hostile-strings.js';
 import { sampleRun } from '../sample-run.js';
 

@@ -3,12 +3,12 @@ import { renderReport } from '../../../reports/html/run/page.js';
 import { renderRunJunit } from '../../../reports/junit.js';
 import { renderRunMarkdown } from '../../../reports/markdown.js';
 import { answer, headline } from '../../../reports/model/verdict.js';
-import type { RunRecord } from '../../../reports/run/record.js';
 import { renderVerdict } from '../../../reports/terminal/run.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
 import { violatedBeside } from '../../../src/check/pipeline/hierarchy.js';
 import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import type { Operation } from '../../../src/history/operation.js';
+import type { RunRecord } from '../../../src/run/record.js';
 import { sampleRun } from '../sample-run.js';
 
 test('answer speaks of a required level of isolation although a weaker one is violated, too', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { RunFolder } from '../../../src/run/run-folder.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
-import { keepRun } from '../../../src/run/stages.js';
+import { saveRun } from '../../../src/run/stages.js';
 
 const settings: RunSettings = {
   ...defaultSettings,
@@ -26,7 +26,7 @@ export interface SampleStore {
 export async function sampleStore(path: string): Promise<SampleStore> {
   const kept = 'leaderless/register/20260102-030405-kept';
   const broken = 'leaderless/session/20260103-030405-broken';
-  await keepRun(new RunFolder(join(path, kept)), drawPlan({ ...settings, seed: 'kept' }), 'replay');
+  await saveRun(new RunFolder(join(path, kept)), drawPlan({ ...settings, seed: 'kept' }), 'replay');
   const plan = drawPlan({
     ...settings,
     workload: 'session',
@@ -34,7 +34,7 @@ export async function sampleStore(path: string): Promise<SampleStore> {
     options: { w: 4 },
     bugs: ['local-counter'],
   });
-  await keepRun(new RunFolder(join(path, broken)), plan, 'replay');
+  await saveRun(new RunFolder(join(path, broken)), plan, 'replay');
   symlinkSync(broken, join(path, 'latest'));
   return { path, kept, broken };
 }

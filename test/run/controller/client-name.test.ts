@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { QUORUM_READERS } from '../../../src/history/event.js';
-import { clientOf, firstFinalProcess } from '../../../src/run/controller/client-name.js';
+import { clientOf, firstFinalProcess } from '../../../src/run/controller/session.js';
 
 const plan = {
   nodes: ['n1', 'n2', 'n3'],

@@ -6,13 +6,13 @@ import { ownFailures } from '../../../src/check/pipeline/causes.js';
 import { hashEvents } from '../../../src/history/hash.js';
 import { pair } from '../../../src/history/pair.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
+import {
+  describeCheckpointMismatch,
+  describeDivergence,
+  verifyDeterminism,
+} from '../../../src/run/determinism.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
-import {
-  describeDivergence,
-  describeParting,
-  verifyDeterminism,
-} from '../../../src/run/verify-determinism.js';
 import { leaderless } from '../../../targets/reference/leaderless/target.js';
 
 const settings: RunSettings = {
@@ -97,12 +97,14 @@ describe('a run', () => {
   test('has a hash every thousand events, so that runs of different code can be compared', async () => {
     const plan = drawPlan(settings);
     const one = await simulate(plan, leaderless);
-    expect(one.checkpoints.length).toBe(Math.ceil(one.happenings / 1_000));
-    expect(describeParting(one.checkpoints, (await simulate(plan, leaderless)).checkpoints)).toBeUndefined();
+    expect(one.checkpoints.length).toBe(Math.ceil(one.eventCount / 1_000));
+    expect(
+      describeCheckpointMismatch(one.checkpoints, (await simulate(plan, leaderless)).checkpoints),
+    ).toBeUndefined();
     const changed = one.checkpoints.map((checkpoint, index) =>
       index < 3 ? checkpoint : { ...checkpoint, hash: 'x' },
     );
-    expect(describeParting(one.checkpoints, changed)).toMatch(
+    expect(describeCheckpointMismatch(one.checkpoints, changed)).toMatch(
       /^They begin to differ between events 2000 and 3000, from \d+\.\d+ ms to \d+\.\d+ ms\.$/,
     );
   });

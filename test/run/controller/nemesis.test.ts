@@ -6,7 +6,7 @@ import { pair } from '../../../src/history/pair.js';
 import { builtInFaults } from '../../../src/nemesis/registry.js';
 import { Nemesis } from '../../../src/run/controller/nemesis.js';
 import { PlanClock } from '../../../src/run/controller/plan-clock.js';
-import { Recorder } from '../../../src/run/controller/recorder.js';
+import { Recorder } from '../../../src/run/controller/session.js';
 
 const refused = new Error('n3 refuses');
 

@@ -55,7 +55,7 @@ describe('the time of a plan', () => {
     ]);
   });
 
-  test('continues in a plan without inStep', () => {
+  test('continues in a plan without lockstep', () => {
     const time = new HandTurned();
     const clock = new PlanClock(time, false);
     const heard: number[] = [];

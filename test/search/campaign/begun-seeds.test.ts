@@ -3,12 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { BegunSeeds } from '../../../src/search/campaign/begun-seeds.js';
-import { CampaignFolder } from '../../../src/search/campaign/campaign-folder.js';
-import { cellsOf } from '../../../src/search/campaign/matrix.js';
+import { CampaignFolder, StartedSeeds } from '../../../src/search/campaign/campaign-folder.js';
+import { cellsOf } from '../../../src/search/campaign/campaign.js';
 import { runCampaign } from '../../../src/search/campaign/run-campaign.js';
-import { runSeed } from '../../../src/search/campaign/run-seed.js';
-import type { SeedTask } from '../../../src/search/campaign/seed-task.js';
+import { runSeed, type SeedTask } from '../../../src/search/campaign/run-seed.js';
 
 let store: string;
 beforeEach(() => {
@@ -19,16 +17,16 @@ afterEach(() => {
 });
 
 it('BegunSeeds lists the seeds that have begun, and skips damaged lines', () => {
-  const begun = new BegunSeeds(store);
+  const begun = new StartedSeeds(store);
   expect(begun.numbers()).toEqual([]);
   for (const number of [12, 3, 12]) begun.note(number);
-  appendFileSync(join(store, 'begun.jsonl'), 'x\n\n-1\n1e9\n4');
-  expect(new BegunSeeds(store).numbers()).toEqual([3, 12]);
+  appendFileSync(join(store, 'started.jsonl'), 'x\n\n-1\n1e9\n4');
+  expect(new StartedSeeds(store).numbers()).toEqual([3, 12]);
   begun.keepOnly([12]);
   begun.note(7);
   expect(begun.numbers()).toEqual([7, 12]);
   begun.keepOnly([]);
-  expect(existsSync(join(store, 'begun.jsonl'))).toBe(false);
+  expect(existsSync(join(store, 'started.jsonl'))).toBe(false);
 });
 
 const settings = { ...defaultSettings, seed: '', faults: [], timeLimitMs: 200, quiescenceMs: 100 };
@@ -37,9 +35,9 @@ const shard = { index: 1, count: 1 };
 
 it('seeds that were running when a process ended run alone, before all others', async () => {
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
-  const begun = new BegunSeeds(folder.path);
+  const begun = new StartedSeeds(folder.path);
   for (const number of [0, 4, 2, 99]) begun.note(number);
-  folder.note(await runSeed({ number: 0, cell: 'one', settings }));
+  folder.appendReport(await runSeed({ number: 0, cell: 'one', settings }));
   appendFileSync(folder.journal, '{"number":4,"ce');
   const resumed = new CampaignFolder(folder.path);
   const order: string[] = [];
@@ -53,18 +51,18 @@ it('seeds that were running when a process ended run alone, before all others', 
     shard,
     folder: resumed,
     runner: { workers: 3, run: noted('with others') },
-    runAlone: noted('alone'),
+    runIsolated: noted('alone'),
   });
   expect(order.slice(0, 2)).toEqual(['2 alone', '4 alone']);
   expect(order.slice(2).sort()).toEqual(['1 with others', '3 with others', '5 with others']);
   expect(tally).toMatchObject({ seeds: 6, failures: {} });
   expect(folder.reports().map(({ number }) => number)).toHaveLength(6);
-  expect(existsSync(join(folder.path, 'begun.jsonl'))).toBe(false);
+  expect(existsSync(join(folder.path, 'started.jsonl'))).toBe(false);
 });
 
 it('seeds that were to run alone when Ctrl-C came still run alone the next time', async () => {
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
-  for (const number of [1, 3]) new BegunSeeds(folder.path).note(number);
+  for (const number of [1, 3]) new StartedSeeds(folder.path).note(number);
   const ctrlC = new AbortController();
   const runner = { workers: 1, run: (task: SeedTask) => runSeed(task) };
   await runCampaign({
@@ -72,9 +70,9 @@ it('seeds that were to run alone when Ctrl-C came still run alone the next time'
     shard,
     folder,
     runner,
-    runAlone: (task) => runSeed(task),
+    runIsolated: (task) => runSeed(task),
     signal: ctrlC.signal,
     onReport: () => ctrlC.abort(),
   });
-  expect(new BegunSeeds(folder.path).numbers()).toEqual([3]);
+  expect(new StartedSeeds(folder.path).numbers()).toEqual([3]);
 });

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
-import { type Campaign, taskNumber, tasksOf } from '../../../src/search/campaign/campaign.js';
-import { cellsOf } from '../../../src/search/campaign/matrix.js';
+import { type Campaign, cellsOf, taskNumber, tasksOf } from '../../../src/search/campaign/campaign.js';
 
 const settings: RunSettings = { ...defaultSettings, seed: '', faults: ['partition', 'kill', 'pause'] };
 const whole = { index: 1, count: 1 };

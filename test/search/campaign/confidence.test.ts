@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { chanceOfLuck, requiredRuns, runsToConvince } from '../../../src/search/campaign/confidence.js';
+import { fisherPValue, requiredRuns, runsForSignificance } from '../../../src/search/campaign/confidence.js';
 
 interface Counts {
   readonly failed: number;
@@ -29,14 +29,14 @@ describe('chanceOfLuck', () => {
   test('equals Fisher’s exact test for one kind of run', () => {
     fc.assert(
       fc.property(frequency(60), frequency(60), (before, now) => {
-        expect(chanceOfLuck([{ before, now }])).toBeCloseTo(slowly(before, now), 9);
+        expect(fisherPValue([{ before, now }])).toBeCloseTo(slowly(before, now), 9);
       }),
     );
     const [before, now] = [
       { failed: 7, of: 1_000 },
       { failed: 0, of: 6_000 },
     ];
-    expect(chanceOfLuck([{ before, now }])).toBeCloseTo(1.2e-6, 7);
+    expect(fisherPValue([{ before, now }])).toBeCloseTo(1.2e-6, 7);
   });
 
   test('equals the probability of so few failures in both kinds of runs together', () => {
@@ -60,15 +60,15 @@ describe('chanceOfLuck', () => {
           { before: b1, now: n1 },
           { before: b2, now: n2 },
         ];
-        expect(chanceOfLuck(both)).toBeCloseTo(chance, 9);
+        expect(fisherPValue(both)).toBeCloseTo(chance, 9);
       }),
     );
   });
 
   test('is 1 when no run ever failed', () => {
     const never = { failed: 0, of: 100 };
-    expect(chanceOfLuck([{ before: never, now: never }])).toBeCloseTo(1);
-    expect(chanceOfLuck([])).toBe(1);
+    expect(fisherPValue([{ before: never, now: never }])).toBeCloseTo(1);
+    expect(fisherPValue([])).toBe(1);
   });
 });
 
@@ -77,9 +77,9 @@ describe('runsToConvince', () => {
     fc.assert(
       fc.property(frequency(200), (before) => {
         fc.pre(before.failed > 0);
-        const runs = runsToConvince([before]);
+        const runs = runsForSignificance([before]);
         if (!Number.isFinite(runs)) return;
-        const chance = (of: number) => chanceOfLuck([{ before, now: { failed: 0, of } }]);
+        const chance = (of: number) => fisherPValue([{ before, now: { failed: 0, of } }]);
         expect(chance(runs)).toBeLessThan(0.01);
         if (runs > 1) expect(chance(runs - 1)).toBeGreaterThanOrEqual(0.01);
       }),
@@ -87,7 +87,7 @@ describe('runsToConvince', () => {
   });
 
   test('returns Infinity when no run ever failed', () => {
-    expect(runsToConvince([{ failed: 0, of: 100 }])).toBe(Infinity);
+    expect(runsForSignificance([{ failed: 0, of: 100 }])).toBe(Infinity);
   });
 });
 

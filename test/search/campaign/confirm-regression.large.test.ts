@@ -4,8 +4,7 @@ import { builtIn, type Catalog, catalogOf } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { type Confirmation, confirmRegression } from '../../../src/search/campaign/confirm-regression.js';
-import { measureRates } from '../../../src/search/campaign/count-sightings.js';
-import { reproduce, type ReproduceTask } from '../../../src/search/campaign/reproduce.js';
+import { measureRates, reproduce, type ReproduceTask } from '../../../src/search/campaign/reproduce.js';
 import { runSeed } from '../../../src/search/campaign/run-seed.js';
 import { shrink } from '../../../src/search/campaign/shrink.js';
 
@@ -60,7 +59,7 @@ async function regressionOf(bug: string): Promise<Required<Regression>> {
     if (!shrunk) continue;
     const known = { name: bug, plan: shrunk.plan, origin };
     const { perturbed, fresh } = await measureRates(known, { failure, runner, count: 10 }, builtIn);
-    return { ...known, failure, seen: perturbed, origin: { ...origin, seen: fresh } };
+    return { ...known, failure, failureRate: perturbed, origin: { ...origin, seen: fresh } };
   }
   throw new Error(`${bug} was not found`);
 }

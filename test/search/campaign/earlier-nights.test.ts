@@ -3,11 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { defaultSettings } from '../../../src/run/settings.js';
-import type { Blob } from '../../../src/search/campaign/campaign-files.js';
-import { CampaignFolder, CampaignFolderError } from '../../../src/search/campaign/campaign-folder.js';
-import { earlierNights } from '../../../src/search/campaign/earlier-nights.js';
-import { cellsOf } from '../../../src/search/campaign/matrix.js';
+import {
+  type Blob,
+  CampaignFolder,
+  CampaignFolderError,
+} from '../../../src/search/campaign/campaign-folder.js';
+import { cellsOf } from '../../../src/search/campaign/campaign.js';
 import { emptyTally } from '../../../src/search/campaign/tally.js';
+import { earlierCampaigns } from '../../../src/search/campaign/trend.js';
 
 describe('earlierNights', () => {
   let root: string;
@@ -45,7 +48,7 @@ describe('earlierNights', () => {
     const folder = make('store/campaigns/own', '6');
     const about = { campaign: folder.outcome().campaign, folder, store: join(root, 'store') };
     const seeds = (regions: readonly string[]): number[] =>
-      earlierNights({ ...about, regions: regions.map((place) => join(root, place)) })
+      earlierCampaigns({ ...about, regions: regions.map((place) => join(root, place)) })
         .map((night) => night.seeds)
         .sort();
     expect(seeds([])).toEqual([1]);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
-import { seedOutcome, thinEvidence } from '../../../src/search/campaign/evidence.js';
+import { insufficientEvidence, seedOutcome } from '../../../src/search/campaign/evidence.js';
 
 const claim = { guarantee: 'durability', because: 'it is' } as const;
 const result = (checked: number, more: Partial<GuaranteeResult> = {}): GuaranteeResult => ({
@@ -27,10 +27,10 @@ test('thin evidence alone does not make a seed unknown, but is reported', () => 
   const { valid, evidence } = seedOutcome(verdict('unknown', result(3)), 10);
   expect(valid).toBe(true);
   expect(evidence).toEqual({
-    durability: { met: 3, needed: 10 },
-    'operations under kill': { met: 0, needed: 1 },
+    durability: { observed: 3, required: 10 },
+    'operations under kill': { observed: 0, required: 1 },
   });
-  expect(thinEvidence(evidence)).toEqual(['durability', 'operations under kill']);
+  expect(insufficientEvidence(evidence)).toEqual(['durability', 'operations under kill']);
 });
 
 test('a seed is unknown if a promise with enough evidence could not be judged, and false if one was broken', () => {
@@ -54,17 +54,19 @@ test('evidence that two promises share is counted once', () => {
   });
   const regular = result(40, { guarantee: 'regular-register', holds: true });
   const { evidence } = seedOutcome(verdict(true, safe, regular), 10);
-  expect(evidence).toMatchObject({ 'safe-register': { met: 0 }, 'regular-register': { met: 40 } });
-  expect(thinEvidence(evidence)).toEqual(['operations under kill']);
-  expect(seedOutcome(verdict(true, safe), 10).evidence).toMatchObject({ 'safe-register': { met: 40 } });
+  expect(evidence).toMatchObject({ 'safe-register': { observed: 0 }, 'regular-register': { observed: 40 } });
+  expect(insufficientEvidence(evidence)).toEqual(['operations under kill']);
+  expect(seedOutcome(verdict(true, safe), 10).evidence).toMatchObject({ 'safe-register': { observed: 40 } });
 });
 
 test('a guarantee needs no evidence of its own if a promise with enough evidence implies it', () => {
   const evidence = {
-    'regular-register': { met: 40, needed: 10 },
-    'safe-register': { met: 0, needed: 10 },
-    'monotonic-reads': { met: 0, needed: 10 },
+    'regular-register': { observed: 40, required: 10 },
+    'safe-register': { observed: 0, required: 10 },
+    'monotonic-reads': { observed: 0, required: 10 },
   };
-  expect(thinEvidence(evidence)).toEqual(['monotonic-reads']);
-  expect(thinEvidence({ ...evidence, 'regular-register': { met: 9, needed: 10 } })).toHaveLength(3);
+  expect(insufficientEvidence(evidence)).toEqual(['monotonic-reads']);
+  expect(
+    insufficientEvidence({ ...evidence, 'regular-register': { observed: 9, required: 10 } }),
+  ).toHaveLength(3);
 });

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { JournalFollower } from '../../../src/search/campaign/journal-follower.js';
-import type { SeedReport } from '../../../src/search/campaign/seed-task.js';
-import { emptyTally, inOrder, tallied } from '../../../src/search/campaign/tally.js';
+import type { SeedReport } from '../../../src/search/campaign/run-seed.js';
+import { emptyTally, sortTally, tallyOf } from '../../../src/search/campaign/tally.js';
+import { JournalFollower } from '../../../src/search/store/campaign-summary.js';
 
 let folder: string;
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'splitbrain-journal-'))));
@@ -17,7 +17,7 @@ const reportOf = (number: number): SeedReport => ({
   seed: `s-${number}`,
   valid: number % 2 === 0 ? true : 'unknown',
   failures: [],
-  evidence: { durability: { met: number, needed: 1 } },
+  evidence: { durability: { observed: number, required: 1 } },
   operations: number,
   simulatedMs: 5,
   wallMs: 2,
@@ -41,7 +41,7 @@ test('a follower gives the tally of all seeds, however the file grows', () => {
         follower.read();
       }
       const once = [...new Set(numbers)].map(reportOf);
-      expect(follower.read()).toEqual(inOrder(tallied(once)));
+      expect(follower.read()).toEqual(sortTally(tallyOf(once)));
       expect(follower.wallMs).toBe(2 * once.length);
     }),
   );
@@ -54,5 +54,5 @@ test('a follower skips damaged lines, and starts again when the file has become 
   writeFileSync(file, `nonsense\n{"number":1}\n${lines([reportOf(1)]).toString()}{"number":2,`);
   expect(follower.read().seeds).toBe(1);
   writeFileSync(file, lines([reportOf(4)]));
-  expect(follower.read()).toEqual(inOrder(tallied([reportOf(4)])));
+  expect(follower.read()).toEqual(sortTally(tallyOf([reportOf(4)])));
 });

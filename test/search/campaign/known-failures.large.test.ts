@@ -1,13 +1,17 @@
 import { expect, test } from 'vitest';
 import { defineChecker } from '../../../src/api/checker.js';
-import { defaultFaultsWith } from '../../../src/run/possible-faults.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { tasksOf } from '../../../src/search/campaign/campaign.js';
-import { type KnownFailure, knownFailureSchema } from '../../../src/search/campaign/known-failures.js';
-import { cellsOf } from '../../../src/search/campaign/matrix.js';
-import { runSeed } from '../../../src/search/campaign/run-seed.js';
-import type { SeedReport } from '../../../src/search/campaign/seed-task.js';
-import { merged, newFailures, tallied, type Tally, verdictOf } from '../../../src/search/campaign/tally.js';
+import { defaultFaultsWith } from '../../../src/run/supported-faults.js';
+import { cellsOf, tasksOf } from '../../../src/search/campaign/campaign.js';
+import { type KnownFailure, knownFailureSchema } from '../../../src/search/campaign/failure.js';
+import { runSeed, type SeedReport } from '../../../src/search/campaign/run-seed.js';
+import {
+  mergeTallies,
+  newFailures,
+  type Tally,
+  tallyOf,
+  verdictOf,
+} from '../../../src/search/campaign/tally.js';
 import { makeHistory } from '../../check/make-history.js';
 
 const issue = 'https://example.org/issues/12';
@@ -43,7 +47,7 @@ test.each<[string, Partial<KnownFailure>, string[]]>([
   ['words of a crash', { crash: 'disk of n3' }, ['lost-write']],
   ['other words', { crash: 'memory' }, ['lost-write', 'crash']],
 ])('an entry with %s describes the right failures', (_, about, fresh) => {
-  expect(kindsIn(tallied(reports, { knownFailures: [{ ...about, issue, until }], startedAt }))).toEqual(
+  expect(kindsIn(tallyOf(reports, { knownFailures: [{ ...about, issue, until }], startedAt }))).toEqual(
     fresh,
   );
 });
@@ -53,9 +57,9 @@ test('known failures do not fail a campaign until their last day is over', () =>
     { kind: 'lost-write', issue, until },
     { crash: 'disk', issue, until },
   ];
-  expect(verdictOf(tallied(reports))).toBe(false);
-  expect(verdictOf(tallied(reports, { knownFailures, startedAt }))).toBe(true);
-  const after = tallied(reports, { knownFailures, startedAt: '2027-02-01T00:00:00.000Z' });
+  expect(verdictOf(tallyOf(reports))).toBe(false);
+  expect(verdictOf(tallyOf(reports, { knownFailures, startedAt }))).toBe(true);
+  const after = tallyOf(reports, { knownFailures, startedAt: '2027-02-01T00:00:00.000Z' });
   expect(verdictOf(after)).toBe(false);
   expect(Object.values(after.failures)).toMatchObject([{ overdue: { issue } }, { overdue: { issue } }]);
 });
@@ -65,18 +69,18 @@ test('a known failure covers no other kind of anomaly in its seed, whichever sha
   const sameGuarantee = { ...lost, kind: 'thin-air-read' } as const;
   const together = seed(2, 'a', { failures: [stale, lost, sameGuarantee], crash: 'n1 panicked' });
   const expected = ['stale-read', 'thin-air-read', 'crash'];
-  expect(kindsIn(tallied([together], known))).toEqual(expected);
-  const shards = [tallied([seed(4, 'a', { failures: [lost] })], known), tallied([together], known)] as const;
-  expect(kindsIn(merged(...shards))).toEqual(expected);
-  expect(verdictOf(merged(...shards))).toBe(false);
+  expect(kindsIn(tallyOf([together], known))).toEqual(expected);
+  const shards = [tallyOf([seed(4, 'a', { failures: [lost] })], known), tallyOf([together], known)] as const;
+  expect(kindsIn(mergeTallies(...shards))).toEqual(expected);
+  expect(verdictOf(mergeTallies(...shards))).toBe(false);
 });
 
 test('a known crash covers no anomaly and no other crash in its seed', () => {
   const known = { knownFailures: [{ crash: 'disk of n3', issue, until }], startedAt };
   const crash = 'The disk of n3 is full.';
   const newCrashes = (otherCrashes: string[]) =>
-    newFailures(tallied([seed(0, 'a', { crash, otherCrashes })], known)).map((failure) => failure.crash);
-  expect(kindsIn(tallied([seed(0, 'a', { crash, failures: [lost] })], known))).toEqual(['lost-write']);
+    newFailures(tallyOf([seed(0, 'a', { crash, otherCrashes })], known)).map((failure) => failure.crash);
+  expect(kindsIn(tallyOf([seed(0, 'a', { crash, failures: [lost] })], known))).toEqual(['lost-write']);
   expect(newCrashes([crash])).toEqual([]);
   expect(newCrashes(['n1 panicked'])).toEqual(['n1 panicked']);
   expect(newCrashes(['The disk of n2 is full.'])).toEqual(['The disk of n2 is full.']);
@@ -86,7 +90,7 @@ test('an entry that names a guarantee does not cover its kind of anomaly under a
   const both = [seed(0, 'a', { failures: [{ ...lost, alsoViolates: ['convergence'] }] })];
   const newGuarantees = (...guarantees: (string | undefined)[]) => {
     const knownFailures = guarantees.map((guarantee) => ({ kind: 'lost-write', guarantee, issue, until }));
-    return newFailures(tallied(both, { knownFailures, startedAt })).map(({ failure }) => failure?.guarantee);
+    return newFailures(tallyOf(both, { knownFailures, startedAt })).map(({ failure }) => failure?.guarantee);
   };
   expect(newGuarantees('durability')).toEqual(['convergence']);
   expect(newGuarantees('durability', 'convergence')).toEqual([]);
@@ -119,11 +123,11 @@ test('a new lost write fails a campaign in which every seed also has a known sta
     return Promise.all([...tasks].map((task) => runSeed(task)));
   };
   const oneBug = await seedsWith(['read-one']);
-  const kinds = [...new Set(kindsIn(tallied(oneBug)))];
+  const kinds = [...new Set(kindsIn(tallyOf(oneBug)))];
   expect(kinds).toContain('stale-read');
   const known = { knownFailures: kinds.map((kind) => ({ kind, issue, until })), startedAt };
-  expect(kindsIn(tallied(oneBug, known))).toEqual([]);
-  const twoBugs = tallied(await seedsWith(['read-one', 'local-counter']), known);
+  expect(kindsIn(tallyOf(oneBug, known))).toEqual([]);
+  const twoBugs = tallyOf(await seedsWith(['read-one', 'local-counter']), known);
   expect(kindsIn(twoBugs)).toContain('lost-write');
   expect(verdictOf(twoBugs)).toBe(false);
 });
@@ -140,8 +144,8 @@ test.each([
 
 test('a known anomaly does not turn the undecided claims of its seed into a pass', () => {
   const known = { knownFailures: [{ kind: 'lost-write', issue, until }], startedAt };
-  const undecided = [seed(0, 'a', { failures: [lost], whyUnknown: 'The final reads did not complete.' })];
-  expect(verdictOf(tallied(undecided))).toBe(false);
-  expect(verdictOf(tallied(undecided, known))).toBe('unknown');
-  expect(verdictOf(tallied([seed(0, 'a', { failures: [lost] })], known))).toBe(true);
+  const undecided = [seed(0, 'a', { failures: [lost], unknownReason: 'The final reads did not complete.' })];
+  expect(verdictOf(tallyOf(undecided))).toBe(false);
+  expect(verdictOf(tallyOf(undecided, known))).toBe('unknown');
+  expect(verdictOf(tallyOf([seed(0, 'a', { failures: [lost] })], known))).toBe(true);
 });

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CampaignFolder } from '../../../src/search/campaign/campaign-folder.js';
 import type { Campaign } from '../../../src/search/campaign/campaign.js';
 import { mergeCampaigns } from '../../../src/search/campaign/merge-campaigns.js';
-import type { SeedReport } from '../../../src/search/campaign/seed-task.js';
-import { inOrder, tallied } from '../../../src/search/campaign/tally.js';
+import type { SeedReport } from '../../../src/search/campaign/run-seed.js';
+import { sortTally, tallyOf } from '../../../src/search/campaign/tally.js';
 
 let root: string;
 beforeEach(() => {
@@ -23,7 +23,7 @@ const report = (number: number): SeedReport => ({
   seed: `s-${number}`,
   valid: number !== 3,
   failures: number === 3 ? [{ guarantee: 'durability', kind: 'lost-write', shape: '1 write by 1' }] : [],
-  evidence: { durability: { met: number, needed: 1 } },
+  evidence: { durability: { observed: number, required: 1 } },
   operations: 10 * number,
   simulatedMs: 100,
   wallMs: 5,
@@ -47,16 +47,16 @@ function shard(
   const about = { campaign: of, shard: { index, count }, commit };
   const folder = CampaignFolder.create(root, about, new Date(index * 1000));
   const reports = numbers.map(report);
-  for (const report of reports) folder.note(report);
+  for (const report of reports) folder.appendReport(report);
   const file = folder.read();
-  if (ended && file) folder.writeBlob({ ...file, tally: tallied(reports), wallMs: 10, complete: true });
+  if (ended && file) folder.writeBlob({ ...file, tally: tallyOf(reports), wallMs: 10, complete: true });
   return folder;
 }
 
 test('merged shards give the same bytes as one campaign with all of their seeds', () => {
   const folders = [shard(2, 3, { numbers: [4, 1] }), shard(1, 3, { numbers: [0, 3] })];
   const all = mergeCampaigns([...folders, shard(3, 3, { numbers: [5, 2] })]);
-  expect(JSON.stringify(all.tally)).toBe(JSON.stringify(inOrder(tallied([0, 1, 2, 3, 4, 5].map(report)))));
+  expect(JSON.stringify(all.tally)).toBe(JSON.stringify(sortTally(tallyOf([0, 1, 2, 3, 4, 5].map(report)))));
   expect(all).toMatchObject({ complete: true, wallMs: 30 });
   expect(all).not.toHaveProperty('lacking');
   const lacking = { count: 3, missing: [3], cutOff: [] };
@@ -69,13 +69,13 @@ test('a killed shard counts with the seeds that it finished', () => {
   writeFileSync(journal, `${readFileSync(journal, 'utf8')}{"number":5,"ce`);
   const blob = mergeCampaigns([shard(1, 2, { numbers: [0, 2] }), killed]);
   expect(blob).toMatchObject({ complete: false, lacking: { count: 2, missing: [], cutOff: [2] } });
-  expect(blob.tally).toEqual(tallied([0, 1, 2, 3].map(report)));
+  expect(blob.tally).toEqual(tallyOf([0, 1, 2, 3].map(report)));
 });
 
 test('a shard that was interrupted, continued and killed counts with all seeds in its journal', () => {
   const folder = shard(1, 1, { numbers: [0, 1] });
   folder.writeBlob({ ...folder.outcome(), complete: false });
-  folder.note(report(2));
+  folder.appendReport(report(2));
   expect(folder.outcome()).toMatchObject({ complete: false, tally: { seeds: 3 } });
 });
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { withoutNode } from '../../../src/plan/shrinking/without-node.js';
+import { withoutNode } from '../../../src/plan/edit-plan.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { freshPlan, originOf } from '../../../src/search/campaign/origin.js';
+import { freshPlan, originOf } from '../../../src/search/campaign/regression.js';
 import { drawSwarm } from '../../../src/search/campaign/swarm.js';
 
 const settings = {

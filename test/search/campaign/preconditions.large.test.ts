@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../../src/api/plan.js';
-import { withoutNode } from '../../../src/plan/shrinking/without-node.js';
-import { varyPlan } from '../../../src/plan/vary-plan.js';
+import { perturbPlan, withoutNode } from '../../../src/plan/edit-plan.js';
 import { builtIn } from '../../../src/run/catalog.js';
+import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { checkSimulated } from '../../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
 import { preconditionsOf } from '../../../src/search/campaign/preconditions.js';
 import { shrink } from '../../../src/search/campaign/shrink.js';
@@ -69,7 +68,7 @@ describe('preconditionsOf', () => {
 
   test('accepts every perturbed plan', () => {
     const plan = planOf({ faults: ['kill', 'partition', 'minority'], faultIntervalMs: 20 });
-    for (let number = 0; number < 100; number++) expect(accepts(plan, varyPlan(plan, number))).toBe(true);
+    for (let number = 0; number < 100; number++) expect(accepts(plan, perturbPlan(plan, number))).toBe(true);
   });
 
   test('rejects options under which the target claims less', () => {
@@ -90,7 +89,7 @@ describe('preconditionsOf', () => {
 
 test('a plan that is shrunk for another guarantee no longer requires a minimum availability', async () => {
   const plan = planOf({ minAvailability: 0.5 });
-  const runner = { workers: 1, reproduce: () => Promise.resolve({ neighbor: 0, hash: '' }) };
+  const runner = { workers: 1, reproduce: () => Promise.resolve({ perturbation: 0, hash: '' }) };
   const shrunk = await shrink({ plan, failure: { guarantee: 'durability', kind: 'lost-write' }, runner });
   expect(shrunk?.plan).not.toHaveProperty('minAvailability');
 });
@@ -104,7 +103,7 @@ test.each<Partial<RunSettings>>([
   const plan = planOf(settings);
   const candidates: Plan[] = [];
   const reproduce = (task: { plan: Plan }) =>
-    Promise.resolve(candidates.push(task.plan) % 3 === 1 ? { neighbor: 0, hash: '' } : undefined);
+    Promise.resolve(candidates.push(task.plan) % 3 === 1 ? { perturbation: 0, hash: '' } : undefined);
   const failure = { guarantee: 'convergence', kind: 'diverged-replicas' } as const;
   await shrink({ plan, failure, runner: { workers: 1, reproduce } });
   expect(candidates.length).toBeGreaterThan(20);

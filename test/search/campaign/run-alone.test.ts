@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it, test } from 'vitest';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { runAlone } from '../../../src/search/campaign/run-alone.js';
+import { runIsolated } from '../../../src/search/campaign/worker-pool.js';
 
 let folder: string;
 let worker: string;
@@ -37,7 +37,7 @@ const lone = (seed: string) => ({
 test.each(['SIGSEGV', 'SIGKILL', 'SIGABRT'])(
   'a seed that ends its process each time by %s',
   async (signal) => {
-    expect(await runAlone(lone(signal))).toMatchObject({
+    expect(await runIsolated(lone(signal))).toMatchObject({
       number: 3,
       valid: false,
       crash: `This seed crashes the process that runs it: 2 separate processes ended by ${signal}.`,
@@ -46,13 +46,13 @@ test.each(['SIGSEGV', 'SIGKILL', 'SIGABRT'])(
 );
 
 test('a seed whose process was ended once, perhaps from outside, is not accused', async () => {
-  expect(await runAlone(lone('once'))).toEqual({ number: 3, valid: true });
+  expect(await runIsolated(lone('once'))).toEqual({ number: 3, valid: true });
 });
 
 it('ends with the campaign', async () => {
   const ctrlC = new AbortController();
   setTimeout(() => ctrlC.abort(), 1_500);
   const began = performance.now();
-  await runAlone({ ...lone('SIGCONT'), pool: { ...lone('').pool, timeoutMs: 100_000 } }, ctrlC.signal);
+  await runIsolated({ ...lone('SIGCONT'), pool: { ...lone('').pool, timeoutMs: 100_000 } }, ctrlC.signal);
   expect(performance.now() - began).toBeLessThan(30_000);
 });

@@ -5,13 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { CampaignFolder } from '../../../src/search/campaign/campaign-folder.js';
-import type { Campaign } from '../../../src/search/campaign/campaign.js';
-import { cellsOf } from '../../../src/search/campaign/matrix.js';
+import { type Campaign, cellsOf } from '../../../src/search/campaign/campaign.js';
 import { runCampaign } from '../../../src/search/campaign/run-campaign.js';
-import { runSeed } from '../../../src/search/campaign/run-seed.js';
-import { SeedPool } from '../../../src/search/campaign/seed-pool.js';
-import type { SeedTask } from '../../../src/search/campaign/seed-task.js';
-import { emptyTally, merged, type Tally, verdictOf } from '../../../src/search/campaign/tally.js';
+import { runSeed, type SeedTask } from '../../../src/search/campaign/run-seed.js';
+import { emptyTally, mergeTallies, type Tally, verdictOf } from '../../../src/search/campaign/tally.js';
+import { WorkerPool } from '../../../src/search/campaign/worker-pool.js';
 
 let store: string;
 beforeEach(() => {
@@ -67,7 +65,7 @@ describe('a campaign', () => {
     for (const index of [3, 1, 4, 2]) {
       const shard = { index, count: 4 };
       const { tally } = await runCampaign({ campaign, shard, folder: folderOf(shard), runner: inline });
-      sum = merged(sum, tally);
+      sum = mergeTallies(sum, tally);
     }
     expect(sum).toEqual(one.tally);
   });
@@ -134,7 +132,7 @@ describe('a pool of threads', () => {
   });
 
   it('gives the same reports as running seeds on this thread', async () => {
-    const pool = new SeedPool({ workers: 2, timeoutMs: 30_000, memoryMb: 500 });
+    const pool = new WorkerPool({ workers: 2, timeoutMs: 30_000, memoryMb: 500 });
     try {
       const seeds = ['a', 'b', 'c'].map((seed) => task({ seed }));
       const { wallMs: _, ...first } = await runSeed(seeds[0] as SeedTask);
@@ -147,7 +145,7 @@ describe('a pool of threads', () => {
   });
 
   it('reports a seed that takes too long or needs too much memory, and continues', async () => {
-    const slow = new SeedPool({ workers: 1, timeoutMs: 700, memoryMb: 500 });
+    const slow = new WorkerPool({ workers: 1, timeoutMs: 700, memoryMb: 500 });
     try {
       const hung = await slow.run(task({ timeLimitMs: 3_000_000 }));
       expect(hung).toMatchObject({
@@ -158,7 +156,7 @@ describe('a pool of threads', () => {
     } finally {
       await slow.close();
     }
-    const small = new SeedPool({ workers: 1, timeoutMs: 60_000, memoryMb: 60 });
+    const small = new WorkerPool({ workers: 1, timeoutMs: 60_000, memoryMb: 60 });
     try {
       const large = await small.run(task({ timeLimitMs: 3_000_000 }));
       expect(large.valid).toBe(false);
@@ -183,7 +181,12 @@ describe('a pool of threads', () => {
       file,
       `export default async ({ settings: { seed } }) => { switch (seed) { ${cases.join(' ')} } return { seed }; };`,
     );
-    const pool = new SeedPool({ workers: 1, timeoutMs: 60_000, memoryMb: 500, worker: pathToFileURL(file) });
+    const pool = new WorkerPool({
+      workers: 1,
+      timeoutMs: 60_000,
+      memoryMb: 500,
+      worker: pathToFileURL(file),
+    });
     const crashes: (string | undefined)[] = [];
     try {
       for (const seed of Object.keys(ends)) {
@@ -205,7 +208,7 @@ describe('a pool of threads', () => {
   });
 
   it('fails at once when no thread can start with so little memory', async () => {
-    const pool = new SeedPool({ workers: 2, timeoutMs: 60_000, memoryMb: 2 });
+    const pool = new WorkerPool({ workers: 2, timeoutMs: 60_000, memoryMb: 2 });
     try {
       const reports = await Promise.all(['a', 'b', 'c', 'd'].map((seed) => pool.run(task({ seed }))));
       for (const { valid, crash } of reports) {

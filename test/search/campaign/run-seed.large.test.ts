@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { pair } from '../../../src/history/pair.js';
 import { builtIn } from '../../../src/run/catalog.js';
+import { checkRun } from '../../../src/run/check-run.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { checkRun } from '../../../src/run/judge-run.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
 import { failuresOf } from '../../../src/search/campaign/failure.js';
 import { runSeed } from '../../../src/search/campaign/run-seed.js';
@@ -28,7 +28,7 @@ test.each([
       const plan = drawPlan(settings);
       const run = await simulate(plan, builtIn.target(plan.target));
       const history = pair(run.events);
-      const verdict = checkRun(history, plan, run.revealed);
+      const verdict = checkRun(history, plan, run.groundTruth);
       expect(await runSeed({ number: 0, cell: '', settings })).toMatchObject({
         valid: verdict.valid,
         failures: failuresOf(verdict, history),

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { type FailureKind, reproduce } from '../../../src/search/campaign/reproduce.js';
-import { searchSimulation } from '../../../src/search/campaign/search-simulation.js';
+import type { FailureKind } from '../../../src/search/campaign/failure.js';
+import { reproduce, searchSimulation } from '../../../src/search/campaign/reproduce.js';
 
 const settings = { ...defaultSettings, workload: 'session', timeLimitMs: 2_000, faults: ['partition'] };
 const failure: FailureKind = { guarantee: 'monotonic-reads', kind: 'non-monotonic-read' };
@@ -17,7 +17,7 @@ describe('searchSimulation', () => {
     const one = await search(rare('search'), 1, 200);
     expect(one.plan).toBeDefined();
     const found = one.plan as NonNullable<typeof one.plan>;
-    expect(await reproduce({ plan: found, failure, neighbors: [0] })).toBeDefined();
+    expect(await reproduce({ plan: found, failure, perturbations: [0] })).toBeDefined();
     expect(await search(rare('search'), 3, 200)).toEqual(one);
   });
 

@@ -3,16 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readHistory } from '../../../src/history/jsonl.js';
-import { planSize } from '../../../src/plan/shrinking/plan-size.js';
+import { planSize } from '../../../src/plan/edit-plan.js';
 import { builtIn } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { RunFolder } from '../../../src/run/run-folder.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { storedVerdict } from '../../../src/run/stages.js';
-import { runAgain } from '../../../src/search/campaign/cluster-reruns.js';
-import { failuresOf } from '../../../src/search/campaign/failure.js';
-import { shows } from '../../../src/search/campaign/reproduce.js';
-import { shrinkOnCluster } from '../../../src/search/campaign/shrink-on-cluster.js';
+import { runAgain, shrinkOnCluster } from '../../../src/search/campaign/cluster-runs.js';
+import { failuresOf, hasFailure } from '../../../src/search/campaign/failure.js';
 
 test('a failure of local processes is made smaller there, and what is left says how often it fails', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'splitbrain-shrink-'));
@@ -47,10 +45,10 @@ test('a failure of local processes is made smaller there, and what is left says 
     folder,
     budgetMs: 4_000,
   });
-  expect(shrunk?.seen.of).toBe(1);
+  expect(shrunk?.failureRate.of).toBe(1);
   expect(planSize(shrunk?.plan ?? plan).operations).toBeLessThan(planSize(plan).operations);
   const kept = storedVerdict(folder);
-  expect(kept && shows(kept, failure)).toBe(true);
+  expect(kept && hasFailure(kept, failure)).toBe(true);
   expect(folder.readPlan()).toEqual(shrunk?.plan);
   expect(readdirSync(dir).sort()).toEqual(['failed', 'smaller']);
 }, 60_000);

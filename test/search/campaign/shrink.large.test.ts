@@ -1,13 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../../src/api/plan.js';
+import { planSize } from '../../../src/plan/edit-plan.js';
 import { parsePlan } from '../../../src/plan/parse-plan.js';
-import { planSize } from '../../../src/plan/shrinking/plan-size.js';
 import { builtIn } from '../../../src/run/catalog.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { type FailureKind, reproduce } from '../../../src/search/campaign/reproduce.js';
-import { type CandidateRunner, shrink } from '../../../src/search/campaign/shrink.js';
+import type { FailureKind } from '../../../src/search/campaign/failure.js';
+import { type CandidateRunner, reproduce } from '../../../src/search/campaign/reproduce.js';
+import { shrink } from '../../../src/search/campaign/shrink.js';
 
 const settings = {
   ...defaultSettings,
@@ -31,7 +32,7 @@ const four: CandidateRunner = {
 async function failing(bug: string, failure: FailureKind): Promise<Plan> {
   for (let number = 0; number < 60; number++) {
     const plan = drawPlan({ ...settings, bugs: [bug], seed: `${settings.seed}-${number}` });
-    if (await reproduce({ plan, failure, neighbors: [0] })) return plan;
+    if (await reproduce({ plan, failure, perturbations: [0] })) return plan;
   }
   throw new Error(`${bug} was not found`);
 }
@@ -48,7 +49,7 @@ describe('shrink', () => {
     async (bug, failure) => {
       const plan = await failing(bug, failure);
       const shrunk = await shrink({ plan, failure, runner: inline });
-      expect(shrunk?.cutOffBy).toBeUndefined();
+      expect(shrunk?.stoppedBy).toBeUndefined();
       const least = shrunk?.plan as Plan;
       expect(planSize(least).operations).toBeLessThanOrEqual(4);
       expect(planSize(least).faults).toBeLessThanOrEqual(2);
@@ -56,7 +57,7 @@ describe('shrink', () => {
       const stored = parsePlan(JSON.stringify(least));
       expect(stored).toEqual(least);
       expect((await simulate(stored, builtIn.target(stored.target))).hash).toBe(shrunk?.hash);
-      expect(await reproduce({ plan: stored, failure, neighbors: [0] })).toEqual({
+      expect(await reproduce({ plan: stored, failure, perturbations: [0] })).toEqual({
         neighbor: 0,
         hash: shrunk?.hash,
       });
@@ -70,7 +71,7 @@ describe('shrink', () => {
     );
     const [one, other] = results.map((result) => ({ ...result, wallMs: 0 }));
     expect(other).toEqual(one);
-    expect(one?.cutOffBy).toBe('runs');
+    expect(one?.stoppedBy).toBe('runs');
   });
 
   test('returns the best plan so far when it runs out of runs or is aborted', async () => {
@@ -81,7 +82,7 @@ describe('shrink', () => {
       if (seen.push(now) === 3) ends.abort();
     };
     const shrunk = await shrink({ plan, failure: amnesia, runner: inline, signal: ends.signal, onProgress });
-    expect(shrunk?.cutOffBy).toBe('interrupt');
+    expect(shrunk?.stoppedBy).toBe('interrupt');
     expect(shrunk?.plan).toEqual(seen.at(-1));
     expect(seen).toHaveLength(3);
   });

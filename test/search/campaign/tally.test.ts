@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { SeedReport } from '../../../src/search/campaign/seed-task.js';
-import { emptyTally, merged, tallied, type Tally, verdictOf } from '../../../src/search/campaign/tally.js';
+import type { SeedReport } from '../../../src/search/campaign/run-seed.js';
+import {
+  emptyTally,
+  mergeTallies,
+  type Tally,
+  tallyOf as tallied,
+  verdictOf,
+} from '../../../src/search/campaign/tally.js';
 
 const report = (more: Partial<SeedReport> = {}): SeedReport => ({
   number: 0,
@@ -48,12 +54,12 @@ describe('a tally', () => {
   });
 
   it('adds up evidence, and is unknown only if the sum is too small', () => {
-    const seen = (met: number) => report({ evidence: { linearizability: { met, needed: 10 } } });
+    const seen = (observed: number) => report({ evidence: { linearizability: { observed, required: 10 } } });
     expect(verdictOf(tallyOf(seen(4), seen(5)))).toBe('unknown');
     const enough = tallyOf(seen(4), seen(5), seen(1));
     expect(verdictOf(enough)).toBe(true);
-    expect(enough.cells['a']?.evidence).toEqual({ linearizability: { met: 10, needed: 10 } });
-    expect(merged(tallyOf(seen(4)), tallyOf(seen(5), seen(1)))).toEqual(enough);
+    expect(enough.cells['a']?.evidence).toEqual({ linearizability: { observed: 10, required: 10 } });
+    expect(mergeTallies(tallyOf(seen(4)), tallyOf(seen(5), seen(1)))).toEqual(enough);
   });
 
   it('groups crashes whose messages differ only in numbers', () => {
@@ -111,7 +117,7 @@ describe('a tally', () => {
         const half = shuffled.length >> 1;
         const expected = tallyOf(...all);
         expect(tallyOf(...shuffled)).toEqual(expected);
-        expect(merged(tallyOf(...shuffled.slice(0, half)), tallyOf(...shuffled.slice(half)))).toEqual(
+        expect(mergeTallies(tallyOf(...shuffled.slice(0, half)), tallyOf(...shuffled.slice(half)))).toEqual(
           expected,
         );
       }),

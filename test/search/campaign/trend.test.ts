@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { defaultSettings } from '../../../src/run/settings.js';
-import type { Blob } from '../../../src/search/campaign/campaign-files.js';
-import type { Campaign } from '../../../src/search/campaign/campaign.js';
-import { cellsOf } from '../../../src/search/campaign/matrix.js';
-import type { SeedReport } from '../../../src/search/campaign/seed-task.js';
-import { tallied } from '../../../src/search/campaign/tally.js';
-import { matrixOf, nightOf, trendOf } from '../../../src/search/campaign/trend.js';
+import type { Blob } from '../../../src/search/campaign/campaign-folder.js';
+import { type Campaign, cellsOf } from '../../../src/search/campaign/campaign.js';
+import type { SeedReport } from '../../../src/search/campaign/run-seed.js';
+import { tallyOf } from '../../../src/search/campaign/tally.js';
+import { matrixOf, trendOf, trendPointOf } from '../../../src/search/campaign/trend.js';
 
 const campaignOf = (seed: string, rate = 100): Campaign => ({
   seed,
@@ -34,7 +33,7 @@ const blobOf = (startedAt: string, reports: readonly SeedReport[]): Blob => ({
   campaign: campaignOf(startedAt),
   shard: { index: 1, count: 1 },
   startedAt,
-  tally: tallied(reports),
+  tally: tallyOf(reports),
   wallMs: 500,
   complete: true,
 });
@@ -50,7 +49,7 @@ describe('matrixOf', () => {
 describe('nightOf', () => {
   test('summarises a campaign', () => {
     const failed = { valid: false, failures: [lost('1 write by 1')] } as const;
-    const night = nightOf(
+    const night = trendPointOf(
       blobOf('2026-01-02T03:00:00.000Z', [
         report(0),
         report(1, failed),
@@ -72,8 +71,8 @@ describe('nightOf', () => {
   });
 
   test('has no rate when no seeds ran, or their time is unknown', () => {
-    expect(nightOf(blobOf('x', []))).not.toHaveProperty('rate');
-    expect(nightOf({ ...blobOf('x', [report(0)]), wallMs: 0 })).not.toHaveProperty('rate');
+    expect(trendPointOf(blobOf('x', []))).not.toHaveProperty('rate');
+    expect(trendPointOf({ ...blobOf('x', [report(0)]), wallMs: 0 })).not.toHaveProperty('rate');
   });
 });
 
@@ -85,7 +84,7 @@ describe('trendOf', () => {
       blobOf('2026-01-01T00:00:00.000Z', [report(0)]),
       blobOf('2026-01-04T00:00:00.000Z', [report(0, { valid: false, crash: 'no memory' })]),
       blobOf('2026-01-02T00:00:00.000Z', [report(0, failing('1 write by 1'))]),
-    ].map(nightOf);
+    ].map(trendPointOf);
     expect(trendOf(nights).map(({ appeared, vanished }) => [appeared, vanished])).toEqual([
       [undefined, undefined],
       [['lost-write (durability) in session'], []],

@@ -4,12 +4,12 @@ import type { Plan } from '../../../src/api/plan.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { defineTarget } from '../../../src/index.js';
 import { builtIn, type Catalog, catalogOf } from '../../../src/run/catalog.js';
+import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { checkSimulated } from '../../../src/run/judge-simulated.js';
+import type { Explanation } from '../../../src/run/explanation.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { reproduce } from '../../../src/search/campaign/reproduce.js';
 import { type ExplainOptions, explainRun } from '../../../src/search/causality/explain-run.js';
-import type { Explanation } from '../../../src/search/causality/explanation.js';
 import { shownFailures } from '../../../src/search/causality/failure-to-explain.js';
 
 /** How a node of the store passes a write on to another one. */

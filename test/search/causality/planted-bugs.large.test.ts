@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { explanationWords } from '../../../reports/model/causality.js';
 import { plainText } from '../../../src/base/sentence.js';
+import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { checkSimulated } from '../../../src/run/judge-simulated.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { reproduce } from '../../../src/search/campaign/reproduce.js';
 import { explainRun } from '../../../src/search/causality/explain-run.js';

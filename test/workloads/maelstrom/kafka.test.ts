@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { defineTarget } from '../../../src/index.js';
 import { builtIn, catalogOf } from '../../../src/run/catalog.js';
+import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
-import { checkSimulated } from '../../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
 import { kafkaClient } from '../../../targets/maelstrom/kafka-client.js';
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { keepRun } from '../../../../src/run/stages.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
 import { RunFolder } from '../../../../src/run/run-folder.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
+import { saveRun } from '../../../../src/run/stages.js';
 import { chromiumPath, launchChromium } from './chromium.js';
 
 const artefacts = join(import.meta.dirname, '..', '..', '..', '..', 'artefacts', 'views');
@@ -103,7 +103,7 @@ describe.skipIf(chromiumPath === undefined)('the views of a report', { timeout: 
       timeLimitMs: 5_000,
       seed: 'views',
     });
-    await keepRun(run, plan, 'npx splitbrain replay store/latest');
+    await saveRun(run, plan, 'npx splitbrain replay store/latest');
     url = pathToFileURL(run.reportFile).href;
   });
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { plantedBugRows } from '../../../../reports/html/campaign/tables.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
-import { cellsOf } from '../../../../src/search/campaign/matrix.js';
-import type { SeedReport } from '../../../../src/search/campaign/seed-task.js';
-import { tallied } from '../../../../src/search/campaign/tally.js';
+import { cellsOf } from '../../../../src/search/campaign/campaign.js';
+import type { SeedReport } from '../../../../src/search/campaign/run-seed.js';
+import { tallyOf } from '../../../../src/search/campaign/tally.js';
 
 test('plantedBugRows counts the seeds of a bug’s own cell until the first one that failed', () => {
   const cells = cellsOf(
@@ -28,7 +28,7 @@ test('plantedBugRows counts the seeds of a bug’s own cell until the first one 
       probes: {},
     };
   });
-  const tally = tallied(reports);
+  const tally = tallyOf(reports);
   const size = { operations: 2, clients: 1, faults: 1, keys: 1, nodes: 3, lengthMs: 100 };
   const kept = Object.values(tally.failures).map((failure) => ({
     failure,
@@ -39,7 +39,7 @@ test('plantedBugRows counts the seeds of a bug’s own cell until the first one 
     campaign: { seed: 's', cells, swarm: true },
     shard: { index: 1, count: 1 },
     tally,
-    kept,
+    saved: kept,
     wallMs: 1,
     complete: true,
     startedAt: '',

@@ -2,17 +2,17 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { experiments } from '../../../../experiments/registry.js';
 import { picturedMoments } from '../../../../reports/diagram/scene.js';
-import type { RunRecord } from '../../../../reports/run/record.js';
 import type { Experiment } from '../../../../src/api/experiment.js';
 import type { Plan } from '../../../../src/api/plan.js';
 import { apart, read, write } from '../../../../src/api/script.js';
 import { readTruth } from '../../../../src/history/ground-truth.js';
 import { readHistory } from '../../../../src/history/jsonl.js';
+import { checkRun } from '../../../../src/run/check-run.js';
 import { executeRun } from '../../../../src/run/execute-run.js';
-import { checkRun } from '../../../../src/run/judge-run.js';
-import { readNodeLogs } from '../../../../src/run/read-node-logs.js';
+import { readNodeLogs } from '../../../../src/run/node-logs.js';
+import type { RunRecord } from '../../../../src/run/record.js';
 import { RunFolder } from '../../../../src/run/run-folder.js';
-import { messagesAround, recordOf, withFindings } from '../../../../src/run/stages.js';
+import { messagesAround, runRecordOf, withFindings } from '../../../../src/run/stages.js';
 import { checkExperiment, type Recorded } from '../../../../src/search/experiment/run-experiment.js';
 import { scriptedPlan } from '../../../../src/search/experiment/scripted-plan.js';
 
@@ -133,11 +133,11 @@ async function run(
   const folder = new RunFolder(path);
   const environment = await executeRun({ plan, cluster: 'simulation', folder });
   const history = await readHistory(folder.historyFile);
-  const groundTruth = readTruth(folder.truthFile);
+  const groundTruth = readTruth(folder.groundTruthFile);
   const logs = readNodeLogs(folder.logs);
   const runPath = join('store', plan.target, plan.workload, 'prepared');
   const record = withFindings(folder, {
-    ...recordOf(folder, plan, history, check({ history, groundTruth, logs }), environment),
+    ...runRecordOf(folder, plan, history, check({ history, groundTruth, logs }), environment),
     runPath,
     replay: `npx splitbrain replay ${runPath}`,
   });

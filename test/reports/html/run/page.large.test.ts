@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { readRunData, type RunData } from '../../../../reports/html/app/run-data.js';
 import { renderReport } from '../../../../reports/html/run/page.js';
-import { placesWith } from '../../../../src/api/regions.js';
+import { regionsWith } from '../../../../src/api/regions.js';
 import { keysOf, whatOf } from '../../../../src/history/describe-operation.js';
 import { hostileRun } from '../../hostile-run.js';
 import { hostileStrings } from '../../hostile-strings.js';
@@ -53,7 +53,7 @@ describe('renderReport', () => {
 
   it('says how many nodes are in each place', () => {
     const run = sampleRun();
-    const plan = run.plan && { ...run.plan, regions: placesWith({ eu: 2, us: 1 }, 3) };
+    const plan = run.plan && { ...run.plan, regions: regionsWith({ eu: 2, us: 1 }, 3) };
     expect(renderReport({ ...run, ...(plan && { plan }) })).toContain('2 in eu, 1 in us');
   });
 

@@ -12,7 +12,7 @@ test('a replica reveals each write that it stores, and reports at the end what i
     seed: 'revealed',
     timeLimitMs: 3_000,
   });
-  const { events, revealed } = await simulate(plan, leaderless);
+  const { events, groundTruth: revealed } = await simulate(plan, leaderless);
   const { operations } = pair(events);
   const looks = operations.filter(({ f, type }) => f === 'inspect' && type === 'ok');
   expect(looks).toHaveLength(5);
@@ -30,7 +30,7 @@ test('a replica reveals each write that it stores, and reports at the end what i
 
 test('an acknowledged write has reached w replicas', async () => {
   const plan = drawPlan({ ...defaultSettings, faults: ['partition'], seed: 'reached', timeLimitMs: 2_000 });
-  const { events, revealed } = await simulate(plan, leaderless);
+  const { events, groundTruth: revealed } = await simulate(plan, leaderless);
   const writes = pair(events).operations.filter(({ f, type }) => f === 'write' && type === 'ok');
   expect(writes.length).toBeGreaterThan(50);
   for (const { key, input, completedAt } of writes) {

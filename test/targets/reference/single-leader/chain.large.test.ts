@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { defaultFaults } from '../../../../src/run/possible-faults.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
 import { checkedSeeds } from '../../../run/judged-seeds.js';
 import { expectFound } from '../../expect-found.js';

@@ -7,8 +7,8 @@ import type { Operation } from '../../../../src/history/operation.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
-import { defaultFaults } from '../../../../src/run/possible-faults.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
+import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
 
 /** The lag that a node reported, and its true lag at that time, in milliseconds. */
@@ -44,7 +44,7 @@ const asked: StartReplica = (host, options) => {
 /** Compares every reported lag in a run with what the nodes have revealed, and what clients had been told. */
 async function compare(plan: Plan): Promise<Compared[]> {
   const said: { readonly node: string; readonly atMs: number; readonly lagMs: number }[] = [];
-  const { events, revealed } = await simulate(
+  const { events, groundTruth: revealed } = await simulate(
     plan,
     { ...singleLeader, start: asked },
     {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { apart, membersAre, planOf, promoted, type Script, write } from '../../../../src/api/script.js';
+import { checkSimulated } from '../../../../src/run/check-run.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
-import { checkSimulated } from '../../../../src/run/judge-simulated.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
 import { optionsFor } from '../../../../targets/reference/single-leader/options-schema.js';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { takenBackIn } from '../../../../reports/model/logs.js';
-import type { NodeLog } from '../../../../reports/run/record.js';
 import type { Host } from '../../../../src/api/host.js';
 import { apart, planOf, type Script, write } from '../../../../src/api/script.js';
 import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
+import type { NodeLog } from '../../../../src/run/record.js';
 import type { Payload } from '../../../../targets/reference/single-leader/payload.js';
 import { TakenBack, writesOf } from '../../../../targets/reference/single-leader/taken-back.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';

@@ -43,7 +43,7 @@ test.each(stores)(
   async (options, levels) => {
     for (const workload of workloads) {
       for await (const { seed, run, history } of checkedSeeds({ ...settings, workload, options }, SEEDS)) {
-        const proven = new CommitOrder(history, run.revealed).proven();
+        const proven = new CommitOrder(history, run.groundTruth).proven();
         expect(proven, `${workload} ${seed}`).toEqual(expect.arrayContaining([...levels]));
       }
     }
