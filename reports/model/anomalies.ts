@@ -37,7 +37,7 @@ export function explainAnomaly(anomaly: Anomaly, history: History): AnomalyExpla
   const explanation =
     text === undefined ? words?.explain(explainer) : { sentence: say`${showText(text, 1000)}` };
   return {
-    headline: words?.headline(keysInHeadline(explainer)) ?? ownHeadline(anomaly),
+    headline: words?.headline(keysInHeadline(explainer), anomaly) ?? ownHeadline(anomaly),
     ...(explanation ?? untold(explainer)),
     relations: anomaly.relations.map((relation) => ({ relation, reason: reasonFor(relation, explainer) })),
   };

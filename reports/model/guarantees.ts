@@ -4,7 +4,7 @@ import { showText } from '../../src/base/escape.js';
 import { formatCount, humanize } from '../../src/base/format.js';
 import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
 import { builtInChecker } from '../../src/check/pipeline/registry.js';
-import type { IsolationGuarantee } from '../../src/check/transaction/levels.js';
+import type { IsolationGuarantee } from '../../src/check/transaction/model/levels.js';
 
 /** Returns a title for use within a sentence: `causal consistency`, but `PRAM`. */
 export function inSentence(title: string): string {

@@ -21,7 +21,7 @@ export interface AnomalyDescription {
    * Returns the title of an anomaly, such as `Stale read of x`.
    * @param key the key, the keys, or the object that it is about
    */
-  readonly headline: (key: string) => string;
+  readonly headline: (key: string, anomaly: Anomaly) => string;
   /** Explains an anomaly; returns undefined if it does not have the operations expected for its kind. */
   readonly explain: (explainer: Explainer) => Narrative | undefined;
 }

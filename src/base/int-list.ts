@@ -42,3 +42,21 @@ export class IntList {
     return this.#items.subarray(0, this.length);
   }
 }
+
+/**
+ * Groups the indexes of an array by their values with a counting sort. Negative values are skipped. The indexes with value `key` are
+ * in `indexes` from `first[key]` up to `first[key + 1]`, in ascending order.
+ * @param count exclusive upper bound on the values
+ */
+export function groupIndexes(keys: Int32Array, count: number): { first: Int32Array; indexes: Int32Array } {
+  const first = zeros(count + 1);
+  for (const key of keys) if (key >= 0) (first[key + 1] as number)++;
+  for (let key = 0; key < count; key++) (first[key + 1] as number) += first[key] as number;
+  const next = first.slice();
+  const indexes = zeros(first[count] as number);
+  for (let index = 0; index < keys.length; index++) {
+    const key = keys[index] as number;
+    if (key >= 0) indexes[(next[key] as number)++] = index;
+  }
+  return { first, indexes };
+}

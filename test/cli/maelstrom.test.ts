@@ -58,7 +58,7 @@ test.each(['txn-list-append', 'txn-rw-register'])(
       { cwd },
     );
     expect(code).toBe(1);
-    expect(out).toContain('Value of unknown origin');
+    expect(out).toContain('Garbage read');
   },
 );
 

@@ -54,7 +54,7 @@ import { cleanLogs } from '../system/clean-logs.js';
 import { echo } from '../system/echo.js';
 import { liveness } from '../system/liveness.js';
 import { isolationCheckers, perKeyLinearizability, sessionCheckers } from '../transaction/checkers.js';
-import { transactionalConvergence } from '../transaction/final-reads.js';
+import { transactionalConvergence } from '../transaction/convergence.js';
 
 /** All checkers, one for each guarantee, in the order in which verdicts list them. */
 export const checkers = [

@@ -1,177 +1,305 @@
-import { type AnomalyDescription, type Explainer, openingActor, theActor } from '../../api/explainer.js';
-import { say, type Sentence, strong } from '../../base/sentence.js';
-import type { Operation } from '../../history/operation.js';
-import type { CycleKind } from './cycle-kind.js';
-import { tellCycle } from './cycle-story.js';
-import type { OddReadKind } from './judgement.js';
+// Classifies transaction anomalies and explains them in Adya's terms. Transactions are named T1, T2, … by their position in
+// `Anomaly.operations`, and every dependency is labeled with its type.
 
-/** Tells an odd read of one transaction, or of two. */
-const odd = (
+import type { Anomaly } from '../../api/anomaly.js';
+import type { AnomalyDescription, Explainer } from '../../api/explainer.js';
+import { type Part, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
+import type { Value } from '../../history/event.js';
+import type { Operation } from '../../history/operation.js';
+import { showKey } from '../../history/show-value.js';
+import { type Cycle, PRECEDES, RW, WR, WW } from './model/dependencies.js';
+import type { ReadAnomalyKind } from './model/levels.js';
+import { ADD, isEqual, REMOVE, type Transactions } from './model/transactions.js';
+
+/** A dependency as it is stored in the `steps` fact of an anomaly. Transactions are identified by `Operation.index`. */
+export type CycleStep = {
+  readonly from: number;
+  readonly to: number;
+  readonly type: 'ww' | 'wr' | 'rw' | 'session' | 'rt';
+  /** The key, value and function of the write that proves the dependency. */
+  readonly key?: string;
+  readonly value?: Value;
+  readonly f?: keyof typeof verbs;
+  /** A transaction whose read reveals the order of a ww dependency. */
+  readonly seenBy?: number;
+  /** The dependencies from which this one was inferred. */
+  readonly because?: readonly CycleStep[];
+};
+
+/** Each kind of cycle with its general description and its code in the literature (Adya, Elle). */
+const cycleClasses = {
+  'write-cycle': ['Write cycle', 'G0'],
+  'circular-information': ['Circular information flow', 'G1c'],
+  'lost-update': ['Lost update', 'P4'],
+  'read-skew': ['Single anti-dependency cycle', 'G-single'],
+  'write-conflict': ['Single anti-dependency cycle', 'G-single'],
+  'transaction-fork': ['Nonadjacent anti-dependency cycle', 'G-nonadjacent'],
+  'write-skew': ['Anti-dependency cycle', 'G2-item'],
+  phantom: ['Phantom', 'G2'],
+} as const;
+
+type CycleClass = keyof typeof cycleClasses;
+
+/** The classes that have variants for cycles with a session-order or real-time edge. */
+const orderedClasses = [
+  'write-cycle',
+  'circular-information',
+  'read-skew',
+  'transaction-fork',
+  'write-skew',
+] as const;
+
+type OrderedClass = (typeof orderedClasses)[number];
+
+/** A kind of cycle, such as `read-skew`, or `read-skew-in-session` if it depends on session order. */
+export type CycleKind = CycleClass | `${OrderedClass}-in-${'session' | 'time'}`;
+
+/** Classifies a cycle by the types of its edges. */
+export function kindOfCycle(cycle: Cycle, transactions: Transactions): CycleKind {
+  const { operations } = transactions;
+  // If every write order was inferred, the real cause is a set of mutually inconsistent reads.
+  const isInferred = cycle.every(({ kind, because }) => kind === WW && because !== undefined);
+  const edges = isInferred ? cycle.flatMap(({ because = [] }) => because) : cycle;
+  const ordered = edges.filter(({ kind }) => kind === PRECEDES);
+  const plain = isInferred ? 'read-skew' : classOf(cycle, transactions);
+  const base = orderedClasses.find((name) => name === plain);
+  if (ordered.length === 0 || !base) return plain;
+  const isInSession = ordered.every(({ from, to }) => operations[from]?.process === operations[to]?.process);
+  return `${base}-in-${isInSession ? 'session' : 'time'}`;
+}
+
+function classOf(cycle: Cycle, { action, object }: Transactions): CycleClass {
+  const kinds = cycle.map(({ kind }) => kind);
+  const objects = new Set(cycle.map(({ step }) => object[step]));
+  const isUpdate = !kinds.includes(WR) && !kinds.includes(PRECEDES);
+  const isOfRows = cycle.some(({ step }) => action[step] === ADD || action[step] === REMOVE);
+  const isInterleaved = cycle.every(({ kind, because }) => kind === WW && because === undefined);
+  // Two writers of one object that each precede the other have both missed the other's write.
+  if (cycle.length === 2 && objects.size === 1 && isUpdate && !isOfRows && !isInterleaved)
+    return 'lost-update';
+  const antiDependencies = kinds.filter((kind) => kind === RW).length;
+  if (antiDependencies === 0) return kinds.includes(WR) ? 'circular-information' : 'write-cycle';
+  if (antiDependencies === 1) return isUpdate ? 'write-conflict' : 'read-skew';
+  const isAdjacent = kinds.some((kind, index) => kind === RW && kinds[(index + 1) % kinds.length] === RW);
+  if (!isAdjacent) return 'transaction-fork';
+  return isOfRows && !kinds.includes(PRECEDES) ? 'phantom' : 'write-skew';
+}
+
+/** Popular names, each of which applies only to one kind of cycle with exactly these edges (in alphabetical order). */
+const popularNames: { readonly [kind in CycleKind]?: { readonly [edges: string]: string } } = {
+  'write-cycle': { 'ww ww': 'Dirty write' },
+  'read-skew': { 'rw wr': 'Read skew', 'ww ww': 'Read skew' },
+  'read-skew-in-session': { 'rw session': 'Stale read' },
+  'read-skew-in-time': { 'rt rw': 'Stale read' },
+  'transaction-fork': { 'rw rw wr wr': 'Long fork' },
+  'write-skew': { 'rw rw': 'Write skew' },
+};
+
+const stepsIn = ({ facts }: Anomaly): readonly CycleStep[] => (facts.steps ?? []) as readonly CycleStep[];
+
+/** Names a transaction of an anomaly: T1, T2 and so on. */
+export function txnName({ anomaly }: Explainer, index: number): Part {
+  return { text: `T${anomaly.operations.indexOf(index) + 1}`, operation: index };
+}
+
+/** Labels a dependency: `(T1 –rw→ T2)`. */
+export function edgeLabel(explainer: Explainer, { from, to, type }: CycleStep): Sentence {
+  return say`(${txnName(explainer, from).text} –${type}→ ${txnName(explainer, to).text})`;
+}
+
+/** Describes a real-time dependency. */
+export function describeRealTime(explainer: Explainer, from: Operation, to: Operation): Sentence {
+  return say`${txnName(explainer, from.index)} completed at ${explainer.at(from.completedAt)}, before ${txnName(explainer, to.index)} started at ${explainer.at(to.invokedAt)}`;
+}
+
+/** Joins the sentences that describe the edges of a cycle, and concludes that the cycle is forbidden. */
+export function concludeCycle(edges: readonly Sentence[], guarantee: string): Sentence {
+  const text = abbreviate(edges).flatMap((sentence) => say`${sentence} `);
+  return say`${text}${strong(`These dependencies form a cycle, which ${guarantee} forbids.`)}`;
+}
+
+/** Replaces the middle of a long list of sentences with a summary. */
+function abbreviate(sentences: readonly Sentence[]): readonly Sentence[] {
+  const [head, tail] = [4, 3];
+  const omitted = sentences.length - head - tail;
+  if (omitted <= 1) return sentences;
+  return [
+    ...sentences.slice(0, head),
+    say`(${omitted} more dependencies omitted.)`,
+    ...sentences.slice(-tail),
+  ];
+}
+
+/** The past tense and preposition of each kind of write. */
+const verbs = {
+  append: ['appended', 'to'],
+  write: ['wrote', 'to'],
+  add: ['inserted', 'into'],
+  remove: ['deleted', 'from'],
+} as const;
+
+function describeStep(explainer: Explainer, step: CycleStep): Sentence {
+  const [from, to] = [txnName(explainer, step.from), txnName(explainer, step.to)];
+  const key = say`key ${valuePart(showKey(String(step.key)))}`;
+  const value = explainer.value(step.value ?? null);
+  const [wrote, preposition] = verbs[step.f ?? 'write'];
+  switch (step.type) {
+    case 'ww': {
+      const seen = step.seenBy === undefined ? '' : say`, as ${txnName(explainer, step.seenBy)} observed`;
+      return say`${to} ${wrote} ${value} ${preposition} ${key} after ${from}'s write${seen}`;
+    }
+    case 'wr':
+      return say`${to} read ${key} and ${step.f === 'remove' ? 'did not see' : 'saw'} ${value}, which ${from} ${wrote}`;
+    case 'rw':
+      return say`${from} read ${key} and ${step.f === 'remove' ? 'still saw' : 'did not see'} ${value}, which ${to} ${wrote}`;
+    case 'session':
+      return say`${from} preceded ${to} in the same session`;
+    case 'rt':
+      return describeRealTime(
+        explainer,
+        explainer.operation(step.from) as Operation,
+        explainer.operation(step.to) as Operation,
+      );
+  }
+}
+
+function describeCycle(name: CycleClass, kind: CycleKind, suffix = ''): [CycleKind, AnomalyDescription] {
+  const [general, code] = cycleClasses[name];
+  const description: AnomalyDescription = {
+    headline(_, anomaly) {
+      const types = stepsIn(anomaly).map(({ type }) => type);
+      return `${popularNames[kind]?.[types.sort().join(' ')] ?? general} (${code}${suffix})`;
+    },
+    explain(explainer) {
+      const steps = stepsIn(explainer.anomaly);
+      const isKnown = ({ from, to }: CycleStep): boolean =>
+        explainer.operation(from) !== undefined && explainer.operation(to) !== undefined;
+      if (steps.length === 0 || !steps.every(isKnown)) return undefined;
+      const describe = (step: CycleStep): Sentence =>
+        say`${describeStep(explainer, step)} ${edgeLabel(explainer, step)}.`;
+      const edges = steps.flatMap((step) => {
+        const premises = abbreviate((step.because ?? []).filter(isKnown).map(describe));
+        return [...premises, say`${premises.length > 0 ? 'Therefore, ' : ''}${describe(step)}`];
+      });
+      return { sentence: concludeCycle(edges, explainer.anomaly.guarantee.replace(/(?<!\bper)-/g, ' ')) };
+    },
+  };
+  return [kind, description];
+}
+
+/** Returns the first index at which two lists differ, or the length of the shorter one if it is a prefix of the other. */
+function firstDifference(a: readonly Value[], b: readonly Value[]): number {
+  const index = a.findIndex((element, i) => i >= b.length || !isEqual(element, b[i]));
+  return index < 0 ? a.length : index;
+}
+
+/** Contrasts the reads of T1 and T2 (the facts `here` and `there`). Of two lists, it names only the first element that differs. */
+export function describeDifference(explainer: Explainer): Sentence {
+  const [first, second] = explainer.operations.map(({ index }) => txnName(explainer, index)) as [Part, Part?];
+  const [here, there] = [explainer.fact('here'), explainer.fact('there')];
+  if (!Array.isArray(here) || !Array.isArray(there))
+    return say`${first} read ${explainer.value(here)}, but ${second ?? first} read ${explainer.value(there)}.`;
+  const index = firstDifference(here, there);
+  const elementOf = (list: readonly Value[]): Part | string =>
+    index < list.length ? explainer.value(list[index] ?? null) : 'no element';
+  return say`At position ${index + 1}, ${first} read ${elementOf(here)}, but ${second ?? first} read ${elementOf(there)}.`;
+}
+
+/** The phrases from which the explanation of a read anomaly is built. */
+interface ReadPhrases {
+  readonly reader: Part;
+  /** The other transaction involved, or the reader if there is none. */
+  readonly writer: Part;
+  readonly key: Sentence;
+  readonly value: Part;
+}
+
+const describeRead = (
   headline: (key: string) => string,
-  tell: (explainer: Explainer, read: Operation, other: Operation) => Sentence,
-  needs: 1 | 2 = 1,
+  explain: (phrases: ReadPhrases, explainer: Explainer) => Sentence,
+  conclusion: string,
 ): AnomalyDescription => ({
   object: 'the object',
   headline,
   explain(explainer) {
-    const read = explainer.operations.at(-1);
-    const [other] = explainer.operations;
-    if (!read || !other || explainer.operations.length < needs) return undefined;
-    return { sentence: tell(explainer, read, other) };
+    const { operations } = explainer;
+    const [writer, reader] = [operations[0], operations.at(-1)];
+    if (!writer || !reader || operations.length < explainer.anomaly.operations.length) return undefined;
+    const phrases = {
+      reader: txnName(explainer, reader.index),
+      writer: txnName(explainer, writer.index),
+      key: say`key ${explainer.key}`,
+      value: explainer.value(explainer.fact('value')),
+    };
+    return { sentence: say`${explain(phrases, explainer)} ${strong(conclusion)}` };
   },
 });
 
-const valueIn = (explainer: Explainer): Sentence =>
-  say`${explainer.value(explainer.fact('value'))} in ${explainer.key}`;
-
-const oddReads: { readonly [kind in OddReadKind]: AnomalyDescription } = {
-  /** G1a: a read shows a value of a transaction that failed. */
-  'aborted-read': odd(
-    (key) => `Value of a failed transaction read in ${key}`,
-    (explainer, read, failed) =>
-      say`${openingActor(read)} read ${valueIn(explainer)}. ${openingActor(failed)} had written it in a transaction that failed: ${strong('it never existed')} (G1a).`,
-    2,
+const readAnomalies: { readonly [kind in ReadAnomalyKind]: AnomalyDescription } = {
+  'aborted-read': describeRead(
+    (key) => `Aborted read (G1a) of key ${key}`,
+    ({ reader, writer, key, value }) => say`${reader} read ${key} and saw ${value}, which ${writer} wrote.`,
+    'The writer aborted, so its value must never be visible.',
   ),
-  /** A committed transaction has built on the result of a failed one. */
-  'dirty-update': odd(
-    (key) => `Change of a failed transaction kept in ${key}`,
-    (explainer, read, writer) =>
-      say`${openingActor(read)} read ${valueIn(explainer)}, although its transaction had failed, and after it what ${theActor(writer)} had written: ${strong('a committed change was built on one that never existed')}.`,
-    2,
+  'dirty-update': describeRead(
+    (key) => `Dirty update of key ${key}`,
+    ({ reader, writer, key, value }) =>
+      say`${reader} read ${key} and saw ${value}, which an aborted transaction wrote, followed by an element that ${writer} appended.`,
+    'A committed write was based on aborted state.',
   ),
-  /** G1b: a read shows an object as it was in the middle of another transaction. */
-  'intermediate-read': odd(
-    (key) => `Unfinished transaction seen in ${key}`,
-    (explainer, read, source) =>
-      say`${openingActor(read)} read ${explainer.key}, and the last change there was ${explainer.value(explainer.fact('value'))}. But ${theActor(source)} wrote more to it in the same transaction: ${strong('half of it was seen')} (G1b).`,
-    2,
+  'intermediate-read': describeRead(
+    (key) => `Intermediate read (G1b) of key ${key}`,
+    ({ reader, writer, key, value }) =>
+      say`${reader} read ${key} and saw ${value} as the latest write, but ${writer} wrote to that key again before committing.`,
+    'Only the final write of a transaction may be visible.',
   ),
-  /** A read shows a value that nobody wrote. */
-  'garbage-read': odd(
-    (key) => `Value of unknown origin in ${key}`,
-    (explainer, read) =>
-      say`${openingActor(read)} read ${valueIn(explainer)}: ${strong('nobody has written it')}.`,
+  'garbage-read': describeRead(
+    (key) => `Garbage read of key ${key}`,
+    ({ reader, key, value }) => say`${reader} read ${key} and saw ${value}.`,
+    'No transaction wrote that value.',
   ),
-  /** A read shows an element twice that was written once. */
-  'repeated-element': odd(
-    (key) => `Element twice in ${key}`,
-    (explainer, read) =>
-      say`${openingActor(read)} read ${explainer.key}, and ${explainer.value(explainer.fact('value'))} was in it twice: ${strong('it was written once')}.`,
+  'repeated-element': describeRead(
+    (key) => `Duplicate element in key ${key}`,
+    ({ reader, key, value }) => say`${reader} read ${key} and saw ${value} twice.`,
+    'It was written only once.',
   ),
-  /** Two reads show a list with different elements at the same place. */
-  'incompatible-order': odd(
-    (key) => `Two reads of ${key} contradict each other`,
-    (explainer, read, other) =>
-      say`${openingActor(other)} and ${theActor(read)} read ${explainer.key} with different elements at the same place: ${strong('no order of changes explains both')}.`,
-    2,
+  'incompatible-order': describeRead(
+    (key) => `Incompatible version order of key ${key}`,
+    ({ key }, explainer) => say`Two reads of ${key} disagree. ${describeDifference(explainer)}`,
+    'Neither list is a prefix of the other, so no order of appends explains both.',
   ),
-  /** A transaction read what it wrote only later. */
-  'future-read': odd(
-    (key) => `${key} read before it was written`,
-    (explainer, read) =>
-      say`${openingActor(read)} read ${valueIn(explainer)}, and wrote it only later in the same transaction: ${strong('it saw the future')}.`,
+  'future-read': describeRead(
+    (key) => `Future read of key ${key}`,
+    ({ reader, key, value }) => say`${reader} read ${key} and saw ${value}.`,
+    'It wrote that value only later in the same transaction.',
   ),
-  /** A read shows an append without the previous append of the same transaction before it. */
-  'reordered-appends': odd(
-    (key) => `Appends of one transaction out of order in ${key}`,
-    (explainer, read, writer) =>
-      say`${openingActor(read)} read ${valueIn(explainer)}, but not after the element that ${theActor(writer)} had appended just before it in the same transaction: ${strong('an append was lost or reordered')}.`,
+  'reordered-appends': describeRead(
+    (key) => `Reordered appends to key ${key}`,
+    ({ reader, writer, key, value }) =>
+      say`${reader} read ${key} and saw ${value}, but not after the element that ${writer} appended just before it in the same transaction.`,
+    'An append was lost or reordered.',
   ),
-  /** A read does not reflect the earlier writes of its own transaction. */
-  'internal-inconsistency': odd(
-    (key) => `A transaction did not see its own write to ${key}`,
-    (explainer, read) =>
-      say`${openingActor(read)} changed ${explainer.key} and then read it in the same transaction: ${strong('the result does not reflect its own write')}.`,
+  'internal-inconsistency': describeRead(
+    (key) => `Internal inconsistency on key ${key}`,
+    ({ reader, key }) => say`${reader} wrote to ${key} and then read it.`,
+    'The result does not reflect its own write.',
   ),
-  /** A transaction read an object twice, and the second read does not follow from the first one and its own changes. */
-  'non-repeatable-read': odd(
-    (key) => `${key} changed within a transaction`,
-    (explainer, read) =>
-      say`${openingActor(read)} read ${explainer.key} in a transaction, and the result does not follow from what it had read and written there before: ${strong('the data changed under it')}.`,
+  'non-repeatable-read': describeRead(
+    (key) => `Non-repeatable read (P2) of key ${key}`,
+    ({ reader, key }) =>
+      say`${reader} read ${key}, and the result is inconsistent with its other reads and writes of that key.`,
+    'The key changed during the transaction.',
   ),
 };
 
-const cycle = (headline: string, meaning: string): AnomalyDescription => ({
-  headline: () => headline,
-  explain: tellCycle(meaning),
-});
-
-const cycles: { readonly [kind in CycleKind]: AnomalyDescription } = {
-  /** Transactions overwrote each other. */
-  'write-cycle': cycle('Writes of transactions are mixed', 'their writes got mixed.'),
-  /** Transactions read from each other. */
-  'circular-information': cycle(
-    'Transactions have read from each other',
-    'they have read what was not committed yet.',
-  ),
-  /** Two transactions changed the same object without knowing of each other. */
-  'lost-update': cycle('An update was lost', 'one of them did not start from the other one’s result.'),
-  /** A transaction saw a part of another one. */
-  'read-skew': cycle('A transaction has seen a part of another one', 'what was read never existed together.'),
-  /** Two transactions changed the same object, and one of them had not seen the other. */
-  'write-conflict': cycle(
-    'Two transactions have changed the same at once',
-    'who changes what another one has changed must have seen all that it did.',
-  ),
-  /** Two transactions disagree about which of two others came first. */
-  'transaction-fork': cycle(
-    'Transactions have seen two different pasts',
-    'they have seen two different pasts.',
-  ),
-  /** Two transactions each missed what the other one changed. */
-  'write-skew': cycle(
-    'Transactions have not seen each other’s changes',
-    'run one after the other, one of them would have seen what the other had done.',
-  ),
-  /** Two transactions each missed rows that the other one inserted. */
-  phantom: cycle(
-    'Transactions have not seen each other’s rows',
-    'run one after the other, one of them would have selected what the other had inserted.',
-  ),
-  'write-cycle-in-session': cycle(
-    'Writes of a session took effect in the wrong order',
-    'the order in which they took effect is not that of the session.',
-  ),
-  'write-cycle-in-time': cycle(
-    'Writes took effect in the wrong order',
-    'the order in which they took effect is not that in which they ran.',
-  ),
-  'circular-information-in-session': cycle(
-    'A session has read what followed from its own later work',
-    'something was read before it was written.',
-  ),
-  'circular-information-in-time': cycle(
-    'A transaction has read what was written later',
-    'something was read before it was written.',
-  ),
-  'read-skew-in-session': cycle(
-    'A session has missed what it knew',
-    'its later transactions went back in time.',
-  ),
-  'read-skew-in-time': cycle(
-    'A transaction has missed an earlier one',
-    'the order in which they took effect is not that in which they ran.',
-  ),
-  'transaction-fork-in-session': cycle(
-    'Sessions have seen two different pasts',
-    'they have seen two different pasts.',
-  ),
-  'transaction-fork-in-time': cycle(
-    'Transactions have seen two different pasts, in real time',
-    'they have seen two different pasts.',
-  ),
-  'write-skew-in-session': cycle(
-    'Transactions fit into no order that sessions follow',
-    'no order of transactions explains all sessions.',
-  ),
-  'write-skew-in-time': cycle(
-    'Transactions fit into no order that real time follows',
-    'the order in which they took effect is not that in which they ran.',
-  ),
-};
-
-/** How each kind of anomaly of transactions is told. */
-export const isolationAnomalies: { readonly [kind in OddReadKind | CycleKind]: AnomalyDescription } = {
-  ...oddReads,
-  ...cycles,
-};
+/** The headline and explanation of each kind of transaction anomaly. */
+export const isolationAnomalies = {
+  ...readAnomalies,
+  ...Object.fromEntries([
+    ...(Object.keys(cycleClasses) as CycleClass[]).map((name) => describeCycle(name, name)),
+    ...orderedClasses.flatMap((name) => [
+      describeCycle(name, `${name}-in-session`, '-process'),
+      describeCycle(name, `${name}-in-time`, '-realtime'),
+    ]),
+  ]),
+} as { readonly [kind in ReadAnomalyKind | CycleKind]: AnomalyDescription };

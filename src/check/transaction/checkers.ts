@@ -1,3 +1,17 @@
+// Isolation checking for transaction histories, following Adya ("Weak Consistency", MIT 1999) and Elle (Kingsbury and
+// Alvaro, VLDB 2020).
+//
+// A transaction is a sequence of steps (Elle's micro-operations) on objects: lists, registers or sets of rows. From
+// the values that were read we infer ww, wr and rw dependencies between transactions. A history violates an isolation
+// level if it contains a read that the level forbids outright (such as G1a or G1b), or a dependency cycle of a
+// forbidden shape (G0, G1c, G-single, G2). Every reported anomaly is a proof. If the history is ambiguous or a search
+// runs out of budget, the result is unknown, never a guess.
+//
+// Reading order: `model/` defines transactions, levels, the dependency graph and the cycle search. `lists/`,
+// `sets.ts` and `registers/` infer dependencies for one kind of object each. This file defines the checkers,
+// `counterexample.ts` minimizes what they find, and `anomalies.ts` names and explains it. `convergence.ts` compares
+// final reads.
+
 import {
   beforeDeadline,
   type CheckSettings,
@@ -6,34 +20,93 @@ import {
   type Findings,
   type FoundAnomaly,
 } from '../../api/checker.js';
-import { isolationAnomalies } from './anomalies.js';
-import { type CycleKind, kindOfCycle } from './cycle-kind.js';
-import { acknowledgedPartOf, projectionOf } from './excerpt.js';
-import { checkObjects, isOfRows } from './judge-objects.js';
-import { type GuaranteeResult, type Level, levels, type OddReadKind } from './judgement.js';
-import { guaranteeOf, impliedBy, type IsolationGuarantee, isolationLevels } from './levels.js';
-import { type Order, orders } from './order-of-transactions.js';
-import { cycleAnomaly, oddAnomaly } from './proofs.js';
-import { type SessionGuarantee, sessionGuarantees } from './session-guarantees.js';
-import { stepsByObject, type Transactions, transactionsIn } from './transactions.js';
+import { memoize } from '../../base/memoize.js';
+import { type CycleKind, isolationAnomalies, kindOfCycle } from './anomalies.js';
+import { cycleCounterexample, readCounterexample } from './counterexample.js';
+import { checkLists, checkListSessions } from './lists/check.js';
+import { analyzeLists } from './lists/version-order.js';
+import type { CycleResult } from './model/dependencies.js';
+import {
+  guaranteeOf,
+  impliedBy,
+  type IsolationGuarantee,
+  isolationLevels,
+  type Level,
+  levels,
+  type Order,
+  orders,
+  type ReadAnomaly,
+  type ReadAnomalyKind,
+  type SessionGuarantee,
+  sessionGuarantees,
+} from './model/levels.js';
+import {
+  acknowledgedPartOf,
+  countEvidence,
+  type ObjectType,
+  objectTypeOf,
+  projectionOf,
+  stepsByObject,
+  type Transactions,
+  transactionsIn,
+} from './model/transactions.js';
+import { checkRegisters, checkRegisterSessions } from './registers/check.js';
+import { registerReadAnomalies } from './registers/reads-from.js';
+import { checkSets, setsIn } from './sets.js';
 
-const CHANCES = 'reads of objects that transactions change';
+const EVIDENCE = 'reads of keys that transactions write';
 
-type IsolationChecker = DefinedChecker<IsolationGuarantee, OddReadKind | CycleKind>;
+/** The analysis of a history, for the kind of object that its transactions access. */
+interface ObjectChecker {
+  readonly objects: ObjectType;
+  readonly readAnomalies: readonly ReadAnomaly[];
+  readonly check: (level: Level, order: Order) => CycleResult;
+  readonly checkSessions: (guarantee: SessionGuarantee) => CycleResult;
+}
 
-const beyond: { readonly [order in Order]: string } = {
-  none: '',
-  session: ' Transactions of a session come in its order.',
-  time: ' Transactions that began after others had ended come after them.',
+/** Selects the analysis for a history. Memoized. */
+export const checkObjects = memoize((transactions: Transactions): ObjectChecker => {
+  const objects = objectTypeOf(transactions);
+  switch (objects) {
+    case 'sets':
+      return {
+        objects,
+        readAnomalies: setsIn(transactions).readAnomalies,
+        check: (level, order) => checkSets(transactions, level, order),
+        checkSessions: () => ({ cycles: [], why: 'Session guarantees are not checked for predicate reads.' }),
+      };
+    case 'registers':
+      return {
+        objects,
+        readAnomalies: registerReadAnomalies(transactions),
+        check: (level, order) => checkRegisters(transactions, level, order),
+        checkSessions: (guarantee) => checkRegisterSessions(transactions, guarantee),
+      };
+    case 'lists':
+      return {
+        objects,
+        readAnomalies: analyzeLists(transactions).readAnomalies,
+        check: (level, order) => checkLists(transactions, level, order),
+        checkSessions: (guarantee) => checkListSessions(transactions, guarantee),
+      };
+  }
+});
+
+type IsolationChecker = DefinedChecker<IsolationGuarantee, ReadAnomalyKind | CycleKind>;
+
+const variants: { readonly [order in Order]: { readonly prefix: string; readonly meaning: string } } = {
+  none: { prefix: '', meaning: '' },
+  session: {
+    prefix: 'Strong session ',
+    meaning: ' The transactions of a session take effect in session order.',
+  },
+  time: {
+    prefix: 'Strong ',
+    meaning: ' A transaction takes effect after all those that completed before it started.',
+  },
 };
 
-const prefixes: { readonly [order in Order]: string } = {
-  none: '',
-  session: 'Strong session ',
-  time: 'Strong ',
-};
-
-/** The levels of isolation, each also for the order of sessions, and for that of real time. */
+/** A checker for each isolation level, and for its session-order and real-time variants. */
 export const isolationCheckers: readonly IsolationChecker[] = orders.flatMap((order) =>
   levels.flatMap((level) => define(level, order) ?? []),
 );
@@ -43,21 +116,20 @@ function define(level: Level, order: Order): IsolationChecker | undefined {
   if (guarantee === undefined) return undefined;
   const { title, meaning } = isolationLevels[level];
   const plain = guaranteeOf(level, 'none') ?? guaranteeOf(level, 'session');
-  return defineChecker<IsolationGuarantee, OddReadKind | CycleKind>({
+  return defineChecker<IsolationGuarantee, ReadAnomalyKind | CycleKind>({
     guarantee,
     title: titleOf(guarantee, title, order),
-    meaning: `${meaning}.${level === 'causal' && order === 'session' ? '' : beyond[order]}`,
+    meaning: `${meaning}.${level === 'causal' && order === 'session' ? '' : variants[order].meaning}`,
     implies: impliedBy(level, order),
     ...(plain !== undefined && plain !== guarantee && { variantOf: plain }),
     dataTypes: ['list-append', 'rw-register', 'selected-rows'],
     ...(order === 'time' && { suits: ({ isUntimed }) => isUntimed !== true }),
-    what: CHANCES,
+    what: EVIDENCE,
     find: (history, settings) => levelFindings(transactionsIn(history), settings, level, order),
     anomalies: isolationAnomalies,
   });
 }
 
-/** Checks transactions against an isolation level. */
 function levelFindings(
   transactions: Transactions,
   settings: CheckSettings,
@@ -65,37 +137,40 @@ function levelFindings(
   order: Order,
 ): Findings<FoundAnomaly> {
   const allowsDirtyReads = level === 'read-uncommitted';
-  const check = (some: Transactions): Findings<FoundAnomaly> =>
-    findingsIn(some, settings, isolationLevels[level].forbids, allowsDirtyReads, (part) =>
+  const check = (history: Transactions): Findings<FoundAnomaly> =>
+    findingsIn(history, settings, isolationLevels[level].forbids, allowsDirtyReads, (part) =>
       checkObjects(part).check(level, order),
     );
   const findings = check(transactions);
-  if (!allowsDirtyReads || findings.count === 0 || isOfRows(transactions)) return findings;
+  if (!allowsDirtyReads || findings.count === 0 || checkObjects(transactions).objects === 'sets')
+    return findings;
   // Where dirty reads are allowed, a read does not prove that the writer committed. Removing writers only removes anomalies.
   const proven = { ...check(acknowledgedPartOf(transactions)), checked: findings.checked };
-  // No outcome of its writer explains an element that is read twice.
+  // An element that is read twice is an anomaly regardless of its writer's outcome.
   const repeated = findings.anomalies.filter(({ kind }) => kind === 'repeated-element');
   return proven.count === 0 ? { ...proven, anomalies: repeated, count: repeated.length } : proven;
 }
 
-/** Checks transactions, and returns the smallest counterexamples. */
+/** Runs a check and returns its smallest counterexamples. */
 function findingsIn(
   transactions: Transactions,
   { maxAnomalies, deadline }: CheckSettings,
-  forbids: readonly OddReadKind[],
+  forbids: readonly ReadAnomalyKind[],
   allowsDirtyReads: boolean,
-  check: (transactions: Transactions) => GuaranteeResult,
+  check: (transactions: Transactions) => CycleResult,
 ): Findings<FoundAnomaly> {
-  const objects = checkObjects(transactions);
-  // Odd reads prove a violation even if the search for cycles does not finish.
+  const { objects, readAnomalies } = checkObjects(transactions);
+  // Read anomalies prove a violation even if the cycle search does not finish.
   const { cycles, why } = beforeDeadline(deadline, () => check(transactions)) ?? {
     cycles: [],
     why: 'The search timed out.',
   };
-  const odd = objects.oddReads.filter(
+  const forbidden = readAnomalies.filter(
     ({ kind, isOverwritten }) => forbids.includes(kind) && !(allowsDirtyReads && isOverwritten),
   );
-  const told = forbids.flatMap((forbid) => odd.filter(({ kind }) => kind === forbid).slice(0, maxAnomalies));
+  const reported = forbids.flatMap((wanted) =>
+    forbidden.filter(({ kind }) => kind === wanted).slice(0, maxAnomalies),
+  );
   // The shortest cycle of each kind is kept even beyond the limit, so that frequent anomalies do not hide rare ones.
   const kinds = new Set<CycleKind>();
   const smallest = cycles
@@ -106,12 +181,12 @@ function findingsIn(
       return index < maxAnomalies || kinds.size > known;
     });
   const proven = smallest.map((cycle) =>
-    cycleAnomaly(cycle, transactions, objects, (some) => check(some).cycles, deadline),
+    cycleCounterexample(cycle, transactions, objects, (part) => check(part).cycles, deadline),
   );
   return {
-    anomalies: [...told.map((one) => oddAnomaly(one, transactions)), ...proven],
-    count: odd.length + cycles.length,
-    checked: objects.checked,
+    anomalies: [...reported.map((read) => readCounterexample(read, transactions)), ...proven],
+    count: forbidden.length + cycles.length,
+    checked: countEvidence(transactions),
     ...(why !== undefined && { why }),
   };
 }
@@ -124,16 +199,18 @@ export const sessionCheckers = (Object.keys(sessionGuarantees) as SessionGuarant
     title,
     meaning,
     dataTypes: ['list-append', 'rw-register'],
-    what: CHANCES,
+    what: EVIDENCE,
     find(history, settings) {
       const transactions = transactionsIn(history);
-      const forbids: OddReadKind[] = ['garbage-read', 'repeated-element', 'future-read'];
+      const forbids: ReadAnomalyKind[] = ['garbage-read', 'repeated-element', 'future-read'];
       if (guarantee === 'transactional-read-your-writes') forbids.push('internal-inconsistency');
       if (guarantee === 'transactional-monotonic-writes') forbids.push('reordered-appends');
       const findings = findingsIn(transactions, settings, forbids, true, (part) =>
         checkObjects(part).checkSessions(guarantee),
       );
-      const unordered = checkObjects(transactions).oddReads.find(({ kind }) => outsideVersionOrder.has(kind));
+      const unordered = checkObjects(transactions).readAnomalies.find(({ kind }) =>
+        outsideVersionOrder.has(kind),
+      );
       if (!unordered) return findings;
       const key = transactions.names[transactions.object[unordered.step] as number] as string;
       const why = `A read of ${key} has no position in the version order (${unordered.kind}), so it cannot be compared with others.`;
@@ -143,24 +220,25 @@ export const sessionCheckers = (Object.keys(sessionGuarantees) as SessionGuarant
 });
 
 /** Anomalies that the session guarantees allow, but that leave a read unchecked. */
-const outsideVersionOrder: ReadonlySet<OddReadKind> = new Set(['aborted-read', 'incompatible-order']);
+const outsideVersionOrder: ReadonlySet<ReadAnomalyKind> = new Set(['aborted-read', 'incompatible-order']);
 
 /**
- * Per-key linearizability: the projection of the history to each key is strictly serializable, where the steps of a transaction on
- * that key form one operation. It is what linearizability means for transactions; it does not require atomicity across keys.
+ * Per-key linearizability: the projection of the history onto each key is strictly serializable, where a
+ * transaction's steps on that key form one operation. It does not require atomicity across keys.
  */
 export const perKeyLinearizability = defineChecker({
   guarantee: 'per-key-linearizability',
   title: 'Per-key linearizability',
-  meaning: 'On each single key, transactions take effect one at a time, in an order that respects real time.',
+  meaning: 'On each key, transactions take effect one at a time, in an order that respects real time.',
   dataTypes: ['list-append', 'rw-register', 'selected-rows'],
   suits: ({ isUntimed }) => isUntimed !== true,
-  what: CHANCES,
+  what: EVIDENCE,
   find(history, settings) {
     const transactions = transactionsIn(history);
-    const { checked, check, oddReads } = checkObjects(transactions);
-    if (oddReads.length === 0) {
-      // It follows from strict serializability, which most histories have and which is usually checked anyway.
+    const { check, readAnomalies } = checkObjects(transactions);
+    const checked = countEvidence(transactions);
+    if (readAnomalies.length === 0) {
+      // Strict serializability implies it, usually holds, and has usually been checked already.
       const { cycles, why } = check('serializable', 'time');
       if (cycles.length === 0 && why === undefined) return { anomalies: [], checked };
     }
@@ -183,5 +261,5 @@ export const perKeyLinearizability = defineChecker({
 function titleOf(guarantee: IsolationGuarantee, title: string, order: Order): string {
   if (guarantee === 'strict-serializability') return 'Strict serializability';
   if (guarantee === 'transactional-causal-consistency') return title;
-  return order === 'none' ? title : prefixes[order] + title.toLowerCase();
+  return order === 'none' ? title : variants[order].prefix + title.toLowerCase();
 }

@@ -1,82 +1,121 @@
+// Checks transactions that insert, delete and select rows. The rows that match a predicate form a set, and each row
+// is inserted only once. A read depends on the inserts of the rows it returns (wr) and anti-depends on the inserts of
+// those it lacks (rw). If a missing row was later deleted, the read came either before the insert or after the
+// delete. Each such case is a binary choice, and small histories try all combinations.
+
+import { memoize } from '../../base/memoize.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { Dependencies, MISSES, OVERWRITES, PASSES, READS } from './dependencies.js';
-import type { OddRead } from './judgement.js';
-import { ADD, identityOf, READ, REMOVE, stepsByObject, stepsOf, type Transactions } from './transactions.js';
+import {
+  allCycles,
+  cyclesIn,
+  cyclesWithOneAntiDependency,
+  type Forbidden,
+  g0Cycles,
+  g1cCycles,
+  nonadjacentCycles,
+  prefixCycles,
+  ranksIn,
+} from './model/cycles.js';
+import {
+  AUXILIARY,
+  type Component,
+  componentsOf,
+  type Cycle,
+  type CycleResult,
+  Dependencies,
+  PRECEDES,
+  RW,
+  WR,
+  WW,
+} from './model/dependencies.js';
+import type { Level, Order, ReadAnomaly } from './model/levels.js';
+import {
+  ADD,
+  identityOf,
+  READ,
+  REMOVE,
+  stepsByObject,
+  stepsOf,
+  type Transactions,
+} from './model/transactions.js';
 
-/** The dependencies between transactions that follow from the sets of a history, and the reads that no order explains. */
+/** The dependencies and read anomalies of a set history. */
 export interface SetAnalysis {
   readonly dependencies: Dependencies;
-  readonly oddReads: readonly OddRead[];
-  /** Elements of each set, by their identities. */
-  readonly members: readonly ReadonlyMap<Value, Member>[];
-  /** Number of open orders: a reader lacks an element that somebody removed, so it came before it was added or after that. */
-  readonly openCount: number;
-  /** The reason why some dependencies are missing, as a sentence; absent if there are all. */
-  readonly why?: string;
+  readonly readAnomalies: readonly ReadAnomaly[];
+  /** The rows of each set, by identity. */
+  readonly members: readonly ReadonlyMap<Value, Row>[];
+  /** Number of choices: pairs of a reader and a deleted row that it lacks. */
+  readonly choiceCount: number;
+  /** Why some dependencies could not be inferred, if that is the case. */
+  readonly why: string | undefined;
 }
 
-/** An element with the steps that added and removed it. */
-export interface Member {
+/** A row, with the steps that inserted and deleted it. */
+export interface Row {
   readonly element: Value;
   readonly added: number;
   readonly removed: number[];
 }
 
-/** The elements of a set that were certainly added, in the order of the steps that added them. */
-interface Certain {
-  readonly members: readonly Member[];
-  readonly placeOf: ReadonlyMap<Value, number>;
-  /** For each place the node that leads to everybody who added this or a later element that nobody removed. */
+/** The rows of a set that were definitely inserted, in the order of their inserts. */
+interface InsertedRows {
+  readonly members: readonly Row[];
+  readonly positionOf: ReadonlyMap<Value, number>;
+  /**
+   * For each position, an auxiliary node that leads to the inserters of this and all later rows that were never
+   * deleted.
+   */
   readonly nodes: readonly (number | undefined)[];
-  /** Places of those that were removed. */
+  /** Positions of the deleted rows. */
   readonly removed: readonly number[];
 }
 
 /**
- * Finds out what the reads of sets say about the order of transactions. Each element is added once.
- * @param isLikely returns for each open order whether to take the likelier one; absent to leave all open
+ * Infers dependencies from the reads of sets.
+ * @param isLikely returns whether a choice takes its more likely alternative; if absent, no choices are made
  */
-export function analyseSets(transactions: Transactions, isLikely?: (open: number) => boolean): SetAnalysis {
-  const { operations, by, does, names, object: objects, values } = transactions;
+export function analyzeSets(transactions: Transactions, isLikely?: (open: number) => boolean): SetAnalysis {
+  const { operations, txnOf, action, names, object: objects, values } = transactions;
   const dependencies = new Dependencies(operations.length);
-  const oddReads: OddRead[] = [];
-  const sets: ReadonlyMap<Value, Member>[] = [];
-  /** Numbers of the open orders, by reader and by the step that added the element. */
-  const opens = new Map<string, number>();
+  const readAnomalies: ReadAnomaly[] = [];
+  const sets: ReadonlyMap<Value, Row>[] = [];
+  /** Numbers the choices, by reader and insert. */
+  const choices = new Map<string, number>();
   let why: string | undefined;
   const stepsOn = stepsByObject(transactions);
-  const writerOf = (step: number): number => by[step] as number;
+  const writerOf = (step: number): number => txnOf[step] as number;
   const typeOf = (step: number): string | undefined => operations[writerOf(step)]?.type;
 
   for (const [object, name] of names.entries()) {
-    const members = new Map<Value, Member>();
+    const members = new Map<Value, Row>();
     sets.push(members);
     const reads: { readonly step: number; readonly shown: ReadonlySet<Value> }[] = [];
     const removals: number[] = [];
-    /** Reason why nobody can tell what the reads of this set say. */
-    let unclear: string | undefined;
+    /** Why the reads of this set cannot be interpreted. */
+    let ambiguity: string | undefined;
     for (const step of stepsOn(object)) {
       const value = values[step] as Value;
-      if (does[step] === ADD) {
+      if (action[step] === ADD) {
         const before = members.get(identityOf(value));
-        // A client that tries again after a failure adds the same row.
+        // A client that retries after a failure inserts the same row again.
         if (before && typeOf(step) === 'fail') continue;
         if (before && typeOf(before.added) !== 'fail')
-          unclear = `The same row was added to ${name} twice, so nobody can tell who read which one.`;
+          ambiguity = `The same row was inserted into ${name} twice, so reads of it are ambiguous.`;
         members.set(identityOf(value), { element: value, added: step, removed: [] });
-      } else if (does[step] === REMOVE) removals.push(step);
-      else if (does[step] === READ) reads.push({ step, shown: rowsIn(step, value) });
+      } else if (action[step] === REMOVE) removals.push(step);
+      else if (action[step] === READ) reads.push({ step, shown: rowsIn(step, value) });
     }
     for (const step of removals) {
       if (typeOf(step) === 'fail') continue;
-      const member = members.get(identityOf(values[step] as Value));
-      if (!member || (typeOf(step) === 'ok' && member.removed.some((one) => typeOf(one) === 'ok')))
-        unclear ??= `A row was removed from ${name} that was not there any more, or never, so removals say nothing.`;
-      member?.removed.push(step);
+      const row = members.get(identityOf(values[step] as Value));
+      if (!row || (typeOf(step) === 'ok' && row.removed.some((removal) => typeOf(removal) === 'ok')))
+        ambiguity ??= `A row was deleted from ${name} that did not exist, so deletes are ambiguous.`;
+      row?.removed.push(step);
     }
-    why ??= unclear;
-    if (unclear !== undefined) continue;
+    why ??= ambiguity;
+    if (ambiguity !== undefined) continue;
     const seen = new Set(reads.flatMap(({ shown }) => [...shown]));
     const certain = [...members.values()].filter(
       ({ element, added }) =>
@@ -85,118 +124,239 @@ export function analyseSets(transactions: Transactions, isLikely?: (open: number
     const connected = connectSuffixes(certain);
     for (const read of reads) checkRead(read, members, connected);
   }
-  return {
-    dependencies,
-    oddReads,
-    members: sets,
-    openCount: opens.size,
-    ...(why !== undefined && { why }),
-  };
+  return { dependencies, readAnomalies, members: sets, choiceCount: choices.size, why };
 
-  /** Returns what a read shows, and notes a row that is there twice. */
+  /** Returns the rows of a read, and reports duplicates. */
   function rowsIn(step: number, value: Value): ReadonlySet<Value> {
     const rows = Array.isArray(value) ? (value as readonly Value[]) : [];
-    if (value !== null && !Array.isArray(value)) oddReads.push({ kind: 'garbage-read', step, value });
+    if (value !== null && !Array.isArray(value)) readAnomalies.push({ kind: 'garbage-read', step, value });
     const shown = new Set<Value>();
     for (const row of rows) {
-      if (shown.has(identityOf(row))) oddReads.push({ kind: 'repeated-element', step, value: row });
+      if (shown.has(identityOf(row))) readAnomalies.push({ kind: 'repeated-element', step, value: row });
       shown.add(identityOf(row));
     }
     return shown;
   }
 
-  /** Adds nodes that lead to everybody who added an element that stays, or a later one. */
-  function connectSuffixes(members: readonly Member[]): Certain {
+  /** Builds the chain of auxiliary nodes for `InsertedRows.nodes`. */
+  function connectSuffixes(members: readonly Row[]): InsertedRows {
     const nodes: (number | undefined)[] = members.map(() => undefined);
     const removed: number[] = [];
     let next: number | undefined;
     for (let i = members.length - 1; i >= 0; i--) {
-      const member = members[i] as Member;
-      const writer = writerOf(member.added);
-      for (const removal of member.removed) dependencies.add(writer, writerOf(removal), OVERWRITES, removal);
-      if (member.removed.length > 0) removed.push(i);
+      const row = members[i] as Row;
+      const writer = writerOf(row.added);
+      for (const removal of row.removed) dependencies.add(writer, writerOf(removal), WW, removal);
+      if (row.removed.length > 0) removed.push(i);
       else {
         const node = dependencies.addNode();
-        dependencies.add(node, writer, PASSES, member.added);
-        if (next !== undefined) dependencies.add(node, next, PASSES);
+        dependencies.add(node, writer, AUXILIARY, row.added);
+        if (next !== undefined) dependencies.add(node, next, AUXILIARY);
         next = node;
       }
       nodes[i] = next;
     }
-    const placeOf = new Map(members.map(({ element }, index) => [identityOf(element), index]));
-    return { members, placeOf, nodes, removed };
+    const positionOf = new Map(members.map(({ element }, index) => [identityOf(element), index]));
+    return { members, positionOf, nodes, removed };
   }
 
   function checkRead(
     { step, shown }: { readonly step: number; readonly shown: ReadonlySet<Value> },
-    members: ReadonlyMap<Value, Member>,
-    certain: Certain,
+    members: ReadonlyMap<Value, Row>,
+    certain: InsertedRows,
   ): void {
-    const { placeOf, nodes, removed } = certain;
+    const { positionOf, nodes, removed } = certain;
     const reader = writerOf(step);
     for (const element of shown) {
-      const member = members.get(element);
-      const value = member?.element ?? element;
-      if (!member) oddReads.push({ kind: 'garbage-read', step, value });
-      else if (typeOf(member.added) === 'fail')
-        oddReads.push({ kind: 'aborted-read', step, other: member.added, value });
+      const row = members.get(element);
+      const value = row?.element ?? element;
+      if (!row) readAnomalies.push({ kind: 'garbage-read', step, value });
+      else if (typeOf(row.added) === 'fail')
+        readAnomalies.push({ kind: 'aborted-read', step, other: row.added, value });
       else {
-        dependencies.add(writerOf(member.added), reader, READS, member.added);
-        for (const removal of member.removed)
-          if (typeOf(removal) === 'ok') dependencies.add(reader, writerOf(removal), MISSES, removal);
-        const own = member.removed.some((removal) => writerOf(removal) === reader && removal < step);
-        if (own || (writerOf(member.added) === reader && member.added > step))
-          oddReads.push({ kind: own ? 'internal-inconsistency' : 'future-read', step, value });
+        dependencies.add(writerOf(row.added), reader, WR, row.added);
+        for (const removal of row.removed)
+          if (typeOf(removal) === 'ok') dependencies.add(reader, writerOf(removal), RW, removal);
+        const own = row.removed.some((removal) => writerOf(removal) === reader && removal < step);
+        if (own || (writerOf(row.added) === reader && row.added > step))
+          readAnomalies.push({ kind: own ? 'internal-inconsistency' : 'future-read', step, value });
       }
     }
-    // From the last shown element on all others are missing; before it they are few.
+    // All rows after the last one returned are missing. Before it, few are.
     let last = -1;
-    for (const element of shown) last = Math.max(last, placeOf.get(element) ?? -1);
-    for (let i = 0; i <= last; i++) lack(certain.members[i] as Member, false);
+    for (const element of shown) last = Math.max(last, positionOf.get(element) ?? -1);
+    for (let i = 0; i <= last; i++) checkMissing(certain.members[i] as Row, false);
     const isOwn = stepsOf(transactions, reader).some(
       (own) =>
-        does[own] === ADD &&
+        action[own] === ADD &&
         objects[own] === objects[step] &&
-        (placeOf.get(identityOf(values[own] as Value)) ?? -1) > last,
+        (positionOf.get(identityOf(values[own] as Value)) ?? -1) > last,
     );
     const first = nodes[last + 1];
-    if (!isOwn && first !== undefined) dependencies.add(reader, first, MISSES);
-    // Those that stay are connected with that, so that only removed ones are left.
+    if (!isOwn && first !== undefined) dependencies.add(reader, first, RW);
+    // That edge covers the rows that were never deleted, which leaves the deleted ones.
     for (const index of isOwn ? certain.members.keys() : removed)
-      if (index > last) lack(certain.members[index] as Member, !isOwn);
+      if (index > last) checkMissing(certain.members[index] as Row, !isOwn);
 
-    function lack({ element, added, removed }: Member, isConnected: boolean): void {
+    function checkMissing({ element, added, removed }: Row, isConnected: boolean): void {
       if (shown.has(identityOf(element))) return;
       const writer = writerOf(added);
       if (removed.length === 0) {
         if (writer === reader && added < step)
-          oddReads.push({ kind: 'internal-inconsistency', step, value: element });
-        else if (!isConnected) dependencies.add(reader, writer, MISSES, added);
+          readAnomalies.push({ kind: 'internal-inconsistency', step, value: element });
+        else if (!isConnected) dependencies.add(reader, writer, RW, added);
         return;
       }
       const removal = removed[0] as number;
-      const own = removed.find((one) => writerOf(one) === reader);
+      const own = removed.find((candidate) => writerOf(candidate) === reader);
       if (own !== undefined && own > step && (writer !== reader || added < step))
-        oddReads.push({
+        readAnomalies.push({
           kind: writer === reader ? 'internal-inconsistency' : 'non-repeatable-read',
           step,
           value: element,
         });
       if (writer === reader || own !== undefined) return;
-      const [add, read, remove] = [writer, reader, writerOf(removal)].map(
-        (one) => operations[one] as Operation,
-      );
-      const isLater =
-        (add as Operation).completedIndex < (read as Operation).index &&
-        (remove as Operation).index < (read as Operation).completedIndex;
-      // A transaction reads all sets at one moment, so that it lacks an element for one reason.
+      const [add, read, remove] = [writer, reader, writerOf(removal)].map((txn) => operations[txn]) as [
+        Operation,
+        Operation,
+        Operation,
+      ];
+      const isLater = add.completedIndex < read.index && remove.index < read.completedIndex;
+      // A transaction reads all sets from one snapshot, so all its reads lack a row for the same reason.
       const name = `${reader} ${added}`;
-      const open = opens.get(name) ?? opens.size;
-      opens.set(name, open);
+      const open = choices.get(name) ?? choices.size;
+      choices.set(name, open);
       const isLikelier = isLikely?.(open);
       if (isLikelier === undefined) return;
-      if (isLater === isLikelier) dependencies.add(writerOf(removal), reader, READS, removal);
-      else dependencies.add(reader, writer, MISSES, added);
+      if (isLater === isLikelier) dependencies.add(writerOf(removal), reader, WR, removal);
+      else dependencies.add(reader, writer, RW, added);
     }
   }
+}
+
+/**
+ * The cycle shapes that each level forbids. Set reads are predicate reads, for which repeatable read allows phantoms.
+ */
+const forbiddenShapes: { readonly [level in Level]?: Forbidden } = {
+  'read-uncommitted': g0Cycles,
+  'read-committed': g1cCycles,
+  'cursor-stability': g1cCycles,
+  'repeatable-read': g1cCycles,
+  prefix: prefixCycles,
+  snapshot: nonadjacentCycles,
+  serializable: allCycles,
+};
+
+const NO_ORDER =
+  'Some reads lack rows that were deleted, and the search found no valid order of these reads, inserts and deletes.';
+
+interface SetsWithComponents extends SetAnalysis {
+  readonly components: readonly Component[];
+}
+
+/** The analyses of a history: one without any choices, and one for each combination of choices that was tried. */
+const choicesOf = memoize(() => new Map<number | 'certain', SetsWithComponents>());
+
+/** All combinations of choices are tried only up to this number of choices and this number of transactions. */
+const MAX_CHOICES = 10;
+const MAX_TRANSACTIONS = 60;
+
+/**
+ * Analyzes a set history and finds its strongly connected components. Memoized.
+ * @param choice a bit mask of the choices that take the less likely alternative; `certain` makes no choices
+ */
+export function setsIn(
+  transactions: Transactions,
+  choice: number | 'certain' = 'certain',
+): SetsWithComponents {
+  const choices = choicesOf(transactions);
+  let found = choices.get(choice);
+  if (!found) {
+    const analysis = analyzeSets(
+      transactions,
+      choice === 'certain' ? undefined : (open) => ((choice >> open) & 1) === 0,
+    );
+    found = { ...analysis, components: componentsOf(transactions, analysis.dependencies) };
+    choices.set(choice, found);
+  }
+  return found;
+}
+
+/** Returns the cycles that violate an isolation level. */
+export function checkSets(transactions: Transactions, level: Level, order: Order): CycleResult {
+  const { choiceCount, why } = setsIn(transactions);
+  const cyclesOf = (choice: number | 'certain'): readonly Cycle[] =>
+    setsIn(transactions, choice).components.flatMap((component) =>
+      checkComponent(transactions, component, level, order),
+    );
+  const certain = cyclesOf('certain');
+  if (certain.length > 0 || choiceCount === 0) return { cycles: certain, why };
+  const likely = cyclesOf(0);
+  if (likely.length === 0) return { cycles: [], why };
+  if (choiceCount > MAX_CHOICES || transactions.operations.length > MAX_TRANSACTIONS)
+    return { cycles: [], why: why ?? NO_ORDER };
+  for (let choice = 1; choice < 2 ** choiceCount; choice++)
+    if (cyclesOf(choice).length === 0) return { cycles: [], why };
+  return { cycles: likely, why };
+}
+
+function checkComponent(
+  transactions: Transactions,
+  component: Component,
+  level: Level,
+  order: Order,
+): readonly Cycle[] {
+  const { members } = component;
+  const shape = forbiddenShapes[level];
+  if (shape) return cyclesIn(component.graph(order), members, shape);
+  const graph = component.graph(level === 'causal' && order === 'none' ? 'session' : order);
+  const cycles = cyclesIn(graph, members, g1cCycles);
+  if (cycles.length > 0) return cycles;
+  const ranks = ranksIn(graph, [WW, WR, PRECEDES]) as Int32Array;
+  const gSingle = (kinds: readonly number[], limit?: number): readonly Cycle[] =>
+    cyclesWithOneAntiDependency(graph, members, ranks, kinds, limit);
+  if (level === 'causal') return gSingle([WR, PRECEDES]);
+  if (level === 'parallel-snapshot') return gSingle([WW, WR, PRECEDES]);
+  if (level === 'read-atomic') return gSingle([WR, PRECEDES], 2);
+  return [...gSingle([PRECEDES], 2), ...missedLater(transactions, members)];
+}
+
+/**
+ * Finds violations of monotonic atomic view: a transaction reads from another one, then misses a row that the other
+ * one inserted.
+ */
+function missedLater(transactions: Transactions, readers: Int32Array): readonly Cycle[] {
+  const { action, object, values, txnOf } = transactions;
+  const { members } = setsIn(transactions);
+  const rowsOf = (read: number): readonly Value[] => {
+    const value = values[read];
+    return Array.isArray(value) ? (value as readonly Value[]) : [];
+  };
+  const isShown = (read: number, add: number): boolean =>
+    rowsOf(read).some((value) => identityOf(value) === identityOf(values[add] as Value));
+  const findMissed = (writer: number, reads: readonly number[]): number | undefined =>
+    stepsOf(transactions, writer).find(
+      (add) =>
+        action[add] === ADD &&
+        members[object[add] as number]?.get(identityOf(values[add] as Value))?.removed.length === 0 &&
+        reads.some((read) => object[read] === object[add] && !isShown(read, add)),
+    );
+  return [...readers].flatMap((reader) => {
+    const reads = stepsOf(transactions, reader).filter((step) => action[step] === READ);
+    for (const [index, read] of reads.entries()) {
+      for (const value of rowsOf(read)) {
+        const added = members[object[read] as number]?.get(identityOf(value))?.added;
+        const writer = added === undefined ? reader : (txnOf[added] as number);
+        if (writer === reader || added === undefined) continue;
+        const missed = findMissed(writer, reads.slice(index + 1));
+        if (missed === undefined) continue;
+        const proof = [
+          { from: reader, to: writer, kind: RW, step: missed },
+          { from: writer, to: reader, kind: WR, step: added },
+        ];
+        return [proof];
+      }
+    }
+    return [];
+  });
 }

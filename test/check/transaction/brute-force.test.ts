@@ -1,9 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkObjects } from '../../../src/check/transaction/judge-objects.js';
-import type { Level } from '../../../src/check/transaction/judgement.js';
-import type { Order } from '../../../src/check/transaction/order-of-transactions.js';
-import { transactionsIn } from '../../../src/check/transaction/transactions.js';
+import { checkObjects } from '../../../src/check/transaction/checkers.js';
+import type { Level, Order } from '../../../src/check/transaction/model/levels.js';
+import { transactionsIn } from '../../../src/check/transaction/model/transactions.js';
 import type { History } from '../../../src/history/operation.js';
 import { hasSnapshots, isSerializable } from './brute-force.js';
 import { histories, rowHistories } from './random-histories.js';
@@ -12,9 +11,9 @@ const runs = Number(process.env['RUNS'] ?? 300);
 
 /** Returns whether a history has a level: true, false or why that is unknown. */
 function checked(history: History, level: Level, order: Order): boolean | string {
-  const { oddReads, check } = checkObjects(transactionsIn(history));
+  const { readAnomalies, check } = checkObjects(transactionsIn(history));
   const { cycles, why } = check(level, order);
-  return cycles.length + oddReads.length === 0 ? (why ?? true) : false;
+  return cycles.length + readAnomalies.length === 0 ? (why ?? true) : false;
 }
 
 test.each([

@@ -1,16 +1,16 @@
-import type { Level } from '../../../src/check/transaction/judgement.js';
-import type { Order } from '../../../src/check/transaction/order-of-transactions.js';
 import {
+  type Level,
+  type Order,
   type SessionGuarantee,
   sessionGuarantees,
-} from '../../../src/check/transaction/session-guarantees.js';
+} from '../../../src/check/transaction/model/levels.js';
 import {
   APPEND,
   identityOf,
   READ,
   type Transactions,
   WRITE,
-} from '../../../src/check/transaction/transactions.js';
+} from '../../../src/check/transaction/model/transactions.js';
 import type { Value } from '../../../src/history/event.js';
 import { formatJson } from '../../../src/history/format-json.js';
 
@@ -126,7 +126,8 @@ const missesOf = (sights: readonly Sight[], size: number): Relation =>
  */
 export function keepsByDefinition(transactions: Transactions, guarantee: SessionGuarantee): boolean {
   const { session } = ordersOf(transactions);
-  const ordersAppends = guarantee === 'transactional-monotonic-writes' && transactions.does.includes(APPEND);
+  const ordersAppends =
+    guarantee === 'transactional-monotonic-writes' && transactions.action.includes(APPEND);
   for (const { overwrites, sights } of worldsOf(transactions)) {
     if (ordersAppends && !isIrreflexive(then(session, overwrites))) continue;
     const steps = { before: session, read: readsOf(sights, session.length) };
@@ -193,10 +194,10 @@ function isAllowed(
 
 /** Returns whether a transaction certainly took effect: it was answered, or somebody read from it. */
 function committed(transactions: Transactions): (transaction: number) => boolean {
-  const { operations, by, does, object, values } = transactions;
+  const { operations, txnOf, action, object, values } = transactions;
   const seen = new Set<string>();
   for (const [step, value] of values.entries()) {
-    if (does[step] !== READ) continue;
+    if (action[step] !== READ) continue;
     for (const item of Array.isArray(value) ? value : [value]) {
       seen.add(`${object[step]} ${formatJson(item as Value)}`);
     }
@@ -204,8 +205,8 @@ function committed(transactions: Transactions): (transaction: number) => boolean
   const isRead = (transaction: number): boolean =>
     values.some(
       (value, step) =>
-        by[step] === transaction &&
-        (does[step] === WRITE || does[step] === APPEND) &&
+        txnOf[step] === transaction &&
+        (action[step] === WRITE || action[step] === APPEND) &&
         seen.has(`${object[step]} ${formatJson(value)}`),
     );
   const found = operations.map(({ type }, number) => type === 'ok' || (type === 'info' && isRead(number)));
@@ -238,25 +239,25 @@ function worldsOf(transactions: Transactions): readonly World[] {
 }
 
 function worldsOfObject(transactions: Transactions, object: number): readonly World[] {
-  const { operations, values, by, does } = transactions;
+  const { operations, values, txnOf, action } = transactions;
   const counts = committed(transactions);
   const steps = [...values.keys()].filter((step) => transactions.object[step] === object);
-  const isList = steps.some((step) => does[step] === APPEND || Array.isArray(values[step]));
+  const isList = steps.some((step) => action[step] === APPEND || Array.isArray(values[step]));
   const versions = new Map<Value, Version>();
   for (const step of steps) {
-    const writer = by[step] as number;
-    if (!counts(writer) || (does[step] !== WRITE && does[step] !== APPEND)) continue;
+    const writer = txnOf[step] as number;
+    if (!counts(writer) || (action[step] !== WRITE && action[step] !== APPEND)) continue;
     const value = values[step] as Value;
     // Transactions write one version of a register: the last one. Somebody who saw another one has read it, too.
     const own = isList ? undefined : [...versions.values()].find((version) => version.by === writer);
     versions.set(identityOf(value), own ?? { by: writer, value });
   }
   const reads = steps.flatMap((step): readonly Read[] => {
-    if (does[step] !== READ) return [];
+    if (action[step] !== READ) return [];
     const value = values[step] as Value;
     const items = (isList ? (value ?? []) : value === null ? [] : [value]) as readonly Value[];
     const found = items.flatMap((item) => versions.get(identityOf(item)) ?? []);
-    const reader = by[step] as number;
+    const reader = txnOf[step] as number;
     const saw = found.filter((version) => version.by !== reader);
     const isClear = isList || (found.length === items.length && saw.length === found.length);
     return isClear ? [{ by: reader, step, saw, elements: isList ? found : [] }] : [];

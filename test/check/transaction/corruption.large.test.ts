@@ -6,7 +6,7 @@ import {
   perKeyLinearizability,
   sessionCheckers,
 } from '../../../src/check/transaction/checkers.js';
-import { transactionalConvergence } from '../../../src/check/transaction/final-reads.js';
+import { transactionalConvergence } from '../../../src/check/transaction/convergence.js';
 import type { History } from '../../../src/history/operation.js';
 import type { MicroOp, Txn } from './adya.js';
 import { historyOf } from './txn-history.js';

@@ -76,7 +76,7 @@ export const rowHistories = fc
       lasts: fc.integer({ min: 1, max: 4 }),
       steps: fc.array(
         fc.record({
-          does: fc.constantFrom('r', 'r', 'add', 'remove'),
+          action: fc.constantFrom('r', 'r', 'add', 'remove'),
           key: fc.constantFrom('x', 'y'),
           without: fc.constantFrom(-1, -1, -1, 0, 1),
         }),
@@ -93,14 +93,15 @@ export const rowHistories = fc
       ...transactions.map(({ process, begins, lasts, steps }, number): Draft => {
         /** Rows that the transaction itself changed: it always sees these as they are. */
         const own = new Set<number>();
-        const done = steps.map(({ does, key, without }): readonly [string, string, Value] => {
+        const done = steps.map(({ action, key, without }): readonly [string, string, Value] => {
           const held = sets.get(key) ?? [];
-          if (does === 'r') return ['r', key, held.filter((row, index) => own.has(row) || index !== without)];
-          const row = does === 'remove' ? held[0] : ++unique;
+          if (action === 'r')
+            return ['r', key, held.filter((row, index) => own.has(row) || index !== without)];
+          const row = action === 'remove' ? held[0] : ++unique;
           if (row === undefined) return ['r', key, []];
           own.add(row);
-          sets.set(key, does === 'remove' ? held.slice(1) : [...held, row]);
-          return [does, key, row];
+          sets.set(key, action === 'remove' ? held.slice(1) : [...held, row]);
+          return [action, key, row];
         });
         const from = Math.max(10 * begins + number, free.get(process) ?? 0);
         const to = from + 10 * lasts + number;

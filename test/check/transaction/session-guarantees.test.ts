@@ -1,12 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sessionCheckers } from '../../../src/check/transaction/checkers.js';
-import { checkObjects } from '../../../src/check/transaction/judge-objects.js';
-import {
-  type SessionGuarantee,
-  sessionGuarantees,
-} from '../../../src/check/transaction/session-guarantees.js';
-import { transactionsIn } from '../../../src/check/transaction/transactions.js';
+import { checkObjects, sessionCheckers } from '../../../src/check/transaction/checkers.js';
+import { type SessionGuarantee, sessionGuarantees } from '../../../src/check/transaction/model/levels.js';
+import { transactionsIn } from '../../../src/check/transaction/model/transactions.js';
 import { type Draft, makeHistory } from '../make-history.js';
 import { keepsByDefinition } from './by-definition.js';
 import { histories, type Step, txn } from './random-histories.js';
@@ -86,8 +82,10 @@ test.each([
   fc.assert(
     fc.property(all, (history) => {
       const transactions = transactionsIn(history);
-      const { checkSessions, oddReads } = checkObjects(transactions);
-      fc.pre(oddReads.every(({ kind }) => kind === 'non-repeatable-read' || kind === 'intermediate-read'));
+      const { checkSessions, readAnomalies } = checkObjects(transactions);
+      fc.pre(
+        readAnomalies.every(({ kind }) => kind === 'non-repeatable-read' || kind === 'intermediate-read'),
+      );
       for (const guarantee of guarantees) {
         const { cycles, why } = checkSessions(guarantee);
         const holds = cycles.length > 0 ? false : (why ?? true);

@@ -1,75 +1,87 @@
-import { zeros } from '../../../base/int-list.js';
+// Indexes of a register history, all memoized and stored in flat arrays: the write that each read observed, the
+// readers of each version, and the start and completion of each transaction. Also finds the anomalies that a single
+// read proves.
+
+import { groupIndexes, IntList, zeros } from '../../../base/int-list.js';
 import { memoize } from '../../../base/memoize.js';
 import type { Value } from '../../../history/event.js';
-import { APPEND, identityOf, READ, type Transactions, WRITE } from '../transactions.js';
+import { sortByCompletion } from '../model/dependencies.js';
+import type { ReadAnomaly } from '../model/levels.js';
+import {
+  APPEND,
+  identityOf,
+  isEqual,
+  READ,
+  stepsOf,
+  type Transactions,
+  WRITE,
+} from '../model/transactions.js';
 
-/** Instead of the step that wrote a value that was read: the object had it at first. */
+/** Source of a read that returned the register's initial value. */
 export const INITIAL = -1;
-/** Nobody wrote the value. */
-export const NOBODY = -2;
-/** Nobody can tell who wrote the value, because several transactions did. */
-export const SEVERAL = -3;
-/** The step is no read, or its object is no register. */
+/** Source of a read whose value was never written. */
+const UNWRITTEN = -2;
+/** Source of a read whose value was written by several transactions. */
+const AMBIGUOUS = -3;
+/** Marks a step that is not a register read. */
 const NO_READ = -4;
 
-/** Sources of all reads in a history of registers. Steps, objects and transactions are known by their numbers. */
+/** The reads-from relation of a register history. */
 export interface ReadsFrom {
-  /** For each read the step that wrote the value, or `INITIAL`, `NOBODY` or `SEVERAL`. */
+  /** For each read, the step that wrote its value, or `INITIAL`, `UNWRITTEN` or `AMBIGUOUS`. */
   readonly source: Int32Array;
-  /** For each step 1 if it is the last write of its transaction to the object. */
+  /** For each step, 1 if it is its transaction's last write to the register. */
   readonly isLast: Uint8Array;
-  /** For each transaction 1 if it certainly took effect: it was answered, or somebody read from it. */
+  /** For each transaction, 1 if it definitely committed: it was acknowledged, or another transaction read from it. */
   readonly isCommitted: Uint8Array;
-  /** First read of a value that several transactions wrote. */
-  readonly unclear?: number;
+  /** The first ambiguous read. */
+  readonly ambiguous: number | undefined;
 }
 
-/** Returns who read from whom; computed once. */
-export const readsFrom = memoize(findSources);
-
-function findSources(transactions: Transactions): ReadsFrom {
-  const { by, does, object, operations, values } = transactions;
+/** Computes the reads-from relation. */
+export const readsFrom = memoize((transactions: Transactions): ReadsFrom => {
+  const { txnOf, action, object, operations, values } = transactions;
   const isFailed = Uint8Array.from(operations, ({ type }) => (type === 'fail' ? 1 : 0));
   const isLast = new Uint8Array(values.length);
   const lastOf = zeros(transactions.names.length).fill(-1);
   const isList = new Uint8Array(transactions.names.length);
   const writes = new WrittenValues(transactions, isFailed);
   for (let step = 0; step < values.length; step++) {
-    if (does[step] === APPEND) isList[object[step] as number] = 1;
-    if (does[step] !== WRITE) continue;
+    if (action[step] === APPEND) isList[object[step] as number] = 1;
+    if (action[step] !== WRITE) continue;
     writes.add(step);
-    const one = object[step] as number;
-    const before = lastOf[one] as number;
-    if (before >= 0 && by[before] === by[step]) isLast[before] = 0;
+    const register = object[step] as number;
+    const before = lastOf[register] as number;
+    if (before >= 0 && txnOf[before] === txnOf[step]) isLast[before] = 0;
     isLast[step] = 1;
-    lastOf[one] = step;
+    lastOf[register] = step;
   }
   const source = zeros(values.length).fill(NO_READ);
   const isCommitted = Uint8Array.from(operations, ({ type }) => (type === 'ok' ? 1 : 0));
   const initial = transactions.initial?.map(identityOf);
-  let unclear: number | undefined;
+  let ambiguous: number | undefined;
   for (let step = 0; step < values.length; step++) {
-    const one = object[step] as number;
-    if (does[step] !== READ || isList[one] === 1) continue;
+    const register = object[step] as number;
+    if (action[step] !== READ || isList[register] === 1) continue;
     let from = writes.find(step);
-    if (identityOf(values[step] as Value) === (initial?.[one] ?? null))
-      from = from === NOBODY ? INITIAL : SEVERAL;
+    if (identityOf(values[step] as Value) === (initial?.[register] ?? null))
+      from = from === UNWRITTEN ? INITIAL : AMBIGUOUS;
     source[step] = from;
-    if (from >= 0 && isFailed[by[from] as number] === 0) isCommitted[by[from] as number] = 1;
-    if (from === SEVERAL) unclear ??= step;
+    if (from >= 0 && isFailed[txnOf[from] as number] === 0) isCommitted[txnOf[from] as number] = 1;
+    if (from === AMBIGUOUS) ambiguous ??= step;
   }
-  return { source, isLast, isCommitted, ...(unclear !== undefined && { unclear }) };
-}
+  return { source, isLast, isCommitted, ambiguous };
+});
 
-/** The writes of a history by object and value, in a hash table without objects, because there can be millions. */
+/** Maps a register and a value to the write. An open-addressing hash table, because there can be millions of writes. */
 class WrittenValues {
   readonly #transactions: Transactions;
   readonly #isFailed: Uint8Array;
-  /** For each place a step, or -1. */
+  /** The step in each slot, or -1. */
   readonly #table: Int32Array;
-  /** For each step 1 if another transaction wrote the same. */
+  /** For each step, 1 if another transaction wrote the same value. */
   readonly #isRepeated: Uint8Array;
-  /** Numbers of values that are no small integers. */
+  /** Hash codes of the values that are not 32-bit integers. */
   readonly #numbers = new Map<Value, number>();
 
   constructor(transactions: Transactions, isFailed: Uint8Array) {
@@ -81,40 +93,37 @@ class WrittenValues {
   }
 
   add(step: number): void {
-    const { by } = this.#transactions;
-    const place = this.#placeOf(step);
-    const before = this.#table[place] as number;
-    const isFailed = (one: number): boolean => this.#isFailed[by[one] as number] === 1;
-    // Of a transaction that failed and was tried again, only the second attempt can have been read.
+    const { txnOf } = this.#transactions;
+    const slot = this.#slotOf(step);
+    const before = this.#table[slot] as number;
+    const isFailed = (write: number): boolean => this.#isFailed[txnOf[write] as number] === 1;
+    // If a transaction failed and was retried, only the retry can have been read.
     if (before >= 0 && isFailed(step) && !isFailed(before)) return;
-    this.#table[place] = step;
-    if (before >= 0 && by[before] !== by[step] && isFailed(before) === isFailed(step))
+    this.#table[slot] = step;
+    if (before >= 0 && txnOf[before] !== txnOf[step] && isFailed(before) === isFailed(step))
       this.#isRepeated[step] = 1;
-    else if (before >= 0 && by[before] === by[step])
+    else if (before >= 0 && txnOf[before] === txnOf[step])
       this.#isRepeated[step] = this.#isRepeated[before] as number;
   }
 
-  /** Returns the step that wrote what another one read, or `NOBODY` or `SEVERAL`. */
+  /** Returns the write that a read observed, or `UNWRITTEN` or `AMBIGUOUS`. */
   find(step: number): number {
-    const found = this.#table[this.#placeOf(step)] as number;
-    if (found < 0) return NOBODY;
-    return this.#isRepeated[found] === 1 ? SEVERAL : found;
+    const found = this.#table[this.#slotOf(step)] as number;
+    if (found < 0) return UNWRITTEN;
+    return this.#isRepeated[found] === 1 ? AMBIGUOUS : found;
   }
 
-  #placeOf(step: number): number {
+  #slotOf(step: number): number {
     const { object, values } = this.#transactions;
-    const one = object[step] as number;
+    const register = object[step] as number;
     const value = values[step] as Value;
     const mask = this.#table.length - 1;
-    let hash = Math.imul(this.#numberOf(value), 0x9e3779b1) ^ Math.imul(one + 1, 0x85ebca6b);
+    let hash = Math.imul(this.#numberOf(value), 0x9e3779b1) ^ Math.imul(register + 1, 0x85ebca6b);
     hash ^= hash >>> 15;
-    for (let place = hash & mask; ; place = (place + 1) & mask) {
-      const found = this.#table[place] as number;
-      if (found < 0) return place;
-      if (object[found] !== one) continue;
-      const other = values[found] as Value;
-      if (other === value || (typeof value === 'object' && identityOf(other) === identityOf(value)))
-        return place;
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const found = this.#table[slot] as number;
+      if (found < 0) return slot;
+      if (object[found] === register && isEqual(value, values[found])) return slot;
     }
   }
 
@@ -126,3 +135,154 @@ class WrittenValues {
     return number;
   }
 }
+
+/** Finds aborted, intermediate, garbage, future, internally inconsistent and non-repeatable reads. */
+export function registerReadAnomalies(transactions: Transactions): readonly ReadAnomaly[] {
+  const { txnOf, action, firstStep, names, object, operations, values } = transactions;
+  const { source, isLast } = readsFrom(transactions);
+  const found: ReadAnomaly[] = [];
+  /** The latest read of each register. */
+  const latest = zeros(names.length).fill(-1);
+  /** The latest write of each register. */
+  const written = zeros(names.length).fill(-1);
+  for (let step = 0; step < values.length; step++) {
+    const from = source[step] as number;
+    const register = object[step] as number;
+    if (action[step] === WRITE) written[register] = step;
+    if (from < AMBIGUOUS) continue;
+    const reader = txnOf[step] as number;
+    const start = firstStep[reader] as number;
+    const [before, ownWrite] = [latest[register] as number, written[register] as number];
+    latest[register] = step;
+    const value = values[step] as Value;
+    if (ownWrite >= start && isEqual(value, values[ownWrite] as Value)) continue;
+    const isOwn = from >= 0 && txnOf[from] === reader;
+    const isWrittenEarlier = (): boolean =>
+      stepsOf(transactions, reader).some(
+        (own) =>
+          own < step &&
+          action[own] === WRITE &&
+          object[own] === register &&
+          isEqual(value, values[own] as Value),
+      );
+    if (from === UNWRITTEN) found.push({ kind: 'garbage-read', step, value });
+    else if (from >= 0 && operations[txnOf[from] as number]?.type === 'fail') {
+      found.push({ kind: 'aborted-read', step, other: from, value });
+    } else if (from > INITIAL && !isOwn && isLast[from] === 0) {
+      found.push({ kind: 'intermediate-read', step, other: from, value });
+    } else if (isOwn && !isWrittenEarlier()) found.push({ kind: 'future-read', step, other: from, value });
+    else if (ownWrite >= start) {
+      const isOverwritten = from !== INITIAL && !isOwn;
+      const kind = 'internal-inconsistency';
+      found.push({ kind, step, other: ownWrite, value, ...(isOverwritten && { isOverwritten }) });
+    } else if (before >= start && !isEqual(value, values[before] as Value)) {
+      found.push({ kind: 'non-repeatable-read', step, other: before, value });
+    }
+  }
+  return found;
+}
+
+/**
+ * The versions of all registers and their readers. A version is numbered by the step that wrote it. A register's
+ * initial version is numbered by the total number of steps plus the register's number.
+ */
+export interface Versions {
+  /** For each read of an initial version or of another transaction's write, that version. Otherwise -1. */
+  readonly read: Int32Array;
+  /**
+   * Like `read`, but only for a transaction's first read of a version that must not be overwritten before that
+   * transaction starts.
+   */
+  readonly pinned: Int32Array;
+  /** For each version, the position of its first reader in `readers`, followed by the total. */
+  readonly first: Int32Array;
+  /** The transactions that pin each version, in ascending order. */
+  readonly readers: Int32Array;
+}
+
+const ofAll = memoize((transactions: Transactions) => indexVersions(transactions, false));
+const ofUpdates = memoize((transactions: Transactions) => indexVersions(transactions, true));
+
+/**
+ * Returns the versions of a history.
+ * @param onlyUpdates true if a reader pins a version only if it also writes the register
+ */
+export function versionsIn(transactions: Transactions, onlyUpdates = false): Versions {
+  return onlyUpdates ? ofUpdates(transactions) : ofAll(transactions);
+}
+
+function indexVersions(transactions: Transactions, onlyUpdates: boolean): Versions {
+  const { txnOf, firstStep, names, object, values } = transactions;
+  const steps = values.length;
+  const found = readsFrom(transactions);
+  const read = zeros(steps).fill(-1);
+  const pinned = zeros(steps).fill(-1);
+  const lastWrite = zeros(names.length).fill(-1);
+  const lastReader = zeros(steps + names.length).fill(-1);
+  for (let txn = 0; txn + 1 < firstStep.length; txn++) {
+    const [start, end] = [firstStep[txn] as number, firstStep[txn + 1] as number];
+    for (let step = start; onlyUpdates && step < end; step++) {
+      if (found.isLast[step] === 1) lastWrite[object[step] as number] = step;
+    }
+    for (let step = start; step < end; step++) {
+      const version = versionRead(transactions, found, step);
+      read[step] = version;
+      if (version < 0 || lastReader[version] === txn) continue;
+      lastReader[version] = txn;
+      if (onlyUpdates && (lastWrite[object[step] as number] as number) < start) continue;
+      pinned[step] = version;
+    }
+  }
+  const { first, indexes } = groupIndexes(pinned, steps + names.length);
+  return { read, pinned, first, readers: indexes.map((step) => txnOf[step] as number) };
+}
+
+/** Returns the version that a step read, or -1 if the step does not constrain the transaction order. */
+function versionRead(
+  { txnOf, firstStep, object, operations, values }: Transactions,
+  { source, isLast }: ReadsFrom,
+  step: number,
+): number {
+  const from = source[step] as number;
+  const register = object[step] as number;
+  if (from === INITIAL) return values.length + register;
+  if (from < 0) return -1;
+  const writer = txnOf[from] as number;
+  if (writer === txnOf[step] || operations[writer]?.type === 'fail') return -1;
+  // An intermediate read counts as a read of the writer's final value.
+  let last = from;
+  const end = firstStep[writer + 1] as number;
+  while (last < end && !(isLast[last] === 1 && object[last] === register)) last++;
+  return last;
+}
+
+/** The real-time and session order of transactions. */
+export interface Timeline {
+  /** For each transaction, the event index of its invocation and of its completion (`Infinity` if it has none). */
+  readonly begins: Float64Array;
+  readonly ends: Float64Array;
+  /** The committed transactions in completion order, with indeterminate ones last. */
+  readonly byEnd: Int32Array;
+  /** For each transaction, the previous committed transaction of its session, or -1. */
+  readonly previous: Int32Array;
+}
+
+/** Computes the timeline of a history. */
+export const timelineOf = memoize((transactions: Transactions): Timeline => {
+  const { operations } = transactions;
+  const { isCommitted } = readsFrom(transactions);
+  const begins = new Float64Array(operations.length);
+  const ends = new Float64Array(operations.length);
+  const previous = zeros(operations.length).fill(-1);
+  const last = new Map<number, number>();
+  const committed = new IntList(operations.length);
+  for (const [txn, { index, completedIndex, process }] of operations.entries()) {
+    begins[txn] = index;
+    ends[txn] = completedIndex;
+    if (isCommitted[txn] === 0) continue;
+    previous[txn] = last.get(process) ?? -1;
+    last.set(process, txn);
+    committed.push(txn);
+  }
+  return { begins, ends, byEnd: sortByCompletion(operations, committed.items), previous };
+});

@@ -1,43 +1,46 @@
 import { IntList, zeros } from '../../../base/int-list.js';
-import type { Transactions } from '../transactions.js';
-import { readsFrom } from './reads-from.js';
-import type { Rules } from './rules.js';
-import { type Versions, versionsIn } from './versions.js';
+import type { Transactions } from '../model/transactions.js';
+import type { Rules } from './polygraph.js';
+import { readsFrom, type Versions, versionsIn } from './reads-from.js';
 
-const OPEN = 0;
-const BEGUN = 1;
-const ENDED = 2;
+const PENDING = 0;
+const RUNNING = 1;
+const COMMITTED = 2;
 
-/** The reason why a transaction cannot end yet. */
-export interface Obstacle {
-  /** Transaction that must end before. */
-  readonly first: number;
-  /** Choices without which it would be no obstacle. */
-  readonly since: readonly Choice[];
-  /** Transactions that wait only because they follow real time. */
-  readonly punctual: readonly number[];
-  /** Further transactions that are involved. */
+/** What a wait depends on. */
+export interface Conflict {
+  /** The scheduling decisions that cause it. */
+  readonly decisions: readonly Decision[];
+  /** Transactions that wait only because the search prefers real-time order. */
+  readonly inRealTime: readonly number[];
+  /** The other transactions involved. */
   readonly because: readonly number[];
 }
 
-/** An obstacle that there is in every schedule. */
-export const certain = { since: [], punctual: [], because: [] } as const;
+/** The reason why a transaction cannot commit yet. */
+export interface Blocker extends Conflict {
+  /** The transaction that must commit first. */
+  readonly first: number;
+}
 
-/** Returns the reason why a transaction cannot begin yet. */
-export type Before = (transaction: number) => Obstacle | undefined;
+/** The causes of a wait that occurs in every schedule: none. */
+export const unconditional = { decisions: [], inRealTime: [], because: [] } as const;
 
-/** One transaction came before another one in the schedule, and might have come after it. */
-export interface Choice {
+/** Returns what blocks a transaction from starting. */
+type StartCheck = (transaction: number) => Blocker | undefined;
+
+/** A scheduling decision: one transaction was committed before another, but could have been committed after it. */
+export interface Decision {
   readonly earlier: number;
   readonly later: number;
-  /** Version that the earlier one wrote and the later one would replace, or -1 if that is not the reason. */
+  /** The version that `earlier` wrote and `later` would overwrite, or -1 if they conflict for another reason. */
   readonly version: number;
 }
 
 /**
- * A store of registers that runs the transactions of a history again, one after the other, so that each reads what it has read. Where a
- * level of isolation has snapshots, a transaction begins as late as possible: when somebody overwrites what it has read, or else when
- * it ends.
+ * A register store that re-executes the transactions of a history so that each read returns what it returned
+ * originally. It supports undo for backtracking. With snapshots, a transaction starts as late as possible: just
+ * before a version that it read is overwritten, or else when it commits.
  */
 export class RegisterStore {
   readonly #transactions: Transactions;
@@ -45,22 +48,25 @@ export class RegisterStore {
   readonly #versions: Versions;
   readonly #isLast: Uint8Array;
   readonly #state: Uint8Array;
-  /** Version of each register. */
+  /** The current version of each register. */
   readonly #current: Int32Array;
-  /** For each write the version that it replaced. */
+  /** For each write, the version it overwrote. */
   readonly #replaced: Int32Array;
-  /** For each version the number of transactions that must still read it. */
+  /** For each version, the number of transactions that have yet to read it. */
   readonly #waiting: Int32Array;
-  /** For each version a place in `readers` before which all have begun. */
+  /** For each version, a position in `readers` before which all readers have started. */
   readonly #next: Int32Array;
-  /** For each register the transaction that has begun and will write it, where there can be only one; otherwise -1. */
-  readonly #holder: Int32Array;
-  /** For each transaction that had to begin, because another one replaces a version that it has read, both of these. */
-  readonly #rival: Int32Array;
-  readonly #lost: Int32Array;
-  /** For each transaction the number of events in the schedule before it ended, and before others began for that. */
-  readonly #endedAt: Int32Array;
-  /** Transactions that have ended, and the complements of those that have begun. */
+  /** For each register, the running transaction that holds its write lock, or -1. Used only if writers are isolated. */
+  readonly #lockHolder: Int32Array;
+  /**
+   * For each transaction that was forced to start: the transaction that forced it, and the version that was about to
+   * be overwritten.
+   */
+  readonly #forcedBy: Int32Array;
+  readonly #forcedVersion: Int32Array;
+  /** For each transaction, the length of the schedule before its commit and the starts that the commit forced. */
+  readonly #committedAt: Int32Array;
+  /** The events so far: a commit is the transaction's number, and a start is its bitwise complement. */
   readonly #schedule = new IntList();
 
   constructor(transactions: Transactions, rules: Rules) {
@@ -70,90 +76,92 @@ export class RegisterStore {
     this.#rules = rules;
     this.#versions = versionsIn(transactions, rules.missing === 'updates');
     this.#isLast = isLast;
-    this.#state = isCommitted.map((one) => (one === 1 ? OPEN : ENDED));
+    this.#state = isCommitted.map((flag) => (flag === 1 ? PENDING : COMMITTED));
     this.#current = Int32Array.from(names, (_, register) => values.length + register);
     this.#replaced = zeros(values.length);
     const { first } = this.#versions;
     this.#waiting = first.slice(1).map((end, version) => end - (first[version] as number));
     this.#next = first.slice();
-    this.#holder = zeros(names.length).fill(-1);
-    this.#rival = zeros(operations.length);
-    this.#lost = zeros(operations.length);
-    this.#endedAt = zeros(operations.length);
+    this.#lockHolder = zeros(names.length).fill(-1);
+    this.#forcedBy = zeros(operations.length);
+    this.#forcedVersion = zeros(operations.length);
+    this.#committedAt = zeros(operations.length);
   }
 
-  hasEnded(transaction: number): boolean {
-    return this.#state[transaction] === ENDED;
+  hasCommitted(transaction: number): boolean {
+    return this.#state[transaction] === COMMITTED;
   }
 
-  /** Returns the number of events in the schedule before a choice was made. */
-  placeOf({ earlier }: Choice): number {
-    return this.#endedAt[earlier] as number;
+  /** Returns the length of the schedule before a decision was made. */
+  positionOf({ earlier }: Decision): number {
+    return this.#committedAt[earlier] as number;
   }
 
-  /** Returns whether the schedule still has two transactions in an order that was chosen. */
-  stands({ earlier, later }: Choice): boolean {
-    if (!this.hasEnded(earlier)) return false;
-    return !this.hasEnded(later) || (this.#endedAt[earlier] as number) < (this.#endedAt[later] as number);
+  /** Returns whether a decision is still in effect. */
+  isInEffect({ earlier, later }: Decision): boolean {
+    if (!this.hasCommitted(earlier)) return false;
+    return (
+      !this.hasCommitted(later) ||
+      (this.#committedAt[earlier] as number) < (this.#committedAt[later] as number)
+    );
   }
 
   /**
-   * Returns the reason why a transaction cannot end now. If there is none, the transactions that must begin before it ends do so.
-   * @param before returns the reason why a transaction cannot begin although all that it has read is there
+   * Returns what blocks a transaction from committing now. If nothing does, starts the transactions that must start
+   * before the commit.
+   * @param before returns additional blockers for starting a transaction
    */
-  obstacleTo(transaction: number, before: Before): Obstacle | undefined {
+  blockerOf(transaction: number, checkStart: StartCheck): Blocker | undefined {
     const { firstStep, object } = this.#transactions;
     const events = this.#schedule.length;
-    this.#endedAt[transaction] = events;
-    let obstacle = this.#state[transaction] === OPEN ? this.#obstacleToBegin(transaction, before) : undefined;
+    this.#committedAt[transaction] = events;
+    let blocker =
+      this.#state[transaction] === PENDING ? this.#blockerOfStart(transaction, checkStart) : undefined;
     const end = firstStep[transaction + 1] as number;
-    for (let step = firstStep[transaction] as number; !obstacle && step < end; step++) {
+    for (let step = firstStep[transaction] as number; !blocker && step < end; step++) {
       if (this.#isLast[step] === 0) continue;
       const version = this.#current[object[step] as number] as number;
-      if (this.#waiting[version] !== 0) obstacle = this.#obstacleToReplace(version, transaction, before);
+      if (this.#waiting[version] !== 0) blocker = this.#blockerOfOverwrite(version, transaction, checkStart);
     }
-    if (!obstacle && this.#state[transaction] === OPEN) obstacle = this.#holderBefore(transaction);
-    if (obstacle) this.undo(events);
-    return obstacle;
+    if (!blocker && this.#state[transaction] === PENDING) blocker = this.#lockBlocker(transaction);
+    if (blocker) this.undo(events);
+    return blocker;
   }
 
-  /** Ends a transaction to which there is no obstacle. */
+  /** Commits an unblocked transaction. */
   end(transaction: number): void {
     const { firstStep, object } = this.#transactions;
-    if (this.#state[transaction] === OPEN) this.#begin(transaction);
+    if (this.#state[transaction] === PENDING) this.#begin(transaction);
     for (let step = firstStep[transaction] as number; step < (firstStep[transaction + 1] as number); step++) {
       if (this.#isLast[step] === 0) continue;
       const register = object[step] as number;
       this.#replaced[step] = this.#current[register] as number;
       this.#current[register] = step;
-      this.#holder[register] = -1;
+      this.#lockHolder[register] = -1;
     }
-    this.#state[transaction] = ENDED;
+    this.#state[transaction] = COMMITTED;
     this.#schedule.push(transaction);
   }
 
-  /** Takes back all events from this one on, and calls back for each transaction that is open again. */
+  /** Rolls the schedule back to a given length, and calls `reopened` for each transaction affected. */
   undo(event: number, reopened?: (transaction: number) => void): void {
     const { firstStep, object } = this.#transactions;
     while (this.#schedule.length > event) {
       const last = this.#schedule.at(--this.#schedule.length);
       const transaction = last < 0 ? ~last : last;
       const { isolatesWriters } = this.#rules;
-      this.#state[transaction] = last < 0 ? OPEN : BEGUN;
+      this.#state[transaction] = last < 0 ? PENDING : RUNNING;
       reopened?.(transaction);
-      for (
-        let step = firstStep[transaction] as number;
-        step < (firstStep[transaction + 1] as number);
-        step++
-      ) {
+      const end = firstStep[transaction + 1] as number;
+      for (let step = firstStep[transaction] as number; step < end; step++) {
         const register = object[step] as number;
-        const version = this.#versions.kept[step] as number;
+        const version = this.#versions.pinned[step] as number;
         if (last < 0 && version >= 0) {
           (this.#waiting[version] as number)++;
           this.#next[version] = this.#versions.first[version] as number;
         }
         if (this.#isLast[step] === 0) continue;
-        if (isolatesWriters) this.#holder[register] = last < 0 ? -1 : transaction;
+        if (isolatesWriters) this.#lockHolder[register] = last < 0 ? -1 : transaction;
         if (last >= 0) this.#current[register] = this.#replaced[step] as number;
       }
     }
@@ -162,86 +170,86 @@ export class RegisterStore {
   #begin(transaction: number): void {
     const { firstStep, object } = this.#transactions;
     for (let step = firstStep[transaction] as number; step < (firstStep[transaction + 1] as number); step++) {
-      const version = this.#versions.kept[step] as number;
+      const version = this.#versions.pinned[step] as number;
       if (version >= 0) (this.#waiting[version] as number)--;
       if (this.#rules.isolatesWriters && this.#isLast[step] === 1)
-        this.#holder[object[step] as number] = transaction;
+        this.#lockHolder[object[step] as number] = transaction;
     }
-    this.#state[transaction] = BEGUN;
+    this.#state[transaction] = RUNNING;
     this.#schedule.push(~transaction);
   }
 
-  #obstacleToBegin(transaction: number, before: Before): Obstacle | undefined {
-    const obstacle = before(transaction);
-    if (obstacle) return obstacle;
-    const { by, firstStep } = this.#transactions;
+  #blockerOfStart(transaction: number, checkStart: StartCheck): Blocker | undefined {
+    const blocker = checkStart(transaction);
+    if (blocker) return blocker;
+    const { txnOf, firstStep } = this.#transactions;
     for (let step = firstStep[transaction] as number; step < (firstStep[transaction + 1] as number); step++) {
       const version = this.#versions.read[step] as number;
-      if (version < 0 || version >= by.length) continue;
-      const writer = by[version] as number;
-      if (this.#state[writer] !== ENDED) return { ...certain, first: writer };
+      if (version < 0 || version >= txnOf.length) continue;
+      const writer = txnOf[version] as number;
+      if (this.#state[writer] !== COMMITTED) return { ...unconditional, first: writer };
     }
-    return this.#holderBefore(transaction);
+    return this.#lockBlocker(transaction);
   }
 
-  /** Returns the reason why a transaction cannot replace a version: somebody must still read it. */
-  #obstacleToReplace(version: number, transaction: number, before: Before): Obstacle | undefined {
+  /** Returns what blocks a transaction from overwriting a version: a reader that cannot start yet. */
+  #blockerOfOverwrite(version: number, transaction: number, checkStart: StartCheck): Blocker | undefined {
     const { first, readers } = this.#versions;
     const end = first[version + 1] as number;
     let index = this.#next[version] as number;
-    while (index < end && this.#state[readers[index] as number] !== OPEN) index++;
+    while (index < end && this.#state[readers[index] as number] !== PENDING) index++;
     this.#next[version] = index;
     for (; index < end; index++) {
       const reader = readers[index] as number;
-      if (reader === transaction || this.#state[reader] !== OPEN) continue;
-      const obstacle = this.#rules.hasSnapshots
-        ? this.#obstacleToBegin(reader, before)
-        : { ...certain, first: reader };
-      if (!obstacle) {
+      if (reader === transaction || this.#state[reader] !== PENDING) continue;
+      const blocker = this.#rules.hasSnapshots
+        ? this.#blockerOfStart(reader, checkStart)
+        : { ...unconditional, first: reader };
+      if (!blocker) {
         this.#begin(reader);
-        this.#rival[reader] = transaction;
-        this.#lost[reader] = version;
+        this.#forcedBy[reader] = transaction;
+        this.#forcedVersion[reader] = version;
         continue;
       }
-      const writer = this.#transactions.by[version] ?? reader;
+      const writer = this.#transactions.txnOf[version] ?? reader;
       return {
-        ...obstacle,
-        since: [...this.#choiceOf(version, transaction), ...obstacle.since],
-        because: [reader, writer, ...obstacle.because],
+        ...blocker,
+        decisions: [...this.#decisionOf(version, transaction), ...blocker.decisions],
+        because: [reader, writer, ...blocker.because],
       };
     }
     return undefined;
   }
 
-  /** Returns the choice by which a transaction replaces a version instead of having come before it, if it was one. */
-  #choiceOf(version: number, transaction: number): readonly Choice[] {
-    const { by, firstStep } = this.#transactions;
-    const writer = by[version];
+  /** Returns the decision to order a transaction after a version's writer, unless its own read forces that order. */
+  #decisionOf(version: number, transaction: number): readonly Decision[] {
+    const { txnOf, firstStep } = this.#transactions;
+    const writer = txnOf[version];
     if (writer === undefined) return [];
-    const { kept } = this.#versions;
+    const { pinned } = this.#versions;
     for (let step = firstStep[transaction] as number; step < (firstStep[transaction + 1] as number); step++) {
-      if (kept[step] === version) return [];
+      if (pinned[step] === version) return [];
     }
     return [{ earlier: writer, later: transaction, version }];
   }
 
-  /** Returns a transaction that has begun and will write the same register, if that is forbidden. */
-  #holderBefore(transaction: number): Obstacle | undefined {
+  /** Returns a blocker if a running transaction holds the lock on a register that this one writes. */
+  #lockBlocker(transaction: number): Blocker | undefined {
     if (!this.#rules.isolatesWriters) return undefined;
     const { firstStep, object } = this.#transactions;
     for (let step = firstStep[transaction] as number; step < (firstStep[transaction + 1] as number); step++) {
-      const holder = this.#isLast[step] === 1 ? (this.#holder[object[step] as number] as number) : -1;
+      const holder = this.#isLast[step] === 1 ? (this.#lockHolder[object[step] as number] as number) : -1;
       if (holder < 0 || holder === transaction) continue;
-      const rival = this.#rival[holder] as number;
-      const version = this.#lost[holder] as number;
+      const rival = this.#forcedBy[holder] as number;
+      const version = this.#forcedVersion[holder] as number;
       return {
-        ...certain,
+        ...unconditional,
         first: holder,
-        since: [
-          ...this.#choiceOf(version, rival),
+        decisions: [
+          ...this.#decisionOf(version, rival),
           ...(rival === transaction ? [] : [{ earlier: rival, later: transaction, version: -1 }]),
         ],
-        because: [rival, this.#transactions.by[version] ?? rival],
+        because: [rival, this.#transactions.txnOf[version] ?? rival],
       };
     }
     return undefined;

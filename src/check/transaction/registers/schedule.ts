@@ -1,26 +1,38 @@
+// Searches for a schedule that reproduces every read under a given isolation level, with conflict-driven learning as
+// in SAT solvers.
+//
+// Transactions are committed greedily in completion order. A blocked transaction first commits its blocker,
+// recursively. If the blockers form a wait-for cycle, the search undoes the latest decision involved and learns a
+// constraint that forbids it. A cycle that depends on no decision cannot be avoided, and its transactions are
+// returned as a conflict set. A schedule proves that the level holds; a conflict set still has to be confirmed by the
+// solver.
+
 import { zeros } from '../../../base/int-list.js';
 import { memoize } from '../../../base/memoize.js';
-import type { Level } from '../judgement.js';
-import type { Order } from '../order-of-transactions.js';
-import type { Transactions } from '../transactions.js';
-import { lessonOf, shorten, type Waiting } from './deadlock.js';
-import { type Lesson, Lessons } from './lessons.js';
-import { certain, type Obstacle, RegisterStore } from './register-store.js';
-import { type Rules, rulesOf } from './rules.js';
-import { timelineOf } from './timeline.js';
+import type { Level, Order } from '../model/levels.js';
+import type { Transactions } from '../model/transactions.js';
+import { type Rules, rulesOf } from './polygraph.js';
+import { timelineOf } from './reads-from.js';
+import {
+  type Decision,
+  type Conflict,
+  type Blocker,
+  RegisterStore,
+  unconditional,
+} from './register-store.js';
 
-/** Maximum number of times that the average transaction is looked at. */
-const MAX_LOOKS = 50;
+/** Search budget: scheduling attempts per transaction. */
+const MAX_ATTEMPTS = 50;
 
-/** Maximum number of transactions that may explain why there is no schedule. */
-const MAX_SUSPECTS = 2_000;
+/** Maximum size of a conflict set. */
+const MAX_CONFLICT_SET = 2_000;
 
-/** The answer that there is a schedule, transactions that are probably the reason why there is none, or `unknown`. */
+/** Either a schedule exists, or the search gave up, or it found a conflict set. */
 type Outcome = 'holds' | 'unknown' | ReadonlySet<number>;
 
 const outcomesOf = memoize(() => new Map<string, Outcome>());
 
-/** Searches a schedule in which each transaction reads what it has read, and with which a level of isolation holds; only once. */
+/** Searches for a schedule that satisfies an isolation level. Memoized. */
 export function schedule(
   transactions: Transactions,
   level: Exclude<Level, 'read-uncommitted'>,
@@ -33,68 +45,188 @@ export function schedule(
   return outcome;
 }
 
-/**
- * Takes the transaction that ended first, and before it those without which it cannot end. Where these wait for each other, the latest
- * choice that led there was wrong: it is taken back, and not made again.
- */
 function search(transactions: Transactions, rules: Rules, order: Order): Outcome {
   const { begins, ends, byEnd, previous } = timelineOf(transactions);
   const store = new RegisterStore(transactions, rules);
   const rank = zeros(begins.length);
-  for (let place = 0; place < byEnd.length; place++) rank[byEnd[place] as number] = place;
-  /** Place in `byEnd` before which all have ended. */
+  for (let index = 0; index < byEnd.length; index++) rank[byEnd[index] as number] = index;
+  /** All transactions before this position in `byEnd` have committed. */
   let ended = 0;
   const nextToEnd = (): number => {
-    while (ended < byEnd.length && store.hasEnded(byEnd[ended] as number)) ended++;
+    while (ended < byEnd.length && store.hasCommitted(byEnd[ended] as number)) ended++;
     return byEnd[ended] ?? -1;
   };
-  /** Transactions that need not follow real time: they may come before others that had ended when they began. */
-  const late = new Set<number>();
-  const before = (one: number): Obstacle | undefined => {
-    const earlier = order === 'session' ? (previous[one] as number) : -1;
-    if (earlier >= 0 && !store.hasEnded(earlier)) return { ...certain, first: earlier };
+  /** Transactions that are released from real-time order, which the search otherwise uses as a heuristic. */
+  const relaxed = new Set<number>();
+  const checkStart = (txn: number): Blocker | undefined => {
+    const earlier = order === 'session' ? (previous[txn] as number) : -1;
+    if (earlier >= 0 && !store.hasCommitted(earlier)) return { ...unconditional, first: earlier };
     const first = nextToEnd();
-    if (late.has(one) || (ends[first] as number) >= (begins[one] as number)) return undefined;
-    return { ...certain, first, punctual: order === 'time' ? [] : [one] };
+    if (relaxed.has(txn) || (ends[first] as number) >= (begins[txn] as number)) return undefined;
+    return { ...unconditional, first, inRealTime: order === 'time' ? [] : [txn] };
   };
-  let left = MAX_LOOKS * byEnd.length + 10_000;
-  const applies = ({ since, punctual }: Lesson): boolean => {
-    left -= since.length + punctual.length;
-    return !punctual.some((one) => late.has(one)) && since.every((choice) => store.stands(choice));
+  let budget = MAX_ATTEMPTS * byEnd.length + 10_000;
+  const applies = ({ decisions, inRealTime }: Conflict): boolean => {
+    budget -= decisions.length + inRealTime.length;
+    return (
+      !inRealTime.some((txn) => relaxed.has(txn)) && decisions.every((decision) => store.isInEffect(decision))
+    );
   };
-  const lessons = new Lessons(applies, (one) => store.hasEnded(one));
+  const learned = new LearnedConstraints(applies, (txn) => store.hasCommitted(txn));
 
-  /** Transactions that cannot end yet; each waits for the next one. */
+  /** The wait-for chain: each transaction is blocked by the next one. */
   const waiting: Waiting[] = [];
-  /** For each of them its place there. Others have places that are out of date. */
-  const placeOf = zeros(begins.length);
-  for (; left > 0; left--) {
-    const one = waiting.at(-1)?.obstacle.first ?? nextToEnd();
-    if (one < 0) return 'holds';
-    const obstacle = lessons.obstacleTo(one) ?? store.obstacleTo(one, before);
-    if (!obstacle) {
-      store.end(one);
+  /** The position of each transaction in the chain. Entries of other transactions are stale. */
+  const positionOf = zeros(begins.length);
+  for (; budget > 0; budget--) {
+    const txn = waiting.at(-1)?.blocker.first ?? nextToEnd();
+    if (txn < 0) return 'holds';
+    const blocker = learned.blockerOf(txn) ?? store.blockerOf(txn, checkStart);
+    if (!blocker) {
+      store.end(txn);
       waiting.pop();
       continue;
     }
-    placeOf[one] = waiting.push({ one, obstacle }) - 1;
-    const start = placeOf[obstacle.first] as number;
-    if (waiting[start]?.one !== obstacle.first) continue;
-    const circle = shorten(waiting.slice(start));
+    positionOf[txn] = waiting.push({ txn, blocker }) - 1;
+    const start = positionOf[blocker.first] as number;
+    if (waiting[start]?.txn !== blocker.first) continue;
+    const cycle = shorten(waiting.slice(start));
     waiting.length = 0;
-    const lesson = lessonOf(circle);
-    if (lesson.because.length > MAX_SUSPECTS) return 'unknown';
-    const fail = circle.findLast((each) => each.obstacle.fail)?.obstacle.fail;
-    const [punctual] = lesson.punctual;
-    if (fail) fail(lesson);
-    else if (lesson.since.length > 0) {
-      const wrong = lesson.since.reduce((latest, choice) =>
-        store.placeOf(choice) > store.placeOf(latest) ? choice : latest,
+    const conflict = conflictOf(cycle);
+    if (conflict.because.length > MAX_CONFLICT_SET) return 'unknown';
+    const fail = cycle.findLast((link) => link.blocker.fail)?.blocker.fail;
+    const [inRealTime] = conflict.inRealTime;
+    if (fail) fail(conflict);
+    else if (conflict.decisions.length > 0) {
+      const wrong = conflict.decisions.reduce((latest, decision) =>
+        store.positionOf(decision) > store.positionOf(latest) ? decision : latest,
       );
-      lessons.add(lesson, wrong);
-      store.undo(store.placeOf(wrong), (reopened) => (ended = Math.min(ended, rank[reopened] as number)));
-    } else if (punctual === undefined) return new Set(lesson.because);
-    else late.add(punctual);
+      learned.add(conflict, wrong);
+      store.undo(store.positionOf(wrong), (reopened) => (ended = Math.min(ended, rank[reopened] as number)));
+    } else if (inRealTime === undefined) return new Set(conflict.because);
+    else relaxed.add(inRealTime);
   }
   return 'unknown';
+}
+
+/** A learned constraint: one of `firsts` must commit before the constrained transaction does. */
+interface Constraint extends Conflict {
+  readonly firsts: readonly number[];
+  /** Candidates that also failed to commit first, each with its conflict. */
+  readonly failures: (Conflict & { readonly first: number })[];
+}
+
+/** A blocker that may come from a learned constraint. */
+interface LearnedBlocker extends Blocker {
+  /** Records that this candidate cannot commit first either. Absent if there is no alternative candidate. */
+  readonly fail?: (conflict: Conflict) => void;
+}
+
+/** The constraints that the search has learned from wait-for cycles. */
+class LearnedConstraints {
+  readonly #constraints = new Map<number, Constraint[]>();
+  readonly #applies: (conflict: Conflict) => boolean;
+  readonly #hasCommitted: (transaction: number) => boolean;
+
+  /** @param applies returns whether the decisions of a conflict are still in effect */
+  constructor(applies: (conflict: Conflict) => boolean, hasCommitted: (transaction: number) => boolean) {
+    this.#applies = applies;
+    this.#hasCommitted = hasCommitted;
+  }
+
+  /** Learns that the decision `wrong` is forbidden while the conflict's other decisions are in effect. */
+  add({ decisions, inRealTime, because }: Conflict, wrong: Decision): void {
+    const firsts = new Set(
+      decisions.filter(({ earlier }) => earlier === wrong.earlier).map(({ later }) => later),
+    );
+    const others = decisions.filter(({ earlier }) => earlier !== wrong.earlier);
+    const constraint = { firsts: [...firsts], decisions: others, inRealTime, because, failures: [] };
+    const known = this.#constraints.get(wrong.earlier);
+    if (known) known.push(constraint);
+    else this.#constraints.set(wrong.earlier, [constraint]);
+  }
+
+  /** Returns the constraint that blocks a transaction from committing, if any. */
+  blockerOf(txn: number): LearnedBlocker | undefined {
+    const constraint = this.#constraints
+      .get(txn)
+      ?.find(
+        (candidate) =>
+          !candidate.firsts.some((first) => this.#hasCommitted(first)) && this.#applies(candidate),
+      );
+    if (!constraint) return undefined;
+    const { firsts, decisions, inRealTime, because } = constraint;
+    const failures = constraint.failures.filter((failure) => this.#applies(failure));
+    const first = firsts.find((candidate) => !failures.some((failure) => failure.first === candidate));
+    if (first !== undefined) {
+      const fail = (conflict: Conflict): number => constraint.failures.push({ ...conflict, first });
+      return { first, decisions, inRealTime, because, ...(firsts.length > 1 && { fail }) };
+    }
+    // No candidate can commit first, so the transaction waits for itself.
+    return {
+      first: txn,
+      decisions: [...decisions, ...failures.flatMap((failure) => failure.decisions)],
+      inRealTime: [...inRealTime, ...failures.flatMap((failure) => failure.inRealTime)],
+      because: [...because, ...failures.flatMap((failure) => failure.because)],
+    };
+  }
+}
+
+/** A transaction in the wait-for chain. */
+export interface Waiting {
+  readonly txn: number;
+  readonly blocker: LearnedBlocker;
+}
+
+/**
+ * Shortens a wait-for cycle. Two transactions that would overwrite the same version wait for the same readers, so
+ * they are interchangeable, and the part of the cycle between them is a cycle too.
+ */
+export function shorten(cycle: readonly Waiting[]): readonly Waiting[] {
+  const pair = firstInterchangeable(cycle);
+  if (!pair) return cycle;
+  const [index, next] = pair;
+  const [first, second] = [cycle[index] as Waiting, cycle[next] as Waiting];
+  const inner = [...cycle.slice(index + 1, next), transfer(first, second.txn)];
+  const outer = [...cycle.slice(0, index), transfer(second, first.txn), ...cycle.slice(next + 1)];
+  return shorten(inner.length <= outer.length ? inner : outer);
+}
+
+/** Returns the positions of the first two transactions that would overwrite the same version. */
+function firstInterchangeable(cycle: readonly Waiting[]): readonly [index: number, next: number] | undefined {
+  let pair: readonly [number, number] | undefined;
+  /** For each version, the next position at which it would be overwritten. */
+  const positions = new Map<number, number>();
+  for (let i = cycle.length - 1; i >= 0; i--) {
+    const waiting = cycle[i] as Waiting;
+    const own = waiting.blocker.decisions.filter((decision) => isOwn(waiting, decision));
+    const next = Math.min(...own.map(({ version }) => positions.get(version) ?? Infinity));
+    if (next < Infinity) pair = [i, next];
+    for (const { version } of own) positions.set(version, i);
+  }
+  return pair;
+}
+
+/** Returns the decisions and transactions that a wait-for cycle depends on. */
+export function conflictOf(cycle: readonly Waiting[]): Conflict {
+  const decisions = new Map(
+    cycle.flatMap(({ blocker }) =>
+      blocker.decisions.map((decision) => [`${decision.earlier} ${decision.later}`, decision]),
+    ),
+  );
+  return {
+    decisions: [...decisions.values()],
+    inRealTime: [...new Set(cycle.flatMap(({ blocker }) => blocker.inRealTime))],
+    because: [...new Set(cycle.flatMap(({ txn, blocker }) => [txn, ...blocker.because]))],
+  };
+}
+
+const isOwn = ({ txn }: Waiting, { later, version }: Decision): boolean => later === txn && version >= 0;
+
+/** Transfers a blocker to another transaction that would overwrite the same version. */
+function transfer(waiting: Waiting, txn: number): Waiting {
+  const decisions = waiting.blocker.decisions.map((decision) =>
+    isOwn(waiting, decision) ? { ...decision, later: txn } : decision,
+  );
+  return { txn, blocker: { ...waiting.blocker, decisions } };
 }
