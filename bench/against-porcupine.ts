@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkOperations, register, type RegisterInput, type TimedOperation } from 'porcupine-ts';
 import { objectHistory } from '../src/check/object/object-history.js';
-import { importHistory } from '../src/history/formats/import-history.js';
+import { importHistory } from '../src/history/formats/import.js';
 import type { Group, Measurement } from './group.js';
 import { registerHistory, type RegisterOperation, withoutKeys } from './histories/register-history.js';
 import { median, ms, timed } from './measure.js';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { checkOperations } from 'porcupine-ts';
 import { type ObjectHistory, objectHistory } from '../src/check/object/object-history.js';
-import { readHistory } from '../src/history/jsonl.js';
+import { readHistory } from '../src/history/formats/jsonl.js';
 import { timed } from './measure.js';
 import { peakMemoryMb } from './own-process.js';
 

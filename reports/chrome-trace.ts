@@ -1,12 +1,11 @@
 import { parseLogRecord } from '../src/api/node-log.js';
+import { compareNames } from '../src/base/collections.js';
 import { showName, showText } from '../src/base/escape.js';
-import { pair, whatOf } from '../src/history/describe-operation.js';
-import { formatJson } from '../src/history/format-json.js';
+import { formatKeyValue, formatOperation, showValue } from '../src/history/describe.js';
+import { describePosition } from '../src/history/event.js';
 import type { GroundTruthEvent } from '../src/history/ground-truth.js';
-import { compareNames } from '../src/history/name-order.js';
+import { formatJson } from '../src/history/json.js';
 import type { Operation } from '../src/history/operation.js';
-import { showValue } from '../src/history/show-value.js';
-import { describePosition } from '../src/history/source-place.js';
 import type { RunRecord } from '../src/run/record.js';
 import { describeFault } from './model/faults.js';
 import { logLines, metricsIn } from './model/logs.js';
@@ -102,7 +101,7 @@ function* operationEvents(
   for (const [lane, { label }] of lanes.entries()) yield* threadNamed(CLIENTS, lane + 1, label);
   for (const [position, operation] of history.operations.entries()) {
     const { index, invokedAt, type, node, f } = operation;
-    const name = showText(whatOf(operation, { length: 32 }), TEXT);
+    const name = showText(formatOperation(operation, { length: 32 }), TEXT);
     const end = Math.min(operation.endedAt, history.endedAt);
     const ts = micros(invokedAt);
     const tid = (laneOf[position] ?? 0) + 1;
@@ -170,7 +169,7 @@ function* arrivalEvents(
     const ts = micros(at);
     yield {
       ph: 'X',
-      name: showText(pair(key, value, 32), TEXT),
+      name: showText(formatKeyValue(key, value, 32), TEXT),
       cat: 'replica',
       pid,
       tid: TOOK_IN,

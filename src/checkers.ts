@@ -1,4 +1,5 @@
-export { type GivenEvent, HistoryError, pair } from './history/pair.js';
+export { type EventInput, pair } from './history/pair.js';
+export { HistoryError } from './history/event.js';
 export type { HistoryEvent, Value } from './history/event.js';
 export type { FaultWindow, History, Operation } from './history/operation.js';
 export type { Anomaly, AnomalyKind, Reason, Relation } from './api/anomaly.js';

@@ -55,7 +55,7 @@ export {
   type Traces,
   type ExperimentGroup,
 } from './api/experiment.js';
-export { type Value, MALFORMED_ANSWER } from './history/event.js';
+export { type Value, MALFORMED_RESPONSE } from './history/event.js';
 export { findNamed } from './base/collections.js';
 export { type Claim } from './api/verdict.js';
 export { whereCheckable } from './api/target.js';
@@ -65,7 +65,7 @@ export { type OperationFunction } from './api/client-functions.js';
 export { within } from './cluster/servers/within.js';
 export { type TargetDefaults, type ReplicatedTarget, type Preset } from './api/target.js';
 export { isError } from './api/message.js';
-export { formatJson } from './history/format-json.js';
+export { formatJson } from './history/json.js';
 export { topologyNames } from './cluster/maelstrom/topologies.js';
 export { type UnsupportedCapabilities } from './api/cluster.js';
 export { type ClusterKind } from './api/cluster.js';

@@ -15,5 +15,5 @@ export { formatLogRecord } from './api/node-log.js';
 export { SequenceMap } from './base/sequence-map.js';
 export { CompactedLog } from './cluster/replica/compacted-log.js';
 export { RecordLog } from './cluster/replica/record-log.js';
-export { interned } from './history/interned.js';
+export { interned } from './base/collections.js';
 export { isReadStep, type Step, keyOfStep } from './history/steps.js';

@@ -1,16 +1,17 @@
 export type { HistoryEvent, Value } from './history/event.js';
-export { type GivenEvent, HistoryError, pair } from './history/pair.js';
-export { readEvents, readHistory } from './history/jsonl.js';
+export { type EventInput, pair } from './history/pair.js';
+export { HistoryError } from './history/event.js';
+export { readEvents, readHistory } from './history/formats/jsonl.js';
 export {
   ImportError,
   importEvents,
   importHistory,
   type ImportOptions,
   parseEvents,
-} from './history/formats/import-history.js';
-export { type FormatName, formats } from './history/formats/format.js';
+} from './history/formats/import.js';
+export { type FormatName, formats } from './history/formats/import.js';
 export type { Mapping } from './history/formats/mapping.js';
-export { formatEdnEvent } from './history/formats/jepsen-edn.js';
+export { formatEdnEvent } from './history/formats/edn.js';
 export { objectHistory, UnfitOperationError } from './check/object/object-history.js';
 export type { Anomaly } from './api/anomaly.js';
 export type { CheckResult, Deadline, Guarantee } from './api/checker.js';

@@ -1,4 +1,4 @@
-import { HistoryWriter } from '../../src/history/jsonl.js';
+import { HistoryWriter } from '../../src/history/formats/jsonl.js';
 import { recordedEvents } from './recorded-events.js';
 import { registerHistory } from './register-history.js';
 

@@ -1,5 +1,5 @@
 import type { Value } from '../../src/history/event.js';
-import { formatJson } from '../../src/history/format-json.js';
+import { formatJson } from '../../src/history/json.js';
 import type { Operation } from '../../src/history/operation.js';
 
 /** The longest order into which operations on one register fit, and the operations that cannot come next. */

@@ -1,13 +1,12 @@
 import type { Anomaly } from '../../src/api/anomaly.js';
 import { Explainer } from '../../src/api/explainer.js';
-import { groupBy } from '../../src/base/collections.js';
+import { compareNames, groupBy } from '../../src/base/collections.js';
 import { showName, truncate } from '../../src/base/escape.js';
 import type { TracedMessage } from '../../src/cluster/simulation/message-trace.js';
-import { keysOf, pair } from '../../src/history/describe-operation.js';
+import { formatKeyValue, keysOf } from '../../src/history/describe.js';
 import type { Value } from '../../src/history/event.js';
-import { formatJson } from '../../src/history/format-json.js';
 import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
-import { compareNames } from '../../src/history/name-order.js';
+import { formatJson } from '../../src/history/json.js';
 import type { History, Operation } from '../../src/history/operation.js';
 import type { NodeLog, RunRecord } from '../../src/run/record.js';
 import { anomalyGroups } from '../model/anomalies.js';
@@ -156,7 +155,7 @@ export function replicaSteps(operations: readonly Operation[], groundTruth: Trut
       .filter(({ shows, was }) => values.has(shows) || (was !== undefined && values.has(was)))
       .map(({ node, at, holds, shows, back }): ReplicaStep => {
         const write = values.get(shows);
-        const text = truncate(pair(key, holds, 12), 30);
+        const text = truncate(formatKeyValue(key, holds, 12), 30);
         return { node, at, text, ...(write !== undefined && { write }), back };
       });
   });

@@ -3,9 +3,9 @@ import { ErrorCode } from '../../src/api/message.js';
 import type { RunEvidence } from '../../src/api/verdict.js';
 import { showText } from '../../src/base/escape.js';
 import { formatCount, formatDuration, formatPercent, pluralize } from '../../src/base/format.js';
+import { showValue } from '../../src/history/describe.js';
 import type { Value } from '../../src/history/event.js';
 import type { Operation } from '../../src/history/operation.js';
-import { showValue } from '../../src/history/show-value.js';
 import type { RunRecord } from '../../src/run/record.js';
 
 /** Share of the planned operations below which every report says how many were executed. */

@@ -8,9 +8,8 @@ import { humanize } from '../../src/base/format.js';
 import { enumerate, plainText, say, type Sentence, strong } from '../../src/base/sentence.js';
 import { withoutVariants } from '../../src/check/pipeline/hierarchy.js';
 import { anomalyWords } from '../../src/check/pipeline/registry.js';
-import { keysOf } from '../../src/history/describe-operation.js';
+import { keysOf, showKey } from '../../src/history/describe.js';
 import type { History } from '../../src/history/operation.js';
-import { showKey } from '../../src/history/show-value.js';
 import type { RunRecord } from '../../src/run/record.js';
 import { inSentence, titleOf } from './guarantees.js';
 

@@ -3,7 +3,7 @@ import { groupBy } from '../../src/base/collections.js';
 import { showName } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import { guarantees } from '../../src/check/pipeline/registry.js';
-import { showKey, showValue } from '../../src/history/show-value.js';
+import { showKey, showValue } from '../../src/history/describe.js';
 import type { PlanSize } from '../../src/plan/edit-plan.js';
 import { insufficientEvidence } from '../../src/search/campaign/evidence.js';
 import { matchesKnownFailure } from '../../src/search/campaign/failure.js';

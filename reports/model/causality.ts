@@ -1,7 +1,7 @@
 import { showName } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize, timeFormat } from '../../src/base/format.js';
 import { type Part, say, type Sentence, strong, valuePart } from '../../src/base/sentence.js';
-import { actorOf, whatOf } from '../../src/history/describe-operation.js';
+import { actorOf, formatOperation } from '../../src/history/describe.js';
 import type { History } from '../../src/history/operation.js';
 import type { Decision, Explanation } from '../../src/run/explanation.js';
 import { likelyShare, shareOf } from '../../src/search/causality/rise.js';
@@ -132,7 +132,7 @@ const endName = (name: string): string => (/^c\d+$/.test(name) ? `client ${name.
 function operationName(index: number, { operations }: History): Sentence {
   const operation = operations.find((operation) => operation.index === index);
   if (!operation) return say`an operation`;
-  const what: Part = { text: whatOf(operation, { length: 24 }), operation: index, tone: 'value' };
+  const what: Part = { text: formatOperation(operation, { length: 24 }), operation: index, tone: 'value' };
   return say`${actorOf(operation)}’s ${what}`;
 }
 

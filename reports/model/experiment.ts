@@ -1,15 +1,14 @@
 import type { Anomaly } from '../../src/api/anomaly.js';
 import type { ClusterKind } from '../../src/api/cluster.js';
 import type { Experiment, Never, Shows } from '../../src/api/experiment.js';
+import { compareNames } from '../../src/base/collections.js';
 import { showName } from '../../src/base/escape.js';
 import { pluralize } from '../../src/base/format.js';
 import { enumerate, type Part, plainText, say, type Sentence, valuePart } from '../../src/base/sentence.js';
 import { inspectionsOf } from '../../src/check/core/inspection.js';
-import { describeOperation, pair } from '../../src/history/describe-operation.js';
+import { describeOperation, formatKeyValue, showValue } from '../../src/history/describe.js';
 import type { Value } from '../../src/history/event.js';
-import { compareNames } from '../../src/history/name-order.js';
 import type { History, Operation } from '../../src/history/operation.js';
-import { showValue } from '../../src/history/show-value.js';
 import type { CampaignOutcome, ExperimentRun } from '../../src/search/experiment/run-experiment.js';
 import type { ExperimentOutcome } from '../../src/search/store/experiment-outcomes.js';
 import { explainAnomaly } from './anomalies.js';
@@ -77,7 +76,7 @@ function operationsToTell(experiment: Experiment, run: ExperimentRun): readonly 
 /** Describes operations, such as `Client 0 at n1: write x=2 (ok, 1.100–1.104 s).` */
 function named(operations: readonly Operation[]): readonly Sentence[] {
   const sentences = operations.slice(0, MAX_OPERATIONS).map((operation) => {
-    const { who, where, what, outcome, when } = describeOperation(operation);
+    const { actor: who, node: where, summary: what, outcome, time: when } = describeOperation(operation);
     const opening = who.charAt(0).toUpperCase() + who.slice(1);
     return say`${opening}${where && ` at ${where}`}: ${valuePart(what)} (${outcome}, ${when}).`;
   });
@@ -146,7 +145,7 @@ export function heldSentence({ keys, more }: HeldValues): Sentence | undefined {
   const [first] = keys;
   if (!first) return undefined;
   const replicas = first.held.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  const shown = (key: string, value: Value): Part => valuePart(pair(key, value, VALUE_LENGTH));
+  const shown = (key: string, value: Value): Part => valuePart(formatKeyValue(key, value, VALUE_LENGTH));
   const clauses = keys
     .filter(({ held }) => held.length > 1)
     .map(({ key, held }) =>

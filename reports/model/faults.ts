@@ -1,9 +1,9 @@
 import { describeNodes, type FaultFields, nodesOf } from '../../src/api/fault-fields.js';
 import { showName, showText } from '../../src/base/escape.js';
 import { timeFormat } from '../../src/base/format.js';
-import { NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../src/history/event.js';
+import { showValue } from '../../src/history/describe.js';
+import { NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../src/history/event.js';
 import type { FaultWindow, History, Operation, OtherAction } from '../../src/history/operation.js';
-import { showValue } from '../../src/history/show-value.js';
 import { faults } from '../../src/nemesis/registry.js';
 
 /** Descriptions of faults by their kinds, and of what a target does wrong by itself. */
@@ -11,7 +11,7 @@ const descriptions: ReadonlyMap<string, (fields: FaultFields) => string | undefi
   ...faults.map((fault) => [fault.kind, (fields: FaultFields) => fault.describe(fields)] as const),
   [REPLICA_CRASH, describeNodes('crashed by itself:')],
   [NOT_JOINED, describeNodes('not recovered:')],
-  [PROTOCOL_BREACH, describeNodes('protocol broken by')],
+  [PROTOCOL_VIOLATION, describeNodes('protocol broken by')],
 ]);
 
 /** Fields that every fault has. */
@@ -24,7 +24,8 @@ const shared = new Set(['id', 'kind', 'atMs', 'durationMs']);
 export function describeFault(kind: string, value: Value): string {
   const fields: FaultFields =
     typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as FaultFields) : {};
-  if (typeof fields['called'] === 'string') return describeFromElsewhere(kind, fields, fields['called']);
+  if (typeof fields['nemesisAction'] === 'string')
+    return describeFromElsewhere(kind, fields, fields['nemesisAction']);
   return descriptions.get(kind)?.(fields) ?? describeUnknown(kind, fields);
 }
 
@@ -33,7 +34,7 @@ export function describeFault(kind: string, value: Value): string {
  * `partition (start-partition majority): n1 | n2 n3`, `kill n1`, `packet (start-packet): n1, n2`.
  */
 function describeFromElsewhere(kind: string, fields: FaultFields, called: string): string {
-  const { shape, nodes, said } = fields;
+  const { shape, nodes, details: said } = fields;
   const own = [called === kind ? '' : called, typeof shape === 'string' ? shape : ''].filter(
     (word) => word !== '',
   );

@@ -2,10 +2,10 @@ import { parseLogRecord, type RolledBackWrite } from '../../src/api/node-log.js'
 import { groupBy } from '../../src/base/collections.js';
 import { showName } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
+import { showKey, showValue } from '../../src/history/describe.js';
 import type { Value } from '../../src/history/event.js';
-import { formatJson } from '../../src/history/format-json.js';
+import { formatJson } from '../../src/history/json.js';
 import type { FaultWindow, Operation } from '../../src/history/operation.js';
-import { showKey, showValue } from '../../src/history/show-value.js';
 import type { NodeLog } from '../../src/run/record.js';
 import { splitMetricName } from './metric-name.js';
 

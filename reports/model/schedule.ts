@@ -2,7 +2,7 @@ import type { Plan } from '../../src/api/plan.js';
 import { showName, showText } from '../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
 import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
-import { pair } from '../../src/history/describe-operation.js';
+import { formatKeyValue } from '../../src/history/describe.js';
 import { type HistoryEvent, NEMESIS } from '../../src/history/event.js';
 import type { ScheduledStep } from '../../src/run/schedule.js';
 import type { Exhausted } from '../../src/search/model-check/exhaust.js';
@@ -142,4 +142,4 @@ const clientOf = ({ process }: HistoryEvent): string => `client ${process}`;
 const operationOf = ({ f, key, value, type }: HistoryEvent): string =>
   type === 'invoke' && value === null
     ? `${showName(f)} ${showName(key ?? '')}`
-    : `${showName(f)} ${pair(key, value)}`;
+    : `${showName(f)} ${formatKeyValue(key, value)}`;

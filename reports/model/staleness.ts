@@ -1,6 +1,6 @@
 import type { KeyStaleness, Staleness } from '../../src/api/staleness.js';
 import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
-import { showKey } from '../../src/history/show-value.js';
+import { showKey } from '../../src/history/describe.js';
 
 const NS_PER_MS = 1e6;
 

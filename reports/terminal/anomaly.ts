@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../src/api/anomaly.js';
 import { Explainer } from '../../src/api/explainer.js';
 import { groupBy } from '../../src/base/collections.js';
-import { actorOf, describeOperation, whatOf } from '../../src/history/describe-operation.js';
+import { actorOf, describeOperation, formatOperation } from '../../src/history/describe.js';
 import type { History, Operation } from '../../src/history/operation.js';
 import { type IntervalLayout, layoutIntervals } from '../diagram/interval-layout.js';
 import { alignColumns, type Palette, widthOf } from './text.js';
@@ -25,7 +25,7 @@ export function diagramOf(anomaly: Anomaly, history: History, palette: Palette, 
   if (operations.length < 2 || rows.size > MAX_ROWS) return [];
   const margin = Math.max(...[...rows.keys()].map(widthOf)) + 2;
   for (const labelOf of [
-    (operation: Operation) => whatOf(operation, { length: 12, keys }),
+    (operation: Operation) => formatOperation(operation, { length: 12, keys }),
     (operation: Operation) => shortLabel(operation, keys),
   ]) {
     const layout = layoutIntervals(operations, {
@@ -42,7 +42,7 @@ export function diagramOf(anomaly: Anomaly, history: History, palette: Palette, 
 }
 
 function shortLabel(operation: Operation, keys: ReadonlySet<string>): string {
-  const what = whatOf(operation, { length: 8, keys });
+  const what = formatOperation(operation, { length: 8, keys });
   if (operation.f === 'write') return what.replace(/^write /, 'w ');
   return operation.f === 'read' || operation.f === 'multi-read' ? what.replace(/^read /, 'r ') : what;
 }
@@ -79,7 +79,14 @@ export function operationsTable(
   const { operations, times } = new Explainer(anomaly, history);
   const sorted = [...operations].sort((a, b) => a.index - b.index);
   const rows = sorted.slice(0, SHOWN).map((operation) => {
-    const { who, what, outcome, when, where, place } = describeOperation(operation, times);
+    const {
+      actor: who,
+      summary: what,
+      outcome,
+      time: when,
+      node: where,
+      source: place,
+    } = describeOperation(operation, times);
     const paint =
       operation.type === 'ok' ? palette.green : operation.type === 'fail' ? palette.red : palette.yellow;
     return [

@@ -1,8 +1,7 @@
 import { deflateSync } from 'node:zlib';
 import { showName, showText, truncate } from '../../src/base/escape.js';
-import { keysOf, whatOf } from '../../src/history/describe-operation.js';
-import { formatJson } from '../../src/history/format-json.js';
-import { showKey } from '../../src/history/show-value.js';
+import { formatOperation, keysOf, showKey } from '../../src/history/describe.js';
+import { formatJson } from '../../src/history/json.js';
 import type { RunRecord } from '../../src/run/record.js';
 import { turnsOf } from '../model/causality.js';
 import { metricsByPart, metricsIn } from '../model/logs.js';
@@ -88,7 +87,7 @@ export function pageData({
     const about = keysOf(operation);
     const numbers = about.length <= MAX_KEYS ? about.map((key) => keys.numberOf(key)) : [];
     columns.keys.push(numbers.length === 1 ? (numbers[0] as number) : numbers);
-    columns.what.push(truncate(whatOf(operation, { length: 32 }), MAX_WHAT));
+    columns.what.push(truncate(formatOperation(operation, { length: 32 }), MAX_WHAT));
     columns.type.push({ ok: 0, fail: 1, info: 2 }[operation.type]);
     columns.node.push(operation.node === undefined ? -1 : nodes.numberOf(operation.node));
     const text =

@@ -1,6 +1,6 @@
 import { groupBy } from '../../src/base/collections.js';
-import { formatJson } from '../../src/history/format-json.js';
 import { compareVersions, type GroundTruthEvent } from '../../src/history/ground-truth.js';
+import { formatJson } from '../../src/history/json.js';
 import type { Operation } from '../../src/history/operation.js';
 import { metricsByPart, type ReplicaMetric } from '../model/logs.js';
 import type { PagePoints } from './data.js';

@@ -1,7 +1,7 @@
 import type { Plan } from '../../src/api/plan.js';
-import { actorOf } from '../../src/history/describe-operation.js';
+import { compareNames } from '../../src/base/collections.js';
+import { actorOf } from '../../src/history/describe.js';
 import { QUORUM_READERS } from '../../src/history/event.js';
-import { compareNames } from '../../src/history/name-order.js';
 import type { History, Operation } from '../../src/history/operation.js';
 
 /** A row of the timeline, whose operations never overlap. */

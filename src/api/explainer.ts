@@ -1,10 +1,9 @@
 import { showName } from '../base/escape.js';
 import { type TimeFormat, timeFormat } from '../base/format.js';
 import { type Part, say, type Sentence, valuePart } from '../base/sentence.js';
-import { actorOf, keysOf, pair, whatOf } from '../history/describe-operation.js';
+import { actorOf, formatKeyValue, formatOperation, keysOf, showKey, showValue } from '../history/describe.js';
 import type { Value } from '../history/event.js';
 import type { History, Operation } from '../history/operation.js';
-import { showKey, showValue } from '../history/show-value.js';
 import type { Anomaly, Reason, Relation } from './anomaly.js';
 
 /** The explanation of an anomaly, and how the order of versions is known. */
@@ -108,12 +107,12 @@ export class Explainer {
 
   /** Formats a key with its value, such as `x=17`, with a reference to an operation. */
   pair(value: Value, operation?: Operation, key = this.anomaly.key): Part {
-    return { ...valuePart(pair(key, value, 32)), ...(operation && { operation: operation.index }) };
+    return { ...valuePart(formatKeyValue(key, value, 32)), ...(operation && { operation: operation.index }) };
   }
 
   /** Describes an operation, such as `write x=17`, with a reference to it. */
   what(operation: Operation): Part {
-    const text = whatOf(operation, { length: 32, keys: this.keys });
+    const text = formatOperation(operation, { length: 32, keys: this.keys });
     // "holds x=1" needs the replica as its subject; elsewhere it is called an answer.
     const noun = operation.f === 'inspect' ? text.replace(/^holds /, 'answer ') : text;
     return { text: noun, tone: 'value', operation: operation.index };

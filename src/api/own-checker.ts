@@ -1,5 +1,5 @@
 import { humanize } from '../base/format.js';
-import { formatJson } from '../history/format-json.js';
+import { formatJson } from '../history/json.js';
 import type { History, Operation } from '../history/operation.js';
 import {
   type Checker,

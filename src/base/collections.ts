@@ -53,3 +53,19 @@ export function findNamed<T>(
   }
   return found;
 }
+
+const padded = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+
+/**
+ * Compares names in natural order, so that `n2` sorts before `n10`. Unlike `Intl.Collator`, it loads no locale data.
+ */
+export function compareNames(a: string, b: string): number {
+  const [first, second] = [padded(a), padded(b)];
+  return Number(first > second) - Number(first < second);
+}
+
+/**
+ * Interns a string by using it as a property name. V8 compares interned strings by identity, which speeds up the
+ * comparisons that simulations and checkers make for every operation.
+ */
+export const interned = (name: string): string => Object.keys({ [name]: true })[0] as string;

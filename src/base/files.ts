@@ -1,6 +1,17 @@
 // File system helpers: atomic writes, and paths that cannot escape from a directory.
 
-import { existsSync, lstatSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 
 /**
@@ -79,4 +90,49 @@ export function isSafeRelativePath(path: string): boolean {
 function isSafeSegment(segment: string): boolean {
   if (segment === '' || segment === '.' || segment === '..') return false;
   return sep === '/' || !(/[\\/:]/.test(segment) || /[. ]$/.test(segment));
+}
+
+/** Number of buffered characters that triggers a flush. */
+const BATCH_LENGTH = 64 * 1024;
+
+/** Appends lines to a new file. */
+export class LineWriter {
+  readonly #file: number;
+  readonly #batch: boolean;
+  #pending = '';
+  #closed = false;
+
+  /**
+   * @param batch true to buffer lines until `flush`. Simulations do this, because they can be replayed after a crash.
+   */
+  constructor(path: string, { batch }: { batch: boolean }) {
+    this.#file = openSync(path, 'w');
+    this.#batch = batch;
+  }
+
+  /** Appends a line and a newline. */
+  appendLine(line: string): void {
+    this.#pending += `${line}\n`;
+    if (!this.#batch || this.#pending.length > BATCH_LENGTH) this.flush();
+  }
+
+  /** Writes all buffered lines. */
+  flush(): void {
+    if (this.#pending === '') return;
+    const bytes = Buffer.from(this.#pending);
+    // Cleared first, so that a partial write to a full disk is not repeated.
+    this.#pending = '';
+    for (let written = 0; written < bytes.length;) written += writeSync(this.#file, bytes, written);
+  }
+
+  /** Flushes and closes the file. Idempotent. */
+  close(): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    try {
+      this.flush();
+    } finally {
+      closeSync(this.#file);
+    }
+  }
 }

@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import type { EventType, Value } from '../history/event.js';
+import { useNotations } from '../history/describe.js';
+import { type EventType, eventTypes, type Value } from '../history/event.js';
 import { eventOrders } from '../history/formats/event-order.js';
-import { formats } from '../history/formats/format.js';
-import { importHistory, type ImportOptions } from '../history/formats/import-history.js';
-import { type Field, fields, type TimeUnit, timeUnits } from '../history/formats/mapping.js';
+import { formats, importHistory, type ImportOptions } from '../history/formats/import.js';
+import { type Field, fields, type Mapping, type TimeUnit, timeUnits } from '../history/formats/mapping.js';
+import { isKnownAction } from '../history/nemesis.js';
 import type { Notations } from '../history/operation.js';
-import { showAsWritten } from '../history/show-value.js';
 
 /** Returns a command with the options for reading a history. */
 export function withImport(name: string) {
@@ -20,7 +20,11 @@ export function withImport(name: string) {
       'column or field names that differ from splitbrain’s',
       parseColumns,
     )
-    .option('--words <type=word|word,...>', 'additional names for invoke, ok, fail and info', parseWords)
+    .option(
+      '--aliases <name=alias|alias,...>',
+      'the file’s names for event types and nemesis actions, such as ok=return,kill=nuke',
+      parseAliases,
+    )
     .addOption(
       new Option('--time-unit <unit>', 'unit of timestamps (default: ns)').choices(
         Object.keys(timeUnits) as TimeUnit[],
@@ -49,13 +53,13 @@ export type GivenImport = ReturnType<ReturnType<typeof withImport>['opts']>;
 export function importOptions({
   format,
   columns,
-  words,
+  aliases,
   timeUnit,
   independent,
   failedCas,
   order,
 }: GivenImport): ImportOptions {
-  const mapping = { ...(columns && { columns }), ...(words && { words }), ...(timeUnit && { timeUnit }) };
+  const mapping = { ...(columns && { columns }), ...(aliases && { aliases }), ...(timeUnit && { timeUnit }) };
   return {
     ...(format && { format }),
     ...(Object.keys(mapping).length > 0 && { mapping }),
@@ -70,48 +74,49 @@ export function importOptions({
 export const formatHelp = `Formats:
 ${formats.map(({ name, summary }) => `  ${name.padEnd(12)} ${summary}`).join('\n')}`;
 
-const types: readonly EventType[] = ['invoke', 'ok', 'fail', 'info'];
-
 /** Parses `f=op,value=arg`, which maps fields to columns. `process=` means that the field has no column. */
 export function parseColumns(
   text: string,
   before: Partial<Record<Field, string>> = {},
 ): Partial<Record<Field, string>> {
-  return { ...before, ...assignments(text, fields, 'process=client,f=op') };
+  return {
+    ...before,
+    ...assignments(text, (name) => fields.includes(name as Field), 'process=client,f=op', fields.join(', ')),
+  };
 }
 
-/** Parses `ok=done|return,info=timeout`, which gives additional names for event types. */
-export function parseWords(
-  text: string,
-  before: Partial<Record<EventType, readonly string[]>> = {},
-): Partial<Record<EventType, readonly string[]>> {
-  const words = Object.entries(assignments(text, types, 'invoke=call,ok=return|done'));
-  return { ...before, ...Object.fromEntries(words.map(([type, list]) => [type, list.split('|')])) };
+/** Parses `ok=done|return,kill=nuke`, which gives aliases for event types and nemesis actions. */
+export function parseAliases(text: string, before: Mapping['aliases'] = {}): NonNullable<Mapping['aliases']> {
+  const isKnown = (name: string): boolean => eventTypes.includes(name as EventType) || isKnownAction(name);
+  const names = `${eventTypes.join(', ')} or nemesis actions such as kill`;
+  const aliases = Object.entries(assignments(text, isKnown, 'invoke=call,ok=return|done', names));
+  return { ...before, ...Object.fromEntries(aliases.map(([name, list]) => [name, list.split('|')])) };
 }
 
-function assignments<Name extends string>(
+function assignments(
   text: string,
-  names: readonly Name[],
+  isKnown: (name: string) => boolean,
   example: string,
-): Partial<Record<Name, string>> {
-  const given: Partial<Record<Name, string>> = {};
+  names: string,
+): Record<string, string> {
+  const parsed: Record<string, string> = {};
   for (const assignment of text.split(',')) {
     const index = assignment.indexOf('=');
-    const name = names.find((known) => known === assignment.slice(0, index).trim());
-    if (index < 1 || name === undefined) {
+    const name = assignment.slice(0, index).trim();
+    if (index < 1 || !isKnown(name)) {
       throw new InvalidArgumentError(
-        `Expected something like ${example}, with names from ${names.join(', ')}; got "${assignment}".`,
+        `Expected something like ${example}, with names from ${names}; got "${assignment}".`,
       );
     }
-    given[name] = assignment.slice(index + 1).trim();
+    parsed[name] = assignment.slice(index + 1).trim();
   }
-  return given;
+  return parsed;
 }
 
 /** Imports a history. From then on, keys and values are printed in the file's own notation. */
 export async function readAsWritten(path: string, options: ImportOptions): ReturnType<typeof importHistory> {
   const read = await importHistory(path, options);
-  showAsWritten(read.history.notations);
+  useNotations(read.history.notations);
   return read;
 }
 

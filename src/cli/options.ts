@@ -4,7 +4,7 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { Option as UntypedOption } from 'commander';
 import { patternProblem } from '../api/verdict.js';
 import type { Value } from '../history/event.js';
-import { parseJson } from '../history/parse-json.js';
+import { parseJson } from '../history/parser.js';
 import type { Notation } from '../run/settings.js';
 import type { Frequency } from '../search/campaign/failure.js';
 

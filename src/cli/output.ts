@@ -4,7 +4,7 @@ import pc from 'picocolors';
 import { renderVerdict, summarizeVerdict } from '../../reports/terminal/run.js';
 import type { TerminalOptions } from '../../reports/terminal/text.js';
 import { shellQuote } from '../base/escape.js';
-import { formatJson } from '../history/format-json.js';
+import { formatJson } from '../history/json.js';
 import type { RunRecord } from '../run/record.js';
 
 /** The output format of this terminal: its width, and whether it supports color. */

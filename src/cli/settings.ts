@@ -4,7 +4,7 @@ import type { Preset } from '../api/target.js';
 import { findNamed } from '../base/collections.js';
 import { shellQuote } from '../base/escape.js';
 import { isBuiltIn } from '../check/pipeline/registry.js';
-import { formatJson } from '../history/format-json.js';
+import { formatJson } from '../history/json.js';
 import { type Catalog, modulesOf } from '../run/catalog.js';
 import {
   defaultSettings,

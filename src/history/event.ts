@@ -1,6 +1,10 @@
+// Events, the raw records of a history, and their positions in the file they were read from.
+
+import type { Operation } from './operation.js';
+
 /**
- * Anything that JSON can hold: what clients write and read, and how the nemesis describes its actions. A whole number
- * is a `bigint` if and only if a double cannot count it exactly; `formatJson` and `parseJson` write and read them.
+ * A JSON value: what clients write and read, and how the nemesis describes its actions. An integer is a `bigint` if
+ * and only if it is outside the safe range of a double. Use `formatJson` and `parseJson` to serialize values.
  */
 export type Value =
   | null
@@ -11,30 +15,44 @@ export type Value =
   | readonly Value[]
   | { readonly [key: string]: Value };
 
-/**
- * - `invoke`: the operation begins.
- * - `ok`: it took effect.
- * - `fail`: it certainly did not take effect.
- * - `info`: unknown; it may take effect at any time after its invocation, or never. Its process is retired.
- */
-export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
+/** Returns whether a value is a list. Unlike `Array.isArray`, it preserves the element type. */
+export const isList = (value: Value | undefined): value is readonly Value[] => Array.isArray(value);
+
+/** Returns whether a value is a map (a JSON object). */
+export const isMap = (value: Value | undefined): value is { readonly [key: string]: Value } =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Returns whether a value is null or missing. */
+export const isNil = (value: unknown): value is null | undefined => value === undefined || value === null;
 
 /**
- * First number of the processes that ask the nodes of a quorum while the others are broken. No client reaches it by
- * retiring processes.
+ * The types of events, as in Jepsen.
+ *
+ * - `invoke`: the operation starts.
+ * - `ok`: it took effect.
+ * - `fail`: it definitely did not take effect.
+ * - `info`: it may take effect at any time after its invocation, or never. Its process is retired.
+ */
+export const eventTypes = ['invoke', 'ok', 'fail', 'info'] as const;
+/** One of `eventTypes`. */
+export type EventType = (typeof eventTypes)[number];
+
+/**
+ * First process number of the readers that query a quorum while the other nodes are down. Client process numbers
+ * never get this high.
  */
 export const QUORUM_READERS = 2_000_000_000;
 
-/** The process name under which faults are recorded. All of its events are `info`. */
+/** The process under which faults are recorded. All of its events are `info`. */
 export const NEMESIS = 'nemesis';
 
-/** Kind under which the nemesis records that a replica ended by itself. */
+/** Fault kind that records an unexpected exit of a replica. */
 export const REPLICA_CRASH = 'replica-crash';
 
-/** Kind under which the nemesis records that a node violated the protocol. */
-export const PROTOCOL_BREACH = 'protocol-breach';
+/** Fault kind that records a protocol violation by a node. */
+export const PROTOCOL_VIOLATION = 'protocol-violation';
 
-/** Kind under which the nemesis records that a node did not work together with the others after all had healed. */
+/** Fault kind that records that a node did not rejoin the cluster after all faults were healed. */
 export const NOT_JOINED = 'not-joined';
 
 /** `f` of the nemesis event whose value is a `RecoveryProbe`. */
@@ -43,16 +61,16 @@ export const RECOVERY_PROBE = 'recovery-probe';
 /** `f` of the nemesis event whose value is a `LogScan`. */
 export const LOG_SCAN = 'log-scan';
 
-/** `OperationError.kind` of an answer that violates the protocol. Its text says what was expected and what came. */
-export const MALFORMED_ANSWER = 'malformed-answer';
+/** `OperationError.kind` of a response that violates the protocol. */
+export const MALFORMED_RESPONSE = 'malformed-response';
 
-/** The reason why an operation did not end in `ok`: a stable `kind` for programs and a `text` for people. */
+/** Why an operation did not complete with `ok`: a machine-readable `kind` and a human-readable `text`. */
 export interface OperationError {
   readonly kind: string;
   readonly text?: string;
 }
 
-/** What happened to a log's consumer during an operation, besides the operation's result. */
+/** Changes to the assignment of a log consumer during an operation. */
 export interface ConsumerEvents {
   /** True if an assignment rewinds the consumer to the beginning of its logs. */
   readonly seeksToBeginning?: true;
@@ -60,55 +78,110 @@ export interface ConsumerEvents {
   readonly rebalanced?: readonly Value[];
 }
 
-/** Place of an event in the file that it was read from. */
+/** Position of an event in the file it was read from. */
 export interface SourcePosition {
-  /** Number of the event's first line, from 1. */
+  /** One-based number of the event's first line. */
   readonly line: number;
-  /** The event's own `index` in the file, if it has one. */
+  /** The `index` field of the event in the file, if it has one. */
   readonly index?: number;
 }
 
 /**
- * Key and value of an event as its file has them, where JSON does not say the same: in EDN, `:a` is neither `a` nor `"a"`.
- * `formatEdn` writes them.
+ * The original key and value of an event, if JSON cannot represent them. In EDN, for example, `:a`, `a` and `"a"` are
+ * different values.
  */
 export interface ExactValues {
   readonly key?: Value;
   readonly value?: Value;
 }
 
-/** One line of `history.jsonl`: an operation begins or ends, or the nemesis acts. */
+/** An invocation, a completion or a nemesis action. One line of `history.jsonl`. */
 export interface HistoryEvent {
-  /** Position in the history, from 0 without gaps. */
+  /** Zero-based position in the history. */
   readonly index: number;
-  /** Number of the process (never reused after an `info`), or `nemesis`. */
+  /** Process number, which is never reused after an `info`, or `nemesis`. */
   readonly process: number | typeof NEMESIS;
   readonly type: EventType;
-  /** Kind of the operation: `read`, `write`, `multi-read` and so on; for the nemesis `inject` or `heal`. */
+  /** Name of the operation, such as `read` or `write`. The nemesis uses `inject` and `heal`. */
   readonly f: string;
-  /** Key of the register that the operation acts on; absent for operations on several keys. */
+  /** Key that the operation accesses. Absent for multi-key operations. */
   readonly key?: string | undefined;
-  /** For an invocation, the argument (`null` for a read); for a completion, the result. */
+  /** The argument of an invocation (`null` for a read), or the result of a completion. */
   readonly value: Value;
-  /** Nanoseconds since the run began, by the controller's own monotonic clock. */
+  /** Nanoseconds since the start of the run, on the controller's monotonic clock. */
   readonly time: number;
-  /** Node to which the client spoke. */
+  /** Node that the client sent the request to. */
   readonly node?: string | undefined;
-  /** User to whom the client belongs, if users have several devices. */
+  /** User that the client belongs to, if users have several devices. */
   readonly user?: string;
   readonly error?: OperationError;
-  /** True for operations of the final phase, when faults are healed and writes done. */
+  /** True for operations of the final phase, after faults have been healed and writes have stopped. */
   readonly final?: true;
   /**
-   * True on the first event of a history that has no real times: its order tells what each process did after what, and
-   * nothing about different processes.
+   * True on the first event of a history without real-time information. Such a history orders the events of each
+   * process, but not events of different processes.
    */
   readonly untimed?: true;
   readonly consumer?: ConsumerEvents;
   readonly exact?: ExactValues;
   /**
-   * Place in the file that the event was read from. Absent if the event of index 0 is on line 1 and so on, as in
-   * splitbrain's own histories: see `placeOf`.
+   * Position in the source file. Absent if event `i` is on line `i + 1`, as in splitbrain's histories. See
+   * `positionOf`.
    */
   readonly source?: SourcePosition;
+}
+
+/**
+ * Reads the fields `seek-to-beginning?` and `rebalance-log` of Jepsen's Kafka workload. Returns undefined if both are
+ * absent.
+ */
+export function readConsumerEvents(fields: { readonly [name: string]: unknown }): ConsumerEvents | undefined {
+  const seeks = fields['seek-to-beginning?'] === true;
+  const log = fields['rebalance-log'];
+  if (!Array.isArray(log)) return seeks ? { seeksToBeginning: true } : undefined;
+  const rebalanced = (log as readonly ({ readonly keys?: Value } | null)[]).flatMap((event) =>
+    Array.isArray(event?.keys) ? (event.keys as readonly Value[]) : [],
+  );
+  return { ...(seeks && { seeksToBeginning: true }), rebalanced };
+}
+
+/** Inverse of `readConsumerEvents`. */
+export const consumerFields = ({ seeksToBeginning, rebalanced }: ConsumerEvents): Record<string, Value> => ({
+  ...(seeksToBeginning && { 'seek-to-beginning?': true }),
+  ...(rebalanced && { 'rebalance-log': [{ keys: rebalanced }] }),
+});
+
+/** Returns the position of an event, or of an operation's invocation, in its source file. */
+export const positionOf = ({ index, source }: Pick<HistoryEvent, 'index' | 'source'>): SourcePosition =>
+  source ?? { line: index + 1, index };
+
+/** Returns the position of an operation's completion in its source file. */
+export const completionPositionOf = ({ completedIndex, completedSource }: Operation): SourcePosition =>
+  completedSource ?? { line: completedIndex + 1, index: completedIndex };
+
+/** Formats a position: `line 7, index 12`. */
+export const describePosition = ({ line, index }: SourcePosition): string =>
+  index === undefined ? `line ${line}` : `line ${line}, index ${index}`;
+
+/** Thrown if the input is not a well-formed history. The message starts with the position of the problem. */
+export class HistoryError extends Error {
+  override readonly name = 'HistoryError';
+  /** One-based number of the offending line. */
+  readonly line: number;
+
+  constructor(positionOrLine: SourcePosition | number, text: string) {
+    const position = typeof positionOrLine === 'number' ? { line: positionOrLine } : positionOrLine;
+    super(`${describePosition(position).replace(/^l/, 'L')}: ${text}`);
+    this.line = position.line;
+  }
+}
+
+/** Thrown when an event has an earlier timestamp than the event before it. */
+export class TimeOrderError extends HistoryError {}
+
+/** Thrown when the input ends in the middle of a value. */
+export class TruncatedInputError extends HistoryError {
+  constructor(line: number, context: string) {
+    super(line, `unexpected end of file ${context}.`);
+  }
 }

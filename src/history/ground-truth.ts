@@ -1,45 +1,37 @@
+// Ground truth: the internal state changes of replicas, which only simulations can record.
+
 import { existsSync, readFileSync } from 'node:fs';
-import { formatJson } from './format-json.js';
 import type { Value } from './event.js';
-import { parseJson } from './parse-json.js';
+import { formatJson } from './json.js';
+import { parseJson } from './parser.js';
 
 /**
- * One line of `ground-truth.jsonl`, which only simulations record: a write of a register reached a replica, which stored it,
- * or ignored it because it had something newer.
+ * One line of `ground-truth.jsonl`: a register write reached a replica, which either applied it or ignored it because it had
+ * a newer version.
  */
 export interface GroundTruthEvent {
-  /** Nanoseconds since the run began. */
+  /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly node: string;
-  /** Number of the node's life. Each life begins with what the disk holds, and reveals that first. */
+  /** Incarnation of the node. After a restart, a node first records the contents of its disk. */
   readonly life: number;
   readonly key: string;
-  /**
-   * Position of the write in the order of the key's versions, which is the same on all replicas. It is compared part by
-   * part.
-   */
+  /** Position of the write in the key's version order, which is the same on all replicas. See `compareVersions`. */
   readonly version: readonly (number | string)[];
   /** The value that was written. */
   readonly value: Value;
-  /** The value that the replica shows from then on. */
+  /** The value that the replica returns from then on. */
   readonly holds: Value;
 }
 
-/** Formats a revelation as a line of `ground-truth.jsonl`, without the line break. The fields have a fixed order. */
-export function formatGroundTruthEvent({
-  at,
-  node,
-  life,
-  key,
-  version,
-  value,
-  holds,
-}: GroundTruthEvent): string {
+/** Formats an event as a line of `ground-truth.jsonl`, with the fields in a fixed order. */
+export function formatGroundTruthEvent(event: GroundTruthEvent): string {
+  const { at, node, life, key, version, value, holds } = event;
   return formatJson({ at, node, life, key, version, value, holds });
 }
 
-/** Returns a line as a revelation; undefined if it is none. A schema would take longer than the parsing. */
-function revelationIn(line: string): GroundTruthEvent | undefined {
+/** Validates by hand, because a schema would take longer than the parsing. */
+function parseGroundTruthEvent(line: string): GroundTruthEvent | undefined {
   let parsed: unknown;
   try {
     parsed = parseJson(line);
@@ -47,7 +39,7 @@ function revelationIn(line: string): GroundTruthEvent | undefined {
     return undefined;
   }
   const { at, node, life, key, version, value, holds } = (parsed ?? {}) as Record<string, unknown>;
-  const isWhole =
+  const isValid =
     Number.isFinite(at) &&
     typeof node === 'string' &&
     Number.isFinite(life) &&
@@ -56,38 +48,35 @@ function revelationIn(line: string): GroundTruthEvent | undefined {
     version.every((part) => Number.isFinite(part) || typeof part === 'string') &&
     value !== undefined &&
     holds !== undefined;
-  return isWhole ? (parsed as GroundTruthEvent) : undefined;
+  return isValid ? (parsed as GroundTruthEvent) : undefined;
 }
 
 /**
- * Reads a `ground-truth.jsonl` file; returns undefined if it does not exist.
- * @throws Error that names the malformed line
+ * Reads a `ground-truth.jsonl` file, or returns undefined if it does not exist.
+ * @throws Error if a line is malformed
  */
-export function readTruth(path: string): readonly GroundTruthEvent[] | undefined {
+export function readGroundTruth(path: string): readonly GroundTruthEvent[] | undefined {
   if (!existsSync(path)) return undefined;
   const lines = readFileSync(path, 'utf8').split('\n');
-  // Text after the last line break is a torn line, left by a controller that died.
+  // Any text after the last newline is a torn write of a controller that crashed.
   lines.pop();
   return lines.map((line, index) => {
-    const truthEvent = revelationIn(line);
+    const truthEvent = parseGroundTruthEvent(line);
     if (truthEvent) return truthEvent;
     throw new Error(
-      `${path}, line ${index + 1}: expected what a replica took in, but found ${line.slice(0, 60)}.`,
+      `${path}, line ${index + 1}: expected a ground truth event, but found ${line.slice(0, 60)}.`,
     );
   });
 }
 
-/**
- * Compares versions part by part: negative if the first is older. Numbers come before texts, and a version before any
- * longer one that begins with it.
- */
+/** Compares versions lexicographically, returning a negative number if `a` is older. Numbers sort before strings. */
 export function compareVersions(a: GroundTruthEvent['version'], b: GroundTruthEvent['version']): number {
   for (let i = 0; i < a.length; i++) {
-    const one = a[i] as number | string;
-    const other = b[i];
-    if (other === undefined) return 1;
-    if (typeof one !== typeof other) return typeof one === 'number' ? -1 : 1;
-    if (one !== other) return one < other ? -1 : 1;
+    const left = a[i] as number | string;
+    const right = b[i];
+    if (right === undefined) return 1;
+    if (typeof left !== typeof right) return typeof left === 'number' ? -1 : 1;
+    if (left !== right) return left < right ? -1 : 1;
   }
   return a.length - b.length;
 }

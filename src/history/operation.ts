@@ -1,91 +1,97 @@
+// Operations and histories, the input of all checkers.
+
 import { formatDuration } from '../base/format.js';
 import type { ConsumerEvents, OperationError, SourcePosition, Value } from './event.js';
+import { isReadStep, stepsOf } from './steps.js';
 
-/** An operation: its invocation and its completion, joined. */
+/** An invocation paired with its completion. */
 export interface Operation {
-  /** Index of the invoking event. It identifies the operation in verdicts and reports. */
+  /** Index of the invocation event. It identifies the operation in verdicts and reports. */
   readonly index: number;
   readonly process: number;
   readonly f: string;
   readonly key?: string | undefined;
   /** The argument: the value to write, or `null` for a read. */
   readonly input: Value;
-  /** The result. It equals `input` for an acknowledged write, and is `null` if there is none. */
+  /** The result: equal to `input` for an acknowledged write, and `null` if there is none. */
   readonly output: Value;
   /**
-   * What a transaction on logs had sent and polled when it ended in `fail` or `info`. Its offsets and polled messages are
-   * evidence even then.
+   * The sends and polls that a log transaction performed before it completed with `fail` or `info`. Their offsets and
+   * messages are still valid observations.
    */
   readonly partialOutput?: Value;
-  /** Type of the completion; `info` also if the history has none. */
+  /** Type of the completion, or `info` if the operation never completed. */
   readonly type: 'ok' | 'fail' | 'info';
-  /** Nanoseconds. */
+  /** Invocation time in nanoseconds. */
   readonly invokedAt: number;
-  /** Nanoseconds; `Infinity` for `info`, which may take effect at any later time. */
+  /** Completion time in nanoseconds. `Infinity` for `info`, which may take effect at any later time. */
   readonly completedAt: number;
   /**
-   * Index of the completing event; `Infinity` for `info`. Indexes decide which operation precedes another: events are
-   * recorded in the order in which they happened, which also orders events of the same nanosecond. In a history without
-   * real times it is larger than the index of every invocation, so that no operation precedes another one.
+   * Index of the completion event, or `Infinity` for `info`. Real-time precedence is defined by indexes rather than
+   * timestamps, because indexes also order events within the same nanosecond. In an untimed history it exceeds the
+   * index of every invocation, so that all operations are concurrent.
    */
   readonly completedIndex: number;
-  /** Nanoseconds at which the client stopped waiting; `Infinity` if the history ends before. Only for drawing. */
+  /**
+   * Time in nanoseconds at which the client stopped waiting, or `Infinity` if the history ends first. For display
+   * only.
+   */
   readonly endedAt: number;
   readonly node?: string | undefined;
-  /** User to whom the process belongs, if users have several devices. */
+  /** User that the process belongs to, if users have several devices. */
   readonly user?: string;
   readonly error?: OperationError;
   readonly final?: true;
   readonly consumer?: ConsumerEvents;
-  /** Place of the invocation in a file of another tool; `placeOf` returns it for every operation. */
+  /** Position of the invocation in an imported file. Use `positionOf` to read it. */
   readonly source?: SourcePosition;
-  /** Place of the completion in a file of another tool. */
+  /** Position of the completion in an imported file. */
   readonly completedSource?: SourcePosition;
 }
 
-/** A fault that the nemesis injected, and later healed. */
+/** The interval during which an injected fault was active. */
 export interface FaultWindow {
   /** The fault's id in the plan. */
   readonly id: string;
   readonly kind: string;
-  /** The fault's own fields, as they were injected. */
+  /** The fault's parameters. */
   readonly value: Value;
-  /** Nanoseconds. The end is `Infinity` if the history ends before the fault is healed. */
+  /** Start and end in nanoseconds. The end is `Infinity` if the fault was never healed. */
   readonly from: number;
   readonly to: number;
 }
 
-/** An attempt to inject or to heal a fault that failed. */
+/** A failed attempt to inject or heal a fault. */
 export interface FailedFault {
   readonly kind: string;
   readonly attempt: 'inject' | 'heal';
-  /** The error's message. */
+  /** The error message. */
   readonly why: string;
 }
 
-/** An action of another tool's nemesis that is not a fault, or that splitbrain does not know. */
+/** A nemesis action in an imported history that is not a fault, or whose name is unknown. */
 export interface OtherAction {
   /** Name of the action in the file. */
   readonly name: string;
   readonly value: Value;
   readonly error?: OperationError;
-  /** Nanoseconds. */
+  /** Start and end in nanoseconds. */
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * The EDN for the texts that stand for it in a history: `:a` for `a`. Texts that are texts in the file, too, have no
- * entry.
+ * Maps strings in a history back to the EDN they were imported from, such as `a` to `:a`. Strings that were strings
+ * in the file have no entry.
  */
 export interface Notations {
   /** EDN of keys and values. */
   readonly values: ReadonlyMap<string, string>;
-  /** EDN of names in maps. */
+  /** EDN of map keys. */
   readonly names: ReadonlyMap<string, string>;
 }
 
-/** The outcome of retrying, after the final reads, a kind of operation that had stopped working. */
+/** The outcome of retrying a stalled kind of operation after the final reads. */
 export type RecoveryProbe = {
   readonly f: string;
   /** Present if only this node had stopped responding. */
@@ -94,7 +100,7 @@ export type RecoveryProbe = {
   readonly served: boolean;
 };
 
-/** The lines of one node's log that match one forbidden pattern: the first of them, and their number. */
+/** The first line of a node's log that matches a forbidden pattern, and the number of matching lines. */
 export type LogMatch = {
   readonly node: string;
   readonly pattern: string;
@@ -102,43 +108,93 @@ export type LogMatch = {
   readonly count: number;
 };
 
-/** The result of searching the nodes' logs for forbidden patterns. `lines` counts all that were searched. */
+/** The result of searching the node logs for forbidden patterns. `lines` is the number of lines searched. */
 export type LogScan = { readonly lines: number; readonly matches: readonly LogMatch[] };
 
-/** A recorded run, ready to be judged. Operations are in order of invocation. */
+/** A recorded run. Operations are in invocation order. */
 export interface History {
   readonly operations: readonly Operation[];
   readonly faults: readonly FaultWindow[];
-  /** Present if faults could not be injected or healed. */
+  /** Present if any fault could not be injected or healed. */
   readonly failedFaults?: readonly FailedFault[];
-  /** Present if kinds of operations had stopped working and were retried after the final reads. */
+  /** Present if stalled kinds of operations were retried after the final reads. */
   readonly recoveryProbes?: readonly RecoveryProbe[];
   /** Present if the nodes' logs were searched for forbidden patterns. */
   readonly logScan?: LogScan;
-  /** Present if another tool's nemesis had actions that do not count as faults. */
+  /** Present if an imported history has nemesis actions that are not faults. */
   readonly otherActions?: readonly OtherAction[];
   /**
-   * True if the history has no real times, as in files that list the transactions of each session. All operations then
-   * overlap; those of one process are still in the order in which it invoked them.
+   * True if the history has no real-time information, as in formats that list transactions by session. All operations
+   * are then concurrent, but those of one process are still in session order.
    */
   readonly isUntimed?: true;
-  /** Initial values of the registers of transactions, by key. Default: null. */
+  /** Initial values of transactional registers, by key. Default: null. */
   readonly initialValues?: ReadonlyMap<string | undefined, Value>;
-  /** Present if the history was read from EDN with data that JSON lacks. */
+  /** Present if the history was imported from EDN with values that JSON cannot represent. */
   readonly notations?: Notations;
-  /** Nanoseconds of the last event; 0 for an empty history. */
+  /** Time of the last event in nanoseconds, or 0 for an empty history. */
   readonly endedAt: number;
-  /** Number of events (lines) from which the history was built. */
+  /** Number of events that the history was built from. */
   readonly events: number;
 }
 
-/** Returns whether events have times. Where a file had none, its events were counted instead, one nanosecond each. */
+/** Returns whether a history has timestamps. If a file has none, each event's position is used as its time. */
 export const hasTimes = ({ endedAt, events }: Pick<History, 'endedAt' | 'events'>): boolean =>
   endedAt >= events;
 
-/** Says how long a history lasted: `1.25 s`. */
+/** Formats the duration of a history: `1.25 s`. */
 export const formatHistoryDuration = (history: Pick<History, 'endedAt' | 'events'>): string =>
-  hasTimes(history) ? formatDuration(history.endedAt) : 'no times, so each event counts as 1 ns';
+  hasTimes(history) ? formatDuration(history.endedAt) : 'no timestamps, so each event counts as 1 ns';
 
 /** Name of the operation that asks a replica for its own state, whatever kinds of objects it holds. */
 export const INSPECT = 'inspect';
+
+/** Operations that an available system never rejects, unlike a compare-and-set. */
+export const unconditionalOperations: ReadonlySet<string> = new Set([
+  'read',
+  'write',
+  'multi-read',
+  'inspect',
+  'add',
+  'increment',
+  'append',
+  'insert',
+]);
+
+/**
+ * Error kinds that indicate an outage: transport errors, Maelstrom's codes 0, 1 and 11, and common errors of Jepsen
+ * tests.
+ */
+const OUTAGE =
+  /^error-(0|1|11)$|refused|reset|timeout|timed-out|unavailable|unreachable|connect|leader|primary/i;
+
+/** Maelstrom's error for a key that does not exist, which is a valid result of a read. */
+const NO_SUCH_KEY = 'error-20';
+
+/**
+ * Returns whether the system was available for an operation: it either succeeded or was legitimately rejected, like a
+ * compare-and-set that found another value or a transaction that conflicted.
+ */
+export function isServed({ type, f, error }: Pick<Operation, 'type' | 'f' | 'error'>): boolean {
+  if (type !== 'fail') return type === 'ok';
+  if (error?.kind === NO_SUCH_KEY) return true;
+  return !unconditionalOperations.has(f) && !OUTAGE.test(error?.kind ?? '');
+}
+
+/** Operations that can only be rejected because of contention, so a working system accepts at least some of them. */
+const CONTENDED_OPERATIONS: ReadonlySet<string> = new Set(['txn', 'send', 'poll', 'enqueue', 'drain']);
+
+/**
+ * Returns whether an operation shows that the system makes progress. A transaction that conflicted was served, but a
+ * system that aborts every transaction, for example after leaking a lock, makes no progress.
+ */
+export function showsProgress(operation: Pick<Operation, 'type' | 'f' | 'error'>): boolean {
+  return CONTENDED_OPERATIONS.has(operation.f) ? operation.type === 'ok' : isServed(operation);
+}
+
+/** Returns the name of an operation, except that read-only transactions are a separate kind. */
+export function kindOf(f: string, value: Value): string {
+  if (f !== 'txn') return f;
+  const steps = stepsOf(value);
+  return steps.length > 0 && steps.every(isReadStep) ? 'read-only txn' : f;
+}

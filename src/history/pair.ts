@@ -1,30 +1,46 @@
-import { eventOf } from './event-of.js';
+// Builds a history from events by pairing each invocation with its completion.
+//
+// A history is the record of what the clients of a system observed, in the model of Herlihy and Wing
+// ("Linearizability", 1990) as used by Jepsen. Its invariants are that indexes are consecutive, timestamps never
+// decrease, a process has at most one pending operation, and a process never continues after an operation with an
+// unknown outcome.
+//
+// Reading order: event.ts and operation.ts (the data), this file, nemesis.ts (faults in imported histories),
+// describe.ts (display), then formats/import.ts. The other files implement exact JSON and EDN values.
+
 import {
+  describePosition,
+  type EventType,
+  eventTypes,
+  HistoryError,
   type HistoryEvent,
+  isNil,
   LOG_SCAN,
   NEMESIS,
   type OperationError,
+  positionOf,
+  readConsumerEvents,
   RECOVERY_PROBE,
+  TimeOrderError,
   type Value,
 } from './event.js';
-import { faultsOfNemesis } from './formats/nemesis/faults.js';
-import { HistoryError, TimeOrderError } from './history-error.js';
-import type { FailedFault, History, LogMatch, LogScan, Operation, RecoveryProbe } from './operation.js';
-import { describePosition, placeOf } from './source-place.js';
+import { excerpt, isTooDeep, TOO_DEEP } from './json.js';
+import { importFaults } from './nemesis.js';
+import type {
+  FailedFault,
+  FaultWindow,
+  History,
+  LogMatch,
+  LogScan,
+  Operation,
+  RecoveryProbe,
+} from './operation.js';
 import { isLogTransaction } from './steps.js';
 
-interface OpenWindow {
-  readonly id: string;
-  readonly kind: string;
-  readonly value: Value;
-  readonly from: number;
-  to: number;
-}
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
 
-export { HistoryError };
-
-/** An event as programs write it: fields that are optional in a history file are optional here too. */
-export interface GivenEvent extends Pick<HistoryEvent, 'process' | 'type' | 'f' | 'time'> {
+/** An event as a program may supply it, with the same optional fields as a history file. */
+export interface EventInput extends Pick<HistoryEvent, 'process' | 'type' | 'f' | 'time'> {
   readonly index?: number;
   readonly key?: string | null | undefined;
   readonly value?: Value;
@@ -38,21 +54,19 @@ export interface GivenEvent extends Pick<HistoryEvent, 'process' | 'type' | 'f' 
 /** State of a process whose last operation had an unknown outcome. */
 const RETIRED = Symbol('retired');
 
-type Completed = { -readonly [K in keyof Operation]: Operation[K] };
-
 /**
- * Joins events to operations as they come, so that a long history need not exist as events and operations at the same
- * time. Call `add` for every event in order, then `finish`.
+ * Pairs events incrementally, so that a long history is never in memory as both events and operations. Call `add` for
+ * every event in order, then `finish`.
  */
 export class HistoryBuilder {
-  readonly #operations: Completed[] = [];
-  /** The operation that each process has under way. Entries are not deleted, because a map that shrinks is made anew. */
-  readonly #open = new Map<number, Completed | typeof RETIRED | undefined>();
-  readonly #windows = new Map<string, OpenWindow>();
+  readonly #operations: Mutable<Operation>[] = [];
+  /** The pending operation of each process. Entries are never deleted, because V8 reallocates a map that shrinks. */
+  readonly #open = new Map<number, Mutable<Operation> | typeof RETIRED | undefined>();
+  readonly #windows = new Map<string, Mutable<FaultWindow>>();
   readonly #failedFaults: FailedFault[] = [];
   readonly #recoveryProbes: RecoveryProbe[] = [];
   #logScan: LogScan | undefined;
-  /** Events of another tool's nemesis. */
+  /** Nemesis events recorded by another tool. */
   readonly #foreign: HistoryEvent[] = [];
   #events = 0;
   #endedAt = 0;
@@ -60,19 +74,19 @@ export class HistoryBuilder {
 
   /**
    * Adds the next event.
-   * @throws HistoryError when the event cannot follow those before it
+   * @throws HistoryError if the event violates an invariant of histories
    */
   add(event: HistoryEvent): void {
     if (event.index !== this.#events) {
       throw new HistoryError(
         event.source ?? { line: this.#events + 1, index: event.index },
-        `expected index ${this.#events}, because indexes count events from 0 without gaps, but it is ${event.index}.`,
+        `expected index ${this.#events}, but found ${event.index}. Indexes must be consecutive and start at 0.`,
       );
     }
     if (event.time < this.#endedAt) {
       throw new TimeOrderError(
-        placeOf(event),
-        `time runs backwards: ${event.time} ns comes after ${this.#endedAt} ns.`,
+        positionOf(event),
+        `timestamps decrease: ${event.time} ns follows ${this.#endedAt} ns.`,
       );
     }
     this.#endedAt = event.time;
@@ -85,7 +99,7 @@ export class HistoryBuilder {
 
   /** Returns the history. Operations that never completed are `info`, and faults that were never healed have no end. */
   finish(): History {
-    const { faults, others } = faultsOfNemesis(this.#foreign);
+    const { faults, others } = importFaults(this.#foreign);
     if (this.#isUntimed) this.#overlapAll();
     return {
       operations: this.#operations,
@@ -100,7 +114,7 @@ export class HistoryBuilder {
     };
   }
 
-  /** Makes all operations end after the last one began, so that nobody takes the order of a file for that of time. */
+  /** Makes all operations concurrent, so that checkers do not mistake file order for real-time order. */
   #overlapAll(): void {
     for (const operation of this.#operations) {
       if (operation.completedIndex === Infinity) continue;
@@ -110,21 +124,21 @@ export class HistoryBuilder {
   }
 
   #invoke(event: HistoryEvent, process: number): void {
-    const busy = this.#open.get(process);
-    if (busy && busy !== RETIRED) {
+    const pending = this.#open.get(process);
+    if (pending && pending !== RETIRED) {
       throw new HistoryError(
-        placeOf(event),
-        `process ${process} invokes ${event.f} while its ${busy.f} of ${describePosition(placeOf(busy))} is still under way; a process does one thing at a time.`,
+        positionOf(event),
+        `process ${process} invokes ${event.f} while its ${pending.f} at ${describePosition(positionOf(pending))} is still pending. A process can have only one pending operation.`,
       );
     }
-    if (busy === RETIRED) {
+    if (pending === RETIRED) {
       throw new HistoryError(
-        placeOf(event),
-        `process ${process} goes on after an operation of unknown outcome (info); a new process must take its place.`,
+        positionOf(event),
+        `process ${process} continues after an operation with an unknown outcome (info). A new process must replace it.`,
       );
     }
     const { index, f, key, value, time, node, user, final, source } = event;
-    const operation: Completed = {
+    const operation: Mutable<Operation> = {
       index,
       process,
       f,
@@ -135,7 +149,7 @@ export class HistoryBuilder {
       completedAt: Infinity,
       completedIndex: Infinity,
       endedAt: Infinity,
-      // Also where there are none: V8 reads objects of few shapes much faster, and checkers read these a lot.
+      // Set even if undefined, so that operations share a hidden class, which makes checkers much faster.
       key,
       node,
     };
@@ -151,15 +165,15 @@ export class HistoryBuilder {
     const operation = this.#open.get(process);
     if (!operation || operation === RETIRED) {
       throw new HistoryError(
-        placeOf(event),
-        `process ${process} ends a ${event.f} (${type}) that it has not invoked.`,
+        positionOf(event),
+        `process ${process} completes ${event.f} (${type}), but has no pending operation.`,
       );
     }
     if (event.f !== operation.f || event.key !== operation.key) {
       const name = (f: string, key: string | undefined): string => (key === undefined ? f : `${f} of ${key}`);
       throw new HistoryError(
-        placeOf(event),
-        `process ${process} ends a ${name(event.f, event.key)}, but what it had invoked is a ${name(operation.f, operation.key)} (${describePosition(placeOf(operation))}).`,
+        positionOf(event),
+        `process ${process} completes ${name(event.f, event.key)}, but its pending operation is ${name(operation.f, operation.key)} (${describePosition(positionOf(operation))}).`,
       );
     }
     this.#open.set(process, undefined);
@@ -179,18 +193,13 @@ export class HistoryBuilder {
   }
 
   /**
-   * Adds an event of the nemesis. A fault lasts from the beginning of its injection to the end of its healing. One that
-   * was not injected does not count, because no operation may be taken for affected by it. Other events are in the
-   * words of another tool.
+   * A fault window lasts from the start of the injection to the end of the healing. A fault whose injection failed
+   * has no window, because it affected no operation.
    */
   #nemesis(event: HistoryEvent): void {
     const { type, f, value, time, error } = event;
-    if (type !== 'info') {
-      throw new HistoryError(
-        placeOf(event),
-        `expected events of the nemesis to be info, but this one is ${type}.`,
-      );
-    }
+    if (type !== 'info')
+      throw new HistoryError(positionOf(event), `nemesis events must be info, but this one is ${type}.`);
     if (f === RECOVERY_PROBE && isRecoveryProbe(value)) return void this.#recoveryProbes.push(value);
     if (f === LOG_SCAN && isLogScan(value)) return void (this.#logScan = value);
     const { id, kind, done } = (value ?? {}) as { readonly [name: string]: Value };
@@ -206,7 +215,6 @@ export class HistoryBuilder {
   }
 }
 
-/** Returns whether a value is an object whose fields have these types. */
 const hasFields = (value: Value, types: Readonly<Record<string, string>>): boolean =>
   Object.entries(types).every(
     ([name, type]) => typeof (value as Record<string, Value> | null)?.[name] === type,
@@ -226,22 +234,92 @@ function isLogScan(value: Value): value is LogScan {
 }
 
 /**
- * Joins events to a history.
- * @throws HistoryError when they do not fit together
+ * Builds a history from events.
+ * @throws HistoryError if the events are malformed or violate an invariant of histories
  */
-export function pair(events: Iterable<GivenEvent>): History {
+export function pair(events: Iterable<EventInput>): History {
   const builder = new HistoryBuilder();
   let line = 0;
   for (const event of events) {
     line++;
-    builder.add(isComplete(event) ? event : eventOf(event, line));
+    builder.add(isComplete(event) ? event : validateEvent(event, line));
   }
   return builder.finish();
 }
 
-/** Returns whether an event has all fields that the harness records, so that nothing has to be filled in. */
-const isComplete = (event: GivenEvent): event is HistoryEvent =>
+/** Events recorded by the harness have all their fields, and skip validation. */
+const isComplete = (event: EventInput): event is HistoryEvent =>
   event.index !== undefined &&
   event.value !== undefined &&
   event.key !== null &&
   typeof event.error !== 'string';
+
+const types: ReadonlySet<string> = new Set(eventTypes);
+
+function validateError(line: number, error: unknown): OperationError {
+  if (typeof error === 'string') return { kind: error };
+  if (typeof error === 'object' && error !== null && 'kind' in error && typeof error.kind === 'string') {
+    return error as OperationError;
+  }
+  throw new HistoryError(line, `"error" must be a string or have a "kind", but is ${excerpt(error)}.`);
+}
+
+function expectType(line: number, name: string, value: unknown, type: 'number' | 'string'): void {
+  if (typeof value !== type) {
+    throw new HistoryError(line, `"${name}" must be a ${type}, but is ${excerpt(value)}.`);
+  }
+}
+
+/** The fields of an event before validation. */
+type RawFields = Record<string, unknown>;
+
+/**
+ * Validates an event from a program or a line of JSON. `index` defaults to the position, `key` may be null, and
+ * `error` may be a string.
+ * @param line one-based position of the event
+ * @throws HistoryError if it is not a valid event
+ */
+export function validateEvent(json: unknown, line: number): HistoryEvent {
+  if (typeof json !== 'object' || json === null || Array.isArray(json)) {
+    throw new HistoryError(line, `an event must be an object, but is ${excerpt(json)}.`);
+  }
+  const { index, process, type, f, key, value, time, node, user, error, final, untimed } = json as RawFields;
+  if (process !== NEMESIS && !(Number.isSafeInteger(process) && (process as number) >= 0)) {
+    throw new HistoryError(
+      line,
+      `"process" must be a nonnegative integer or "${NEMESIS}", but is ${excerpt(process)}.`,
+    );
+  }
+  if (typeof type !== 'string' || !types.has(type)) {
+    throw new HistoryError(line, `"type" must be one of ${[...types].join(', ')}, but is ${excerpt(type)}.`);
+  }
+  if (isTooDeep(value) || isTooDeep(error)) throw new HistoryError(line, `${TOO_DEEP}.`);
+  expectType(line, 'f', f, 'string');
+  if (typeof time !== 'bigint') expectType(line, 'time', time, 'number');
+  if ((time as number) < 0)
+    throw new HistoryError(line, `"time" must not be negative, but is ${excerpt(time)}.`);
+  if (index !== undefined) expectType(line, 'index', index, 'number');
+  if (!isNil(key)) expectType(line, 'key', key, 'string');
+  if (!isNil(node)) expectType(line, 'node', node, 'string');
+  if (!isNil(user)) expectType(line, 'user', user, 'string');
+  // Optional fields are assigned individually, because object spreads would take longer than parsing the JSON.
+  const event: { -readonly [Field in keyof HistoryEvent]: HistoryEvent[Field] } = {
+    index: (index ?? line - 1) as number,
+    process: process as number,
+    type: type as EventType,
+    f: f as string,
+    value: (value ?? null) as Value,
+    time: Number(time),
+  };
+  if (typeof key === 'string') event.key = key;
+  if (typeof node === 'string') event.node = node;
+  if (typeof user === 'string') event.user = user;
+  if (!isNil(error)) event.error = validateError(line, error);
+  if (final === true) event.final = true;
+  if (untimed === true) event.untimed = true;
+  const consumer = readConsumerEvents(json as RawFields);
+  if (consumer) event.consumer = consumer;
+  if (index === undefined) event.source = { line };
+  else if (index !== line - 1) event.source = { line, index: index as number };
+  return event;
+}

@@ -1,13 +1,12 @@
-import type { Value } from './event.js';
-import { formatJson } from './format-json.js';
+// The steps of transactions, which Elle calls micro-operations.
+
+import { isList, type Value } from './event.js';
+import { formatJson } from './json.js';
 
 /** A step of a transaction: `["r", "x", null]`, `["w", "x", 3]` or `["append", "x", 3]`. */
 export type Step = readonly [name: string, key: Value, value?: Value];
 
-/**
- * Names of the steps of transactions in the histories of Jepsen, Elle and Maelstrom. They are always words, whatever other
- * values a file has.
- */
+/** Names of the steps in the histories of Jepsen, Elle and Maelstrom. */
 export const stepNames: ReadonlySet<Value> = new Set([
   'r',
   'read',
@@ -21,15 +20,14 @@ export const stepNames: ReadonlySet<Value> = new Set([
   'poll',
 ]);
 
-const isStep = (item: Value): boolean =>
-  Array.isArray(item) && item.length <= 3 && stepNames.has(item[0] as Value);
+const isStep = (item: Value): boolean => isList(item) && item.length <= 3 && stepNames.has(item[0] as Value);
 
-/** Returns whether a list consists of the steps of a transaction. */
+/** Returns whether a list is nonempty and consists of transaction steps. */
 export const isListOfSteps = (items: readonly Value[]): boolean => items.length > 0 && items.every(isStep);
 
-/** Returns the steps of a transaction; none for any other value. */
+/** Returns the steps of a transaction, or an empty list for any other value. */
 export const stepsOf = (value: Value): readonly Step[] =>
-  Array.isArray(value) && isListOfSteps(value as readonly Value[]) ? (value as Step[]) : [];
+  isList(value) && isListOfSteps(value) ? (value as Step[]) : [];
 
 /** Returns whether a value consists of micro-operations on logs: `[["send", "x", 3], ["poll"]]`. */
 export const isLogTransaction = (value: Value): value is Value & readonly Step[] =>
@@ -37,9 +35,10 @@ export const isLogTransaction = (value: Value): value is Value & readonly Step[]
 
 const isLogStep = (item: Value): boolean => Array.isArray(item) && (item[0] === 'send' || item[0] === 'poll');
 
+/** Returns whether a step is a read. */
 export const isReadStep = (step: Step): boolean => step[0] === 'r' || step[0] === 'read';
 
-/** Returns the name of the object on which a step acts. */
+/** Returns the key that a step accesses, as a string. */
 export function keyOfStep(step: Step): string {
   const key = step[1];
   if (typeof key === 'string') return key;

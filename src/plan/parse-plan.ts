@@ -5,7 +5,7 @@ import { latencyPolicies, type Plan } from '../api/plan.js';
 import { requirementSchemas } from '../api/verdict.js';
 import { distinctFileNamesSchema, fileNameSchema } from '../base/file-name.js';
 import { guarantees } from '../check/pipeline/registry.js';
-import { parseJson } from '../history/parse-json.js';
+import { parseJson } from '../history/parser.js';
 import { builtInFaults } from '../nemesis/registry.js';
 import { migrate } from './migrate.js';
 

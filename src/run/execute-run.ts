@@ -1,14 +1,13 @@
 import type { ClusterKind } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
+import { LineWriter } from '../base/files.js';
 import { discardNodeFiles } from '../cluster/log-file.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
 import type { HistoryEvent } from '../history/event.js';
-import { formatJson } from '../history/format-json.js';
+import { hashFile, HistoryWriter } from '../history/formats/jsonl.js';
 import { formatGroundTruthEvent, type GroundTruthEvent } from '../history/ground-truth.js';
-import { hashFile } from '../history/hash.js';
-import { HistoryWriter } from '../history/jsonl.js';
-import { LineWriter } from '../history/line-writer.js';
+import { formatJson } from '../history/json.js';
 import { builtIn, type Catalog } from './catalog.js';
 import { scannerFor } from './controller/log-scanner.js';
 import { type Progress, runPlan } from './controller/run-plan.js';

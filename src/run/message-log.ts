@@ -1,12 +1,12 @@
 import { readFileSync, statSync } from 'node:fs';
 import type { Plan } from '../api/plan.js';
+import { LineWriter } from '../base/files.js';
 import { latenciesOf } from '../check/collection/latencies.js';
 import type { Carried } from '../cluster/maelstrom/message-network.js';
 import { isClient } from '../cluster/maelstrom/node-message.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../history/event.js';
-import { formatJson } from '../history/format-json.js';
-import { LineWriter } from '../history/line-writer.js';
+import { formatJson } from '../history/json.js';
 import type { Operation } from '../history/operation.js';
 import { clientOf } from './controller/session.js';
 import type { TracedMoments } from './trace-messages.js';

@@ -14,10 +14,10 @@ import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 import { formatOmittedLines, parseLogRecord } from '../api/node-log.js';
+import { compareNames } from '../base/collections.js';
 import { fileNameFor } from '../base/file-name.js';
 import { logFileOf } from '../cluster/log-file.js';
 import { OPERATIONS_BEGIN } from '../cluster/real-time.js';
-import { compareNames } from '../history/name-order.js';
 import type { LogScanner } from './controller/log-scanner.js';
 
 /** Formats a line of a log: milliseconds, then the text of the node. */

@@ -10,10 +10,10 @@ import type { Target } from '../api/target.js';
 import type { Verdict } from '../api/verdict.js';
 import { makeDirectory, writeFileAtomic } from '../base/files.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
-import { formatJson } from '../history/format-json.js';
-import { type GroundTruthEvent, readTruth } from '../history/ground-truth.js';
-import { hashFile } from '../history/hash.js';
-import { parseJson } from '../history/parse-json.js';
+import { hashFile } from '../history/formats/jsonl.js';
+import { type GroundTruthEvent, readGroundTruth } from '../history/ground-truth.js';
+import { formatJson } from '../history/json.js';
+import { parseJson } from '../history/parser.js';
 import { parsePlan } from '../plan/parse-plan.js';
 import { type Explanation, explanationSchema } from './explanation.js';
 import type { Figures } from './message-log.js';
@@ -266,7 +266,7 @@ export class RunFolder {
     try {
       if (isWhole) {
         if (this.#groundTruth?.hash !== hash)
-          this.#groundTruth = { hash, truthEvents: readTruth(this.groundTruthFile) };
+          this.#groundTruth = { hash, truthEvents: readGroundTruth(this.groundTruthFile) };
         return this.#groundTruth.truthEvents;
       }
       this.#onLeftOut(

@@ -13,8 +13,8 @@ import { shellQuote } from '../base/escape.js';
 import { shortPath } from '../base/files.js';
 import { guaranteeGroups } from '../check/pipeline/registry.js';
 import type { Value } from '../history/event.js';
-import { formatJson } from '../history/format-json.js';
-import { parseJson } from '../history/parse-json.js';
+import { formatJson } from '../history/json.js';
+import { parseJson } from '../history/parser.js';
 import { builtIn, type Catalog, modulesOf, type Trust } from './catalog.js';
 import { isRunFile } from './run-folder.js';
 

@@ -4,7 +4,7 @@ import {
   ErrorCode,
   formatJson,
   isError,
-  MALFORMED_ANSWER,
+  MALFORMED_RESPONSE,
   type RequestResult,
   type Value,
 } from 'splitbrain';
@@ -80,7 +80,7 @@ export function failureOf(
     ...Object.entries(fields).map(([name, shape]) => `"${name}": ${shape}`),
   ];
   const text = `answered ${shown(request)} with ${shown(body)}. Expected {${wanted.join(', ')}, "in_reply_to": ${request.msg_id ?? 'its msg_id'}}.`;
-  return { type: 'info', value, error: { kind: MALFORMED_ANSWER, text } };
+  return { type: 'info', value, error: { kind: MALFORMED_RESPONSE, text } };
 }
 
 const MAX_SHOWN = 120;

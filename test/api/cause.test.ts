@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { defineOwnChecker } from '../../src/api/own-checker.js';
 import { check, type CheckOptions } from '../../src/check/pipeline/pipeline.js';
-import { NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../src/history/event.js';
+import { NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../src/history/event.js';
 import type { History } from '../../src/history/operation.js';
 import { pair } from '../../src/history/pair.js';
 import { type Draft, eventsOf, r, w } from '../check/make-history.js';
@@ -52,7 +52,7 @@ describe.each(Object.entries(operations))('causes of a history that is %s', (_, 
   test.each([
     [REPLICA_CRASH, 'crash'],
     [NOT_JOINED, 'no-recovery'],
-    [PROTOCOL_BREACH, 'protocol-violation'],
+    [PROTOCOL_VIOLATION, 'protocol-violation'],
   ])('include the failure %s once, whatever was requested', (failure, kind) => {
     for (const request of requests) {
       const { valid, causes, reasons } = check(withFailure(drafts, failure), request);

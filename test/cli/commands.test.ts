@@ -151,7 +151,7 @@ describe('check', () => {
       line({ process: 0, type: 'ok', f: 'read', key: 'x', value: 1, time: 1 }),
       /Line 1/,
     ],
-    ['time that runs backwards', write(1, 10) + read(1, 2), /line 3: .*backwards/],
+    ['time that runs backwards', write(1, 10) + read(1, 2), /line 3: timestamps decrease/],
     ['two operations of a process at once', `${write(1, 0).split('\n')[0]}\n${read(1, 3)}`, /Line 2/],
   ])('%s is an error with its line', async (_what, text, message) => {
     const { code, err } = await check(text);

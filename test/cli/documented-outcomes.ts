@@ -60,9 +60,9 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   // The run before may have broken a promise.
   'check store/latest --by session --json': { exit: [0, 1] },
   'check examples/histories/initial-value.edn --initial null': violated('out of thin air'),
-  [`${registerCsv} --model register --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --words invoke=call,ok=return`]:
+  [`${registerCsv} --model register --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --aliases invoke=call,ok=return`]:
     violated('No single order explains the register'),
-  [`${registerCsv} --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --words invoke=call,ok=return`]:
+  [`${registerCsv} --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --aliases invoke=call,ok=return`]:
     violated('Stale read of the register'),
   'check examples/histories/kafka.edn': violated('Duplicate message in log 3'),
   [`${queue} --model queue --time-unit ms --columns process=client,f=op,start=begin`]: overtaken,

@@ -42,7 +42,7 @@ describe('check --model', () => {
     const { code, out, err } = check(etcd, '--model', 'register');
     expect(code, err).toBe(0);
     expect(out).toContain('PASS   Every guarantee that could be judged holds');
-    expect(out).toContain('history as register · no times, so each event counts as 1 ns');
+    expect(out).toContain('history as register · no timestamps, so each event counts as 1 ns');
     expect(check(etcd, '--model', 'register', '--verbose').out).toMatch(
       /Linearizability +decided by [\w-]+ 1\n/,
     );
@@ -158,7 +158,7 @@ describe('check --model', () => {
         'process,what,f,value\n0,call,read,\n0,back,read,\n',
         '--columns',
         'type=what',
-        '--words',
+        '--aliases',
         'invoke=call,ok=back|done',
         '--model',
         'register',
@@ -202,7 +202,7 @@ describe('check --model', () => {
   test('a file that is no history is an error with the formats that there are', () => {
     const { code, err } = check('once upon a time');
     expect(code).toBe(254);
-    expect(err).toMatch(/history: cannot tell what kind of history this is\.\nFormats[^]*jepsen-log/);
+    expect(err).toMatch(/history: cannot detect the format of this file\.\nSupported formats[^]*jepsen-log/);
   });
 
   test('--help shows how', () => {

@@ -2,7 +2,7 @@ import { CommanderError } from '@commander-js/extra-typings';
 import { vi } from 'vitest';
 import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { describeError } from '../../src/cli/errors.js';
-import { showAsWritten } from '../../src/history/show-value.js';
+import { useNotations } from '../../src/history/describe.js';
 import type { Ended } from './splitbrain.js';
 
 /**
@@ -35,7 +35,7 @@ export async function runInProcess(
   } finally {
     process.exitCode = exitCodeBefore;
     process.argv = argv;
-    showAsWritten(undefined);
+    useNotations(undefined);
     for (const spy of spies) spy.mockRestore();
   }
 }

@@ -7,10 +7,10 @@ import { afterAll, describe, expect, test } from 'vitest';
 import type { Guarantee } from '../../src/api/checker.js';
 import { objectHistory } from '../../src/check/object/object-history.js';
 import { checkClaims } from '../../src/check/pipeline/pipeline.js';
-import { formatJson } from '../../src/history/format-json.js';
-import { importHistory } from '../../src/history/formats/import-history.js';
+import { importHistory } from '../../src/history/formats/import.js';
+import { formatJson } from '../../src/history/json.js';
 import type { History } from '../../src/history/operation.js';
-import { hasLongFraction, parseJson } from '../../src/history/parse-json.js';
+import { hasLongFraction, parseJson } from '../../src/history/parser.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'exact-values-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -58,7 +58,7 @@ const holds = (guarantee: Guarantee, history: History) =>
     maxAnomalies: 1,
   }).results[0]?.holds;
 
-/** Returns an operation that no other overlaps. */
+/** Returns the events of a sequential operation. */
 const done = (process: number, f: string, input: string, output = input): Line[] => [
   [process, 'invoke', f, input],
   [process, 'ok', f, output],
@@ -66,13 +66,13 @@ const done = (process: number, f: string, input: string, output = input): Line[]
 
 const [older, newer] = ['1765990000000000001', '1765990000000000002'];
 
-describe.each(Object.keys(writers) as Name[])('large whole numbers in %s', (name) => {
+describe.each(Object.keys(writers) as Name[])('large integers in %s', (name) => {
   test.each([
     ['ids', (id: string) => id],
     ['negative ids', (id: string) => `-${id}`],
     ['lists', (id: string) => `[1, ${id}]`],
     ['maps', (id: string) => `{"id": {"is": ${id}}}`],
-  ])('a stale read of %s is one', async (_, valueOf) => {
+  ])('a stale read of %s is detected', async (_, valueOf) => {
     const lines = [...done(0, 'write', valueOf(older)), ...done(0, 'write', valueOf(newer))];
     const stale = await read(name, [...lines, ...done(1, 'read', 'null', valueOf(older))]);
     expect(as('register', stale)).toBe(false);
@@ -105,7 +105,7 @@ describe.each(Object.keys(writers) as Name[])('large whole numbers in %s', (name
       done(0, 'txn', `[["w", 1, ${older}]]`),
       done(1, 'txn', '[["r", 1, null]]', `[["r", 1, ${newer}]]`),
     ],
-  ])('the model %s tells them apart', async (model, before, wrong) => {
+  ])('the model %s distinguishes them', async (model, before, wrong) => {
     expect(as(model, await read(name, before))).toBe(true);
     expect(as(model, await read(name, [...before, ...wrong]))).toBe(false);
   });
@@ -130,7 +130,7 @@ describe.each(Object.keys(writers) as Name[])('large whole numbers in %s', (name
   });
 });
 
-test('JSON keeps every number', () => {
+test('JSON round-trips every number', () => {
   const text =
     '{"a":[1765990000000000001,-9007199254740993,1e18],"b":0.1,"c":null,"":{"d":"1765990000000000001"}}';
   const value = parseJson(text);
@@ -164,12 +164,12 @@ test.each([
   ['0.10', '1e-1', 0.1],
   ['3.14159265358979323846', '314159265358979323846e-20', '3.14159265358979323846'],
   ['1.00000000000000000001', '100000000000000000001e-20', '1.00000000000000000001'],
-])('in JSON %s is %s', (one, other, value) => {
-  expect(parseJson(one)).toEqual(value);
-  expect(parseJson(other)).toEqual(value);
+])('in JSON %s is %s', (a, b, value) => {
+  expect(parseJson(a)).toEqual(value);
+  expect(parseJson(b)).toEqual(value);
 });
 
-test('a verdict names line and index of the operations in the file', async () => {
+test('a verdict includes the line and index of operations in the file', async () => {
   const path = join(folder, 'sparse.edn');
   const line = (index: number, process: number, type: string, f: string, value: string) =>
     `{:index ${index} :process ${process} :type :${type} :f :${f} :value ${value}}`;

@@ -2,7 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { formatGroundTruthEvent, type GroundTruthEvent, readTruth } from '../../src/history/ground-truth.js';
+import {
+  formatGroundTruthEvent,
+  type GroundTruthEvent,
+  readGroundTruth,
+} from '../../src/history/ground-truth.js';
 
 let folder: string;
 beforeEach(() => {
@@ -10,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const one: GroundTruthEvent = {
+const event: GroundTruthEvent = {
   at: 12,
   node: 'n1',
   life: 2,
@@ -20,18 +24,18 @@ const one: GroundTruthEvent = {
   holds: 16,
 };
 
-test('revelations are read back as they were written, except for a torn last line', () => {
+test('events round-trip, except for a torn last line', () => {
   const file = join(folder, 'ground-truth.jsonl');
   writeFileSync(
     file,
-    `${formatGroundTruthEvent(one)}\n${formatGroundTruthEvent({ ...one, at: 13 })}\n{"at":1`,
+    `${formatGroundTruthEvent(event)}\n${formatGroundTruthEvent({ ...event, at: 13 })}\n{"at":1`,
   );
-  expect(readTruth(file)).toEqual([one, { ...one, at: 13 }]);
+  expect(readGroundTruth(file)).toEqual([event, { ...event, at: 13 }]);
 });
 
-test('the truth is undefined if it was not recorded, and a damaged line is named', () => {
+test('a missing file yields undefined, and a malformed line is reported', () => {
   const file = join(folder, 'ground-truth.jsonl');
-  expect(readTruth(file)).toBeUndefined();
-  writeFileSync(file, `${formatGroundTruthEvent(one)}\nnonsense\n`);
-  expect(() => readTruth(file)).toThrow('line 2: expected what a replica took in, but found nonsense.');
+  expect(readGroundTruth(file)).toBeUndefined();
+  writeFileSync(file, `${formatGroundTruthEvent(event)}\nnonsense\n`);
+  expect(() => readGroundTruth(file)).toThrow('line 2: expected a ground truth event, but found nonsense.');
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../src/history/event.js';
-import { HistoryError, pair } from '../../src/history/pair.js';
+import { HistoryError, type HistoryEvent } from '../../src/history/event.js';
+import { pair } from '../../src/history/pair.js';
 
 type Loose = Partial<Omit<HistoryEvent, 'index'>> & { readonly index?: number };
 
@@ -29,7 +29,7 @@ function errorOf(...list: readonly Loose[]): HistoryError {
 }
 
 describe('pair', () => {
-  it('joins invocations and completions', () => {
+  it('pairs invocations with completions', () => {
     const history = pair(
       events(
         { f: 'write', value: 7, node: 'n1', user: 'ada' },
@@ -77,7 +77,7 @@ describe('pair', () => {
     });
   });
 
-  it('gives an operation of unknown outcome no completion, whether it has an info or never ends', () => {
+  it('treats info and missing completions as unknown outcomes', () => {
     const { operations } = pair(events({}, { process: 2 }, { type: 'info', time: 9 }));
     expect(operations).toMatchObject([
       { type: 'info', completedAt: Infinity, completedIndex: Infinity, endedAt: 9 },
@@ -85,7 +85,7 @@ describe('pair', () => {
     ]);
   });
 
-  it('makes windows of faults, from the beginning of their injection to the end of their healing', () => {
+  it('creates fault windows from the start of the injection to the end of the healing', () => {
     const nemesis = { process: 'nemesis', type: 'info' } as const;
     const first = { id: 'kill-1', kind: 'kill', nodes: ['n1'] };
     const { faults } = pair(
@@ -104,7 +104,7 @@ describe('pair', () => {
     ]);
   });
 
-  it('makes no window for a fault that could not be injected', () => {
+  it('creates no window for a fault that could not be injected', () => {
     const nemesis = { process: 'nemesis', type: 'info', f: 'inject' } as const;
     const value = { id: 'kill-1', kind: 'kill' };
     expect(
@@ -117,41 +117,46 @@ describe('pair', () => {
   });
 
   it.each<[string, number, RegExp, Loose[]]>([
-    ['an index that leaves a gap', 2, /expected index 1, .* it is 2/, [{}, { index: 2 }]],
+    ['a gap in the indexes', 2, /expected index 1, but found 2/, [{}, { index: 2 }]],
     [
-      'time that runs backwards',
+      'a decreasing timestamp',
       2,
-      /time runs backwards: 3 ns comes after 5 ns/,
+      /timestamps decrease: 3 ns follows 5 ns/,
       [{ time: 5 }, { process: 2, time: 3 }],
     ],
     [
       'a completion without an invocation',
       1,
-      /process 1 ends a read \(ok\) that it has not invoked/,
+      /process 1 completes read \(ok\), but has no pending operation/,
       [{ type: 'ok' }],
     ],
-    ['a second completion', 3, /has not invoked/, [{}, { type: 'ok' }, { type: 'fail' }]],
+    ['a second completion', 3, /has no pending operation/, [{}, { type: 'ok' }, { type: 'fail' }]],
     [
-      'two operations of a process at once',
+      'two concurrent operations of one process',
       2,
-      /invokes write while its read of line 1, index 0/,
+      /invokes write while its read at line 1, index 0/,
       [{}, { f: 'write' }],
     ],
     [
-      'a process that goes on after info',
+      'a process that continues after info',
       3,
-      /goes on after an operation of unknown outcome/,
+      /continues after an operation with an unknown outcome/,
       [{}, { type: 'info' }, {}],
     ],
     [
-      'a completion of something else',
+      'a completion of a different operation',
       2,
-      /ends a write of x, .* is a read of x/,
+      /completes write of x, .* is read of x/,
       [{}, { f: 'write', type: 'ok' }],
     ],
-    ['a completion of another key', 2, /ends a read of y, .* is a read of x/, [{}, { key: 'y', type: 'ok' }]],
-    ['a nemesis that invokes', 1, /events of the nemesis to be info/, [{ process: 'nemesis' }]],
-  ])('rejects %s, naming its line', (_, line, message, list) => {
+    [
+      'a completion of another key',
+      2,
+      /completes read of y, .* is read of x/,
+      [{}, { key: 'y', type: 'ok' }],
+    ],
+    ['a nemesis that invokes', 1, /nemesis events must be info/, [{ process: 'nemesis' }]],
+  ])('rejects %s, with its line number', (_, line, message, list) => {
     const error = errorOf(...list);
     expect(error.line).toBe(line);
     expect(error.message).toMatch(new RegExp(`^Line ${line}, index \\d+: `));
@@ -159,7 +164,7 @@ describe('pair', () => {
   });
 });
 
-describe('events written by programs', () => {
+describe('events supplied by programs', () => {
   it('may lack the optional fields of a history file', () => {
     const events = [
       { process: 0, type: 'invoke', f: 'write', value: 1, time: 0 },
@@ -174,12 +179,12 @@ describe('events written by programs', () => {
   });
 });
 
-describe('a history without real times', () => {
+describe('an untimed history', () => {
   const at = (process: number, type: 'invoke' | 'ok' | 'info', time: number) =>
     ({ process, type, f: 'txn', value: [], time }) as const;
   const list = [at(0, 'invoke', 0), at(0, 'ok', 1), at(0, 'invoke', 2), at(0, 'info', 3), at(1, 'invoke', 4)];
 
-  it('has only operations that overlap, in the order of each process', () => {
+  it('has only concurrent operations, in session order', () => {
     const history = pair(list.map((event, place) => (place === 0 ? { ...event, untimed: true } : event)));
     expect(history.isUntimed).toBe(true);
     expect(history.operations).toMatchObject([
@@ -189,7 +194,7 @@ describe('a history without real times', () => {
     ]);
   });
 
-  it('is one only if it says so', () => {
+  it('requires the untimed flag', () => {
     expect(pair(list)).not.toHaveProperty('isUntimed');
     expect(pair(list).operations[0]).toMatchObject({ completedIndex: 1, completedAt: 1 });
   });

@@ -27,7 +27,7 @@ const run: RunRecord = {
       ...sample.history.faults,
       {
         ...{ id: 'start-packet 1', kind: 'packet', from: 1e6, to: 2e6 },
-        value: { called: 'start-packet', shape: 'majority', said: 'shaped' },
+        value: { nemesisAction: 'start-packet', shape: 'majority', details: 'shaped' },
       },
     ],
     otherActions: [

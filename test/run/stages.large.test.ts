@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { verdictSection } from '../../reports/html/run/verdict.js';
 import type { Verdict } from '../../src/api/verdict.js';
-import { readHistory } from '../../src/history/jsonl.js';
+import { readHistory } from '../../src/history/formats/jsonl.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { RunFolder } from '../../src/run/run-folder.js';
 import { defaultSettings } from '../../src/run/settings.js';

@@ -1,7 +1,7 @@
 import type { Anomaly, Relation } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
 import { truncate } from '../../../src/base/escape.js';
-import { actorOf, whatInLines } from '../../../src/history/describe-operation.js';
+import { actorOf, formatOperationLines } from '../../../src/history/describe.js';
 import type { History } from '../../../src/history/operation.js';
 import { html, type Markup } from '../base/markup.js';
 import { reasonClass } from './arrows.js';
@@ -67,7 +67,10 @@ export function cycleDiagram(anomaly: Anomaly, history: History): Markup | false
 function labelOf(index: number, explainer: Explainer): string[] {
   const operation = explainer.operation(index);
   if (!operation) return [`operation ${index}`];
-  const lines = [actorOf(operation), ...whatInLines(operation, { length: 16, keys: explainer.keys })];
+  const lines = [
+    actorOf(operation),
+    ...formatOperationLines(operation, { length: 16, keys: explainer.keys }),
+  ];
   return lines.map((line) => (line.length > MAX_LINE ? `${truncate(line, MAX_LINE - 1)}…` : line));
 }
 

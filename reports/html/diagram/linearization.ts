@@ -2,7 +2,7 @@ import type { Anomaly, AnomalyKind } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
 import { truncate } from '../../../src/base/escape.js';
 import type { TimeFormat } from '../../../src/base/format.js';
-import { actorOf, operationLine, pair, whatOf } from '../../../src/history/describe-operation.js';
+import { actorOf, formatKeyValue, formatOperation, operationLine } from '../../../src/history/describe.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
 import { type IntervalLayout, layoutIntervals } from '../../diagram/interval-layout.js';
@@ -19,7 +19,7 @@ export function linearizationMarkup(anomaly: Anomaly, history: History): Markup 
   const longest = longestOrder(explainer.operations.map((operation) => ofOneKey(operation, anomaly.key)));
   if (!longest) return false;
   const { order, holds, stuck } = longest;
-  const now = pair(anomaly.key, holds, 24);
+  const now = formatKeyValue(anomaly.key, holds, 24);
   return html`<div class="linearization">
     <h4>As far as one order can go</h4>
     <div class="scroll" tabindex="0" role="group" aria-label="Picture of the longest order">
@@ -49,7 +49,7 @@ function ofOneKey(operation: Operation, key: string | undefined): Operation {
 function operationLink(operation: Operation): Markup {
   return html`${actorOf(operation)}
     <a class="value" href="#timeline" data-operation="${operation.index}"
-      ><bdi>${truncate(whatOf(operation, { length: 24 }), 60)}</bdi></a
+      ><bdi>${truncate(formatOperation(operation, { length: 24 }), 60)}</bdi></a
     >`;
 }
 
@@ -70,7 +70,7 @@ const EDGE = RADIUS + 1;
 export function linearizationDiagram({ order, stuck }: LongestOrder, times: TimeFormat): Markup {
   const operations = [...new Set([...order, ...stuck])].sort((a, b) => a.index - b.index);
   const rows = [...new Set(operations.map(actorOf))];
-  const labelOf = (operation: Operation): string => truncate(whatOf(operation, { length: 16 }), 40);
+  const labelOf = (operation: Operation): string => truncate(formatOperation(operation, { length: 16 }), 40);
   const layout = layoutIntervals(operations, {
     widthOf: (operation) => Math.max(columns(labelOf(operation)) * LABEL, 4 * EDGE),
     gapOf: () => 26,

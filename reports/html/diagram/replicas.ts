@@ -1,7 +1,7 @@
 import { showName, showText } from '../../../src/base/escape.js';
 import { pluralize } from '../../../src/base/format.js';
 import type { Loss, TracedMessage } from '../../../src/cluster/simulation/message-trace.js';
-import { actorOf } from '../../../src/history/describe-operation.js';
+import { actorOf } from '../../../src/history/describe.js';
 import type { Operation } from '../../../src/history/operation.js';
 import type { LeaderTurn, ReplicaStep } from '../../diagram/scene.js';
 import { html, type Markup } from '../base/markup.js';

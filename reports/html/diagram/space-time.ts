@@ -1,10 +1,9 @@
 import type { Anomaly, Reason } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
-import { groupBy } from '../../../src/base/collections.js';
+import { compareNames, groupBy } from '../../../src/base/collections.js';
 import { showName, showText, truncate } from '../../../src/base/escape.js';
 import type { TimeFormat } from '../../../src/base/format.js';
-import { actorOf, operationLine, whatOf } from '../../../src/history/describe-operation.js';
-import { compareNames } from '../../../src/history/name-order.js';
+import { actorOf, formatOperation, operationLine } from '../../../src/history/describe.js';
 import type { FaultWindow, History, Operation } from '../../../src/history/operation.js';
 import {
   type IntervalLayout,
@@ -214,7 +213,7 @@ function layOut({ explainer, operations, steps, turns, sent, rows, faults }: Sho
 }
 
 function labelOf(operation: Operation, { keys }: Explainer): string {
-  const what = truncate(whatOf(operation, { length: 16, keys }), 60);
+  const what = truncate(formatOperation(operation, { length: 16, keys }), 60);
   const { node, final } = operation;
   return node === undefined || final ? what : `${what} at ${showName(node, 12)}`;
 }

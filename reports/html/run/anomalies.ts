@@ -2,7 +2,7 @@ import type { Anomaly } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize, timeFormat } from '../../../src/base/format.js';
-import { describeOperation } from '../../../src/history/describe-operation.js';
+import { describeOperation } from '../../../src/history/describe.js';
 import type { History } from '../../../src/history/operation.js';
 import type { RunRecord } from '../../../src/run/record.js';
 import { PICTURED, replicaSteps, type Scene, sceneOf } from '../../diagram/scene.js';
@@ -226,7 +226,14 @@ function operationsTable(anomaly: Anomaly, history: History): Markup {
       </thead>
       <tbody>
         ${sorted.slice(0, MAX_OPERATIONS).map((operation) => {
-          const { who, what, outcome, when, where, place } = describeOperation(operation, times);
+          const {
+            actor: who,
+            summary: what,
+            outcome,
+            time: when,
+            node: where,
+            source: place,
+          } = describeOperation(operation, times);
           const name = operation.type === 'ok' ? operationClass(operation.f) : operation.type;
           return html`<tr data-operation-row="${operation.index}">
             <td class="when">${when}</td>

@@ -1,7 +1,7 @@
 import type { KeyStaleness, Staleness } from '../../../src/api/staleness.js';
 import { formatCount, formatDuration, timeFormat } from '../../../src/base/format.js';
+import { showKey } from '../../../src/history/describe.js';
 import type { History } from '../../../src/history/operation.js';
-import { showKey } from '../../../src/history/show-value.js';
 import type { Explanation } from '../../../src/run/explanation.js';
 import { likelyShare, shareOf } from '../../../src/search/causality/rise.js';
 import { explanationWords, turnsOf } from '../../model/causality.js';

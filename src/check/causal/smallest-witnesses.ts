@@ -2,7 +2,7 @@ import { deltaDebug } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import type { Findings } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
 import type { RegisterCheckerDraft } from '../register/register-checker.js';
 import { buildRegisters, type Registers } from '../register/registers.js';

@@ -3,11 +3,9 @@ import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
-import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { completionPositionOf, HistoryError, type Value } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { completionPositionOf } from '../../history/source-place.js';
 import { isFields, scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 

@@ -1,9 +1,7 @@
 import type { Scalar } from 'porcupine-ts';
-import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { completionPositionOf, HistoryError, positionOf, type Value } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { completionPositionOf, placeOf } from '../../history/source-place.js';
 import { isList, scalarOf } from '../core/values.js';
 
 export const enqueuing = ['enqueue', 'offer', 'put', 'send'];
@@ -67,7 +65,7 @@ class QueueBuilder implements QueueHistory {
   enqueued(operation: Operation): void {
     if (operation.input === null) {
       throw new HistoryError(
-        placeOf(operation),
+        positionOf(operation),
         `expected this ${operation.f} to have a value other than null, which stands for "empty".`,
       );
     }

@@ -1,9 +1,7 @@
 import type { Scalar } from 'porcupine-ts';
-import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { completionPositionOf, HistoryError, type Value } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { completionPositionOf } from '../../history/source-place.js';
 import { isList, scalarOf } from '../core/values.js';
 
 /** Names of operations that add an element. The order of a log is judged separately (`log-prefix`). */

@@ -4,8 +4,8 @@ import { type Explainer, openingActor, theActor } from '../../api/explainer.js';
 import { formatTimes } from '../../base/format.js';
 import { memoize } from '../../base/memoize.js';
 import { enumerate, say, type Sentence, strong } from '../../base/sentence.js';
+import { showValue } from '../../history/describe.js';
 import type { History, Operation } from '../../history/operation.js';
-import { showValue } from '../../history/show-value.js';
 import { Witness } from '../core/witness.js';
 import {
   dequeuing,

@@ -1,8 +1,6 @@
-import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { completionPositionOf, HistoryError, type Value } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import { INSPECT, type Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { completionPositionOf } from '../../history/source-place.js';
 
 /** A replica's answer about its own state in the final phase. */
 export interface Inspection {

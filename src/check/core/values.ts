@@ -1,7 +1,7 @@
 import type { Scalar } from 'porcupine-ts';
-import { MarkedList } from '../../history/edn-data.js';
+import { MarkedList } from '../../history/edn.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 
 /**
  * Converts a value to one that models can compare. Lists, sets and maps become texts, equal ones the same text. Other

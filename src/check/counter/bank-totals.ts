@@ -5,10 +5,9 @@ import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { showName } from '../../base/escape.js';
 import { say, strong, valuePart } from '../../base/sentence.js';
-import { formatJson } from '../../history/format-json.js';
+import { completionPositionOf, HistoryError } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { completionPositionOf } from '../../history/source-place.js';
 import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 

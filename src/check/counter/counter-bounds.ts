@@ -3,11 +3,9 @@ import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { type Explainer, theActor } from '../../api/explainer.js';
 import { enumerate, say, type Sentence, strong } from '../../base/sentence.js';
-import type { SourcePosition } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { completionPositionOf, HistoryError, positionOf, type SourcePosition } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { completionPositionOf, placeOf } from '../../history/source-place.js';
 import { inEventOrder } from '../core/event-order.js';
 import { Witness } from '../core/witness.js';
 
@@ -201,7 +199,7 @@ const readsIt = ({ f }: Operation): boolean => reading.includes(f) || answering.
  */
 function amountOf(operation: Operation): Whole {
   const { f, input } = operation;
-  const amount = wholeNumber(input === null ? 1 : input, 'the amount', operation, placeOf(operation));
+  const amount = wholeNumber(input === null ? 1 : input, 'the amount', operation, positionOf(operation));
   return subtracting.includes(f) ? -amount : amount;
 }
 

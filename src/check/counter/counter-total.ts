@@ -3,7 +3,7 @@ import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { type Explainer, type Narrative, theActor } from '../../api/explainer.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { counterOperations, reading, readsOutOfBounds } from './counter-bounds.js';
 

@@ -1,7 +1,7 @@
 import { isWhole, plus, type Whole } from 'porcupine-ts';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
-import { answeredPair, isKeyedValue } from '../../history/formats/independent-keys.js';
+import { isKeyedValue, keyedResult } from '../../history/formats/translate.js';
+import { formatJson } from '../../history/json.js';
 import { type History, INSPECT, type Operation } from '../../history/operation.js';
 import { isReadStep, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
 
@@ -32,7 +32,7 @@ function withOwnKey(operation: Operation): Operation | 'without a key' | undefin
     if (!isAnswered) return undefined;
     return { ...operation, key: nameOf(input[0]), input: input[1], output: answer?.[1] ?? null };
   }
-  const pair = answeredPair(input, output);
+  const pair = keyedResult(input, output);
   if (pair) return { ...operation, key: nameOf(pair[0]), input: null, output: pair[1] };
   const isIdle = type === 'fail' || ['read', 'get'].includes(operation.f);
   return input === null && output === null && isIdle ? 'without a key' : undefined;

@@ -1,7 +1,7 @@
 import { type CheckResult, ContradictionError, type Guarantee } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isReadStep, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
 

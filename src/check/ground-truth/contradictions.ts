@@ -1,8 +1,8 @@
 import type { Anomaly, Relation } from '../../api/anomaly.js';
 import { type CheckResult, ContradictionError, type Guarantee } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isOlder, type Register, type Registers, registersOf, type Version } from '../register/registers.js';
 import { userOf } from '../session/read-your-writes.js';

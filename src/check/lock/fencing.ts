@@ -3,10 +3,9 @@ import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
-import { formatJson } from '../../history/format-json.js';
+import { HistoryError, positionOf } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { placeOf } from '../../history/source-place.js';
 import { inEventOrder } from '../core/event-order.js';
 import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
@@ -149,7 +148,7 @@ function tokenWritten(operation: Operation): Whole {
     if (isToken(token)) return token;
   }
   throw new HistoryError(
-    placeOf(operation),
+    positionOf(operation),
     `expected the value of this fenced-write to be a token, as a number or in {"token": TOKEN}, but it is ${formatJson(input)}.`,
   );
 }

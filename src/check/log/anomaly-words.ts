@@ -1,8 +1,8 @@
 import { type AnomalyDescription, type Explainer, openingActor, theActor } from '../../api/explainer.js';
 import { formatTimes } from '../../base/format.js';
 import { enumerate, type Part, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
+import { showKey } from '../../history/describe.js';
 import type { Operation } from '../../history/operation.js';
-import { showKey } from '../../history/show-value.js';
 import type { CycleEdge } from './cycle-edge.js';
 
 /** Maximum number of edges of a cycle that are explained. */

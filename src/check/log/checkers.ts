@@ -1,7 +1,7 @@
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { memoize } from '../../base/memoize.js';
+import { showKey, showValue } from '../../history/describe.js';
 import type { History } from '../../history/operation.js';
-import { showKey, showValue } from '../../history/show-value.js';
 import { isLogTransaction } from '../../history/steps.js';
 import { logAnomalyWords } from './anomaly-words.js';
 import { followConsumers } from './consumers.js';

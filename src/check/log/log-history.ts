@@ -7,11 +7,9 @@
  * Jepsen's are micro-operations of a `send`, `poll` or `txn`. Its polls do not say where they start; consumers.ts
  * derives that from earlier polls and from `assign` and `subscribe`.
  */
-import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { completionPositionOf, HistoryError, type Value } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { completionPositionOf } from '../../history/source-place.js';
 import { isLogTransaction, keyOfStep, type Step } from '../../history/steps.js';
 import { isFields, isList } from '../core/values.js';
 import { pollsByOffset } from '../data-types/heuristics.js';

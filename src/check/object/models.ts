@@ -1,7 +1,7 @@
 import type { Whole } from 'porcupine-ts';
 import { findNamed } from '../../base/collections.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
 import { isReadStep, keyOfStep, stepsOf } from '../../history/steps.js';
 import { type Fields, isFields, isList, scalarOf } from '../core/values.js';

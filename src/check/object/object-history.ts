@@ -1,8 +1,13 @@
 import type { Keyed, Model, TimedOperation } from 'porcupine-ts';
-import type { SourcePosition, Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import {
+  completionPositionOf,
+  describePosition,
+  positionOf,
+  type SourcePosition,
+  type Value,
+} from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import { type History, INSPECT, type Operation } from '../../history/operation.js';
-import { completionPositionOf, describePosition, placeOf } from '../../history/source-place.js';
 import { makeModel, type ModelName } from './make-model.js';
 import { type ObjectModel, type Understood, understoodBy, Unfit } from './model.js';
 import { objectModelNamed, objectModels } from './models.js';
@@ -141,13 +146,13 @@ class Translator {
         .map(({ name }) => name);
       throw this.#unfit(
         operation,
-        placeOf(operation),
+        positionOf(operation),
         `the model ${this.#kind.name} does not know "${f}"`,
         others.length > 0 ? ` Models that know "${f}": ${others.join(', ')}.` : '',
       );
     }
     if (this.#isKeyed && key === undefined) {
-      throw this.#unfit(operation, placeOf(operation), 'it names no key, and others do');
+      throw this.#unfit(operation, positionOf(operation), 'it names no key, and others do');
     }
     let isAsked = false;
     try {
@@ -165,7 +170,7 @@ class Translator {
       return { input, output, call: index, return: completedIndex, outcome: 'ok' };
     } catch (error) {
       if (!(error instanceof Unfit)) throw error;
-      const place = isAsked ? completionPositionOf(operation) : placeOf(operation);
+      const place = isAsked ? completionPositionOf(operation) : positionOf(operation);
       throw this.#unfit(operation, place, `expected ${error.message}`);
     }
   }

@@ -1,7 +1,7 @@
 import { type Guarantee, operationsBeside } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { keyOfStep, stepsOf } from '../../history/steps.js';
 import { isFields } from '../core/values.js';

@@ -1,7 +1,7 @@
 import type { CheckSettings, Guarantee } from '../../api/checker.js';
 import type { Lattice } from '../../api/verdict.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { dataTypeOf } from '../data-types/data-types.js';
 import { drawConclusions, latticeOf, requireConsistency } from './hierarchy.js';

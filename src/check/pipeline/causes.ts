@@ -1,13 +1,13 @@
 import type { Cause } from '../../api/verdict.js';
+import { compareNames } from '../../base/collections.js';
 import {
-  MALFORMED_ANSWER,
+  MALFORMED_RESPONSE,
   NOT_JOINED,
-  PROTOCOL_BREACH,
+  PROTOCOL_VIOLATION,
   REPLICA_CRASH,
   type Value,
 } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
-import { compareNames } from '../../history/name-order.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isLogTransaction, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
 import { isList, scalarOf } from '../core/values.js';
@@ -64,13 +64,13 @@ function breaches({ faults, operations }: History): Cause[] {
     all.set(what, breach);
   };
   for (const { kind, value, from } of faults) {
-    if (kind !== PROTOCOL_BREACH) continue;
+    if (kind !== PROTOCOL_VIOLATION) continue;
     const { nodes, what } = value as { readonly nodes: readonly string[]; readonly what: string };
     for (const node of nodes) add(what, node, from);
   }
   const told = new Set<string>();
   for (const { error, node = '', f, endedAt } of operations) {
-    if (error?.kind !== MALFORMED_ANSWER) continue;
+    if (error?.kind !== MALFORMED_RESPONSE) continue;
     const name = `${node} ${f}`;
     if (told.has(name)) continue;
     told.add(name);

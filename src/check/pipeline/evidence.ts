@@ -22,9 +22,14 @@ import {
 } from '../../api/verdict.js';
 import { showText } from '../../base/escape.js';
 import { formatCount, formatDuration, formatPercent, pluralize } from '../../base/format.js';
-import { PROTOCOL_BREACH } from '../../history/event.js';
-import type { FaultWindow, History, Operation } from '../../history/operation.js';
-import { kindOf, showsProgress } from '../../history/served.js';
+import { PROTOCOL_VIOLATION } from '../../history/event.js';
+import {
+  type FaultWindow,
+  type History,
+  kindOf,
+  type Operation,
+  showsProgress,
+} from '../../history/operation.js';
 import { isWorkloadOperation } from '../system/availability.js';
 
 /** Thresholds for runs and plans that set none. */
@@ -291,7 +296,7 @@ export function faultEvidence(
   const known = [...planned, ...failedFaults.map(({ kind }) => kind)];
   const kinds = new Map<string, FaultWindow[]>(known.map((kind) => [kind, []]));
   for (const fault of faults) {
-    if (fault.kind === PROTOCOL_BREACH) continue;
+    if (fault.kind === PROTOCOL_VIOLATION) continue;
     const windows = kinds.get(fault.kind);
     if (windows) windows.push(fault);
     else kinds.set(fault.kind, [fault]);

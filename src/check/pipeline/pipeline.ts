@@ -19,11 +19,10 @@ import {
   type SuspendedClaims,
   type Verdict,
 } from '../../api/verdict.js';
-import type { Value } from '../../history/event.js';
+import { positionOf, type Value } from '../../history/event.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import type { History } from '../../history/operation.js';
-import { type GivenEvent, pair } from '../../history/pair.js';
-import { placeOf } from '../../history/source-place.js';
+import { type EventInput, pair } from '../../history/pair.js';
 import { type DataType, dataTypeNamed, dataTypeOf, whyUnrecognised } from '../data-types/data-types.js';
 import {
   asIfFromZero,
@@ -203,7 +202,7 @@ function placesOf(
   );
   if (named.size === 0) return {};
   const found = operations.filter(({ index }) => named.has(index));
-  return Object.fromEntries(found.map((operation) => [operation.index, placeOf(operation)]));
+  return Object.fromEntries(found.map((operation) => [operation.index, positionOf(operation)]));
 }
 
 /**
@@ -611,7 +610,7 @@ function unknown(history: History, { guarantees = [] }: HistoryOptions, why: str
 }
 
 /** A history, or its events. */
-export type Checked = History | readonly GivenEvent[];
+export type Checked = History | readonly EventInput[];
 
 /**
  * Returns a history as it is, and joins events to one.

@@ -4,7 +4,7 @@ import { openingActor, theActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
 import { isList } from '../core/values.js';
 import { Witness } from '../core/witness.js';

@@ -1,10 +1,8 @@
 import { lowerBound } from '../../base/binary-search.js';
 import { memoize } from '../../base/memoize.js';
-import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { describePosition, HistoryError, positionOf, type Value } from '../../history/event.js';
+import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { HistoryError } from '../../history/pair.js';
-import { describePosition, placeOf } from '../../history/source-place.js';
 import { fieldsOf, type Inspection, inspectionsOf } from '../core/inspection.js';
 import { contentOf } from '../core/values.js';
 
@@ -177,9 +175,9 @@ export class Register {
     const other = this.find(input);
     if (other) {
       throw new RepeatedValueError(
-        placeOf(operation),
+        positionOf(operation),
         `this write gives ${this.key === undefined ? 'the register' : formatJson(this.key)} the value ${formatJson(input)}, which is ${
-          other.write ? `also written on ${describePosition(placeOf(other.write))}` : 'its initial value'
+          other.write ? `also written on ${describePosition(positionOf(other.write))}` : 'its initial value'
         }. Reads are matched with writes by their values, so each value must be written only once per key.`,
       );
     }

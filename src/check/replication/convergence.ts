@@ -3,7 +3,7 @@ import { defineChecker, type Findings, operationsBeside } from '../../api/checke
 import { returnedBy, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import { type History, INSPECT } from '../../history/operation.js';
 import { type Inspection, inspectionsOf } from '../core/inspection.js';
 import { Witness } from '../core/witness.js';

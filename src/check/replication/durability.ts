@@ -10,7 +10,7 @@ import {
 } from '../../api/explainer.js';
 import { pluralize } from '../../base/format.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
-import { showValue } from '../../history/show-value.js';
+import { showValue } from '../../history/describe.js';
 import { Witness } from '../core/witness.js';
 import { defineRegisterChecker } from '../register/register-checker.js';
 import type { Version } from '../register/registers.js';

@@ -3,8 +3,7 @@ import { defineChecker } from '../../api/checker.js';
 import { formatCount, formatPercent } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import { QUORUM_READERS } from '../../history/event.js';
-import { INSPECT, type Operation } from '../../history/operation.js';
-import { isServed } from '../../history/served.js';
+import { INSPECT, isServed, type Operation } from '../../history/operation.js';
 
 /** Returns whether a client of the workload invoked an operation, as opposed to the harness. */
 export const isWorkloadOperation = ({ final, f, process }: Operation): boolean =>

@@ -5,10 +5,14 @@ import { RECOVERY_MS } from '../../api/fault.js';
 import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
-import { isFromElsewhere } from '../../history/formats/nemesis/faults.js';
-import type { FaultWindow, History, Operation } from '../../history/operation.js';
-import { unconditionalOperations } from '../../history/served.js';
+import { formatJson } from '../../history/json.js';
+import { isImportedFault } from '../../history/nemesis.js';
+import {
+  type FaultWindow,
+  type History,
+  type Operation,
+  unconditionalOperations,
+} from '../../history/operation.js';
 
 const NS_PER_MS = 1e6;
 /** Maximum time, in milliseconds, within which a client that repeats a request must succeed. */
@@ -33,7 +37,7 @@ export const liveness = defineChecker({
   meaning: 'Once all faults have healed, whoever keeps asking is served.',
   summary: `after healing and ${RECOVERY_MS / 1000} s for recovery, no node leaves a key unanswered for ${BOUND_MS / 1000} s`,
   // For a history of another tool it is unknown how soon the system should recover.
-  suits: ({ faults }) => !faults.some(isFromElsewhere),
+  suits: ({ faults }) => !faults.some(isImportedFault),
   what: 'operations after the last fault had healed',
   find(history) {
     const healedAt = history.faults.reduce((latest, { to }) => Math.max(latest, to), -Infinity);

@@ -4,9 +4,9 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import type { AnomalyDescription, Explainer } from '../../api/explainer.js';
 import { type Part, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
+import { showKey } from '../../history/describe.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { showKey } from '../../history/show-value.js';
 import { type Cycle, PRECEDES, RW, WR, WW } from './model/dependencies.js';
 import type { ReadAnomalyKind } from './model/levels.js';
 import { ADD, isEqual, REMOVE, type Transactions } from './model/transactions.js';

@@ -7,7 +7,7 @@ import type { Plan } from '../../api/plan.js';
 import { findNamed } from '../../base/collections.js';
 import { shortPath } from '../../base/files.js';
 import { formatDuration, pluralize } from '../../base/format.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { Catalog } from '../../run/catalog.js';
 import { checkSimulated } from '../../run/check-run.js';
 import { withRequiredGuarantees } from '../../run/claims.js';

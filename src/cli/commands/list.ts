@@ -5,7 +5,7 @@ import { unsupportedByCluster } from '../../api/cluster.js';
 import { pluralize } from '../../base/format.js';
 import { understoodBy } from '../../check/object/model.js';
 import { objectModels } from '../../check/object/models.js';
-import { formats } from '../../history/formats/format.js';
+import { formats } from '../../history/formats/import.js';
 import type { Catalog } from '../../run/catalog.js';
 import { defaultSettings, SettingsError } from '../../run/settings.js';
 import { parseList } from '../options.js';

@@ -10,7 +10,7 @@ import { wrap } from '../../../reports/terminal/text.js';
 import type { Plan } from '../../api/plan.js';
 import { shortPath } from '../../base/files.js';
 import { formatDuration, pluralize } from '../../base/format.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import type { Catalog } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { RunFolder } from '../../run/run-folder.js';

@@ -1,7 +1,7 @@
 import type { Cluster, FaultPort } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
 import type { NetworkPlan } from '../../api/plan.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import { logFileOf } from '../log-file.js';
 import { Reaper } from '../processes/guardian.js';
 import { OPERATIONS_BEGIN, RealTime } from '../real-time.js';

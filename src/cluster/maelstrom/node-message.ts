@@ -1,5 +1,5 @@
 import type { Body } from '../../api/message.js';
-import { parseJson } from '../../history/parse-json.js';
+import { parseJson } from '../../history/parser.js';
 
 /**
  * A message under way. It keeps the line that the sender wrote, so that the receiver gets the same digits of every

@@ -1,79 +1,92 @@
-import type { Value } from '../event.js';
-import { HistoryError } from '../pair.js';
-import { parseJson } from '../parse-json.js';
-import { show } from './foreign-event.js';
-import { numberOf } from './number-of.js';
-import type { SourceRecord } from './records.js';
+// CSV files (RFC 4180) with a header row. The delimiter is a comma, a tab or a semicolon.
 
-/** Characters that may separate the cells of a row. */
-const SEPARATORS = [',', '\t', ';'];
+import { createRequire } from 'node:module';
+import type { CsvError } from 'csv-parse/sync';
+import { HistoryError, TruncatedInputError, type Value } from '../event.js';
+import { excerpt } from '../json.js';
+import { parseNumber } from '../numbers.js';
+import { parseJson } from '../parser.js';
+import type { SourceRecord } from './foreign-event.js';
 
-const LINE_BREAK = 10;
-const RETURN = 13;
+const DELIMITERS = [',', '\t', ';'];
 
-/** Maximum length of the first row, so that a huge file without line breaks is refused at once. */
-const LONGEST_HEADER = 1_000_000;
+/** Maximum length of the header, so that a huge file without newlines is rejected quickly. */
+const MAX_HEADER_LENGTH = 1_000_000;
 
-/** Text that looks like data: a list or a map, a quoted text, or one of JSON's words. */
 const LOOKS_LIKE_JSON = /^(?:[[{"].*|true|false|null)$/s;
 
 /**
- * Reads the rows of a CSV file (RFC 4180) whose first row names the columns. Cells are separated by the character that
- * separates the names: comma, tab or semicolon. A cell that is JSON is read as JSON, an empty one or `nil` is null, any
- * other is a text.
- * @throws HistoryError when a row has more cells than there are columns, or a quoted cell never ends
+ * Parses a CSV file. A cell that is valid JSON is parsed, an empty cell or `nil` is null, and any other is a string.
+ * @throws HistoryError if a row has more cells than the header, or its quoting is malformed
  */
-export function* readCsv(text: string): Generator<SourceRecord> {
-  const separator = separatorOf(text);
-  let names: readonly string[] | undefined;
-  for (const { line, cells } of rows(text.replace(/^\uFEFF/, ''), separator)) {
-    if (!names) {
-      names = cells.map((name) => name.trim());
-      continue;
-    }
-    if (cells.length > names.length) {
+export function readCsv(text: string): { columns: readonly string[]; records: SourceRecord[] } {
+  const delimiter = detectDelimiter(text);
+  const [header, ...rows] = parseRows(text, delimiter);
+  const columns = header?.cells.map((name) => name.trim()) ?? [];
+  const records = rows.map(({ line, cells }) => {
+    if (cells.length > columns.length) {
       throw new HistoryError(
         line,
-        `the row has ${cells.length} cells, but the first row names ${names.length} columns: ${names.join(', ')}. A cell with a "${separator}" in it must stand in quotes.`,
+        `the row has ${cells.length} cells, but the header has ${columns.length} columns: ${columns.join(', ')}. A cell that contains "${delimiter}" must be quoted.`,
       );
     }
-    yield {
-      line,
-      fields: Object.fromEntries(cells.map((cell, index) => [names?.[index] ?? '', valueOf(cell, line)])),
-    };
-  }
+    const entries = cells.map((cell, index) => [columns[index] ?? '', parseCell(cell, line)] as const);
+    return { line, fields: Object.fromEntries(entries) };
+  });
+  return { columns, records };
 }
 
-/** Returns the names of the columns in a CSV file. */
-export function columnsOf(text: string): readonly string[] {
-  for (const { cells } of rows(text.replace(/^\uFEFF/, ''), separatorOf(text))) {
-    return cells.map((name) => name.trim());
-  }
-  return [];
-}
-
-/** @throws HistoryError when the first line is too long for names of columns */
-function separatorOf(text: string): string {
-  const header = /^\uFEFF?([^\r\n]*)/.exec(text)?.[1] ?? '';
-  if (header.length > LONGEST_HEADER) {
+/** Returns the delimiter that is most frequent in the first line. */
+function detectDelimiter(text: string): string {
+  const header = /^[^\r\n]*/.exec(text)?.[0] ?? '';
+  if (header.length > MAX_HEADER_LENGTH) {
     throw new HistoryError(
       1,
-      `expected the names of the columns, but the line has ${header.length} characters: ${show(header)}.`,
+      `expected a header, but the line has ${header.length} characters: ${excerpt(header)}.`,
     );
   }
-  return SEPARATORS.reduce((best, other) =>
-    header.split(other).length > header.split(best).length ? other : best,
+  return DELIMITERS.reduce((best, next) =>
+    header.split(next).length > header.split(best).length ? next : best,
   );
 }
 
-/**
- * Returns the value of a cell.
- * @throws HistoryError when it is nested too deep
- */
-function valueOf(cell: string, line: number): Value {
+/** Returns the nonblank rows, each with the number of its first line. */
+function parseRows(
+  text: string,
+  delimiter: string,
+  relaxQuotes = false,
+): { line: number; cells: string[] }[] {
+  // Loaded lazily, because most commands never read CSV.
+  const { parse } = createRequire(import.meta.url)('csv-parse/sync') as typeof import('csv-parse/sync');
+  const rows: { line: number; cells: string[] }[] = [];
+  let line = 1;
+  try {
+    parse(text, {
+      bom: true,
+      delimiter,
+      record_delimiter: ['\r\n', '\n', '\r'],
+      relax_column_count: true,
+      relax_quotes: relaxQuotes,
+      on_record: (cells) => {
+        if (cells.length > 1 || cells[0]?.trim() !== '') rows.push({ line, cells });
+        line += cells.join().split('\n').length;
+        return null;
+      },
+    });
+    return rows;
+  } catch (error) {
+    const { code, message } = error as CsvError;
+    // Unquoted cells may contain JSON strings, as in `["a"]`.
+    if (code === 'INVALID_OPENING_QUOTE') return parseRows(text, delimiter, true);
+    if (code === 'CSV_QUOTE_NOT_CLOSED') throw new TruncatedInputError(line, 'in a quoted cell');
+    throw new HistoryError(line, `malformed CSV (${message}).`);
+  }
+}
+
+function parseCell(cell: string, line: number): Value {
   const text = cell.trim();
   if (text === '' || text === 'nil') return null;
-  const number = numberOf(text);
+  const number = parseNumber(text);
   if (number !== undefined && !/^[-+]?0\d/.test(text)) return number;
   if (!LOOKS_LIKE_JSON.test(text)) return text;
   try {
@@ -81,61 +94,5 @@ function valueOf(cell: string, line: number): Value {
   } catch (error) {
     if (error instanceof RangeError) throw new HistoryError(line, `${error.message}.`);
     return text;
-  }
-}
-
-interface Row {
-  readonly line: number;
-  readonly cells: readonly string[];
-}
-
-/** Splits a text into rows and their cells; skips empty rows. */
-function* rows(text: string, separator: string): Generator<Row> {
-  let line = 1;
-  let begun = line;
-  let cells: string[] = [];
-  for (let at = 0; at <= text.length;) {
-    const isQuoted = text.charAt(at) === '"';
-    const { cell, end } = isQuoted ? quotedCell(text, at, line) : bareCell(text, at, separator);
-    if (isQuoted) line += cell.split('\n').length - 1;
-    cells.push(cell);
-    at = end + 1;
-    const next = text.charAt(end);
-    if (next === separator) continue;
-    if (next === '\r' && text.charAt(at) === '\n') at++;
-    else if (next !== '\n' && next !== '\r' && next !== '') {
-      throw new HistoryError(
-        line,
-        `expected "${separator}" or the end of the line after a quoted cell, but found "${next}".`,
-      );
-    }
-    if (cells.length > 1 || cells[0]?.trim() !== '') yield { line: begun, cells };
-    cells = [];
-    line++;
-    begun = line;
-  }
-}
-
-function bareCell(text: string, from: number, separator: string): { cell: string; end: number } {
-  const separates = separator.charCodeAt(0);
-  let end = from;
-  for (; end < text.length; end++) {
-    const code = text.charCodeAt(end);
-    if (code === separates || code === LINE_BREAK || code === RETURN) break;
-  }
-  return { cell: text.slice(from, end), end };
-}
-
-/** Reads a cell in quotes, in which a quote is written twice. */
-function quotedCell(text: string, from: number, line: number): { cell: string; end: number } {
-  let cell = '';
-  for (let at = from + 1; ;) {
-    const quote = text.indexOf('"', at);
-    if (quote < 0)
-      throw new HistoryError(line, 'the file ends inside a quoted cell that begins in this line.');
-    cell += text.slice(at, quote);
-    if (text.charAt(quote + 1) !== '"') return { cell, end: quote + 1 };
-    cell += '"';
-    at = quote + 2;
   }
 }

@@ -1,23 +1,23 @@
 /**
  * Reconciles the order of a file's events with their timestamps.
  *
- * Checkers take real-time order from the positions of events, so a file whose timestamps decrease makes two
- * conflicting statements about what happened first. Timestamps are never changed to fit. The events are sorted if
- * that is the only reasonable reading; otherwise the user has to choose.
+ * Checkers derive real-time order from the positions of events, so a file whose timestamps decrease contradicts
+ * itself about what happened first. Timestamps are never adjusted. The events are sorted if that is the only
+ * reasonable interpretation; otherwise the user has to choose.
  */
-import type { Value } from '../event.js';
-import { HistoryError } from '../history-error.js';
+import { HistoryError, type Value } from '../event.js';
+import { isNemesis } from '../nemesis.js';
 import { type ForeignEvent, sourceOf } from './foreign-event.js';
-import { isNemesis } from './nemesis/action.js';
 
 /** Sources of the real-time order of events: their timestamps, or their positions in the file. */
 export const eventOrders = ['time', 'file'] as const;
+/** One of `eventOrders`. */
 export type EventOrder = (typeof eventOrders)[number];
 
 /** Events in real-time order, whose timestamps are neither negative nor decreasing. */
 export interface OrderedEvents {
   readonly events: readonly ForeignEvent[];
-  /** Sentences for the user about what was done to the file's order or timestamps. */
+  /** Messages for the user about changes to the file's order or timestamps. */
   readonly notes: readonly string[];
 }
 
@@ -28,7 +28,7 @@ const isClient = ({ process }: ForeignEvent): boolean => !isNemesis(process);
 
 /**
  * Puts events in real-time order.
- * @param order what to trust where positions and timestamps disagree; by default, timestamps if that is unambiguous
+ * @param order what to trust if positions and timestamps disagree; by default, timestamps if that is unambiguous
  * @throws HistoryError if the two disagree and no order follows from the file and `order`
  */
 export function orderEvents(events: readonly ForeignEvent[], order?: EventOrder): OrderedEvents {
@@ -53,7 +53,7 @@ export function orderEvents(events: readonly ForeignEvent[], order?: EventOrder)
   if (ambiguity !== undefined) {
     throw new HistoryError(
       sourceOf(after),
-      `time runs backwards from line ${before.line}, and sorting would be a guess: ${ambiguity}. Use --order time if all timestamps come from one clock, or --order file if the lines are in real-time order.`,
+      `timestamps decrease after line ${before.line}, and sorting would be a guess: ${ambiguity}. Use --order time if all timestamps come from one clock, or --order file if the lines are in real-time order.`,
     );
   }
   return fromZero(sortByTime(events), [`Events were sorted by timestamp, because ${conflict}.`]);
@@ -74,7 +74,7 @@ function findAmbiguity(events: readonly TimedEvent[]): string | undefined {
   const previous = new Map<Value | undefined, { readonly event: TimedEvent; readonly log: number }>();
   /** For each timestamp, a process that completes one operation and invokes the next at that time. */
   const touching = new Map<number, TimedEvent>();
-  /** Number of the current stretch of nondecreasing timestamps. */
+  /** Number of the current run of nondecreasing timestamps. */
   let log = 0;
   let isConcatenation = true;
   for (const [index, event] of events.entries()) {
@@ -87,7 +87,8 @@ function findAmbiguity(events: readonly TimedEvent[]): string | undefined {
     }
     if (last.log !== log) isConcatenation = false;
     if (event.type !== 'invoke' || event.time !== last.event.time) continue;
-    // Any order of these four events makes one process's operation precede the other's, which the file does not say.
+    // Any order of these four events would make one process's operation precede the other's, which the file does not
+    // imply.
     const other = touching.get(event.time);
     if (other && other.process !== event.process) {
       return `the order of lines ${other.line} and ${event.line}, which have the same timestamp, is unknown`;

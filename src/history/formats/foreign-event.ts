@@ -1,39 +1,54 @@
-import type { ConsumerEvents, EventType, ExactValues, SourcePosition, Value } from '../event.js';
-import { formatJson } from '../format-json.js';
+// The intermediate representations that the readers of all imported formats produce.
 
-/** An event as its source has it, with named fields whose values are not interpreted yet. */
-export interface ForeignEvent {
-  /** Number of the event's first line, from 1. */
+import {
+  isList,
+  type ConsumerEvents,
+  type EventType,
+  type ExactValues,
+  type SourcePosition,
+  type Value,
+} from '../event.js';
+
+/** A row or map of a file: its first line, and its values by field name. */
+export interface SourceRecord {
   readonly line: number;
-  /** The event's own `index` in the source, if it has one. */
+  readonly fields: Readonly<Record<string, Value>>;
+}
+
+/** An event of an imported file, whose fields have not been validated yet. */
+export interface ForeignEvent {
+  /** One-based number of the event's first line. */
+  readonly line: number;
+  /** The `index` field of the event in the file, if it has one. */
   readonly index?: number | undefined;
   readonly type: EventType;
-  /** A number or a name; absent if the source has only one process. */
+  /** A number or a name. Absent if the file does not identify processes. */
   readonly process?: Value | undefined;
   readonly f?: Value | undefined;
   readonly key?: Value | undefined;
   readonly value?: Value | undefined;
   readonly exact?: ExactValues;
-  /** Nanoseconds. */
+  /** Timestamp in nanoseconds. */
   readonly time?: number | undefined;
   readonly error?: Value | undefined;
   readonly node?: Value | undefined;
   readonly user?: Value | undefined;
   readonly isFinal?: boolean;
   readonly consumer?: ConsumerEvents | undefined;
-  /** True if the source has no real times: its order says nothing about events of different processes. */
+  /** See `HistoryEvent.untimed`. */
   readonly isUntimed?: boolean;
 }
 
-/** Returns the place of an event in its source. */
+/** Returns the position of an event in its file. */
 export const sourceOf = ({ line, index }: ForeignEvent): SourcePosition => ({
   line,
   ...(index !== undefined && { index }),
 });
 
-/** Returns a shortened value for an error message. */
-export function show(value: unknown): string {
-  const text =
-    value === undefined ? 'missing' : formatJson(typeof value === 'string' ? value.slice(0, 60) : value);
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
-}
+/** Returns whether a value is a list of micro-operations, as in Elle: `[["append", "x", 1], ["r", "y", null]]`. */
+export const isTransaction = (value: Value | undefined): boolean =>
+  isList(value) && value.length > 0 && value.every((item) => isList(item) && typeof item[0] === 'string');
+
+/** Returns whether an event belongs to a transaction. Elle's events may omit `f`. */
+export const isTransactionEvent = ({ f, value }: ForeignEvent): boolean =>
+  f === 'txn' || isTransaction(value);

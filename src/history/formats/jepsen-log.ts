@@ -1,56 +1,52 @@
-import { type EventType, NEMESIS, type Value } from '../event.js';
-import { HistoryError } from '../pair.js';
-import type { ForeignEvent } from './foreign-event.js';
-import { NotationReader } from './notation.js';
-import { plainOf } from './plain-value.js';
+// Jepsen's log output, such as `INFO jepsen.util - 3 :invoke :cas [4 0]`. The etcd histories in the test suites of
+// Porcupine and of Horn and Kroening's checker use this format.
 
-/**
- * The end of a line in which `jepsen.util` logs an event: process, type, f, then the value and possibly an error, in
- * EDN.
- */
+import { toPlainJson } from '../edn.js';
+import { type EventType, HistoryError, NEMESIS, type Value } from '../event.js';
+import { NotationReader } from '../parser.js';
+import type { ForeignEvent } from './foreign-event.js';
+
+/** Matches the end of a line that logs an event: process, type, f, and then the value and an optional error in EDN. */
 const EVENT = /(?:^|\s)(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:(\S+)(.*)$/s;
 
 /** Returns whether a line logs an event. */
 export const isJepsenLogLine = (line: string): boolean => EVENT.test(line);
 
 /**
- * Reads the events in a test's log (`INFO  jepsen.util - 3	:invoke	:cas	[4 0]`). The histories of etcd with which
- * Porcupine and the linearizability checker of Horn and Kroening are tested have this form. Other lines are skipped.
- * @throws HistoryError when the text after an event's `f` is not EDN
+ * Reads the events of a log, skipping all other lines.
+ * @throws HistoryError if the text after an event's `f` is not EDN
  */
 export function readJepsenLog(text: string): ForeignEvent[] {
   const events: ForeignEvent[] = [];
-  // A large file that is no such log is refused without a look at each line.
+  // Rejects a large file of another format without splitting it into lines.
   if (!/\s:(?:invoke|ok|fail|info)\s/.test(text)) return events;
-  let number = 0;
-  for (const line of text.split(/\r?\n/)) {
-    number++;
-    const [, process, type, f, rest] = EVENT.exec(line) ?? [];
+  for (const [index, lineText] of text.split(/\r?\n/).entries()) {
+    const [, process, type, f, rest = ''] = EVENT.exec(lineText) ?? [];
     if (process === undefined) continue;
+    const line = index + 1;
     const isNemesis = process === ':nemesis';
-    // For a nemesis, a keyword describes the action: `:majority`, `:network-healed`.
-    const { value, error } = valueAndError(rest as string, isNemesis ? 'ok' : (type as EventType), number);
+    // The nemesis uses keywords as values, such as `:majority` and `:network-healed`.
+    const outcome = valueAndError(rest, isNemesis ? 'ok' : (type as EventType), line);
     events.push({
-      line: number,
+      line,
       process: isNemesis ? NEMESIS : Number(process),
       type: type as EventType,
-      ...(f !== undefined && { f }),
-      value,
-      ...(error !== undefined && { error }),
+      f,
+      ...outcome,
     });
   }
   return events;
 }
 
-/** Reads the text after `f`. If an operation did not end in `ok`, a keyword in the place of the value is the reason. */
+/** Parses the text after `f`. For `fail` and `info`, a keyword instead of the value is the error. */
 function valueAndError(rest: string, type: EventType, line: number): { value: Value; error?: Value } {
   const reader = new NotationReader(rest, 'edn', line);
   const first = reader.peek();
-  if (first === '')
-    throw new HistoryError(line, 'the line ends before the value of the event: is it all there?');
+  if (first === '') throw new HistoryError(line, 'unexpected end of line before the event value.');
   const value = reader.read();
-  if (first === ':' && (type === 'fail' || type === 'info')) return { value: null, error: plainOf(value) };
-  const error = reader.peek() === '' ? null : plainOf(reader.read());
-  // Some tools add hints about the order of writes; they are not errors.
+  if (first === ':' && (type === 'fail' || type === 'info'))
+    return { value: null, error: toPlainJson(value) };
+  const error = reader.peek() === '' ? null : toPlainJson(reader.read());
+  // Some tools append hints about the order of writes, which are not errors.
   return error === null || error === 'hint' ? { value } : { value, error };
 }

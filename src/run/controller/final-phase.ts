@@ -10,7 +10,7 @@ import { longestRoundTripMs } from '../../api/regions.js';
 import type { Target } from '../../api/target.js';
 import { checkers } from '../../check/pipeline/registry.js';
 import type { Value } from '../../history/event.js';
-import { formatJson } from '../../history/format-json.js';
+import { formatJson } from '../../history/json.js';
 import { INSPECT } from '../../history/operation.js';
 import { isReadStep, stepsOf } from '../../history/steps.js';
 import { firstFinalProcess, type Recorder, type Session } from './session.js';

@@ -1,7 +1,7 @@
 import type { AdminPort, Cluster, UnjoinedNode } from '../../api/cluster.js';
 import { FaultError, FaultNotAppliedError, type Heal, type KnownFaults } from '../../api/fault.js';
 import type { PlannedFault } from '../../api/plan.js';
-import { NEMESIS, NOT_JOINED, PROTOCOL_BREACH, REPLICA_CRASH, type Value } from '../../history/event.js';
+import { NEMESIS, NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../history/event.js';
 import type { PlanClock } from './plan-clock.js';
 import type { Recorder } from './session.js';
 
@@ -69,7 +69,7 @@ export class Nemesis {
 
   /** Records that a node violated the protocol. This has no duration, and is recorded like a crash. */
   broke(node: string, what: string): void {
-    const about = { id: `${PROTOCOL_BREACH}-${++this.#breaches}`, kind: PROTOCOL_BREACH };
+    const about = { id: `${PROTOCOL_VIOLATION}-${++this.#breaches}`, kind: PROTOCOL_VIOLATION };
     this.#record('inject', { ...about, nodes: [node], what });
     this.#record('heal', { ...about, done: true });
   }

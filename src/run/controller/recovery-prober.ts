@@ -6,8 +6,7 @@ import type { Client, Completion } from '../../api/client.js';
 import type { Cluster } from '../../api/cluster.js';
 import type { Plan, PlannedOperation } from '../../api/plan.js';
 import { type HistoryEvent, NEMESIS, QUORUM_READERS, RECOVERY_PROBE } from '../../history/event.js';
-import type { RecoveryProbe } from '../../history/operation.js';
-import { kindOf, showsProgress } from '../../history/served.js';
+import { kindOf, type RecoveryProbe, showsProgress } from '../../history/operation.js';
 import { Recorder, Session } from './session.js';
 
 /** A kind of operation has stopped working if this many in a row were not served, and none for this many milliseconds. */

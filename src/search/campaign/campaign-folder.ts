@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
-import { parseJson } from '../../history/parse-json.js';
+import { parseJson } from '../../history/parser.js';
 import { migrate } from '../../plan/migrate.js';
 import { createFolderInside, createUniqueFolder, datedName } from '../../run/store-paths.js';
 import type { Campaign, Shard } from './campaign.js';

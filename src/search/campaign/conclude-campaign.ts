@@ -10,7 +10,7 @@ import { planSteps } from '../../../reports/model/campaign.js';
 import type { Plan } from '../../api/plan.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { plainText } from '../../base/sentence.js';
-import { readHistory } from '../../history/jsonl.js';
+import { readHistory } from '../../history/formats/jsonl.js';
 import { planSize } from '../../plan/edit-plan.js';
 import type { Catalog } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';

@@ -8,7 +8,7 @@ import { requirementsIn } from '../../api/verdict.js';
 import { findNamed } from '../../base/collections.js';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
-import { parseJson } from '../../history/parse-json.js';
+import { parseJson } from '../../history/parser.js';
 import { migrate } from '../../plan/migrate.js';
 import { parsePlan, PlanError } from '../../plan/parse-plan.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';

@@ -5,7 +5,7 @@ import type { Experiment } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
 import { shellQuote } from '../../base/escape.js';
 import { plainText } from '../../base/sentence.js';
-import { readHistory } from '../../history/jsonl.js';
+import { readHistory } from '../../history/formats/jsonl.js';
 import { builtIn } from '../../run/catalog.js';
 import { readNodeLogs } from '../../run/node-logs.js';
 import type { RunRecord } from '../../run/record.js';

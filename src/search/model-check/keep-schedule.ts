@@ -1,8 +1,7 @@
 import type { Plan } from '../../api/plan.js';
+import { LineWriter } from '../../base/files.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../../history/event.js';
-import { hashFile } from '../../history/hash.js';
-import { HistoryWriter } from '../../history/jsonl.js';
-import { LineWriter } from '../../history/line-writer.js';
+import { hashFile, HistoryWriter } from '../../history/formats/jsonl.js';
 import type { RunEnvironment, RunFolder } from '../../run/run-folder.js';
 import type { KeptSchedule, ScheduledStep } from '../../run/schedule.js';
 import { version } from '../../run/version.js';

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseJson } from '../../history/parse-json.js';
+import { parseJson } from '../../history/parser.js';
 import { type Blob, CampaignFolder } from '../campaign/campaign-folder.js';
 import type { KnownFailures } from '../campaign/failure.js';
 import { type CampaignLock, lockHolder } from '../campaign/lock.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { isSafeRelativePath, writeFileAtomic } from '../../base/files.js';
-import { parseJson } from '../../history/parse-json.js';
+import { parseJson } from '../../history/parser.js';
 
 /**
  * Schema of an experiment's outcome. It holds texts for people instead of references, because later versions may have

@@ -1,4 +1,4 @@
-import { parseEvents } from '../../../src/history/formats/import-history.js';
+import { parseEvents } from '../../../src/history/formats/import.js';
 import type { History } from '../../../src/history/operation.js';
 import { pair } from '../../../src/history/pair.js';
 

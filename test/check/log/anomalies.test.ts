@@ -3,13 +3,12 @@ import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
 import type { LogAnomalyKind } from '../../../src/check/log/log-anomaly.js';
 import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
-import { operationLine } from '../../../src/history/describe-operation.js';
-import { eventOf } from '../../../src/history/event-of.js';
-import { parseEvents } from '../../../src/history/formats/import-history.js';
-import { formatEdnEvent } from '../../../src/history/formats/jepsen-edn.js';
-import { formatEvent } from '../../../src/history/jsonl.js';
+import { operationLine } from '../../../src/history/describe.js';
+import { formatEdnEvent } from '../../../src/history/formats/edn.js';
+import { parseEvents } from '../../../src/history/formats/import.js';
+import { formatEvent } from '../../../src/history/formats/jsonl.js';
 import type { History } from '../../../src/history/operation.js';
-import { pair } from '../../../src/history/pair.js';
+import { pair, validateEvent } from '../../../src/history/pair.js';
 
 /**
  * Converts lines such as `0 ok send [[:send :x [0 :a]]]` to Jepsen's EDN, without times or indexes. A completion gets
@@ -347,7 +346,9 @@ describe("Jepsen's notation", () => {
     const events = [...parseEvents(edn(lines), 'edn')];
     const json = events.map(formatEvent);
     const exported = events.map((event) => formatEdnEvent(event, { isKeyed: false })).join('\n');
-    expect(outcomeOf(pair(json.map((line, index) => eventOf(JSON.parse(line), index + 1))))).toBe('pass');
+    expect(outcomeOf(pair(json.map((line, index) => validateEvent(JSON.parse(line), index + 1))))).toBe(
+      'pass',
+    );
     expect(outcomeOf(pair(parseEvents(json.join('\n'), 'json')))).toBe('pass');
     expect(outcomeOf(pair(parseEvents(exported, 'edn')))).toBe('pass');
   });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Value } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/operation.js';
-import { type GivenEvent, pair } from '../../../src/history/pair.js';
+import { type EventInput, pair } from '../../../src/history/pair.js';
 
 /** A message and its offset. */
 export interface Stored {
@@ -102,7 +102,7 @@ export function soundLog(seed: number, count: number, notation: Notation): Call[
 
 /** Converts calls to a history. In Jepsen's notation the final reader is not marked, but rewinds first. */
 export function toHistory(calls: readonly Call[], notation: Notation): History {
-  const events = calls.flatMap((call): GivenEvent[] => {
+  const events = calls.flatMap((call): EventInput[] => {
     const { process, type, start, end } = call;
     const { input, output, ...fields } = notation === 'jepsen' ? inJepsen(call) : inSplitbrain(call);
     return [
@@ -124,7 +124,7 @@ export function toHistory(calls: readonly Call[], notation: Notation): History {
   return pair(events.sort((a, b) => a.time - b.time));
 }
 
-type Written = Pick<GivenEvent, 'f' | 'key' | 'final'> & { input: Value; output: Value };
+type Written = Pick<EventInput, 'f' | 'key' | 'final'> & { input: Value; output: Value };
 
 const pairsOf = (records: readonly Stored[]): Value =>
   records.map(({ offset, message }) => [offset, message]);

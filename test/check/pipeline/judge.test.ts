@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Guarantee } from '../../../src/api/checker.js';
 import { checkClaims, type PipelineOptions } from '../../../src/check/pipeline/pipeline.js';
 import { checkerOf, checkers, guarantees, guaranteesNamed } from '../../../src/check/pipeline/registry.js';
-import type { HistoryEvent } from '../../../src/history/event.js';
-import { HistoryError, pair } from '../../../src/history/pair.js';
+import { HistoryError, type HistoryEvent } from '../../../src/history/event.js';
+import { pair } from '../../../src/history/pair.js';
 import { type Draft, eventsOf, inspect, makeHistory, r, w } from '../make-history.js';
 
 function claim(guarantee: Guarantee, copies?: number) {

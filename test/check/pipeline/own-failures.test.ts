@@ -7,11 +7,11 @@ const breach = (id: number, node: string, what: string) => ({
   type: 'info' as const,
   f: 'inject',
   time: id * 1e9,
-  value: { id: `protocol-breach-${id}`, kind: 'protocol-breach', nodes: [node], what },
+  value: { id: `protocol-violation-${id}`, kind: 'protocol-violation', nodes: [node], what },
 });
 
 test('nodes that violated the protocol in the same way are reported together', () => {
-  const error = { kind: 'malformed-answer', text: 'answered nothing.' };
+  const error = { kind: 'malformed-response', text: 'answered nothing.' };
   const history = pair([
     breach(1, 'n2', 'wrote “hello”.'),
     breach(2, 'n0', 'wrote “hello”.'),

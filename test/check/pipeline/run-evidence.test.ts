@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { check as judge, type CheckOptions } from '../../../src/check/pipeline/pipeline.js';
 import { parseShare } from '../../../src/cli/options.js';
-import { isServed } from '../../../src/history/served.js';
+import { isServed } from '../../../src/history/operation.js';
 import { type Draft, makeHistory, r, w } from '../make-history.js';
 
 /** Returns alternating writes and reads of a register, 100 ms apart, of which those that `succeeds` picks are ok. */

@@ -1,5 +1,5 @@
+import { formatJson } from '../../../src/history/json.js';
 import type { History, Operation } from '../../../src/history/operation.js';
-import { formatJson } from '../../../src/history/format-json.js';
 import { isReadStep, keyOfStep, stepsOf } from '../../../src/history/steps.js';
 
 type State = ReadonlyMap<string, readonly string[]>;

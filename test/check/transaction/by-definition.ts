@@ -12,7 +12,7 @@ import {
   WRITE,
 } from '../../../src/check/transaction/model/transactions.js';
 import type { Value } from '../../../src/history/event.js';
-import { formatJson } from '../../../src/history/format-json.js';
+import { formatJson } from '../../../src/history/json.js';
 
 /** A set of transactions: bit `n` stands for the transaction with the number `n`. */
 type Some = number;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Anomaly } from '../../../src/api/anomaly.js';
 import { isolationCheckers } from '../../../src/check/transaction/checkers.js';
 import type { Value } from '../../../src/history/event.js';
-import { formatJson } from '../../../src/history/format-json.js';
+import { formatJson } from '../../../src/history/json.js';
 import type { History, Operation } from '../../../src/history/operation.js';
 import { isReadStep, keyOfStep, stepsOf } from '../../../src/history/steps.js';
 import { histories } from './random-histories.js';

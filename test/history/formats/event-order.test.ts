@@ -3,11 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import {
-  importHistory,
-  type ImportOptions,
-  parseEvents,
-} from '../../../src/history/formats/import-history.js';
+import { importHistory, type ImportOptions, parseEvents } from '../../../src/history/formats/import.js';
 import type { History } from '../../../src/history/operation.js';
 import { pair } from '../../../src/history/pair.js';
 
@@ -41,7 +37,7 @@ const sorted = [
   [3, 500, 600],
 ];
 
-test('concatenated client logs are sorted, with their own timestamps and a note', () => {
+test('concatenated client logs are sorted, keeping their timestamps, and a note is printed', () => {
   const { history, notes } = read(concatenated);
   expect(intervals(history)).toEqual(sorted);
   expect(notes).toEqual([

@@ -5,7 +5,7 @@ describe('Jepsen logs', () => {
   const log = (...lines: string[]) =>
     lines.map((line) => `INFO  jepsen.util - ${line.replaceAll(' ', '\t')}`).join('\n');
 
-  test('etcd: a cas that fails has compared unequal, a read that fails has not happened', () => {
+  test('etcd: a failed cas compared unequal, and a failed read did not happen', () => {
     const text = log(
       '0 :invoke :read nil',
       '0 :ok :read nil',
@@ -53,7 +53,7 @@ INFO  jepsen.util - 6 \t:ok :write \t38 \t:hint 2\r
   });
 
   test.each([
-    ['0 :invoke :write', /Line 1: the line ends before the value/],
-    ['0 :invoke :cas [1', /Line 1: the file ends inside the "\["/],
-  ])('refuses %s', (line, error) => expect(() => read(log(line))).toThrow(error));
+    ['0 :invoke :write', /Line 1: unexpected end of line before the event value/],
+    ['0 :invoke :cas [1', /Line 1: unexpected end of file in the "\["/],
+  ])('rejects %s', (line, error) => expect(() => read(log(line))).toThrow(error));
 });

@@ -4,7 +4,7 @@ import { readText as read } from './read-events.js';
 describe('CSV and JSON with a mapping', () => {
   const mapping = {
     columns: { process: 'client', type: 'event', f: 'op', key: 'register', value: 'arg', time: 'at' },
-    words: { invoke: ['call'], ok: ['return', 'done'], info: ['timeout'] },
+    aliases: { invoke: ['call'], ok: ['return', 'done'], info: ['timeout'] },
     timeUnit: 'ms',
   } as const;
   const rows = [
@@ -48,7 +48,7 @@ describe('CSV and JSON with a mapping', () => {
     ]);
   });
 
-  test('operations with two times', () => {
+  test('operations with start and end times', () => {
     const text = `f,input,output,start,end,type
 write,1,,10,30,
 read,,1,20,25,ok
@@ -92,7 +92,7 @@ read,,0,50,60,`;
     ]);
   });
 
-  test('no order is invented if several processes go on at the same time', () => {
+  test('no order is invented if several processes continue at the same time', () => {
     const { events } = read(
       'process,f,value,start,end\n0,write,1,0,5\n0,write,2,5,9\n1,write,3,0,5\n1,write,4,5,9',
     );
@@ -102,7 +102,7 @@ read,,0,50,60,`;
       for (const ends of [1, 3]) expect(index('invoke', begins)).toBeLessThan(index('ok', ends));
   });
 
-  test('clock times are as exact as they are written', () => {
+  test('epoch timestamps keep their precision', () => {
     const { events } = read(
       'process,f,value,start,end\n0,write,1,1700000000123456789,1700000000123456790\n1,write,2,1700000000123456791,1700000000123456799',
     );
@@ -122,19 +122,22 @@ read,,0,50,60,`;
   test.each([
     [
       'client,event\n1,call',
-      /Line 2: expected a "type" .* but there are only client, event. Columns of other names can be mapped/,
+      /Line 2: expected a "type" .* but found only client, event. To use other column names, use a mapping/,
     ],
-    ['process,type,f\n1,call,read', /"type" must be one of .* Other words can be mapped, as in ok=call/],
+    [
+      'process,type,f\n1,call,read',
+      /"type" must be one of .* To add an alias, use a mapping such as ok=call/,
+    ],
     [
       'process,f,start,end\n0,read,0,9\n0,read,5,12',
-      /Line 3: process 0 begins this operation at 5 ns, before its operation of line 2 ends at 9 ns/,
+      /Line 3: process 0 starts this operation at 5 ns, before its operation on line 2 ends at 9 ns/,
     ],
-    ['f,start,end\nread,9,5', /Line 2: the operation ends before it starts: "end" is 5, "start" 9/],
+    ['f,start,end\nread,9,5', /Line 2: the operation ends before it starts: "end" is 5 and "start" is 9/],
     ['f,start,end,type\nread,9,10,invoke', /must be ok, fail or info, but is invoke/],
-    ['f,start,end,type\nread,9,,ok', /one that is ok must have an "end"/],
+    ['f,start,end,type\nread,9,,ok', /an ok operation must have an "end"/],
     [
       'f,start,type,process\nread,9,info,1\nread,,invoke,2',
-      /Line 3: some records have a "start" and are whole operations/,
+      /Line 3: some records are complete operations with a "start"/,
     ],
-  ])('refuses %j', (text, error) => expect(() => read(text)).toThrow(error));
+  ])('rejects %j', (text, error) => expect(() => read(text)).toThrow(error));
 });

@@ -1,5 +1,4 @@
-import { detectFormat } from '../../../src/history/formats/format.js';
-import { type ImportOptions, parseEvents } from '../../../src/history/formats/import-history.js';
+import { detectFormat, type ImportOptions, parseEvents } from '../../../src/history/formats/import.js';
 import { pair } from '../../../src/history/pair.js';
 
 /** Returns the events of a text, and its operations as process, f, key, input, output, type. */

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../src/history/event.js';
-import { parseEvents } from '../../../src/history/formats/import-history.js';
-import { formatEdnEvent } from '../../../src/history/formats/jepsen-edn.js';
-import { formatEvent } from '../../../src/history/jsonl.js';
+import { formatEdnEvent } from '../../../src/history/formats/edn.js';
+import { parseEvents } from '../../../src/history/formats/import.js';
+import { formatEvent } from '../../../src/history/formats/jsonl.js';
 import { stepNames } from '../../../src/history/steps.js';
 
-/** Writers of a file and the format in which it is read again. */
+/** Exporters, by the format in which their output is imported again. */
 const exports = {
   edn: (events: readonly HistoryEvent[]) => {
     const isKeyed = events.some(({ key }) => key !== undefined);
@@ -74,35 +74,32 @@ const { value } = fc.letrec<{ value: string }>((tie) => {
   };
 });
 
-describe.each(Object.keys(exports) as (keyof typeof exports)[])(
-  'a file in EDN that is exported to %s',
-  (format) => {
-    test.each([
-      ['values', value, (one: string) => [`:value ${one}`, ':value nil']],
-      ['keys', scalar, (one: string) => [`:key ${one} :value 1`, `:key ${one} :value nil`]],
-    ] as const)('has the same %s', (_, values, fieldsOf) => {
-      fc.assert(
-        fc.property(fc.array(values, { minLength: 1, maxLength: 5 }), (written) => {
-          const text = written
-            .map(fieldsOf)
-            .map(
-              ([first, second], index) =>
-                `{:process ${index} :type :invoke :f :write ${first}}{:process ${index} :type :info :f :write ${second}}` +
-                `{:process :nemesis :type :info :f :start ${first}}`,
-            )
-            .join('\n');
-          const read = (file: string, kind: 'edn' | 'json', independent: boolean): HistoryEvent[] =>
-            Array.from(parseEvents(file, kind, { independent }), ({ source: _source, ...event }) => event);
-          const events = read(text, 'edn', false);
-          const isKeyed = format === 'edn' && events.some(({ key }) => key !== undefined);
-          const again = read(exports[format](events), format, isKeyed);
-          const withoutExact = ({ exact: _exact, ...event }: HistoryEvent) => event;
-          expect(again.map(withoutExact)).toEqual(events.map(withoutExact));
-          expect(exports.edn(again)).toBe(exports.edn(events));
-        }),
-        // A number in a map of JSON counts like one in a map of EDN.
-        { numRuns: 300, examples: values === value ? [[['{"a" 1}', '#{1.0}']]] : [] },
-      );
-    });
-  },
-);
+describe.each(Object.keys(exports) as (keyof typeof exports)[])('an EDN file exported to %s', (format) => {
+  test.each([
+    ['values', value, (literal: string) => [`:value ${literal}`, ':value nil']],
+    ['keys', scalar, (literal: string) => [`:key ${literal} :value 1`, `:key ${literal} :value nil`]],
+  ] as const)('has the same %s', (_, values, fieldsOf) => {
+    fc.assert(
+      fc.property(fc.array(values, { minLength: 1, maxLength: 5 }), (written) => {
+        const text = written
+          .map(fieldsOf)
+          .map(
+            ([first, second], index) =>
+              `{:process ${index} :type :invoke :f :write ${first}}{:process ${index} :type :info :f :write ${second}}` +
+              `{:process :nemesis :type :info :f :start ${first}}`,
+          )
+          .join('\n');
+        const read = (file: string, kind: 'edn' | 'json', independent: boolean): HistoryEvent[] =>
+          Array.from(parseEvents(file, kind, { independent }), ({ source: _source, ...event }) => event);
+        const events = read(text, 'edn', false);
+        const isKeyed = format === 'edn' && events.some(({ key }) => key !== undefined);
+        const again = read(exports[format](events), format, isKeyed);
+        const withoutExact = ({ exact: _exact, ...event }: HistoryEvent) => event;
+        expect(again.map(withoutExact)).toEqual(events.map(withoutExact));
+        expect(exports.edn(again)).toBe(exports.edn(events));
+      }),
+      // Numbers in JSON maps must be treated like those in EDN maps.
+      { numRuns: 300, examples: values === value ? [[['{"a" 1}', '#{1.0}']]] : [] },
+    );
+  });
+});

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { lanesOf } from '../../../reports/timeline/lanes.js';
 import { theActor } from '../../../src/api/explainer.js';
-import { actorOf } from '../../../src/history/describe-operation.js';
+import { actorOf } from '../../../src/history/describe.js';
 import { QUORUM_READERS } from '../../../src/history/event.js';
 import { pair } from '../../../src/history/pair.js';
 import { builtIn } from '../../../src/run/catalog.js';

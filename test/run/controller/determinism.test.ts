@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { StartReplica } from '../../../src/api/host.js';
 import { ownFailures } from '../../../src/check/pipeline/causes.js';
-import { hashEvents } from '../../../src/history/hash.js';
+import { hashEvents } from '../../../src/history/formats/jsonl.js';
 import { pair } from '../../../src/history/pair.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import {

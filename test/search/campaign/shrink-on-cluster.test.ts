@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readHistory } from '../../../src/history/jsonl.js';
+import { readHistory } from '../../../src/history/formats/jsonl.js';
 import { planSize } from '../../../src/plan/edit-plan.js';
 import { builtIn } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';

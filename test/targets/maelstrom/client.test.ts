@@ -140,6 +140,6 @@ test.each<[workload: string, f: string, answer: Body, expected: string]>([
   ['unique-ids', 'generate', { type: 'ok', id: 1 }, '"type": "generate_ok"'],
 ])('%s: an answer that is none is told with what was expected', (workload, f, answer, expected) => {
   const { completion } = play(workload, { f }, [answer]);
-  expect(completion).toMatchObject({ type: 'info', error: { kind: 'malformed-answer' } });
+  expect(completion).toMatchObject({ type: 'info', error: { kind: 'malformed-response' } });
   expect(completion?.error?.text).toContain(expected);
 });

@@ -3,7 +3,7 @@
 import { groupIndexes, IntList, zeros } from '../../../base/int-list.js';
 import { memoize } from '../../../base/memoize.js';
 import type { Value } from '../../../history/event.js';
-import { formatJson } from '../../../history/format-json.js';
+import { formatJson } from '../../../history/json.js';
 import { type History, INSPECT, type Operation } from '../../../history/operation.js';
 import { stepsOf as stepsIn } from '../../../history/steps.js';
 

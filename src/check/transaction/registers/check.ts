@@ -14,7 +14,7 @@
 import { deltaDebug } from '../../../base/delta-debug.js';
 import { zeros } from '../../../base/int-list.js';
 import { memoize } from '../../../base/memoize.js';
-import { formatJson } from '../../../history/format-json.js';
+import { formatJson } from '../../../history/json.js';
 import { cyclesIn, g0Cycles, MAX_MINIMIZED } from '../model/cycles.js';
 import { addOrder, type Cycle, type CycleResult, Dependencies, WW } from '../model/dependencies.js';
 import { isolationLevels, type Level, type Order, type SessionGuarantee } from '../model/levels.js';

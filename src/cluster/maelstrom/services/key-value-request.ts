@@ -1,6 +1,6 @@
 import { type Body, ErrorCode } from '../../../api/message.js';
 import type { Value } from '../../../history/event.js';
-import { formatJson } from '../../../history/format-json.js';
+import { formatJson } from '../../../history/json.js';
 
 /** The answer of a key-value store, and the new value of the key; `write` is undefined if the value stays the same. */
 export interface KeyValueAnswer {

@@ -5,8 +5,8 @@ import { picturedMoments } from '../../../../reports/diagram/scene.js';
 import type { Experiment } from '../../../../src/api/experiment.js';
 import type { Plan } from '../../../../src/api/plan.js';
 import { apart, read, write } from '../../../../src/api/script.js';
-import { readTruth } from '../../../../src/history/ground-truth.js';
-import { readHistory } from '../../../../src/history/jsonl.js';
+import { readHistory } from '../../../../src/history/formats/jsonl.js';
+import { readGroundTruth } from '../../../../src/history/ground-truth.js';
 import { checkRun } from '../../../../src/run/check-run.js';
 import { executeRun } from '../../../../src/run/execute-run.js';
 import { readNodeLogs } from '../../../../src/run/node-logs.js';
@@ -133,7 +133,7 @@ async function run(
   const folder = new RunFolder(path);
   const environment = await executeRun({ plan, cluster: 'simulation', folder });
   const history = await readHistory(folder.historyFile);
-  const groundTruth = readTruth(folder.groundTruthFile);
+  const groundTruth = readGroundTruth(folder.groundTruthFile);
   const logs = readNodeLogs(folder.logs);
   const runPath = join('store', plan.target, plan.workload, 'prepared');
   const record = withFindings(folder, {

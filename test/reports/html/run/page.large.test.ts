@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readRunData, type RunData } from '../../../../reports/html/app/run-data.js';
 import { renderReport } from '../../../../reports/html/run/page.js';
 import { regionsWith } from '../../../../src/api/regions.js';
-import { keysOf, whatOf } from '../../../../src/history/describe-operation.js';
+import { formatOperation, keysOf } from '../../../../src/history/describe.js';
 import { hostileRun } from '../../hostile-run.js';
 import { hostileStrings } from '../../hostile-strings.js';
 import { sampleRun } from '../../sample-run.js';
@@ -103,7 +103,7 @@ describe('renderReport', () => {
         const { index, process, f, node, type, invokedAt, endedAt, error } = operation;
         return {
           ...{ index, process, f, node, type, invokedAt, endedAt },
-          what: whatOf(operation, { length: 32 }),
+          what: formatOperation(operation, { length: 32 }),
           keys: keysOf(operation),
           error: error && `${error.kind}: ${error.text}`,
         };
