@@ -1,7 +1,7 @@
 import type { GuaranteeResult } from '../src/api/verdict.js';
 import { codeBlock, escapeMarkdown } from '../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../src/base/format.js';
-import { violatedBeside } from '../src/check/pipeline/hierarchy.js';
+import { unclaimedViolations } from '../src/check/pipeline/hierarchy.js';
 import { formatHistoryDuration } from '../src/history/operation.js';
 import type { RunRecord } from '../src/run/record.js';
 import type { CampaignRecord, SavedFailure } from '../src/search/campaign/record.js';
@@ -29,7 +29,7 @@ import { besideWords, headline } from './model/verdict.js';
 export function renderRunMarkdown(run: RunRecord): string {
   const { title, verdict, history, plan, replay } = run;
   const { valid, results, faults, operations, reasons } = verdict;
-  const isSpotless = valid === true && violatedBeside(verdict).length === 0;
+  const isSpotless = valid === true && unclaimedViolations(verdict).length === 0;
   const sign = isSpotless ? '✅' : valid === true ? '⚠️' : valid === false ? '❌' : '❔';
   const told = [
     ...(mostlyUnserved(run)?.more ?? []),

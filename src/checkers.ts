@@ -7,7 +7,7 @@ export type { Checker, CheckResult, CheckSettings, Deadline, Guarantee } from '.
 export type { Cause } from './api/verdict.js';
 export { ContradictionError } from './api/checker.js';
 export { AmbiguousHistoryError } from './check/pipeline/ambiguities.js';
-export type { HistoryOptions } from './check/pipeline/pipeline.js';
+export type { HistoryOptions } from './check/pipeline/ambiguities.js';
 export { check, type CheckOptions } from './check/pipeline/pipeline.js';
 export { latticeOf, weakerThan } from './check/pipeline/hierarchy.js';
 export { type Lattice } from './api/verdict.js';

@@ -9,10 +9,9 @@ export { defineWorkload, type WorkloadDefinition } from './api/workload.js';
 export type { Workload, WorkloadContext } from './api/workload.js';
 export type { Checker, CheckSettings } from './api/checker.js';
 export type { Findings, FoundAnomaly } from './api/checker.js';
-export {
-  defineOwnChecker as defineChecker,
-  type OwnCheckerDefinition as CheckerDefinition,
-} from './api/own-checker.js';
+export { type CheckerDefinition, defineChecker, type ParameterValues } from './api/checker.js';
+export type { AnomalyFacts } from './api/anomaly.js';
+export { say, strong } from './base/sentence.js';
 export type { FaultWindow, History, Operation } from './history/operation.js';
 export type { RequestResult, AdminPort } from './api/cluster.js';
 export {

@@ -1,6 +1,7 @@
 import { explainAnomaly } from '../reports/model/anomalies.js';
 import type { Checker } from './api/checker.js';
-import { type Checked, checkWithOwn, historyOf, type HistoryOptions } from './check/pipeline/pipeline.js';
+import type { HistoryOptions } from './check/pipeline/ambiguities.js';
+import { checkExternal, historyOf, type HistoryOrEvents } from './check/pipeline/pipeline.js';
 import { checkerOf, guaranteesNamed } from './check/pipeline/registry.js';
 import { deadlineIn } from './run/deadline.js';
 
@@ -39,11 +40,11 @@ export function toSatisfy(received: unknown, ...wanted: readonly unknown[]): Mat
   const checkers = (options ? wanted.slice(0, -1) : wanted).flatMap((one) =>
     isChecker(one) ? one : guaranteesNamed([String(one)]).map((name) => checkerOf(name)),
   );
-  return satisfies(received as Checked, [...new Set(checkers)], options);
+  return satisfies(received as HistoryOrEvents, [...new Set(checkers)], options);
 }
 
 /** `expect(history).toBeLinearizable()` passes if each object of a history behaves like a single copy. */
-export function toBeLinearizable(received: Checked, options?: MatcherOptions): MatcherResult {
+export function toBeLinearizable(received: HistoryOrEvents, options?: MatcherOptions): MatcherResult {
   return satisfies(received, [checkerOf('linearizability')], options);
 }
 
@@ -54,13 +55,13 @@ const isChecker = (one: unknown): one is Checker => typeof one === 'object' && o
  * @throws Error if the verdict is unknown, so that the test fails with and without `.not`
  */
 function satisfies(
-  received: Checked,
+  received: HistoryOrEvents,
   checkers: readonly Checker[],
   { timeoutMs, ...options }: MatcherOptions = {},
 ): MatcherResult {
   const guarantees = checkers.map(({ guarantee }) => guarantee);
   const named = guarantees.join(', ');
-  const { history, verdict } = checkWithOwn(historyOf(received), {
+  const { history, verdict } = checkExternal(historyOf(received), {
     ...options,
     guarantees,
     checkers,

@@ -12,12 +12,12 @@ export {
 export { type FormatName, formats } from './history/formats/import.js';
 export type { Mapping } from './history/formats/mapping.js';
 export { formatEdnEvent } from './history/formats/edn.js';
-export { objectHistory, UnfitOperationError } from './check/object/object-history.js';
+export { objectHistory, UnsupportedOperationError } from './check/object/object-history.js';
 export type { Anomaly } from './api/anomaly.js';
 export type { CheckResult, Deadline, Guarantee } from './api/checker.js';
 export { guarantees } from './check/pipeline/registry.js';
 export { AmbiguousHistoryError } from './check/pipeline/ambiguities.js';
-export type { HistoryOptions } from './check/pipeline/pipeline.js';
+export type { HistoryOptions } from './check/pipeline/ambiguities.js';
 export { check, type CheckOptions } from './check/pipeline/pipeline.js';
 export type { Cause } from './api/verdict.js';
 export type { Claim, GuaranteeResult, Verdict } from './api/verdict.js';

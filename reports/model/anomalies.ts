@@ -7,7 +7,7 @@ import { showText } from '../../src/base/escape.js';
 import { humanize } from '../../src/base/format.js';
 import { enumerate, plainText, say, type Sentence, strong } from '../../src/base/sentence.js';
 import { withoutVariants } from '../../src/check/pipeline/hierarchy.js';
-import { anomalyWords } from '../../src/check/pipeline/registry.js';
+import { anomalyDescriptions } from '../../src/check/pipeline/registry.js';
 import { keysOf, showKey } from '../../src/history/describe.js';
 import type { History } from '../../src/history/operation.js';
 import type { RunRecord } from '../../src/run/record.js';
@@ -20,7 +20,7 @@ export interface AnomalyExplanation {
   /** Description of the anomaly, and why the guarantee forbids it. */
   readonly sentence: Sentence;
   /** Reason why one version is older than another, where the explanation depends on it. */
-  readonly order?: Sentence;
+  readonly order?: Sentence | undefined;
   /** Reason for each relation between two operations, in the anomaly's order. */
   readonly relations: readonly { readonly relation: Relation; readonly reason: Sentence }[];
 }
@@ -31,12 +31,15 @@ export interface AnomalyExplanation {
  */
 export function explainAnomaly(anomaly: Anomaly, history: History): AnomalyExplanation {
   const { kind, text } = anomaly;
-  const words = text === undefined ? anomalyWords.get(kind) : undefined;
+  const words = text === undefined ? anomalyDescriptions.get(kind) : undefined;
   const explainer = new Explainer(anomaly, history, words);
   const explanation =
     text === undefined ? words?.explain(explainer) : { sentence: say`${showText(text, 1000)}` };
   return {
-    headline: words?.headline(keysInHeadline(explainer), anomaly) ?? ownHeadline(anomaly),
+    headline:
+      (anomaly.headline && showText(anomaly.headline)) ??
+      words?.headline(keysInHeadline(explainer), anomaly) ??
+      ownHeadline(anomaly),
     ...(explanation ?? untold(explainer)),
     relations: anomaly.relations.map((relation) => ({ relation, reason: reasonFor(relation, explainer) })),
   };

@@ -1,4 +1,4 @@
-import { type Guarantee, NOT_LOOKED_FOR } from '../../src/api/checker.js';
+import { type Guarantee, isUnsupported } from '../../src/api/checker.js';
 import type { GuaranteeResult, SuspendedClaims, Verdict } from '../../src/api/verdict.js';
 import { showText } from '../../src/base/escape.js';
 import { formatCount, humanize } from '../../src/base/format.js';
@@ -31,8 +31,11 @@ export function meaningOf({
  * Says how many chances a guarantee had to fail, such as `51 operations after the last fault had healed`, or that it was
  * not checked.
  */
-export function chancesWords({ checked, what }: GuaranteeResult['evidence']): string {
-  return what === NOT_LOOKED_FOR ? what : `${formatCount(checked)} ${showText(what, 120)}`;
+export function chancesWords({
+  evidence: { checked, what },
+  reason,
+}: Pick<GuaranteeResult, 'evidence' | 'reason'>): string {
+  return reason?.kind === 'unsupported' ? 'not checked' : `${formatCount(checked)} ${showText(what, 120)}`;
 }
 
 /** Maximum number of guarantees named as timed out; the others are counted. */
@@ -40,9 +43,7 @@ const MAX_TIMED_OUT = 4;
 
 /** Returns the claimed or requested guarantees that cannot be checked on this data type or workload. */
 export function unsupportedIn({ results }: Verdict): string[] {
-  return results
-    .filter(({ claim, evidence }) => claim && evidence.what === NOT_LOOKED_FOR)
-    .map(({ guarantee }) => guarantee);
+  return results.filter((result) => result.claim && isUnsupported(result)).map(({ guarantee }) => guarantee);
 }
 
 /** Says which names were mapped to counterparts and which guarantees were not checked, a sentence each. */
@@ -51,7 +52,9 @@ export function coverageWords(verdict: Verdict): string[] {
     claim?.mappedFrom ? `${claim.mappedFrom.join(', ')} as ${guarantee}` : [],
   );
   const unsupported = unsupportedIn(verdict);
-  const timedOut = verdict.results.filter((result) => result.timedOut).map(({ guarantee }) => guarantee);
+  const timedOut = verdict.results
+    .filter((result) => result.reason?.kind === 'timeout')
+    .map(({ guarantee }) => guarantee);
   const more = timedOut.length > MAX_TIMED_OUT ? ` and ${timedOut.length - MAX_TIMED_OUT} more` : '';
   return [
     mapped.length > 0 && `Mapped to this data type: checked ${mapped.join('; ')}.`,

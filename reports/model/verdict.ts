@@ -1,7 +1,7 @@
 import type { GuaranteeResult, Verdict } from '../../src/api/verdict.js';
 import { showText } from '../../src/base/escape.js';
 import { pluralize } from '../../src/base/format.js';
-import { violatedBeside, worthTelling } from '../../src/check/pipeline/hierarchy.js';
+import { resultsToReport, unclaimedViolations } from '../../src/check/pipeline/hierarchy.js';
 import { NOT_JOINED, REPLICA_CRASH } from '../../src/history/event.js';
 import type { RunRecord } from '../../src/run/record.js';
 import { mostlyUnserved } from './activity.js';
@@ -13,7 +13,7 @@ export function answer(verdict: Verdict): string {
   if (valid === false) return brokenWords(verdict);
   if (valid === true) {
     if (asked) return 'Every guarantee asked for holds';
-    if (violatedBeside(verdict).length > 0) return 'Nothing promised was broken';
+    if (unclaimedViolations(verdict).length > 0) return 'Nothing promised was broken';
     const isClaimed = results.some(({ claim }) => claim && !claim.required);
     return isClaimed ? 'Every promise held' : 'Every required guarantee holds';
   }
@@ -31,7 +31,7 @@ export function answerInFull(verdict: Verdict): string {
   const short = answer(verdict);
   if (valid === true) {
     if (asked) return 'Every guarantee that could be judged holds, with enough chances to fail.';
-    return violatedBeside(verdict).length > 0 ? `${short}.` : `${short}, with enough chances to fail.`;
+    return unclaimedViolations(verdict).length > 0 ? `${short}.` : `${short}, with enough chances to fail.`;
   }
   if (valid === false || !results.some(({ claim }) => claim)) return `${short}.`;
   const unsupported = showText(unsupportedIn(verdict).join(', '), 200);
@@ -47,7 +47,7 @@ export function answerInFull(verdict: Verdict): string {
 function brokenWords(verdict: Verdict): string {
   const { asked, faults } = verdict;
   const isBroken = ({ claim, holds }: GuaranteeResult): boolean => claim !== undefined && holds === false;
-  const told = worthTelling(verdict).filter(isBroken);
+  const told = resultsToReport(verdict).filter(isBroken);
   // A weaker guarantee that nobody promised may say as much.
   const broken = told.length > 0 ? told : verdict.results.filter(isBroken);
   const required = broken.filter(({ claim }) => claim?.required).length;
@@ -73,7 +73,7 @@ function brokenWords(verdict: Verdict): string {
  * @param most maximum number of names; the others are only counted
  */
 export function besideWords(verdict: Verdict, most = Infinity): string | undefined {
-  const names = violatedBeside(verdict).map(({ guarantee }) => guarantee);
+  const names = unclaimedViolations(verdict).map(({ guarantee }) => guarantee);
   return violatedWords(names, verdict.asked ? 'asked for' : 'promised', most);
 }
 

@@ -5,9 +5,9 @@ import type { GuaranteeResult, Verdict } from '../../src/api/verdict.js';
 import { groupBy } from '../../src/base/collections.js';
 import { showName, showText } from '../../src/base/escape.js';
 import { formatCount, pluralize } from '../../src/base/format.js';
-import { ownFailures } from '../../src/check/pipeline/causes.js';
 import { describeFailedFault } from '../../src/check/pipeline/evidence.js';
-import { isSeen, violatedBeside, worthTelling } from '../../src/check/pipeline/hierarchy.js';
+import { isObservable, resultsToReport, unclaimedViolations } from '../../src/check/pipeline/hierarchy.js';
+import { nodeFailures } from '../../src/check/pipeline/verdict.js';
 import { formatHistoryDuration } from '../../src/history/operation.js';
 import type { RunRecord } from '../../src/run/record.js';
 import {
@@ -80,7 +80,7 @@ export function summarizeVerdict(run: RunRecord, options: TerminalOptions, detai
 /** Returns how many reasons are said: those that no anomaly tells. */
 function reasonsToSay({ verdict, history }: RunRecord): number {
   if (verdict.valid === 'unknown') return 2;
-  return verdict.valid === false ? Math.min(MAX_FAILURES, ownFailures(history).length) : 0;
+  return verdict.valid === false ? Math.min(MAX_FAILURES, nodeFailures(history).length) : 0;
 }
 
 /** Returns how many operations met how many faults, and which guarantees tell most about the run. */
@@ -93,7 +93,7 @@ function workLines({ run, palette, width }: Page): string[] {
   const work = `${pluralize(ok + fail + info, 'operation')}, ${formatCount(ok)} of them ok; ${faults.length > 0 ? `faults: ${faults.join(', ')}` : 'no faults'}.`;
   const { strongestHeld = [], weakestBroken = [] } = verdict.lattice ?? {};
   const named = (label: string, names: readonly Guarantee[]): string => {
-    const seen = names.filter(isSeen);
+    const seen = names.filter(isObservable);
     return seen.length > 0 ? `${label}: ${seen.map((name) => titleOf(name)).join(', ')}.` : '';
   };
   const broken = verdict.valid === false ? named('Weakest that fail', weakestBroken) : '';
@@ -124,7 +124,9 @@ function excusedWords({ results }: RunRecord['verdict']): string {
 
 /** Tells the most telling anomaly, and names some others. */
 function anomalyLines({ run, palette, width }: Page): string[] {
-  const [first, ...others] = anomalyGroups(run.verdict).filter(({ guarantees }) => guarantees.some(isSeen));
+  const [first, ...others] = anomalyGroups(run.verdict).filter(({ guarantees }) =>
+    guarantees.some(isObservable),
+  );
   if (!first) return [];
   const titleLine = ({ anomaly, count, claimed }: typeof first): string => {
     const { headline } = explainAnomaly(anomaly, run.history);
@@ -199,7 +201,7 @@ function latticeLines({ run: { verdict }, palette, width }: Page): string[] {
 function claimLines(page: Page): string[] {
   const { verdict } = page.run;
   const { asked } = verdict;
-  const checked = worthTelling(verdict).filter(({ claim }) => claim);
+  const checked = resultsToReport(verdict).filter(({ claim }) => claim);
   const table = (title: string, rows: readonly GuaranteeResult[], kept: string, broken: string): string[] =>
     rows.length === 0 ? [] : [heading(title, page), ...resultTable(rows, page, statusIn(kept, broken))];
   if (asked) return table('Guarantees', checked, 'holds', 'violated');
@@ -220,7 +222,7 @@ function suspendedLines({ run: { verdict }, palette, width }: Page): string[] {
 }
 
 function observedLines(page: Page): string[] {
-  const others = worthTelling(page.run.verdict).filter(({ claim }) => !claim);
+  const others = resultsToReport(page.run.verdict).filter(({ claim }) => !claim);
   if (others.length === 0) return [];
   return [heading('Not promised, but looked for', page), ...resultTable(others, page, observedStatus)];
 }
@@ -252,10 +254,11 @@ function observedStatus({ holds, anomalyCount }: GuaranteeResult, { dim, yellow 
   return [yellow('•'), yellow(`violated ×${formatCount(anomalyCount)}`)] as const;
 }
 
-function evidenceOf({ holds, why, impliedBy, evidence }: GuaranteeResult, { dim }: Palette): string {
+function evidenceOf(result: GuaranteeResult, { dim }: Palette): string {
+  const { holds, why, impliedBy } = result;
   if (impliedBy) return dim(`as ${titleOf(impliedBy)} ${holds === true ? 'holds' : 'is violated'}`);
   if (holds === 'unknown' && why !== undefined) return dim(showText(why, 200));
-  return dim(chancesWords(evidence));
+  return dim(chancesWords(result));
 }
 
 function groupLines(page: Page, { anomaly, count, claimed, guarantees }: AnomalyGroup): string[] {
@@ -404,7 +407,7 @@ const badgeWord = ({ valid }: Verdict): string => ` ${verdictLabel(valid)} `;
 function badge(verdict: Verdict, { bgGreen, bgRed, bgYellow, black, bold }: Palette): string {
   const word = black(bold(badgeWord(verdict)));
   if (verdict.valid === false) return bgRed(word);
-  return verdict.valid === true && violatedBeside(verdict).length === 0 ? bgGreen(word) : bgYellow(word);
+  return verdict.valid === true && unclaimedViolations(verdict).length === 0 ? bgGreen(word) : bgYellow(word);
 }
 
 /**

@@ -1,126 +1,124 @@
+// The checker interface, which built-in and custom guarantees share.
+//
+// A definition supplies `find`, a pure search for anomalies. `defineChecker` adds `check`, which turns the findings into
+// a result: violated if there is an anomaly, satisfied if there is none and enough evidence, and otherwise unknown.
+
 import { z } from 'zod';
+import { humanize } from '../base/format.js';
 import { memoize } from '../base/memoize.js';
-import type { Value } from '../history/event.js';
 import type { GroundTruthEvent } from '../history/ground-truth.js';
 import { type History, INSPECT, type Operation } from '../history/operation.js';
-import type { Anomaly, AnomalyKind } from './anomaly.js';
+import type { Anomaly, AnomalyKind, Facts, FactsOf } from './anomaly.js';
 import type { AnomalyDescription } from './explainer.js';
 
-/** Name of a guarantee. `registry.ts` has those of splitbrain; a project may have checkers of its own. */
+/** The name of a built-in or custom guarantee, such as `read-your-writes`. */
 export type Guarantee = string;
 
+/** Guarantees and anomaly kinds appear in directory names, which limits their length and alphabet. */
+const MAX_NAME_LENGTH = 60;
 const NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*$/;
-/** Maximum length of the name of a guarantee or of a kind of anomaly: both are part of a folder's name. */
-const LONGEST_NAME = 60;
 
-/** Returns whether a value can be the name of a guarantee or of a kind of anomaly. */
+/** Returns whether a value is a valid name for a guarantee or a kind of anomaly. */
 export function isName(text: unknown): text is string {
-  return typeof text === 'string' && text.length <= LONGEST_NAME && NAME.test(text);
+  return typeof text === 'string' && text.length <= MAX_NAME_LENGTH && NAME.test(text);
 }
 
-/** The evidence of a guarantee that was not checked, because the history has another subject. */
-export const NOT_LOOKED_FOR = 'not looked for';
+/** Schema of a guarantee's name in a file. */
+export const guaranteeSchema = z.custom<Guarantee>(isName, {
+  error: 'expected the name of a guarantee, in lowercase with hyphens',
+});
 
-/** The result of one checker. */
+/** The reason why a result is unknown. */
+export type UnknownReason =
+  /** The guarantee does not apply to the data type or the workload, or its checker does not support `operations`. */
+  | { readonly kind: 'unsupported'; readonly operations?: readonly string[] }
+  /** The deadline passed. */
+  | { readonly kind: 'timeout' }
+  /** `evidence.checked` is less than `required`. */
+  | { readonly kind: 'too-little-evidence'; readonly required: number }
+  /** The checker was inconclusive, for example because it exhausted its search budget. */
+  | { readonly kind: 'undecided' };
+
+/** The result of checking one guarantee. */
 export interface CheckResult {
   readonly guarantee: Guarantee;
-  /** Meaning of the guarantee, in a sentence; present if it is a project's own. */
-  readonly meaning?: string;
-  /** `true` only if `evidence.chances` is greater than 0. */
+  /** Whether the history satisfies the guarantee. It is `true` only if `evidence.checked` is positive. */
   readonly holds: boolean | 'unknown';
-  /** At most `maxAnomalies` of the anomalies, the smallest and earliest first. */
+  /** Up to `maxAnomalies` anomalies, smallest and earliest first. */
   readonly anomalies: readonly Anomaly[];
-  /** Number of all anomalies. */
+  /** The total number of anomalies. */
   readonly anomalyCount: number;
   readonly evidence: {
-    /** Number of times that the guarantee could have been violated. */
+    /** The number of cases in which a violation would have been detected. */
     readonly checked: number;
-    /** Description of such a chance, in a few words: "reads after an own acknowledged write". */
+    /** A plural noun phrase for those cases, such as `reads after an acknowledged write`. */
     readonly what: string;
   };
-  /** Additional figures of the whole history, such as the number of lost elements. */
-  readonly facts?: { readonly [name: string]: Value };
-  /** The reason why the answer is `unknown`. */
+  /** Statistics about the whole history, such as the number of lost elements. */
+  readonly facts?: Facts;
+  /** The reason why the result is unknown. */
+  readonly reason?: UnknownReason;
+  /** The same reason as text. */
   readonly why?: string;
-  /** Present if the answer is `unknown` because the deadline passed. */
-  readonly timedOut?: true;
-  /**
-   * The guarantee from which this answer and its evidence were derived, if this guarantee's own checker could not
-   * decide.
-   */
+  /** The guarantee from which the result and its evidence were inferred, if its own checker was inconclusive. */
   readonly impliedBy?: Guarantee;
+  /** The title of a custom guarantee, unless it is derived from the name. */
+  readonly title?: string;
+  /** The definition of a custom guarantee, in one sentence. */
+  readonly meaning?: string;
+  /** All guarantees that a custom guarantee implies. */
+  readonly implies?: readonly Guarantee[];
 }
 
-/** The time limit of a check, as `deadlineIn` makes it. */
+/** The time limit of a check. `deadlineIn` creates one. */
 export interface Deadline {
-  /** Returns the milliseconds that are left; 0 once the deadline has passed. */
+  /** Returns the remaining time in milliseconds, or 0 after the deadline. */
   remainingMs(): number;
   /**
-   * Runs `work`, and interrupts it `graceMs` (default 0) after the deadline. Returns undefined if it was interrupted, or
-   * not started because the deadline had passed.
+   * Runs `work` and interrupts it `graceMs` (default 0) after the deadline. Returns undefined if it was interrupted or
+   * the deadline had already passed.
    */
   run<T>(work: () => T, graceMs?: number): T | undefined;
 }
 
-/** Runs a step that a result can do without. Returns undefined if the deadline, if there is one, stopped it. */
+/** Runs optional work. Returns undefined if there is a deadline and it stopped the work. */
 export function beforeDeadline<T>(deadline: Deadline | undefined, work: () => T): T | undefined {
   return deadline ? deadline.run(work) : work();
 }
 
-/** Settings that a checker gets besides the history, and the guarantee's parameters. */
+/** The settings that every checker receives. */
 export interface CheckSettings {
-  /** Minimum number of chances for a guarantee to count as kept; with fewer, it is `unknown`. */
+  /** The minimum `evidence.checked` for a guarantee to hold. With less, the result is unknown. */
   readonly minEvidence: number;
   readonly maxAnomalies: number;
-  /** Revelations of the replicas, in order; only for simulations. */
+  /** The ground truth that replicas recorded, in order. Only simulations have it. */
   readonly groundTruth?: readonly GroundTruthEvent[];
-  /** The time limit. A checker needs it only to cut optional work short, so that a proven violation is still reported. */
+  /** The time limit. A checker needs it only to skip optional work, so that it can still report a proven violation. */
   readonly deadline?: Deadline | undefined;
 }
 
-/** Judges one guarantee. It is pure: no clock, no I/O, no cluster. */
-export interface Checker {
-  readonly guarantee: Guarantee;
-  /** Description in one line, for `splitbrain list guarantees`. */
-  readonly summary: string;
-  /** Guarantees that follow from this one directly, by their definitions. */
-  readonly implies?: readonly Guarantee[];
-  /** Names of the operations that it judges (`Operation.f`); absent if it judges all. */
-  readonly operations?: readonly string[];
-  /** Subjects of the histories that it judges; absent if it judges all. */
-  readonly dataTypes?: readonly string[];
-  /** Returns whether a history with one of these subjects has anything for it to judge. Default: true. */
-  readonly suits?: (history: History) => boolean;
-  check(history: History, settings: CheckSettings): CheckResult;
-}
-
-/** The name of a guarantee in a file: one of splitbrain's, or one of a project's own. */
-export const guaranteeSchema = z.custom<Guarantee>(isName, {
-  error: 'expected the name of a guarantee, in small letters with hyphens',
-});
-
-/** A parameter of a guarantee. The command line, the schema of verdicts and the types of promises come from it. */
+/** A parameter of a guarantee. Its command-line option and its field in the verdict schema are generated from this. */
 export interface Parameter {
   readonly schema: z.ZodType;
-  /** The option of the command line, with its placeholder. */
+  /** The command-line option, with its placeholder. */
   readonly option: string;
-  /** Notation of its value on the command line; absent if the option has no value. */
+  /** The notation of the option's value; absent for a flag. */
   readonly notation?: 'count' | 'whole' | 'share' | 'duration';
-  /** Description for `--help`. */
+  /** The description in `--help`. */
   readonly help: string;
-  /** True if the guarantee can be judged without it. Otherwise one of the guarantee's parameters must be given. */
+  /** True if the guarantee can be checked without a value. Otherwise at least one of its parameters is required. */
   readonly isOptional?: true;
 }
 
 /** The parameters of a guarantee, by name. */
 export type Parameters = { readonly [name: string]: Parameter };
 
-/** Values of parameters. */
-export type ValuesOf<Known extends Parameters> = {
-  readonly [name in keyof Known]?: z.output<Known[name]['schema']>;
+/** The values of a guarantee's parameters. */
+export type ValuesOf<Params extends Parameters> = {
+  readonly [name in keyof Params]?: z.output<Params[name]['schema']>;
 };
 
-/** Values of the guarantees' parameters, by name. */
+/** The parameter values that a claim can carry. Add those of custom guarantees by declaration merging. */
 export interface ParameterValues {
   readonly copies?: number;
   readonly maxStaleMs?: number;
@@ -129,118 +127,154 @@ export interface ParameterValues {
   readonly negativeBalances?: boolean;
 }
 
-/** An anomaly as a checker returns it. */
+/** An anomaly as `find` returns it. Only `operations` is required. */
 export interface FoundAnomaly extends Partial<Omit<Anomaly, 'guarantee' | 'operations'>> {
-  /** The operations that prove it, or their indexes, in the order in which they are explained. */
+  /** The operations that prove the anomaly, or their indexes, in the order in which they are explained. */
   readonly operations: readonly (Operation | number)[];
 }
 
 /** The result of a search for anomalies. */
 export interface Findings<Found extends FoundAnomaly = Anomaly> {
-  /** Anomalies, in any order. */
+  /** The anomalies, in any order. */
   readonly anomalies: readonly Found[];
-  /** Number of all anomalies, if `anomalies` does not contain all. */
+  /** The total number of anomalies, if `anomalies` omits some. */
   readonly count?: number;
-  /** Number of times that the guarantee could have been violated. */
+  /** The number of cases in which a violation would have been detected. */
   readonly checked: number;
-  /** Additional figures of the whole history. */
-  readonly facts?: CheckResult['facts'];
-  /** The reason why the absence of anomalies proves nothing, if that is so. */
+  /** Statistics about the whole history. */
+  readonly facts?: Facts | undefined;
+  /** Set if the absence of anomalies proves nothing; explains why. */
   readonly why?: string;
-  /** Present if that reason is the deadline. */
+  /** Set along with `why` if the deadline stopped the search. */
   readonly timedOut?: true;
 }
 
-/** The definition of a guarantee. All that splitbrain knows about the guarantee comes from here. */
+/** The definition of a guarantee. Only `guarantee` and `find` are required. */
 export interface CheckerDefinition<
-  Name extends Guarantee = Guarantee,
   Kind extends AnomalyKind = AnomalyKind,
-  Known extends Parameters = Parameters,
-> extends Omit<Checker, 'guarantee' | 'summary' | 'check'> {
-  /** Name of the guarantee, in small letters with hyphens: `read-your-writes`. */
-  readonly guarantee: Name;
-  /** Name for people: `Read your writes`. */
-  readonly title: string;
-  /** Place in the picture of guarantees: column and row, the strongest at the top. Absent if it is not drawn there. */
-  readonly position?: readonly [column: number, row: number];
-  /** True if it depends on the state of replicas in the end, so that they must have had time to settle. */
-  readonly needsQuiescence?: true;
-  /** Guarantee of which it is a stricter variant. Reports tell its result only where that says more. */
-  readonly variantOf?: Guarantee;
-  /** Meaning of the guarantee in a sentence, for somebody who has forgotten it. */
-  readonly meaning: string;
-  /** Description for `splitbrain list guarantees`, where it can be more exact than the meaning. */
+  Params extends Parameters = Parameters,
+> {
+  /** The name, in lowercase with hyphens: `read-your-writes`. */
+  readonly guarantee: Guarantee;
+  /** The display name: `Read your writes`. Default: derived from the name. */
+  readonly title?: string;
+  /** The definition, in one sentence. Default: the summary. */
+  readonly meaning?: string;
+  /** The description in `splitbrain list guarantees`. Default: derived from the meaning. */
   readonly summary?: string;
-  /** Its parameters, such as the number of copies that a write must have. */
-  readonly parameters?: Known;
-  /** Noun phrase for chances to fail, in the plural: `reads after an own acknowledged write`. */
-  readonly what: string;
-  /** Searches a whole history for anomalies. It must be pure: the same history gives the same answer. */
-  readonly find: (history: History, settings: CheckSettings & ValuesOf<Known>) => Findings<FoundAnomaly>;
-  /** How each kind of its anomalies is told, unless another guarantee has anomalies of that kind and tells them. */
-  readonly anomalies?: { readonly [kind in Kind]: AnomalyDescription };
+  /** A plural noun phrase for what `Findings.checked` counts: `reads after an acknowledged write`. */
+  readonly what?: string;
+  /** The guarantees that this one directly implies. */
+  readonly implies?: readonly Guarantee[];
+  /** The guarantee of which this is a stricter variant. Reports show a variant only if it adds information. */
+  readonly variantOf?: Guarantee;
+  /** The cell in the hierarchy diagram, with the strongest guarantees at the top. Default: not drawn. */
+  readonly position?: readonly [column: number, row: number];
+  /** True if the guarantee concerns the final state of replicas, which therefore need a quiescence period. */
+  readonly needsQuiescence?: true;
+  /** The operations (`Operation.f`) that the checker supports. Default: all. */
+  readonly operations?: readonly string[];
+  /** The data types that the checker supports. Default: all. */
+  readonly dataTypes?: readonly string[];
+  /** Returns whether a history of a supported data type contains anything to check. Default: true. */
+  readonly appliesTo?: (history: History) => boolean;
+  /** The parameters, whose values come from the claim and are passed to `find` with the settings. */
+  readonly parameters?: Params;
+  /** Searches a history for anomalies. It must be pure: no clock, no I/O and no randomness. */
+  find(this: void, history: History, settings: CheckSettings & ValuesOf<Params>): Findings<FoundAnomaly>;
+  /** The description of each kind of anomaly. If several guarantees share a kind, only one describes it. */
+  readonly anomalies?: { readonly [kind in Kind]: AnomalyDescription<FactsOf<kind>> };
 }
 
-/** A checker with the words for its guarantee. */
-export type DefinedChecker<
-  Name extends Guarantee = Guarantee,
-  Kind extends AnomalyKind = AnomalyKind,
-  Known extends Parameters = Parameters,
-> = Checker &
-  Pick<
-    CheckerDefinition<Name, Kind, Known>,
-    | 'guarantee'
-    | 'title'
-    | 'position'
-    | 'needsQuiescence'
-    | 'variantOf'
-    | 'meaning'
-    | 'parameters'
-    | 'anomalies'
-  >;
+/** A guarantee and the means to check it. `defineChecker` creates one. */
+export interface Checker extends Omit<CheckerDefinition, 'find'> {
+  readonly title: string;
+  readonly meaning: string;
+  readonly summary: string;
+  readonly what: string;
+  readonly find: (history: History, settings: CheckSettings) => Findings<FoundAnomaly>;
+  /** Checks a history. The result is unknown if the history has operations that the checker does not support. */
+  check(history: History, settings: CheckSettings): CheckResult;
+}
 
 /**
- * Makes a checker. It sorts anomalies, the smallest first, limits their number, and answers `unknown` if there is too
- * little evidence.
+ * Defines a guarantee by a search for its anomalies.
+ * @throws TypeError if the name is invalid or `find` is missing
  */
 export function defineChecker<
-  const Name extends Guarantee,
   Kind extends AnomalyKind = never,
-  Known extends Parameters = Record<never, never>,
->(definition: CheckerDefinition<Name, Kind, Known>): DefinedChecker<Name, Kind, Known> {
-  const { what, find, ...words } = definition;
-  const { guarantee, meaning, operations } = words;
-  return {
-    ...words,
-    summary: words.summary ?? meaning.charAt(0).toLowerCase() + meaning.slice(1).replace(/\.$/, ''),
-    check(history, settings): CheckResult {
-      const foreign = operations ? operationsBeside(operations, history) : [];
-      const findings: Findings<FoundAnomaly> =
-        operations && foreign.length > 0
-          ? { anomalies: [], checked: 0, why: doesNotKnow(foreign, operations) }
-          : find(history, settings as CheckSettings & ValuesOf<Known>);
-      const { checked, facts } = findings;
-      const anomalies = findings.anomalies.map((anomaly) => completed(anomaly, guarantee));
-      const found = {
-        guarantee,
-        anomalies: limited(smallestFirst(anomalies), settings.maxAnomalies),
-        anomalyCount: findings.count ?? anomalies.length,
-        evidence: { checked, what: foreign.length > 0 ? NOT_LOOKED_FOR : what },
-        ...(facts && { facts }),
-      };
-      if (anomalies.length > 0 || found.anomalyCount > 0) return { ...found, holds: false };
-      const why = findings.why ?? tooLittle(checked, what, settings);
-      return why === undefined
-        ? { ...found, holds: true }
-        : { ...found, holds: 'unknown', why, ...(findings.timedOut && { timedOut: true }) };
+  Params extends Parameters = Record<never, never>,
+>(definition: CheckerDefinition<Kind, Params>): Checker {
+  const { guarantee, operations, summary, meaning = summary ?? '' } = definition;
+  const find = definition.find as Checker['find'];
+  if (!isName(guarantee) || typeof find !== 'function') {
+    throw new TypeError(
+      'A checker needs a guarantee name, in lowercase with hyphens, and a find function: defineChecker({ guarantee: "one-passenger-a-seat", find(history) { … } }).',
+    );
+  }
+  const checker: Checker = {
+    ...(definition as CheckerDefinition),
+    title: definition.title ?? humanize(guarantee),
+    meaning,
+    summary: summary ?? meaning.charAt(0).toLowerCase() + meaning.slice(1).replace(/\.$/, ''),
+    what: definition.what ?? 'cases checked',
+    find,
+    check(history, settings) {
+      const unsupported = operations ? unsupportedOperations(operations, history) : [];
+      if (unsupported.length === 0) return resultOf(checker, find(history, settings), settings);
+      const why = `This checker does not support the operations ${unsupported.join(', ')}. Supported: ${operations?.join(', ')}.`;
+      return unknownResult(guarantee, { kind: 'unsupported', operations: unsupported }, why);
     },
+  };
+  return checker;
+}
+
+/** Converts a checker's findings to its result. A guarantee never holds without evidence, even if `minEvidence` is 0. */
+export function resultOf(
+  { guarantee, what }: Checker,
+  { anomalies, count = anomalies.length, checked, facts, why, timedOut }: Findings<FoundAnomaly>,
+  { minEvidence, maxAnomalies }: CheckSettings,
+): CheckResult {
+  const complete = anomalies.map((anomaly) => withDefaults(anomaly, guarantee));
+  const result = {
+    guarantee,
+    anomalies: selectAnomalies(complete, maxAnomalies),
+    anomalyCount: count,
+    evidence: { checked, what },
+    ...(facts && { facts }),
+  };
+  if (anomalies.length > 0 || count > 0) return { ...result, holds: false };
+
+  const required = Math.max(1, minEvidence);
+  if (why === undefined && checked >= required) return { ...result, holds: true };
+
+  const gap: UnknownReason =
+    checked < required ? { kind: 'too-little-evidence', required } : { kind: 'undecided' };
+  return {
+    ...result,
+    holds: 'unknown',
+    reason: timedOut ? { kind: 'timeout' } : gap,
+    why: why ?? `Too little evidence: ${checked} ${what} (minimum: ${required}).`,
   };
 }
 
-/** Returns the kind of an anomaly to which its checker gives none. */
+/** Returns the result for a guarantee whose checker did not run or did not finish. */
+export function unknownResult(guarantee: Guarantee, reason: UnknownReason, why: string): CheckResult {
+  const evidence = { checked: 0, what: 'operations checked' };
+  return { guarantee, holds: 'unknown', anomalies: [], anomalyCount: 0, evidence, reason, why };
+}
+
+/** Returns whether a guarantee was not checked because it does not apply to the history. */
+export const isUnsupported = ({ reason }: CheckResult): boolean => reason?.kind === 'unsupported';
+
+/** Returns the default kind of a guarantee's anomalies. */
 export const violationOf = (guarantee: Guarantee): AnomalyKind => `${guarantee}-violation`;
 
-function completed(found: FoundAnomaly, guarantee: Guarantee): Anomaly {
+/** Returns the index of an operation, or an index unchanged. */
+export const indexOf = (operation: Operation | number): number =>
+  typeof operation === 'number' ? operation : operation?.index;
+
+function withDefaults(found: FoundAnomaly, guarantee: Guarantee): Anomaly {
   return {
     ...found,
     kind: found.kind ?? violationOf(guarantee),
@@ -251,64 +285,34 @@ function completed(found: FoundAnomaly, guarantee: Guarantee): Anomaly {
   };
 }
 
-/** Returns the index of an operation; an index is returned unchanged. */
-export const indexOf = (operation: Operation | number): number =>
-  typeof operation === 'number' ? operation : operation?.index;
+/** Returns the `max` smallest anomalies. The first of each kind takes precedence, so a frequent kind hides no other. */
+function selectAnomalies(found: readonly Anomaly[], max: number): readonly Anomaly[] {
+  const end = ({ operations }: Anomaly): number => operations.at(-1) ?? 0;
+  const sorted = found.toSorted((a, b) => a.operations.length - b.operations.length || end(a) - end(b));
+  if (sorted.length <= max) return sorted;
+  const firsts = new Map<AnomalyKind, Anomaly>();
+  for (const anomaly of sorted) if (!firsts.has(anomaly.kind)) firsts.set(anomaly.kind, anomaly);
+  const kept = new Set([...new Set([...firsts.values(), ...sorted.slice(0, max)])].slice(0, max));
+  return sorted.filter((anomaly) => kept.has(anomaly));
+}
 
-/**
- * Returns whether a checker judges operations of this name. Every checker accepts inspections of replicas, although
- * they are not its own operations.
- */
-export function knows({ operations }: Pick<Checker, 'operations'>, name: string): boolean {
+/** Returns whether a checker supports an operation. All checkers accept replica inspections. */
+export function supportsOperation({ operations }: Pick<Checker, 'operations'>, name: string): boolean {
   return !operations || name === INSPECT || operations.includes(name);
 }
 
-const namesIn = memoize((history: History): readonly string[] => {
-  const all = new Set<string>();
-  for (const { f, type } of history.operations) if (type !== 'fail' && f !== INSPECT) all.add(f);
-  return [...all];
+const operationNames = memoize((history: History): readonly string[] => {
+  const names = new Set<string>();
+  for (const { f, type } of history.operations) if (type !== 'fail' && f !== INSPECT) names.add(f);
+  return [...names];
 });
 
-/**
- * Returns the names of a history's other operations, except for those that certainly had no effect. Inspections of
- * replicas do not count, because they exist for all objects.
- */
-export function operationsBeside(known: readonly string[], history: History): readonly string[] {
-  return namesIn(history).filter((name) => !known.includes(name));
+/** Returns the operation names in a history that are not `supported`, ignoring failed operations and inspections. */
+export function unsupportedOperations(supported: readonly string[], history: History): readonly string[] {
+  return operationNames(history).filter((name) => !supported.includes(name));
 }
 
-function doesNotKnow(foreign: readonly string[], known: readonly string[]): string {
-  const list = new Intl.ListFormat('en-GB').format(known);
-  return `The history has operations that this checker does not know: ${foreign.join(', ')}. It knows ${list}.`;
-}
-
-/**
- * Returns why there is too little evidence. Without any chance to fail a guarantee never holds, however small the
- * required minimum is.
- */
-function tooLittle(checked: number, what: string, { minEvidence }: CheckSettings): string | undefined {
-  const needed = Math.max(1, minEvidence);
-  return checked < needed ? `Too little evidence: ${checked} ${what}, but ${needed} are needed.` : undefined;
-}
-
-function smallestFirst(anomalies: readonly Anomaly[]): Anomaly[] {
-  const end = ({ operations }: Anomaly): number => operations.at(-1) ?? 0;
-  return [...anomalies].sort((a, b) => a.operations.length - b.operations.length || end(a) - end(b));
-}
-
-/** Keeps at most `max` anomalies, in order. The first of each kind takes precedence, so that a frequent kind hides no other. */
-function limited(anomalies: readonly Anomaly[], max: number): readonly Anomaly[] {
-  if (anomalies.length <= max) return anomalies;
-  const firsts = new Map<AnomalyKind, Anomaly>();
-  for (const anomaly of anomalies) if (!firsts.has(anomaly.kind)) firsts.set(anomaly.kind, anomaly);
-  const kept = new Set([...new Set([...firsts.values(), ...anomalies.slice(0, max)])].slice(0, max));
-  return anomalies.filter((anomaly) => kept.has(anomaly));
-}
-
-/**
- * Thrown when a checker contradicts another, or the facts known from a simulation. This is a bug in splitbrain, which
- * no verdict may hide, so it ends the check whatever the history contains.
- */
+/** Thrown when a checker contradicts another checker or the ground truth. This is a bug in splitbrain. */
 export class ContradictionError extends Error {
   override readonly name = 'ContradictionError';
 }

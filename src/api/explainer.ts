@@ -4,16 +4,16 @@ import { type Part, say, type Sentence, valuePart } from '../base/sentence.js';
 import { actorOf, formatKeyValue, formatOperation, keysOf, showKey, showValue } from '../history/describe.js';
 import type { Value } from '../history/event.js';
 import type { History, Operation } from '../history/operation.js';
-import type { Anomaly, Reason, Relation } from './anomaly.js';
+import type { Anomaly, Facts, Reason, Relation } from './anomaly.js';
 
 /** The explanation of an anomaly, and how the order of versions is known. */
 export interface Narrative {
   readonly sentence: Sentence;
-  readonly order?: Sentence;
+  readonly order?: Sentence | undefined;
 }
 
 /** How the anomalies of one kind are told. */
-export interface AnomalyDescription {
+export interface AnomalyDescription<Payload = Facts> {
   /** Name of the object that an anomaly is about, where the history gives it none. Default: `the register`. */
   readonly object?: string | ((explainer: Explainer) => string);
   /**
@@ -22,12 +22,14 @@ export interface AnomalyDescription {
    */
   readonly headline: (key: string, anomaly: Anomaly) => string;
   /** Explains an anomaly; returns undefined if it does not have the operations expected for its kind. */
-  readonly explain: (explainer: Explainer) => Narrative | undefined;
+  explain(this: void, explainer: Explainer<Payload>): Narrative | undefined;
 }
 
 /** An anomaly with its operations and the words for them, from which its explanation is built. */
-export class Explainer {
+export class Explainer<Payload = Facts> {
   readonly anomaly: Anomaly;
+  /** The anomaly's payload, typed by its kind. */
+  readonly facts: Payload;
   /** The operations in the order of the explanation, without those that the history does not contain. */
   readonly operations: readonly Operation[];
   /** Time format in which all times of this anomaly look different. */
@@ -41,6 +43,7 @@ export class Explainer {
     { object = 'the register' }: Partial<AnomalyDescription> = {},
   ) {
     this.anomaly = anomaly;
+    this.facts = anomaly.facts as Payload;
     this.#object = object;
     const indexes = [...anomaly.operations, ...anomaly.relations.flatMap(({ from, to }) => [from, to])];
     this.#byIndex = operationsAt(history, new Set(indexes));
@@ -78,7 +81,7 @@ export class Explainer {
 
   /** Name of the object that the anomaly is about, where the history gives it none. */
   get object(): string {
-    return typeof this.#object === 'function' ? this.#object(this) : this.#object;
+    return typeof this.#object === 'function' ? this.#object(this as Explainer) : this.#object;
   }
 
   /** Name of the anomaly's key, shortened for people. */

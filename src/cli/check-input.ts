@@ -11,13 +11,13 @@ import { shortPath } from '../base/files.js';
 import { dataTypes } from '../check/data-types/data-types.js';
 import { objectModelNamed } from '../check/object/models.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
-import { type Aspect, aspects, latticesOfParts } from '../check/pipeline/breakdown.js';
+import { type Aspect, aspects, latticeBreakdown } from '../check/pipeline/breakdown.js';
 import { checkObject } from '../check/pipeline/check-object.js';
 import { thresholdOptions } from '../check/pipeline/evidence.js';
 import {
   type CheckedHistory,
-  checkWithOwn,
-  type OwnHistoryOptions,
+  checkExternal,
+  type CheckOptions,
   withRequirements,
 } from '../check/pipeline/pipeline.js';
 import {
@@ -110,7 +110,7 @@ export type GivenChecking = ReturnType<ReturnType<typeof withChecking>['opts']> 
  * Returns the options for checking a history, from the command line and the config file.
  * @throws UnknownNameError, SettingsError or ModuleError if a guarantee, the config file or a module is not found
  */
-export async function checkOptions(given: GivenChecking): Promise<OwnHistoryOptions> {
+export async function checkOptions(given: GivenChecking): Promise<CheckOptions> {
   const { require: required, load, config, as, independent, initial, preloaded, nullReads } = given;
   const { minEvidence, minSuccess, minRecovery, minDuringFaults, maxOutageMs } = given;
   const { require: names, checkers } = await checkersFor({ require: required, load, config });
@@ -141,15 +141,15 @@ async function checkersFor(
  * @throws AmbiguousHistoryError if the verdict depends on something that the file leaves open; the message lists a
  * command for each interpretation
  */
-export function checkImported(history: History, options: OwnHistoryOptions): CheckedHistory {
+export function checkImported(history: History, options: CheckOptions): CheckedHistory {
   try {
-    return checkWithOwn(history, { ...options, initial: typedValue(options.initial, history.notations) });
+    return checkExternal(history, { ...options, initial: typedValue(options.initial, history.notations) });
   } catch (error) {
     if (!(error instanceof AmbiguousHistoryError)) throw error;
     const typed = ['npx', 'splitbrain', ...process.argv.slice(2).map(shellQuote)];
     throw new AmbiguousHistoryError(
       error.question,
-      error.readings.map((reading) => ({ ...reading, words: [...typed, ...reading.words.map(shellQuote)] })),
+      error.choices.map((choice) => ({ ...choice, args: [...typed, ...choice.args.map(shellQuote)] })),
     );
   }
 }
@@ -201,7 +201,7 @@ function partsBy(
   limits: Limits,
 ): { readonly verdict: Verdict; readonly data: object; readonly text: string } {
   if (!by) return { verdict, data: {}, text: '' };
-  const parts = latticesOfParts(by, history, { ...limits, maxAnomalies: 1 });
+  const parts = latticeBreakdown(by, history, { ...limits, maxAnomalies: 1 });
   const text = `The timeout expired before every ${by} was checked separately.`;
   const late: Cause[] = parts.some(({ timedOut }) => timedOut)
     ? [{ kind: 'timeout', valid: 'unknown', text }]

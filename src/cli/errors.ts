@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { PortError } from '../../reports/serve/server.js';
 import { UnknownNameError } from '../base/collections.js';
 import { shortPath } from '../base/files.js';
-import { UnfitOperationError } from '../check/object/object-history.js';
+import { UnsupportedOperationError } from '../check/object/object-history.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
 import { DockerError } from '../cluster/docker/docker-error.js';
 import { ExistingClusterError } from '../cluster/existing/existing-error.js';
@@ -42,7 +42,7 @@ function isUserError(error: Error): boolean {
     RegressionError,
     ReplicaStartError,
     SettingsError,
-    UnfitOperationError,
+    UnsupportedOperationError,
     UnknownNameError,
     UntrustedError,
   ];

@@ -1,7 +1,7 @@
 import {
+  type Checker,
   ContradictionError,
   type Deadline,
-  type DefinedChecker,
   type Guarantee,
   type ParameterValues,
 } from '../api/checker.js';
@@ -10,10 +10,11 @@ import { type Cause, type Claim, outcomeOf, type Verdict } from '../api/verdict.
 import { stream } from '../base/random.js';
 import { knownTruth } from '../check/ground-truth/known-truth.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
-import { type Expected, withEvidence } from '../check/pipeline/evidence.js';
+import { type PlanExpectations, withEvidence } from '../check/pipeline/evidence.js';
 import { withCounterparts } from '../check/pipeline/hierarchy.js';
-import { checkClaims, checkHistory, type PipelineOptions } from '../check/pipeline/pipeline.js';
+import { checkClaims, checkHistory } from '../check/pipeline/pipeline.js';
 import { checkers, isBuiltIn, parametersIn } from '../check/pipeline/registry.js';
+import type { PipelineOptions } from '../check/pipeline/run-checkers.js';
 import { HistoryError } from '../history/event.js';
 import type { GroundTruthEvent } from '../history/ground-truth.js';
 import type { History } from '../history/operation.js';
@@ -80,9 +81,9 @@ export function checkRun(
     ...(workload.notCheckable !== undefined && { notCheckable: workload.notCheckable }),
     claimedOnly,
     deadline,
-    sparing: claimedOnly && only === undefined,
+    skipImplied: claimedOnly && only === undefined,
     // The search for one failure does not need guarantees that hold.
-    ownEvidence: only !== undefined,
+    directEvidenceOnly: only !== undefined,
     minEvidence: plan.minEvidence,
     maxAnomalies: MAX_ANOMALIES,
     faultKinds,
@@ -102,7 +103,7 @@ export function checkRun(
 }
 
 /** Returns what a complete run of a plan does. Conditional operations do not count, because they may rightly be skipped. */
-export function expectedOf(plan: Plan): Expected {
+export function expectedOf(plan: Plan): PlanExpectations {
   const { clients, keys, final = defaultFinalRounds } = plan;
   let operations = 0;
   for (const client of clients) for (const { ifFound } of client.operations) if (!ifFound) operations++;
@@ -185,7 +186,7 @@ export function checkWithoutModules(
   const { minEvidence } = plan;
   // Only the target knows how long replicas may lag, so a claim that was left undecided for such a reason stays so.
   const isTimeless = (name: string): boolean =>
-    checkers.some(({ guarantee, needsQuiescence }: DefinedChecker) => guarantee === name && !needsQuiescence);
+    checkers.some(({ guarantee, needsQuiescence }: Checker) => guarantee === name && !needsQuiescence);
   const claims = stored
     ? stored.results.flatMap(({ guarantee, claim, holds }) =>
         claim && holds !== 'unknown' && isBuiltIn(guarantee) ? [{ ...claim, guarantee }] : [],

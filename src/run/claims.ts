@@ -2,7 +2,7 @@
  * Decides which of a target's claims and of the required guarantees a run checks. The same answer is printed before
  * the run and recorded in its verdict.
  */
-import { type Checker, type Guarantee, knows } from '../api/checker.js';
+import { type Checker, type Guarantee, supportsOperation } from '../api/checker.js';
 import type { Fault, MayBreak } from '../api/fault.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
@@ -10,8 +10,8 @@ import type { Target } from '../api/target.js';
 import type { Claim, SuspendedClaims } from '../api/verdict.js';
 import type { Workload } from '../api/workload.js';
 import { weakerThan, withCounterparts } from '../check/pipeline/hierarchy.js';
-import { checkerFor } from '../check/pipeline/pipeline.js';
 import { guaranteesNamed, isBuiltIn } from '../check/pipeline/registry.js';
+import { checkerFor } from '../check/pipeline/run-checkers.js';
 import { builtIn, type Catalog } from './catalog.js';
 
 /** Minimum operation timeout for checking liveness, in milliseconds. With less, clients may give up before any system could respond. */
@@ -44,7 +44,7 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalog: Catalog):
     // If no user has several devices, it means the same as read your writes.
     if (guarantee === 'user-read-your-writes' && workload.devices === undefined) return false;
     const checker = checkerFor(guarantee, workload.model, undefined, catalog.checkers);
-    return workload.operations.every((f) => knows(checker, f));
+    return workload.operations.every((f) => supportsOperation(checker, f));
   };
   const checkable = checkableGuarantees(workload, catalog).filter(
     (guarantee) =>
@@ -97,7 +97,7 @@ export function whyUnsupported({ guarantee, required }: Claim, plan: Plan, catal
   const others = catalog.workloads.filter(
     (workload) =>
       (workload.onlyTarget ?? target) === target &&
-      workload.operations.every((f) => knows({ operations }, f)) &&
+      workload.operations.every((f) => supportsOperation({ operations }, f)) &&
       checkableGuarantees(workload, catalog).includes(guarantee),
   );
   const advice =
@@ -169,7 +169,7 @@ export function checkableGuarantees(
   { checkers }: Pick<Catalog, 'checkers'>,
 ): readonly Guarantee[] {
   const others = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee) && !checks.includes(guarantee));
-  const able = others.filter((checker) => operations.every((f) => knows(checker, f)));
+  const able = others.filter((checker) => operations.every((f) => supportsOperation(checker, f)));
   return [...checks, ...optionalGuarantees, ...able.map(({ guarantee }) => guarantee)];
 }
 

@@ -1,6 +1,6 @@
 // Final reads prove that something is lost or has diverged only if the replicas had time to catch up before them.
 import type { AnomalyKind } from '../api/anomaly.js';
-import type { Checker, DefinedChecker } from '../api/checker.js';
+import type { Checker } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
 import type { ConvergenceBound } from '../api/target.js';
@@ -106,10 +106,7 @@ export function checkersAllowingForLag(
     plan.capacity === undefined
       ? undefined
       : `It appears violated, but nodes process only ${plan.capacity} messages per second, and requests may have been queued.`;
-  const excuseFor = ({
-    guarantee,
-    needsQuiescence,
-  }: Checker & Pick<DefinedChecker, 'needsQuiescence'>): string | undefined => {
+  const excuseFor = ({ guarantee, needsQuiescence }: Checker): string | undefined => {
     if (guarantee === 'liveness') return stalled ?? overloaded;
     if (guarantee === 'availability') return stalled;
     return needsQuiescence && (plan.required?.includes(guarantee) ? behindRequirement : behind);

@@ -46,7 +46,7 @@ export async function checkStage(
     stalls: folder.readEnvironment()?.stalls,
     deadline,
   });
-  const isPartial = verdict.results.some(({ timedOut }) => timedOut);
+  const isPartial = verdict.results.some(({ reason }) => reason?.kind === 'timeout');
   if (!isPartial || !existsSync(folder.verdictFile)) folder.writeVerdict(plan, verdict, catalog.targets);
   return { history, verdict };
 }

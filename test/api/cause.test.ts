@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { defineOwnChecker } from '../../src/api/own-checker.js';
+import { defineChecker } from '../../src/api/checker.js';
 import { check, type CheckOptions } from '../../src/check/pipeline/pipeline.js';
 import { NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../src/history/event.js';
 import type { History } from '../../src/history/operation.js';
@@ -38,7 +38,7 @@ const operations: Record<string, readonly Draft[]> = {
   empty: [],
 };
 
-const custom = defineOwnChecker({ guarantee: 'custom', find: () => ({ anomalies: [], checked: 1 }) });
+const custom = defineChecker({ guarantee: 'custom', find: () => ({ anomalies: [], checked: 1 }) });
 const requests: readonly CheckOptions[] = [
   {},
   { guarantees: ['linearizability'] },

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { checkHistory, type HistoryOptions } from '../../src/check/pipeline/pipeline.js';
+import type { HistoryOptions } from '../../src/check/pipeline/ambiguities.js';
+import { checkHistory } from '../../src/check/pipeline/pipeline.js';
 import { fromLines } from './data-types/from-lines.js';
 
 /**

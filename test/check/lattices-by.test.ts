@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { latticesOfParts } from '../../src/check/pipeline/breakdown.js';
+import { latticeBreakdown } from '../../src/check/pipeline/breakdown.js';
 import { inspect, m, makeHistory, r, w } from './make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 1 };
@@ -12,7 +12,7 @@ describe('the lattice of each key', () => {
         r(2, key, key === 'broken' ? null : 1, 100 * index + 20, 100 * index + 30),
       ]),
     );
-    const parts = latticesOfParts('key', history, settings);
+    const parts = latticeBreakdown('key', history, settings);
     expect(parts.map(({ names }) => names)).toEqual([['broken'], ['a', 'b']]);
     expect(parts[0]?.lattice.weakestBroken).toEqual(['safe-register']);
     expect(parts[1]?.lattice.strongestHeld).toContain('linearizability');
@@ -26,7 +26,7 @@ describe('the lattice of each key', () => {
       m(2, { x: 1, y: null }, 40, 50),
       inspect('n1', { x: 1 }, 60, 70),
     );
-    const [broken, kept] = latticesOfParts('key', history, settings);
+    const [broken, kept] = latticeBreakdown('key', history, settings);
     expect(broken?.names).toEqual(['y']);
     expect(broken?.lattice.weakestBroken).toEqual(['safe-register', 'durability']);
     expect(kept?.names).toEqual(['x']);
@@ -42,7 +42,7 @@ describe('the lattice of each session', () => {
       r(3, 'x', null, 20, 30),
       r(2, 'x', 1, 40, 50),
     );
-    const [stale, fresh] = latticesOfParts('session', history, settings);
+    const [stale, fresh] = latticeBreakdown('session', history, settings);
     expect(stale?.names).toEqual(['3']);
     expect(stale?.lattice.weakestBroken).toEqual(['safe-register']);
     expect(stale?.lattice.strongestHeld).toContain('sequential-consistency');

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly } from '../../src/api/anomaly.js';
 import type { Guarantee } from '../../src/api/checker.js';
-import type { LogAnomalyKind } from '../../src/check/log/log-anomaly.js';
+import { logIsolation, offsetLog } from '../../src/check/log/checkers.js';
 import { checkClaims } from '../../src/check/pipeline/pipeline.js';
-import { type BuiltInAnomalyKind, checkerOf, checkersFor } from '../../src/check/pipeline/registry.js';
+import { anomalyDescriptions, checkerOf, checkersFor } from '../../src/check/pipeline/registry.js';
 import { isolationPlantings } from './planting/isolation-plantings.js';
 import {
   lawfulObject,
@@ -16,16 +16,21 @@ import { plantedRegisters } from './planting/registers-history.js';
 
 const ofObjects = { ...objectPlantings, ...isolationPlantings };
 
-/** Kinds that concern a whole run, and are tested in test/run/evidence.large.test.ts. */
-type OfWholeRun = 'low-availability' | 'forbidden-log-line';
-
-// The compiler checks that there is one planting for each kind. Those of logs are in log/anomalies.test.ts.
-const plantings: {
-  readonly [kind in Exclude<BuiltInAnomalyKind, LogAnomalyKind | OfWholeRun>]: Planting | ObjectPlanting;
-} = {
+const plantings: Record<string, Planting | ObjectPlanting> = {
   ...registerPlantings,
   ...ofObjects,
 };
+
+it('every kind of anomaly has a planted example', () => {
+  // The first two are tested in test/run, and those of logs in log/anomalies.test.ts.
+  const elsewhere = [
+    'low-availability',
+    'forbidden-log-line',
+    ...[offsetLog, logIsolation].flatMap(({ anomalies }) => Object.keys(anomalies ?? {})),
+  ];
+  const kinds = [...anomalyDescriptions.keys()].filter((kind) => !elsewhere.includes(kind));
+  expect(Object.keys(plantings).sort()).toEqual(kinds.sort());
+});
 
 /** The largest histories take minutes, so they have their turn at night. */
 const sizes = [100, 1_000, process.env['SPLITBRAIN_NIGHTLY'] ? 100_000 : 10_000];

@@ -107,7 +107,7 @@ describe('user-read-your-writes', () => {
   });
 
   it('judges histories with users', () => {
-    const suits = (...drafts: readonly Draft[]) => userReadYourWrites.suits?.(makeHistory(...drafts));
+    const suits = (...drafts: readonly Draft[]) => userReadYourWrites.appliesTo?.(makeHistory(...drafts));
     expect(suits(w(1, 'x', 1, 0, 5))).toBe(false);
     expect(suits(w(1, 'x', 1, 0, 5), of('ada', r(2, 'x', 1, 10, 15)))).toBe(true);
   });

@@ -185,7 +185,7 @@ test('a verdict includes the line and index of operations in the file', async ()
   const { sourcePositions: places } = checkClaims(history, {
     claims: [],
     guarantees: ['linearizability'],
-    asked: true,
+    requested: true,
     minEvidence: 1,
     maxAnomalies: 1,
   });

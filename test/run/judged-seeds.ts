@@ -1,4 +1,4 @@
-import type { PipelineOptions } from '../../src/check/pipeline/pipeline.js';
+import type { PipelineOptions } from '../../src/check/pipeline/run-checkers.js';
 import { type CheckedSimulation, checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import type { RunSettings } from '../../src/run/settings.js';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { type Guarantee, knows } from '../../src/api/checker.js';
+import { type Guarantee, supportsOperation } from '../../src/api/checker.js';
 import { defaultFinalRounds } from '../../src/api/plan.js';
-import { checkerFor } from '../../src/check/pipeline/pipeline.js';
+import { checkerFor } from '../../src/check/pipeline/run-checkers.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 import { clustersFor } from '../../src/run/supported-faults.js';
@@ -40,7 +40,7 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
     for (const guarantee of workload.guarantees) {
       const checker = checkerFor(guarantee, workload.model);
       expect(
-        workload.operations.filter((f) => !knows(checker, f)),
+        workload.operations.filter((f) => !supportsOperation(checker, f)),
         guarantee,
       ).toEqual([]);
     }

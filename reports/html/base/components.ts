@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../src/api/verdict.js';
 import type { Part, Sentence } from '../../../src/base/sentence.js';
-import { violatedBeside } from '../../../src/check/pipeline/hierarchy.js';
+import { unclaimedViolations } from '../../../src/check/pipeline/hierarchy.js';
 import { type Content, html, type Markup } from './markup.js';
 
 const paths = {
@@ -26,7 +26,9 @@ export function toneOf(valid: boolean | 'unknown'): 'kept' | 'broken' | 'unknown
 
 /** Returns the class for a whole verdict; `observed` where no promise was broken, but another guarantee was violated. */
 export function toneOfVerdict(verdict: Verdict): 'kept' | 'broken' | 'unknown' | 'observed' {
-  return verdict.valid === true && violatedBeside(verdict).length > 0 ? 'observed' : toneOf(verdict.valid);
+  return verdict.valid === true && unclaimedViolations(verdict).length > 0
+    ? 'observed'
+    : toneOf(verdict.valid);
 }
 
 /** A number with its name and, if needed, its meaning. */

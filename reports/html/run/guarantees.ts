@@ -2,7 +2,7 @@ import type { Guarantee } from '../../../src/api/checker.js';
 import type { GuaranteeResult } from '../../../src/api/verdict.js';
 import { showText } from '../../../src/base/escape.js';
 import { formatCount } from '../../../src/base/format.js';
-import { followsAtOnce, worthTelling } from '../../../src/check/pipeline/hierarchy.js';
+import { directlyImplied, resultsToReport } from '../../../src/check/pipeline/hierarchy.js';
 import { checkers } from '../../../src/check/pipeline/registry.js';
 import type { RunRecord } from '../../../src/run/record.js';
 import { factsWords } from '../../model/activity.js';
@@ -15,7 +15,7 @@ const MAX_OPEN = 3;
 
 /** Renders the guarantees that were promised, and others that were checked, each with its result and evidence. */
 export function claimsSection({ verdict }: RunRecord): Markup {
-  const told = worthTelling(verdict);
+  const told = resultsToReport(verdict);
   const claimed = told.filter(({ claim }) => claim);
   const kept = claimed.filter(({ holds }) => holds === true);
   const folded = kept.length > MAX_OPEN ? kept : [];
@@ -81,7 +81,7 @@ function resultRow(result: GuaranteeResult, asked = false): Markup {
     <div class="name"><strong>${titleOf(guarantee)}</strong><span>${meaningOf(result)}</span></div>
     <div class="status"><span class="chip">${statusOf(result, asked)}</span></div>
     <div class="evidence">
-      <span>${chancesWords(evidence)}</span
+      <span>${chancesWords(result)}</span
       >${why !== undefined && html`<span>${showText(why, 300)}</span>`}${impliedBy && html`<span>As ${titleOf(impliedBy)} ${holds === true ? 'holds' : 'is violated'}.</span>`}${claim && !asked && html`<span class="because">${claim.required ? 'Not promised, but required.' : `Promised because ${showText(claim.because, 400)}.`}</span>`}${factsList(result)}
     </div>
   </li>`;
@@ -154,7 +154,7 @@ export function latticeDiagram(results: readonly GuaranteeResult[], asked = fals
   const left = checked.has(OPTIONAL) ? undefined : OPTIONAL;
   const names = [...regions.keys()].filter((name) => name !== left);
   const below = (name: Guarantee): readonly Guarantee[] =>
-    followsAtOnce(name).flatMap((weaker) => (weaker === left ? followsAtOnce(weaker) : [weaker]));
+    directlyImplied(name).flatMap((weaker) => (weaker === left ? directlyImplied(weaker) : [weaker]));
   if (names.filter((name) => checked.has(name)).length < 2) return false;
   const shown = new Set<string>();
   const labels = asked ? standingsAsked : standings;

@@ -1,11 +1,11 @@
-import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
+import { isUnsupported } from '../../../src/api/checker.js';
 import { countProbes } from '../../../src/api/node-log.js';
 import type { Plan } from '../../../src/api/plan.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
 import { groupBy } from '../../../src/base/collections.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
-import { worthTelling } from '../../../src/check/pipeline/hierarchy.js';
+import { resultsToReport } from '../../../src/check/pipeline/hierarchy.js';
 import { formatHistoryDuration, hasTimes } from '../../../src/history/operation.js';
 import type { RunRecord } from '../../../src/run/record.js';
 import { activityWords, mostlyUnserved } from '../../model/activity.js';
@@ -54,17 +54,20 @@ export function verdictSection(run: RunRecord): Markup {
 
 /** Returns the promises that were broken, without variants that say no more than others. */
 export const brokenIn = (verdict: Verdict): readonly GuaranteeResult[] =>
-  worthTelling(verdict).filter(({ claim, holds }) => claim && holds === false);
+  resultsToReport(verdict).filter(({ claim, holds }) => claim && holds === false);
 
 /** Lists further reasons why the verdict is not `true`, and other violations. */
 export function reasonsList(verdict: Verdict): Markup | false {
   const broken = brokenIn(verdict);
   const beside = besideWords(verdict, MAX_BESIDE);
   const reasons = [
-    ...verdict.reasons
-      .filter((reason) => !broken.some(({ guarantee }) => reason.startsWith(`${guarantee} `)))
+    ...verdict.causes
+      .filter(
+        (cause) =>
+          cause.kind !== 'violation' || !broken.some(({ guarantee }) => guarantee === cause.guarantee),
+      )
       .slice(0, MAX_REASONS)
-      .map((reason) => showText(reason, 400)),
+      .map(({ text }) => showText(text, 400)),
     ...coverageWords(verdict),
     ...(beside === undefined ? [] : [beside]),
   ];
@@ -174,7 +177,7 @@ function checked({ verdict, ...run }: RunRecord): Markup | false {
   const { faults } = verdict;
   const { reached, never } = rareStates(run);
   const met = faults.filter(({ injected }) => injected > 0);
-  const claimed = worthTelling(verdict).filter(({ claim }) => claim);
+  const claimed = resultsToReport(verdict).filter(({ claim }) => claim);
   const rows: (readonly [string, readonly string[]])[] = [
     [
       'Operations under faults',
@@ -208,9 +211,10 @@ function couldHaveFailed(claimed: readonly GuaranteeResult[]): string[] {
   const few = claimed.length <= MAX_IN_FULL;
   return [...claimed]
     .sort((a, b) => a.evidence.checked - b.evidence.checked)
-    .map(({ guarantee, evidence }) => {
+    .map((result) => {
+      const { guarantee, evidence } = result;
       const title = titleOf(guarantee);
-      if (few || evidence.what === NOT_LOOKED_FOR) return `${title}: ${chancesWords(evidence)}`;
+      if (few || isUnsupported(result)) return `${title}: ${chancesWords(result)}`;
       return `${title} ${formatCount(evidence.checked)}`;
     });
 }

@@ -1,4 +1,4 @@
-import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
+import { isUnsupported } from '../../../src/api/checker.js';
 import type { GuaranteeResult } from '../../../src/api/verdict.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
@@ -91,7 +91,7 @@ const outcomeOf = (result: GuaranteeResult | undefined): string =>
   result ? `${result.holds} ${result.claim !== undefined}` : '';
 
 function checkedWords(result: GuaranteeResult | undefined): string {
-  if (!result || result.evidence.what === NOT_LOOKED_FOR) return NOT_LOOKED_FOR;
+  if (!result || isUnsupported(result)) return 'not checked';
   const { holds, claim, anomalyCount, evidence } = result;
   const checked = pluralize(evidence.checked, 'chance');
   if (holds === 'unknown') return `unknown, ${checked}`;

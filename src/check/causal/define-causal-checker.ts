@@ -1,6 +1,6 @@
 import type { AnomalyKind } from '../../api/anomaly.js';
-import type { CheckSettings, DefinedChecker, Guarantee } from '../../api/checker.js';
-import { defineRegisterChecker, type RegisterCheckerDraft } from '../register/register-checker.js';
+import type { Checker, CheckSettings } from '../../api/checker.js';
+import { defineRegisterChecker, type RegisterCheckerDefinition } from '../register/register-checker.js';
 import type { Registers } from '../register/registers.js';
 import { type CausalAnalysis, causalAnalysis } from './analysis.js';
 import { isPlainlySequential } from './plain-order.js';
@@ -11,10 +11,10 @@ import { traceOf } from './trace.js';
 export const WHAT_COUNTS = 'reads of keys that some other session writes';
 
 /** A checker that uses only session order and reads-from. */
-export interface CausalCheckerDraft<
-  Name extends Guarantee = Guarantee,
-  Kind extends AnomalyKind = AnomalyKind,
-> extends Omit<RegisterCheckerDraft<Name, Kind>, 'what' | 'find'> {
+export interface CausalCheckerDraft<Kind extends AnomalyKind = AnomalyKind> extends Omit<
+  RegisterCheckerDefinition<Kind>,
+  'what' | 'find'
+> {
   readonly find: (
     analysis: CausalAnalysis,
     settings: CheckSettings,
@@ -26,11 +26,11 @@ export interface CausalCheckerDraft<
  * Makes a checker of the causal order of a history, which is computed once for all such checkers. Its guarantee must
  * follow from sequential consistency.
  */
-export function defineCausalChecker<const Name extends Guarantee, Kind extends AnomalyKind = never>({
+export function defineCausalChecker<Kind extends AnomalyKind = never>({
   find,
   ...draft
-}: CausalCheckerDraft<Name, Kind>): DefinedChecker<Name, Kind> {
-  return defineRegisterChecker<Name, Kind>({
+}: CausalCheckerDraft<Kind>): Checker {
+  return defineRegisterChecker<Kind>({
     ...draft,
     what: WHAT_COUNTS,
     find: withSmallestWitnesses((registers, settings) => {

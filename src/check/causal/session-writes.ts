@@ -1,5 +1,5 @@
 import type { Anomaly, AnomalyKind } from '../../api/anomaly.js';
-import type { DefinedChecker, Guarantee } from '../../api/checker.js';
+import type { Checker, Guarantee } from '../../api/checker.js';
 import type { AnomalyDescription } from '../../api/explainer.js';
 import { Witness } from '../core/witness.js';
 import { impossibleRead } from '../register/register-checker.js';
@@ -16,8 +16,8 @@ interface Required {
 }
 
 /** A guarantee about the writes that must be seen together with a write of a session. */
-interface Rule<Name extends Guarantee = Guarantee, Kind extends AnomalyKind = AnomalyKind>
-  extends Omit<CausalCheckerDraft<Name>, 'find' | 'anomalies'>, Pick<AnomalyDescription, 'headline'> {
+interface Rule<Kind extends AnomalyKind = AnomalyKind>
+  extends Omit<CausalCheckerDraft, 'find' | 'anomalies'>, Pick<AnomalyDescription, 'headline'> {
   /** The kind of its anomalies. */
   readonly kind: Kind;
   /** Returns the writes of a key that must be seen together with a session's write at `limit`. */
@@ -80,14 +80,14 @@ export const writesFollowReads = sessionWrites({
  * examined: which writes of other sessions their own session had read by then, and which writes must be seen together
  * with those.
  */
-function sessionWrites<const Name extends Guarantee, const Kind extends AnomalyKind>({
+function sessionWrites<const Kind extends AnomalyKind>({
   kind,
   headline,
   required,
   ...draft
-}: Rule<Name, Kind>): DefinedChecker<Name, Kind> {
+}: Rule<Kind>): Checker {
   const words = { headline, explain: effectWithoutCause };
-  return defineCausalChecker<Name, Kind>({
+  return defineCausalChecker<Kind>({
     ...draft,
     anomalies: { [kind]: words } as { readonly [name in Kind]: AnomalyDescription },
     find(analysis, { maxAnomalies }) {

@@ -4,7 +4,7 @@ import type { Findings } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
-import type { RegisterCheckerDraft } from '../register/register-checker.js';
+import type { RegisterCheckerDefinition } from '../register/register-checker.js';
 import { buildRegisters, type Registers } from '../register/registers.js';
 
 /** Maximum number of checks of fewer operations for one anomaly; its witness never grows by one. */
@@ -19,7 +19,7 @@ export interface CausalFindings extends Findings {
  * Reduces every anomaly of a search to operations that show it by themselves, none of which can be left out. This is
  * necessary because a causal path that is short in the whole history may still have detours.
  */
-export function withSmallestWitnesses(find: Find): RegisterCheckerDraft['find'] {
+export function withSmallestWitnesses(find: Find): RegisterCheckerDefinition['find'] {
   return (registers, settings) => {
     const { areSmallest, ...findings } = find(registers, settings);
     if (areSmallest || !findings.anomalies.some(hasDetours)) return findings;
@@ -38,7 +38,7 @@ export function withSmallestWitnesses(find: Find): RegisterCheckerDraft['find'] 
   };
 }
 
-type Find = (...asked: Parameters<RegisterCheckerDraft['find']>) => CausalFindings;
+type Find = (...asked: Parameters<RegisterCheckerDefinition['find']>) => CausalFindings;
 
 const hasDetours = ({ operations }: Anomaly): boolean => operations.length > 2;
 

@@ -27,7 +27,7 @@ export const eventualVisibility = defineChecker({
   operations: [...new Set([...adding, ...removing, ...reading, ...counterOperations])],
   dataTypes: ['set', 'counter'],
   // If there are several objects, this is checked by asking replicas for their state.
-  suits: ({ operations }) =>
+  appliesTo: ({ operations }) =>
     operations.some(({ final }) => final) && operations.every(({ key }) => key === undefined),
   what: 'final looks of nodes at what was acknowledged',
   find({ operations }, settings): Findings {

@@ -26,7 +26,7 @@ export const logPrefix = defineChecker({
   meaning: 'Of any two reads of a log one shows a beginning of the other.',
   operations: [...appending, ...reading],
   dataTypes: ['append-log'],
-  suits: isSetHistory,
+  appliesTo: isSetHistory,
   what: 'reads of a log that was read before',
   find({ operations }: History): Findings {
     const logs = new Map<string | undefined, Operation[]>();

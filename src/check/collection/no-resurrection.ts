@@ -29,7 +29,7 @@ export const noResurrection = defineChecker({
   summary: 'an element that was removed from a set does not come back unless it is added again',
   operations: [...adding, ...removing, ...reading],
   dataTypes: ['set'],
-  suits: ({ operations }) => operations.some(({ f }) => removing.includes(f)),
+  appliesTo: ({ operations }) => operations.some(({ f }) => removing.includes(f)),
   what: 'elements removed before a read began',
   find(history): Findings {
     const anomalies: Anomaly[] = [];

@@ -32,7 +32,7 @@ export const recordTotal = defineChecker({
   meaning: 'In the end a record is there if it was written, and gone if it was deleted.',
   operations: [...changing, ...reading],
   dataTypes: ['key-value'],
-  suits: ({ operations }) =>
+  appliesTo: ({ operations }) =>
     operations.some(({ f }) => deleting.includes(f)) &&
     operations.some(({ final, f }) => final && reading.includes(f)),
   what: 'records whose last change is certain',

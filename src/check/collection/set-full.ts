@@ -37,7 +37,7 @@ export const setFull = defineChecker({
   meaning: 'A set loses no element that was added, and shows none twice or that nobody added.',
   operations: [...adding, ...removing, ...reading],
   dataTypes: ['set', 'append-log'],
-  suits: isSetHistory,
+  appliesTo: isSetHistory,
   what: 'elements known before a read began',
   find(history): Findings {
     const anomalies: Anomaly[] = [];

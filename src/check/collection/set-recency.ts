@@ -24,7 +24,7 @@ export const setRecency = defineChecker({
   summary: 'a set read shows each element that was known before it began',
   operations: [...adding, ...removing, ...reading],
   dataTypes: ['set', 'append-log'],
-  suits: isSetHistory,
+  appliesTo: isSetHistory,
   what: 'elements known before a read began',
   find(history): Findings {
     const anomalies: Anomaly[] = [];

@@ -20,7 +20,7 @@ export const setTotal = defineChecker({
   summary: 'after healing, a set holds all that was added and not removed, and nothing that was removed',
   operations: [...adding, ...removing, ...reading],
   dataTypes: ['set'],
-  suits: ({ operations }) => operations.some(({ final, f }) => final && reading.includes(f)),
+  appliesTo: ({ operations }) => operations.some(({ final, f }) => final && reading.includes(f)),
   what: 'elements whose place in the end is certain',
   find(history): Findings {
     const found = setsOf(history).map(checked);

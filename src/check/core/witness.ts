@@ -1,4 +1,4 @@
-import type { Anomaly, Reason, Relation } from '../../api/anomaly.js';
+import type { Anomaly, AnomalyKind, AnomalyOf, Reason, Relation } from '../../api/anomaly.js';
 import type { Operation } from '../../history/operation.js';
 
 /** The part of a register's version that proves its position in real time. */
@@ -59,10 +59,10 @@ export class Witness {
   }
 
   /** Returns the anomaly that these operations prove. */
-  anomaly({
+  anomaly<const Kind extends AnomalyKind>({
     register,
     ...claim
-  }: Omit<Anomaly, 'operations' | 'relations'> & {
+  }: Omit<AnomalyOf<Kind>, 'operations' | 'relations'> & {
     readonly register?: { readonly key: string | undefined };
   }): Anomaly {
     const { relations } = this;

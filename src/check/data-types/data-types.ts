@@ -363,7 +363,7 @@ export const dataTypes: readonly DataType[] = [
  * Recognises the subject of a history by all its operations, including those that failed. Returns undefined if no
  * subject has such operations with such values, or if there are none.
  */
-export function dataTypeOf(history: History): DataType | undefined {
+export function detectDataType(history: History): DataType | undefined {
   const usages = operationUsage(history);
   return usages.length === 0 ? undefined : dataTypes.find((dataType) => isAbout(dataType, history, usages));
 }
@@ -376,7 +376,7 @@ export const dataTypeNamed = (name: string): DataType =>
   findNamed('data type', dataTypes, name, (dataType) => dataType.name);
 
 /** Returns why `subjectOf` did not recognise a history, as sentences for people. */
-export function whyUnrecognised(history: History): string {
+export function explainUnrecognized(history: History): string {
   const usages = operationUsage(history);
   if (usages.length === 0) return 'No client did anything: there is nothing to judge.';
   const known = new Set(dataTypes.flatMap(({ operations }) => operations.flatMap(({ names }) => names)));

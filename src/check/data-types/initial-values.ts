@@ -1,4 +1,5 @@
-import type { Verdict } from '../../api/verdict.js';
+import type { Anomaly } from '../../api/anomaly.js';
+import type { GuaranteeResult } from '../../api/verdict.js';
 import type { Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isReadStep, keyOfStep, stepsOf } from '../../history/steps.js';
@@ -51,7 +52,7 @@ const isSame = (a: Value, b: Value): boolean => scalarOf(a) === scalarOf(b);
  * @param counts which writes count: those that had `begun` before the operation that saw the value ended, or only
  *   those that had `ended` before it began
  */
-export function valuesSeenFirst({ operations }: History, counts: 'begun' | 'ended'): InitialValues {
+export function inferInitialValues({ operations }: History, counts: 'invoked' | 'completed'): InitialValues {
   const first = new Map<string | undefined, { readonly by: Operation; readonly value: Value }>();
   for (const by of operations) {
     for (const [key, value] of seenBy(by)) {
@@ -68,7 +69,7 @@ export function valuesSeenFirst({ operations }: History, counts: 'begun' | 'ende
       // A failed write whose value was seen is a more likely source than an initial value, unless values are written
       // repeatedly.
       const isBefore =
-        counts === 'begun'
+        counts === 'invoked'
           ? operation.index < seen.by.completedIndex
           : operation.type !== 'fail' && operation.completedIndex < seen.by.index;
       if (isBefore) first.delete(key);
@@ -122,7 +123,7 @@ export function zeroValueIn({ operations }: History): Value | undefined {
  * instead of the initial value. Returns undefined if the initial value cannot be distinguished from others, because a
  * client writes it or null, or reads null.
  */
-export function asIfEmptyAtFirst(history: History, initial: InitialValues): History | undefined {
+export function withNullAsInitial(history: History, initial: InitialValues): History | undefined {
   const isInitial = (key: string | undefined, value: Value): boolean => {
     const held = initial.get(key);
     return held !== undefined && isSame(value, held);
@@ -178,7 +179,7 @@ const isCount = (value: Value | undefined): value is number => Number.isSafeInte
  * Returns the initial values of counters, as far as the history shows them, by key: the first answer, if no change of
  * the counter had begun by then. Keys without such an answer are missing; their counters begin at 0.
  */
-export function countsSeenFirst({ operations }: History): InitialValues {
+export function inferInitialCounts({ operations }: History): InitialValues {
   const first = new Map<string | undefined, Operation>();
   for (const operation of operations) {
     if (operation.type !== 'ok' || !answering.has(operation.f) || !isCount(operation.output)) continue;
@@ -195,7 +196,7 @@ export function countsSeenFirst({ operations }: History): InitialValues {
 }
 
 /** Returns the history as if all counters had begun at 0. */
-export function asIfFromZero(history: History, initial: InitialValues): History {
+export function withCountersFromZero(history: History, initial: InitialValues): History {
   const reduced = (operation: Operation): Operation => {
     const held = initial.get(operation.key);
     if (!isCount(held) || !answering.has(operation.f) || !isCount(operation.output)) return operation;
@@ -204,20 +205,27 @@ export function asIfFromZero(history: History, initial: InitialValues): History 
   return { ...history, operations: history.operations.map(reduced) };
 }
 
-/** Converts the verdict on such a history back to the numbers that clients saw. */
-export function withInitialCounts(verdict: Verdict, initial: InitialValues): Verdict {
-  const raised = (held: number, facts: Readonly<Record<string, Value>>): Readonly<Record<string, Value>> =>
-    Object.fromEntries(
-      Object.entries(facts).map(([name, value]) => [name, isCount(value) ? value + held : value]),
+/** Converts the numbers in the anomalies of such a history back to those that clients saw. */
+export function withInitialCounts(
+  results: readonly GuaranteeResult[],
+  initial: InitialValues,
+): readonly GuaranteeResult[] {
+  const restore = (anomaly: Anomaly): Anomaly => {
+    const offset = initial.get(anomaly.key);
+    if (!isCount(offset)) return anomaly;
+    const facts = Object.entries(anomaly.facts).map(
+      ([name, value]) => [name, isCount(value) ? value + offset : value] as const,
     );
-  return {
-    ...verdict,
-    results: verdict.results.map((result) => ({
-      ...result,
-      anomalies: result.anomalies.map((anomaly) => {
-        const held = initial.get(anomaly.key);
-        return isCount(held) ? { ...anomaly, facts: raised(held, anomaly.facts) } : anomaly;
-      }),
-    })),
+    return { ...anomaly, facts: Object.fromEntries(facts) };
   };
+  return results.map((result) => ({ ...result, anomalies: result.anomalies.map(restore) }));
+}
+
+/** Returns the same initial value for every key in a history. */
+export function forAllKeys(initial: Value, { operations }: History): InitialValues {
+  const keys = operations.flatMap(({ f, key, input, output }): readonly (string | undefined)[] => {
+    if (f === 'txn') return stepsOf(input).map(keyOfStep);
+    return f === 'multi-read' && isFields(output) ? Object.keys(output) : [key];
+  });
+  return new Map(keys.map((key) => [key, initial]));
 }

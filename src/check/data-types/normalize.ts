@@ -53,7 +53,7 @@ export function withNamedLocks(history: History): History {
 }
 
 /** Returns the history with such arguments as names of the locks, if each is given by one process alone. */
-export function withOwnLocks(history: History): History | undefined {
+export function withPerProcessLocks(history: History): History | undefined {
   return processesByName(history).size > 1 ? named(history) : undefined;
 }
 

@@ -125,7 +125,7 @@ export const logIsolation = defineChecker({
   meaning: 'Transactions on logs have no write cycles (G0) and no circular information flow (G1c).',
   operations: logOperations,
   dataTypes: ['offset-log'],
-  suits: hasTransactions,
+  appliesTo: hasTransactions,
   what: 'committed transactions with several operations',
   find(history) {
     const { index, undecided } = analyze(history);

@@ -5,7 +5,7 @@ import { isList, scalarOf } from '../core/values.js';
 import type { ModelName } from './make-model.js';
 
 /** An operation of recorded histories that a model supports. */
-export interface Understood {
+export interface ModelOperation {
   /** Names of the operation in recorded histories; messages show the first. */
   readonly names: readonly string[];
   /** True if the operation answers what the object holds, and changes nothing. */
@@ -33,7 +33,7 @@ export interface Understood {
 export interface ObjectModel {
   readonly name: string;
   readonly summary: string;
-  readonly operations: readonly Understood[];
+  readonly operations: readonly ModelOperation[];
   /** Name of the model in `porcupine-ts`. */
   readonly model: ModelName;
   /** True if the model's operations name their keys themselves. Otherwise there is one object for each key. */
@@ -53,11 +53,11 @@ export interface ObjectModel {
 }
 
 /** Lists the operations that a model supports, in one line. */
-export const understoodBy = ({ operations }: ObjectModel): string =>
+export const describeOperations = ({ operations }: ObjectModel): string =>
   operations.map(({ names: [name = ''], takes }) => (takes === '' ? name : `${name} ${takes}`)).join(', ');
 
 /** Thrown when an operation's value does not fit the model; the message says what is expected. */
-export class Unfit extends Error {
+export class UnexpectedValueError extends Error {
   override readonly name = 'Unfit';
 }
 
@@ -66,7 +66,7 @@ export const textOf = (value: Value): Scalar => (typeof value === 'string' ? val
 
 /** Converts a value to an item of a queue or stack. */
 export function itemOf(value: Value): string | number | bigint {
-  if (value === null) throw new Unfit('a value other than null, which stands for "empty"');
+  if (value === null) throw new UnexpectedValueError('a value other than null, which stands for "empty"');
   const item = scalarOf(value);
   return typeof item === 'boolean' || item === null ? String(item) : item;
 }
@@ -76,19 +76,19 @@ export const takenOf = (value: Value): string | number | bigint | null =>
   value === null ? null : itemOf(value);
 
 export function numberOf(value: Value): Whole {
-  if (typeof value !== 'number' && typeof value !== 'bigint') throw new Unfit('a number');
+  if (typeof value !== 'number' && typeof value !== 'bigint') throw new UnexpectedValueError('a number');
   return value;
 }
 
 /** Returns the expected and the new value of a compare-and-set. */
 export function pairOf(value: Value, of = scalarOf): readonly [expected: Scalar, value: Scalar] {
-  if (!isList(value) || value.length !== 2) throw new Unfit('[EXPECTED, NEW]');
+  if (!isList(value) || value.length !== 2) throw new UnexpectedValueError('[EXPECTED, NEW]');
   return [of(value[0] ?? null), of(value[1] ?? null)];
 }
 
 /** Returns the key that an operation must have. */
 export function keyOf({ key }: Operation): string {
-  if (key === undefined) throw new Unfit('a key');
+  if (key === undefined) throw new UnexpectedValueError('a key');
   return key;
 }
 

@@ -10,13 +10,13 @@ import {
   changeOf,
   itemOf,
   keyOf,
+  type ModelOperation,
   numberOf,
   type ObjectModel,
   pairOf,
   takenOf,
   textOf,
-  type Understood,
-  Unfit,
+  UnexpectedValueError,
 } from './model.js';
 
 const always = (): boolean => true;
@@ -24,7 +24,7 @@ const always = (): boolean => true;
 /** The input of all reads. */
 const READ = { f: 'read' };
 
-const read: Understood = {
+const read: ModelOperation = {
   names: ['read', 'get', 'r'],
   isRead: true,
   takes: '',
@@ -32,7 +32,7 @@ const read: Understood = {
   answer: ({ output }) => scalarOf(output),
 };
 
-const cas: Understood = {
+const cas: ModelOperation = {
   names: ['cas', 'compare-and-set'],
   takes: '[EXPECTED, NEW]',
   ask({ input }) {
@@ -135,7 +135,7 @@ export const keyValue: ObjectModel = {
       ask: (operation) => ({ f: 'get', key: keyOf(operation) }),
       answer: ({ output }) => textOf(output),
     },
-    ...(['put', 'append'] as const).map((f): Understood => ({
+    ...(['put', 'append'] as const).map((f): ModelOperation => ({
       names: f === 'put' ? ['put', 'write', 'set'] : ['append'],
       takes: 'VALUE',
       isBlind: always,
@@ -224,7 +224,7 @@ function microOperations(value: Value): readonly MicroOperation[] {
   const isMicro = (item: Value): boolean =>
     isList(item) && item.length >= 2 && ['r', 'read', 'w', 'write'].includes(item[0] as string);
   if (!isList(value) || !value.every(isMicro))
-    throw new Unfit('a list of [r, KEY, null] and [w, KEY, VALUE]');
+    throw new UnexpectedValueError('a list of [r, KEY, null] and [w, KEY, VALUE]');
   return value as readonly MicroOperation[];
 }
 
@@ -238,7 +238,7 @@ function valuesByKey({ key, type }: Operation, value: Value): Fields {
   if (key !== undefined) return { [key]: value };
   if (isFields(value)) return value;
   if (type === 'info') return {};
-  throw new Unfit('a key, or a map of values by key');
+  throw new UnexpectedValueError('a key, or a map of values by key');
 }
 
 const scalars = (values: Fields): Readonly<Record<string, unknown>> =>
@@ -260,21 +260,21 @@ const growOnlySet: ObjectModel = {
       takes: '',
       ask: () => ({ f: 'read' }),
       answer({ output }) {
-        if (!isList(output)) throw new Unfit('a list of the elements as the answer');
+        if (!isList(output)) throw new UnexpectedValueError('a list of the elements as the answer');
         return output.map(scalarOf);
       },
     },
   ],
 };
 
-const elementwise = (f: 'add' | 'remove' | 'contains', names: readonly string[]): Understood => ({
+const elementwise = (f: 'add' | 'remove' | 'contains', names: readonly string[]): ModelOperation => ({
   names,
   takes: 'ELEMENT',
   isBlind: (operation) => f !== 'contains' && changeOf(operation) === null,
   ask: ({ input }) => ({ f, value: scalarOf(input) }),
   answer(operation) {
     const change = changeOf(operation);
-    if (f === 'contains' && change === null) throw new Unfit('true or false as the answer');
+    if (f === 'contains' && change === null) throw new UnexpectedValueError('true or false as the answer');
     return change;
   },
 });
@@ -352,27 +352,27 @@ export const appendLog: ObjectModel = {
       takes: 'POSITION or null',
       ask({ input }) {
         if (input !== null && !(Number.isInteger(input) && (input as number) >= 0)) {
-          throw new Unfit('a position from 0, or null for the beginning');
+          throw new UnexpectedValueError('a position from 0, or null for the beginning');
         }
         return input === null ? { f: 'read' } : { f: 'read', from: input };
       },
       answer({ output }) {
         if (output === null) return [];
-        if (!isList(output)) throw new Unfit('a list of the entries as the answer');
+        if (!isList(output)) throw new UnexpectedValueError('a list of the entries as the answer');
         return output.map(scalarOf);
       },
     },
   ],
 };
 
-const lock = (f: 'acquire' | 'release', names: readonly string[]): Understood => ({
+const lock = (f: 'acquire' | 'release', names: readonly string[]): ModelOperation => ({
   names,
   takes: '',
   ask: () => ({ f }),
 });
 
 /** For locks that have an owner, which is the process. */
-const lockOf = (f: 'acquire' | 'release', names: readonly string[]): Understood => ({
+const lockOf = (f: 'acquire' | 'release', names: readonly string[]): ModelOperation => ({
   ...lock(f, names),
   ask: ({ process }) => ({ f, client: process }),
 });
@@ -425,7 +425,8 @@ export const bank: ObjectModel = {
       isBlind: () => true,
       ask({ input }) {
         const { from, to, amount } = fieldsOf(input);
-        if (from === undefined || to === undefined) throw new Unfit('a map with from, to and amount');
+        if (from === undefined || to === undefined)
+          throw new UnexpectedValueError('a map with from, to and amount');
         return { f: 'transfer', from: accountOf(from), to: accountOf(to), amount: numberOf(amount ?? null) };
       },
     },
@@ -457,7 +458,7 @@ const balancesOf = (balances: Value): Readonly<Record<string, Whole>> | null =>
       );
 
 function fieldsOf(value: Value): Fields {
-  if (!isFields(value)) throw new Unfit('a map');
+  if (!isFields(value)) throw new UnexpectedValueError('a map');
   return value;
 }
 

@@ -9,15 +9,15 @@ import {
 import { formatJson } from '../../history/json.js';
 import { type History, INSPECT, type Operation } from '../../history/operation.js';
 import { makeModel, type ModelName } from './make-model.js';
-import { type ObjectModel, type Understood, understoodBy, Unfit } from './model.js';
+import { describeOperations, type ModelOperation, type ObjectModel, UnexpectedValueError } from './model.js';
 import { objectModelNamed, objectModels } from './models.js';
 
 /**
  * Thrown when a model cannot judge an operation of a history; the message names the operation, and those that the model
  * supports.
  */
-export class UnfitOperationError extends Error {
-  override readonly name = 'UnfitOperationError';
+export class UnsupportedOperationError extends Error {
+  override readonly name = 'UnsupportedOperationError';
 }
 
 /**
@@ -56,7 +56,7 @@ export interface ObjectOptions {
  *
  * @param name one of `objectModels`
  * @throws UnknownNameError when there is no such model
- * @throws UnfitOperationError when the model does not support an operation
+ * @throws UnsupportedOperationError when the model does not support an operation
  */
 export function objectHistory(
   history: History,
@@ -68,7 +68,7 @@ export function objectHistory(
   const kind = known.instead?.(new Set(all.map(({ f }) => f))) ?? known;
   if (initial !== undefined && !kind.takesInitial) {
     const able = objectModels.filter(({ takesInitial }) => takesInitial).map((model) => model.name);
-    throw new UnfitOperationError(
+    throw new UnsupportedOperationError(
       `The model ${kind.name} always begins empty, so there is no initial value to give. Models that take one: ${able.join(', ')}.`,
     );
   }
@@ -116,7 +116,7 @@ class Translator {
   readonly #kind: ObjectModel;
   readonly #isKeyed: boolean;
   readonly #nullReads: 'value' | 'unknown';
-  readonly #understood = new Map<string, Understood>();
+  readonly #understood = new Map<string, ModelOperation>();
   /** Number of reads that got an unknown result because they answered null. */
   unknownReads = 0;
   readonly tested: Operation[] = [];
@@ -169,7 +169,7 @@ class Translator {
       if (!understood.isBlind?.(operation) && !this.#saysInitial(operation)) this.tested.push(operation);
       return { input, output, call: index, return: completedIndex, outcome: 'ok' };
     } catch (error) {
-      if (!(error instanceof Unfit)) throw error;
+      if (!(error instanceof UnexpectedValueError)) throw error;
       const place = isAsked ? completionPositionOf(operation) : positionOf(operation);
       throw this.#unfit(operation, place, `expected ${error.message}`);
     }
@@ -192,8 +192,8 @@ class Translator {
     const about = key === undefined ? '' : ` ${key}`;
     const answer = type === 'ok' ? ` → ${short(output)}` : '';
     const where = describePosition(place).replace(/^l/, 'L');
-    return new UnfitOperationError(
-      `${where}: the operation ${f}${about} ${short(input)}${answer} of process ${process} does not fit: ${why}. ${this.#kind.name} understands ${understoodBy(this.#kind)}.${hint}`,
+    return new UnsupportedOperationError(
+      `${where}: the operation ${f}${about} ${short(input)}${answer} of process ${process} does not fit: ${why}. ${this.#kind.name} understands ${describeOperations(this.#kind)}.${hint}`,
     );
   }
 }

@@ -1,135 +1,184 @@
-import { type Guarantee, operationsBeside } from '../../api/checker.js';
-import type { Verdict } from '../../api/verdict.js';
+// Interprets a history that comes without a plan, and resolves what it leaves open.
+//
+// Such a history does not say whether pairs are keys with values, what null means, whether a queue is FIFO, how locks are
+// named, or what objects contained initially. Options can settle each question. Otherwise the default interpretation is
+// checked, and if it fails, so is the alternative. A failure is reported only if both fail. If they disagree, the user has
+// to choose.
+
+import {
+  type Deadline,
+  type Guarantee,
+  type ParameterValues,
+  unsupportedOperations,
+} from '../../api/checker.js';
+import type { Requirements, Verdict } from '../../api/verdict.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { keyOfStep, stepsOf } from '../../history/steps.js';
-import { isFields } from '../core/values.js';
-import type { DataType } from '../data-types/data-types.js';
-import { asIfEmptyAtFirst, type InitialValues, withInitialWrites } from '../data-types/initial-values.js';
+import { type DataType, dataTypeNamed, detectDataType } from '../data-types/data-types.js';
+import {
+  forAllKeys,
+  inferInitialCounts,
+  inferInitialValues,
+  type InitialValues,
+  isReadBeforeWrites,
+  withCountersFromZero,
+  withInitialWrites,
+  withNullAsInitial,
+  zeroValueIn,
+} from '../data-types/initial-values.js';
+import { withIndependentKeys, withPerProcessLocks } from '../data-types/normalize.js';
 import { objectModelNamed } from '../object/models.js';
-import { registersToldByValue } from '../register/registers.js';
-import { checkersAbout } from './registry.js';
+import { uniqueValueRegisters } from '../register/registers.js';
+import { checkersOfDataType } from './registry.js';
+import { downgrade, type PipelineOptions } from './run-checkers.js';
+import { type Evaluation, validityOf } from './verdict.js';
 
-/** One interpretation of a history, and the verdict that it leads to. */
-export interface Reading {
-  /** The words that choose it on the command line, such as `--initial` and `0`. */
-  readonly words: readonly string[];
+/** The guarantees to check on a history, and facts that the history does not contain. */
+export interface HistoryOptions
+  extends
+    ParameterValues,
+    Pick<Requirements, 'minSuccess' | 'minRecovery' | 'minDuringFaults' | 'maxOutageMs'> {
+  /** Guarantees or groups, each mapped to its counterpart for the data type if necessary. Default: all that apply. */
+  readonly guarantees?: readonly Guarantee[] | undefined;
+  /** The name of the data type. Default: detected from the operations. */
+  readonly as?: string | undefined;
+  /** True if values are `[key value]` pairs, as in Jepsen's independent tests. False if each pair is one value. */
+  readonly independent?: boolean | undefined;
+  /** The initial value of every register or counter. Default: null for registers, 0 for counters. */
+  readonly initial?: Value | undefined;
+  /** True if each register initially contained the value that its first read returned. */
+  readonly preloaded?: boolean | undefined;
+  /** The meaning of a read that returned null: the object was empty (`value`), or the result was lost (`unknown`). */
+  readonly nullReads?: 'value' | 'unknown' | undefined;
+  /** The minimum `evidence.checked` for a guarantee to hold. Default: 1. */
+  readonly minEvidence?: number | undefined;
+  /** The maximum number of anomalies to keep per guarantee. All are counted. Default: 20. */
+  readonly maxAnomalies?: number | undefined;
+  /** The time limit for all checkers together, from `deadlineIn`. Guarantees not decided by then are unknown. */
+  readonly deadline?: Deadline | undefined;
+}
+
+/** One way to read a history. */
+export interface Interpretation {
+  /** Undefined if the data type was not recognized. */
+  readonly dataType: DataType | undefined;
+  /** The history, normalized to the operations that the data type's checkers expect. */
+  readonly history: History;
+  readonly initialValues?: InitialValues;
+}
+
+/** Detects the data type of a history, unless `options.as` names it, and normalizes the history. */
+export function interpret(history: History, options: HistoryOptions): Interpretation {
+  const dataType = options.as === undefined ? chooseDataType(history, options) : dataTypeNamed(options.as);
+  return { dataType, history: dataType?.prepare?.(history) ?? history };
+}
+
+/** Long-fork transactions are checked as plain registers, unless a requested guarantee exists only for transactions. */
+function chooseDataType(history: History, { guarantees = [] }: HistoryOptions): DataType | undefined {
+  const detected = detectDataType(history);
+  if (detected?.name !== 'long-fork') return detected;
+  const transactional = dataTypeNamed('rw-register');
+  const needsTransactions = checkersOfDataType(transactional, history).some(
+    ({ guarantee, dataTypes }) => guarantees.includes(guarantee) && dataTypes?.includes('register') === false,
+  );
+  return needsTransactions ? transactional : detected;
+}
+
+/** A possible answer to an ambiguity, and the verdict that it leads to. */
+export interface Choice {
+  /** The command-line arguments that select it, such as `--initial` and `0`. */
+  readonly args: readonly string[];
   /** The assumption that it makes, as a clause. */
   readonly meaning: string;
   readonly valid: Verdict['valid'];
 }
 
-/** Thrown when a history has several interpretations, and the verdict depends on the choice. */
+/** Thrown when the verdict depends on how a history is interpreted. */
 export class AmbiguousHistoryError extends Error {
   override readonly name = 'AmbiguousHistoryError';
   readonly question: string;
-  readonly readings: readonly Reading[];
+  readonly choices: readonly Choice[];
 
-  constructor(question: string, readings: readonly Reading[]) {
-    const width = Math.max(...readings.map(({ words }) => words.join(' ').length));
-    const choices = readings.map(
-      ({ words, meaning, valid }) =>
-        `\n  ${words.join(' ').padEnd(width)}  # ${meaning}: ${answers[String(valid)]}`,
+  constructor(question: string, choices: readonly Choice[]) {
+    const width = Math.max(...choices.map(({ args }) => args.join(' ').length));
+    const lines = choices.map(
+      ({ args, meaning, valid }) =>
+        `\n  ${args.join(' ').padEnd(width)}  # ${meaning}: ${labels[`${valid}`]}`,
     );
-    super(`${question} The verdict depends on it, so say which:${choices.join('')}`);
+    super(`${question} The verdict depends on the answer, so choose one:${lines.join('')}`);
     this.question = question;
-    this.readings = readings;
+    this.choices = choices;
   }
 }
 
-const answers: Readonly<Record<string, string>> = {
-  true: 'nothing is violated',
-  false: 'violated',
-  unknown: 'nothing is known to be violated',
-};
+const labels = { true: 'PASS', false: 'FAIL', unknown: 'UNKNOWN' };
+
+type Evaluate = (interpretation: Interpretation) => Evaluation;
+
+/** Settles one question by evaluating one or both of its answers. */
+type Resolver = (given: Interpretation, evaluate: Evaluate, options: HistoryOptions) => Evaluation;
 
 /**
- * Returns an error that asks whether the first values read were in the registers from the start, before anyone wrote
- * them.
- * @param valid verdict if they were
- * @param object kind of the objects: `register` or `counter`
+ * Evaluates the interpretation of a history that the options and the history itself support.
+ * @param source the history before normalization
+ * @throws AmbiguousHistoryError if the verdict depends on something that only the user knows
  */
-export function askForInitial(
-  seen: InitialValues,
-  valid: Verdict['valid'],
-  object: 'register' | 'counter',
-): AmbiguousHistoryError {
-  const [[key, first] = [undefined, null]] = seen;
-  const value = formatJson(first);
-  const isOne = [...seen.values()].every((one) => formatJson(one) === value);
-  return new AmbiguousHistoryError(
-    object === 'counter'
-      ? `${key === undefined ? 'The counter' : `Counter ${key}`} was read as ${value} before anybody had changed it. Did it begin there?`
-      : `${key === undefined ? 'The register' : `Register ${key}`} was read as ${value} before anybody wrote that. Did it hold it at first?`,
-    [
-      isOne
-        ? { words: ['--initial', value], meaning: `it held ${value} at first`, valid }
-        : { words: ['--preloaded'], meaning: 'they held at first what was read first', valid },
-      {
-        words: ['--initial', 'null'],
-        meaning: `it held ${object === 'counter' ? '0' : 'nothing'}, so the value came from nowhere`,
-        valid: false,
-      },
-    ],
-  );
+export function resolveAmbiguities(
+  source: History,
+  detected: Interpretation,
+  options: HistoryOptions,
+  evaluate: Evaluate,
+): Evaluation {
+  // Each resolver evaluates its candidates through the resolvers after it.
+  const resolvers = [
+    keysResolver(source),
+    resolveNullReads,
+    resolveOrder,
+    resolveLocks,
+    resolveInitialValues,
+  ];
+  return resolvers.reduceRight<Evaluate>(
+    (next, resolve) => (interpretation) => resolve(interpretation, next, options),
+    evaluate,
+  )(detected);
 }
 
-/**
- * Returns an error that asks whether a queue returns its items in the order in which they came.
- * @param valid verdict if it need not
- */
-export function askForOrder(valid: Verdict['valid']): AmbiguousHistoryError {
-  return new AmbiguousHistoryError('Items came out in another order than they were put in. May they?', [
-    { words: ['--as', 'unordered-queue'], meaning: 'in any order', valid },
-    { words: ['--as', 'queue'], meaning: 'first in, first out', valid: false },
+const fails = (evaluation: Evaluation): boolean => validityOf(evaluation) === false;
+
+/** Throws unless the alternative to a failed interpretation fails, too. */
+function requireFailure(
+  alternative: Evaluation,
+  question: string,
+  lenient: Omit<Choice, 'valid'>,
+  strict: Omit<Choice, 'valid'>,
+): void {
+  const valid = validityOf(alternative);
+  if (valid === false) return;
+  throw new AmbiguousHistoryError(question, [
+    { ...lenient, valid },
+    { ...strict, valid: false },
   ]);
 }
 
-/**
- * Asks whether reads of a whole that answered null found it empty.
- * @param valid the verdict if they tell nothing
- */
-export function askForNullReads(valid: Verdict['valid']): AmbiguousHistoryError {
-  return new AmbiguousHistoryError(
-    'Reads answered null after something had been acknowledged. What does null say?',
-    [
-      { words: ['--null-reads', 'unknown'], meaning: 'nobody knows what was read', valid },
-      { words: ['--null-reads', 'value'], meaning: 'nothing was there', valid: false },
-    ],
-  );
+function keysResolver(source: History): Resolver {
+  return (given, evaluate, options) => {
+    const evaluation = evaluate(given);
+    const keyed = options.independent === undefined && fails(evaluation) && withIndependentKeys(source);
+    if (keyed && detectDataType(keyed)) {
+      requireFailure(
+        evaluate(interpret(keyed, options)),
+        'All values are pairs. Is each a key and its value?',
+        { args: ['--independent'], meaning: 'each key is a separate object' },
+        { args: ['--no-independent'], meaning: 'there is one object, and each pair is one value' },
+      );
+    }
+    return evaluation;
+  };
 }
 
-/**
- * Asks whether values that are pairs consist of a key and its value.
- * @param valid the verdict if they do
- */
-export function askForKeys(valid: Verdict['valid']): AmbiguousHistoryError {
-  return new AmbiguousHistoryError('All values are pairs. Does each consist of a key and its value?', [
-    { words: ['--independent'], meaning: 'each key is an object of its own', valid },
-    { words: ['--no-independent'], meaning: 'there is one object, and each pair is one value', valid: false },
-  ]);
-}
-
-/**
- * Asks whether the arguments of acquires name locks, where each process gives another.
- * @param valid the verdict if they do
- */
-export function askForLocks(valid: Verdict['valid']): AmbiguousHistoryError {
-  return new AmbiguousHistoryError(
-    'Each process acquires with a value of its own. Is that the name of a lock?',
-    [
-      { words: ['--columns', 'key=value'], meaning: 'there is a lock for each name', valid },
-      { words: ['--no-independent'], meaning: 'there is one lock', valid: false },
-    ],
-  );
-}
-
-/** Meaning of a read that answered null: `value`, the object was empty; `unknown`, the client may have lost the answer. */
-export type NullReads = 'value' | 'unknown';
-
-/** Results of reading an empty object, by subject. Registers are missing, because null is one of their values. */
-const answersOfNothing: Readonly<Record<string, Value>> = {
+/** The result of reading an empty object, by data type. Registers are absent, because null is one of their values. */
+const emptyValues: Readonly<Record<string, Value>> = {
   counter: 0,
   set: [],
   comments: [],
@@ -140,54 +189,136 @@ const answersOfNothing: Readonly<Record<string, Value>> = {
 const isNullRead = ({ f, type, output }: Operation): boolean =>
   type === 'ok' && output === null && ['read', 'get', 'multi-read'].includes(f);
 
-/** Returns whether a history has reads that answered null and whose meaning is unclear. */
-export const hasNullReads = ({ name }: DataType, { operations }: History): boolean =>
-  Object.hasOwn(answersOfNothing, name) && operations.some(isNullRead);
+const resolveNullReads: Resolver = (given, evaluate, { nullReads }) => {
+  const { dataType, history } = given;
+  if (!dataType) return evaluate(given);
+  const evaluateWith = (operations: Operation[]) =>
+    evaluate({ ...given, history: { ...history, operations } });
+  const asUnknown = () => evaluateWith(history.operations.filter((operation) => !isNullRead(operation)));
+  if (nullReads === 'unknown') return asUnknown();
 
-/** Returns the history with null replaced by the result of reading an empty object. */
-export function withEmptyReads({ name }: DataType, history: History): History {
-  const nothing = answersOfNothing[name] ?? null;
-  return {
-    ...history,
-    operations: history.operations.map((operation) =>
-      isNullRead(operation) ? { ...operation, output: nothing } : operation,
-    ),
-  };
+  const output = emptyValues[dataType.name];
+  if (output === undefined || !history.operations.some(isNullRead)) return evaluate(given);
+  const asEmpty = () =>
+    evaluateWith(history.operations.map((op) => (isNullRead(op) ? { ...op, output } : op)));
+  if (nullReads === 'value') return asEmpty();
+
+  const lenient = asUnknown();
+  if (fails(lenient)) return lenient;
+  const strict = asEmpty();
+  if (fails(strict)) {
+    requireFailure(
+      lenient,
+      'Some reads returned null after an update had been acknowledged. What does null mean?',
+      { args: ['--null-reads', 'unknown'], meaning: 'the result of the read is unknown' },
+      { args: ['--null-reads', 'value'], meaning: 'the object was empty' },
+    );
+  }
+  return strict;
+};
+
+const resolveOrder: Resolver = (given, evaluate, options) => {
+  const evaluation = evaluate(given);
+  if (given.dataType?.name === 'queue' && options.as === undefined && fails(evaluation)) {
+    requireFailure(
+      evaluate({ ...given, dataType: dataTypeNamed('unordered-queue') }),
+      'Items were dequeued in a different order than they were enqueued. Is that allowed?',
+      { args: ['--as', 'unordered-queue'], meaning: 'any order' },
+      { args: ['--as', 'queue'], meaning: 'first in, first out' },
+    );
+  }
+  return evaluation;
+};
+
+const resolveLocks: Resolver = (given, evaluate, options) => {
+  const evaluation = evaluate(given);
+  const isOpen = given.dataType?.name === 'lock' && options.independent === undefined;
+  const named = isOpen && fails(evaluation) && withPerProcessLocks(given.history);
+  if (named) {
+    requireFailure(
+      evaluate({ ...given, history: named }),
+      'Each process passes a different value to acquire. Is that value the name of a lock?',
+      { args: ['--columns', 'key=value'], meaning: 'each name is a separate lock' },
+      { args: ['--no-independent'], meaning: 'there is one lock' },
+    );
+  }
+  return evaluation;
+};
+
+const hasInitialValues = ({ name, checkedAs = name }: DataType): boolean =>
+  ['counter', 'register', 'cas-register', 'read-modify-write', 'rw-register'].includes(checkedAs);
+
+const resolveInitialValues: Resolver = (given, evaluate, options) => {
+  const { dataType, history } = given;
+  if (!dataType || !hasInitialValues(dataType)) return evaluate(given);
+  const isCounter = dataType.name === 'counter';
+  const infersZero = dataType.name === 'rw-register' && options.initial === undefined && !options.preloaded;
+  const initial = infersZero ? zeroValueIn(history) : options.initial;
+  if (initial !== undefined && initial !== null) {
+    return evaluate({ ...given, initialValues: forAllKeys(initial, history) });
+  }
+  const inferValues = (): InitialValues =>
+    isCounter
+      ? inferInitialCounts(history)
+      : inferInitialValues(history, hasUniqueValues(dataType, history) ? 'invoked' : 'completed');
+  if (options.preloaded) return evaluate({ ...given, initialValues: inferValues() });
+
+  const strict = evaluate(given);
+  if (initial === null || !fails(strict)) return strict;
+  const initialValues = inferValues();
+  // Weak isolation levels allow any stale read, so an initial value could explain any garbage.
+  if (initialValues.size === 0 || (infersZero && !isReadBeforeWrites(history, initialValues))) return strict;
+
+  // No client wrote the first value read. The system either invented it or stored it before the history began.
+  const lenient = evaluate({ ...given, initialValues });
+  requireFailure(lenient, ...initialValueQuestion(initialValues, isCounter));
+  // For counters, nothing suggests that the lenient interpretation is the right one.
+  if (isCounter) return strict;
+  const violated = strict.results.filter(({ holds }) => holds === false).map(({ guarantee }) => guarantee);
+  const why = 'It holds only if the first value read was the initial value.';
+  return { ...lenient, results: downgrade(lenient.results, violated, why) };
+};
+
+function initialValueQuestion(values: InitialValues, isCounter: boolean) {
+  const [[key, first] = [undefined, null]] = values;
+  const value = formatJson(first);
+  const object = isCounter ? 'counter' : 'register';
+  const isUniform = [...values.values()].every((other) => formatJson(other) === value);
+  return [
+    `A read of ${key === undefined ? `the ${object}` : `${object} ${key}`} returned ${value} before any client ${isCounter ? 'had changed it' : 'wrote that value'}. Was that its initial value?`,
+    isUniform
+      ? { args: ['--initial', value], meaning: `the initial value was ${value}` }
+      : { args: ['--preloaded'], meaning: 'the first read of each key returned its initial value' },
+    { args: ['--initial', 'null'], meaning: `it was initially ${isCounter ? '0' : 'empty'}` },
+  ] as const;
 }
 
-/** Returns the history without reads that answered null. */
-export const withoutNullReads = (history: History): History => ({
-  ...history,
-  operations: history.operations.filter((operation) => !isNullRead(operation)),
-});
-
-/** Returns the same initial value for every key of a history. */
-export function everywhere(initial: Value, { operations }: History): InitialValues {
-  const keys = operations.flatMap(({ f, key, input, output }): readonly (string | undefined)[] => {
-    if (f === 'txn') return stepsOf(input).map(keyOfStep);
-    return f === 'multi-read' && isFields(output) ? Object.keys(output) : [key];
-  });
-  return new Map(keys.map((key) => [key, initial]));
-}
-
-/** The guarantees by which a history can be judged, and the model that is used for linearizability, if there is one. */
-export interface Means {
+/** The history to give to the checkers, and the guarantees that they can check on it. */
+export interface CheckPlan extends Pick<PipelineOptions, 'guarantees' | 'model' | 'objects'> {
   readonly history: History;
-  readonly guarantees: readonly Guarantee[];
-  readonly model?: string | undefined;
-  /** Present if a read of null has an unknown result, because registers did not begin with null. */
-  readonly nullReads?: 'unknown';
 }
 
-const isRegister = ({ name, checkedAs = name }: DataType): boolean => checkedAs === 'register';
-
-/** Returns the means for judging a history as it is. */
-export function meansFor(dataType: DataType, history: History): Means {
+/** Chooses the checkers for a data type, and rewrites the history so that objects start empty, as checkers assume. */
+export function planChecks(dataType: DataType, history: History, initialValues?: InitialValues): CheckPlan {
+  if (initialValues) {
+    if (dataType.name === 'counter')
+      return planChecks(dataType, withCountersFromZero(history, initialValues));
+    if (dataType.name === 'rw-register') return planChecks(dataType, { ...history, initialValues });
+    const emptied = hasUniqueValues(dataType, history) && withNullAsInitial(history, initialValues);
+    if (emptied) return planChecks(dataType, emptied);
+    const written = withInitialWrites(
+      history,
+      initialValues,
+      dataType.name === 'read-modify-write' ? 'swap' : 'write',
+    );
+    return { ...planSearch(dataType, written), objects: { nullReads: 'unknown' } };
+  }
   const model =
-    dataType.model !== undefined && knowsAll(dataType.model, history) ? dataType.model : undefined;
-  if (model === undefined && isRegister(dataType) && !isToldByValue(dataType, history))
-    return meansOfModel(dataType, history);
-  const guarantees = checkersAbout(dataType, history).map(({ guarantee }) => guarantee);
+    dataType.model !== undefined && supportsAll(dataType.model, history) ? dataType.model : undefined;
+  if (model === undefined && isRegister(dataType) && !hasUniqueValues(dataType, history)) {
+    return planSearch(dataType, history);
+  }
+  const guarantees = checkersOfDataType(dataType, history).map(({ guarantee }) => guarantee);
   return {
     history,
     model,
@@ -195,37 +326,23 @@ export function meansFor(dataType: DataType, history: History): Means {
   };
 }
 
-const knowsAll = (model: string, history: History): boolean =>
-  operationsBeside(
-    objectModelNamed(model).operations.flatMap(({ names }) => names),
-    history,
-  ).length === 0;
-
-/** Returns the means for judging a history of registers with these initial values. */
-export function meansFrom(initial: InitialValues, dataType: DataType, history: History): Means {
-  if (dataType.name === 'rw-register') return meansFor(dataType, { ...history, initialValues: initial });
-  const emptied = isToldByValue(dataType, history) ? asIfEmptyAtFirst(history, initial) : undefined;
-  if (emptied) return meansFor(dataType, emptied);
-  const write = dataType.name === 'read-modify-write' ? 'swap' : 'write';
-  return { ...meansOfModel(dataType, withInitialWrites(history, initial, write)), nullReads: 'unknown' };
-}
-
-/**
- * Returns the means for registers whose values are written repeatedly. A value then does not identify the write that a
- * read has seen, so the checker has to try orders.
- */
-function meansOfModel({ model }: DataType, history: History): Means {
-  const areReadTogether = history.operations.some(({ f }) => f === 'multi-read');
+/** If values repeat, a read does not identify its write, so only a search for a linearization is possible. */
+function planSearch({ model }: DataType, history: History): CheckPlan {
+  const hasMultiReads = history.operations.some(({ f }) => f === 'multi-read');
   return {
     history,
     guarantees: ['linearizability'],
-    model: model ?? (areReadTogether ? 'multi-register' : 'register'),
+    model: model ?? (hasMultiReads ? 'multi-register' : 'register'),
   };
 }
 
-/**
- * Returns whether each value in a history of registers is written only once, so that it identifies its write. For transactions their
- * own checkers find that out.
- */
-export const isToldByValue = (dataType: DataType, history: History): boolean =>
-  dataType.name === 'rw-register' || (isRegister(dataType) && registersToldByValue(history) !== undefined);
+function supportsAll(model: string, history: History): boolean {
+  const supported = objectModelNamed(model).operations.flatMap(({ names }) => names);
+  return unsupportedOperations(supported, history).length === 0;
+}
+
+const isRegister = ({ name, checkedAs = name }: DataType): boolean => checkedAs === 'register';
+
+/** The checkers of transactions detect repeated values themselves. */
+const hasUniqueValues = (dataType: DataType, history: History): boolean =>
+  dataType.name === 'rw-register' || (isRegister(dataType) && uniqueValueRegisters(history) !== undefined);

@@ -3,9 +3,9 @@ import type { Lattice } from '../../api/verdict.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { dataTypeOf } from '../data-types/data-types.js';
-import { drawConclusions, latticeOf, requireConsistency } from './hierarchy.js';
-import { checkersAbout } from './registry.js';
+import { detectDataType } from '../data-types/data-types.js';
+import { assertConsistent, inferResults, latticeOf } from './hierarchy.js';
+import { checkersOfDataType } from './registry.js';
 import { checkInTime } from './run-checkers.js';
 
 /** The aspects by which a history can be divided. */
@@ -34,23 +34,23 @@ export interface LatticePart {
  * @throws HistoryError when these checkers cannot judge the history
  * @throws Error when two checkers contradict each other
  */
-export function latticesOfParts(aspect: Aspect, history: History, settings: CheckSettings): LatticePart[] {
+export function latticeBreakdown(aspect: Aspect, history: History, settings: CheckSettings): LatticePart[] {
   const keys = aspect === 'key' ? byKey(history) : undefined;
   const names = keys ? [...keys.keys()] : sessionsOf(history);
-  const dataType = dataTypeOf(history);
+  const dataType = detectDataType(history);
   if (!dataType) return [];
   const same = new Map<string, LatticePart & { names: string[] }>();
   for (const name of names) {
     const isLate = settings.deadline?.remainingMs() === 0;
     const part = isLate ? undefined : { ...history, operations: keys?.get(name) ?? seenBy(name, history) };
     const checked = part
-      ? checkersAbout(dataType, part).map((checker) => checkInTime(checker, part, settings))
+      ? checkersOfDataType(dataType, part).map((checker) => checkInTime(checker, part, settings))
       : [];
-    const results = drawConclusions(checked, settings);
-    requireConsistency(results);
+    const results = inferResults(checked, settings);
+    assertConsistent(results);
     const lattice = latticeOf(results);
     const unknown = results.filter(({ holds }) => holds === 'unknown').map(({ guarantee }) => guarantee);
-    const timedOut = isLate || results.some((result) => result.timedOut);
+    const timedOut = isLate || results.some((result) => result.reason?.kind === 'timeout');
     const shape = formatJson([lattice, unknown, timedOut]);
     const known = same.get(shape);
     if (known) known.names.push(name);

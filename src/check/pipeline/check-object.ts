@@ -37,7 +37,7 @@ const HINT_MS = 2_000;
 /**
  * Judges whether a history is linearizable as that of an object. Orders are searched in threads.
  * @throws UnknownNameError when there is no such model
- * @throws UnfitOperationError when the model does not support an operation
+ * @throws UnsupportedOperationError when the model does not support an operation
  */
 export async function checkObject(history: History, check: ObjectCheck): Promise<CheckedObject> {
   const searched = await search(history, check);
@@ -49,7 +49,7 @@ export async function checkObject(history: History, check: ObjectCheck): Promise
     whyUnsupported: () => '--model checks only linearizability. Check the history again without --model.',
     guarantees: ['linearizability'],
     checkers: [linearizableObject(check.model, check, searched)],
-    asked: true,
+    requested: true,
     minEvidence: check.minEvidence,
     maxAnomalies: 20,
   });

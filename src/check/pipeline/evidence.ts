@@ -93,7 +93,7 @@ export const MIN_SAMPLE = 20;
 const MIN_ATTEMPTS = 5;
 
 /** What the plan of a run adds to its history. */
-export interface Expected {
+export interface PlanExpectations {
   /** Number of operations that clients were to invoke. */
   readonly operations: number;
   /** Processes from this number on belong to the harness, not to the workload. */
@@ -103,7 +103,7 @@ export interface Expected {
 }
 
 /** Counts what a run did. */
-export function measureEvidence(history: History, expected?: Expected): RunEvidence {
+export function measureEvidence(history: History, expected?: PlanExpectations): RunEvidence {
   const { operations, faults, recoveryProbes } = history;
   const isDuringFault = overlapWith(faults);
   const kinds = new Map<string, { -readonly [Field in keyof KindEvidence]: KindEvidence[Field] }>();
@@ -162,7 +162,7 @@ export function withEvidence(
   verdict: Verdict,
   history: History,
   thresholds: Requirements,
-  expected?: Expected,
+  expected?: PlanExpectations,
 ): Verdict {
   const evidence = measureEvidence(history, expected);
   const causes = [
@@ -190,7 +190,7 @@ const outOf = (part: number, all: number): string => `${formatCount(part)} of ${
 function recoveryGaps(
   { finalReads: { attempted, completed, failedOn }, recoveryProbes = [] }: RunEvidence,
   { minRecovery = defaultThresholds.minRecovery }: Requirements,
-  expected: Expected | undefined,
+  expected: PlanExpectations | undefined,
 ): string[] {
   if (minRecovery === 0) return [];
   const advice =
@@ -218,7 +218,7 @@ function outageGaps(
   { operations, faults }: History,
   { workloadMs }: RunEvidence,
   { minRecovery, maxOutageMs = Math.max(TOLERATED_FAULT_FREE_OUTAGE_MS, workloadMs / 2) }: Requirements,
-  expected: Expected | undefined,
+  expected: PlanExpectations | undefined,
 ): string[] {
   if (!expected || minRecovery === 0) return [];
   const isDuringFault = overlapWith(faults);

@@ -1,12 +1,5 @@
 import type { AnomalyKind } from '../../api/anomaly.js';
-import type {
-  Checker,
-  DefinedChecker,
-  Guarantee,
-  Parameter,
-  Parameters,
-  ParameterValues,
-} from '../../api/checker.js';
+import type { Checker, Guarantee, ParameterValues } from '../../api/checker.js';
 import type { AnomalyDescription } from '../../api/explainer.js';
 import { findNamed } from '../../base/collections.js';
 import type { History } from '../../history/operation.js';
@@ -31,7 +24,7 @@ import { uniqueIds } from '../collection/unique-ids.js';
 import { bankTotals } from '../counter/bank-totals.js';
 import { counterBounds } from '../counter/counter-bounds.js';
 import { counterTotal } from '../counter/counter-total.js';
-import { type DataType, dataTypeOf } from '../data-types/data-types.js';
+import { type DataType, detectDataType } from '../data-types/data-types.js';
 import { strongEventualConsistency } from '../ground-truth/strong-eventual-consistency.js';
 import { terryMonotonicReads, terryReadYourWrites } from '../ground-truth/terry-reads.js';
 import { terryMonotonicWrites, terryWritesFollowReads } from '../ground-truth/terry-writes.js';
@@ -56,8 +49,8 @@ import { liveness } from '../system/liveness.js';
 import { isolationCheckers, perKeyLinearizability, sessionCheckers } from '../transaction/checkers.js';
 import { transactionalConvergence } from '../transaction/convergence.js';
 
-/** All checkers, one for each guarantee, in the order in which verdicts list them. */
-export const checkers = [
+/** The built-in checkers, in the order in which verdicts list them. To add a guarantee, add its checker here. */
+export const checkers: readonly Checker[] = [
   readYourWrites,
   monotonicReads,
   monotonicWrites,
@@ -112,73 +105,68 @@ export const checkers = [
   ...sessionCheckers,
   perKeyLinearizability,
   transactionalConvergence,
-] satisfies readonly DefinedChecker[];
+];
 
-/** Name of a guarantee that comes with splitbrain. */
-export type BuiltInGuarantee = (typeof checkers)[number]['guarantee'];
-
-/** Name of a kind of anomaly that splitbrain finds. */
-export type BuiltInAnomalyKind = KindOf<(typeof checkers)[number]>;
-
-type KindOf<One> = One extends DefinedChecker<Guarantee, infer Kind> ? Kind : never;
-
-/** How each kind of anomaly that splitbrain finds is told. */
-export const anomalyWords: ReadonlyMap<AnomalyKind, AnomalyDescription> = new Map(
+/** The description of each kind of built-in anomaly. */
+export const anomalyDescriptions: ReadonlyMap<AnomalyKind, AnomalyDescription> = new Map(
   checkers.flatMap(({ anomalies }) => Object.entries(anomalies ?? {})),
 );
 
-/** The parameters of all guarantees, each with the guarantee that has it. */
-export const parameters: readonly (Parameter & {
-  readonly name: keyof ParameterValues;
-  readonly guarantee: BuiltInGuarantee;
-})[] = checkers.flatMap(({ guarantee, parameters: own = {} }) =>
-  Object.entries(own as Parameters).map(([name, one]) => ({
-    ...one,
+/** The parameters of all built-in guarantees. */
+export const parameters = checkers.flatMap(({ guarantee, parameters: declared = {} }) =>
+  Object.entries(declared).map(([name, parameter]) => ({
+    ...parameter,
     name: name as keyof ParameterValues,
     guarantee,
   })),
 );
 
-/** Returns the values of parameters among other fields. */
-export const parametersIn = (given: ParameterValues): ParameterValues =>
-  Object.fromEntries(
-    parameters.flatMap(({ name }) => (given[name] === undefined ? [] : [[name, given[name]]])),
+/** Picks the values of the checkers' parameters from an object with other fields. */
+export function parametersIn(given: ParameterValues, known = checkers): ParameterValues {
+  const names = known.flatMap((checker) =>
+    Object.keys(checker.parameters ?? {}),
+  ) as (keyof ParameterValues)[];
+  return Object.fromEntries(
+    names.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])),
   );
-
-/** Returns whether the parameters suffice to judge a guarantee. */
-export function isDetermined(guarantee: Guarantee, given: ParameterValues): boolean {
-  const own = parameters.filter((parameter) => parameter.guarantee === guarantee);
-  return own.length === 0 || own.some(({ name, isOptional }) => isOptional ?? given[name] !== undefined);
 }
 
-/** The guarantees that splitbrain can check. */
-export const guarantees: readonly BuiltInGuarantee[] = checkers.map(({ guarantee }) => guarantee);
+/** Returns whether the given values suffice to check a built-in guarantee. */
+export function hasRequiredParameters(guarantee: Guarantee, given: ParameterValues): boolean {
+  const declared = parameters.filter((parameter) => parameter.guarantee === guarantee);
+  return (
+    declared.length === 0 || declared.some(({ name, isOptional }) => isOptional ?? given[name] !== undefined)
+  );
+}
 
-const byName: ReadonlyMap<Guarantee, DefinedChecker> = new Map(
-  checkers.map((checker) => [checker.guarantee, checker]),
-);
+/** The names of all built-in guarantees. */
+export const guarantees: readonly Guarantee[] = checkers.map(({ guarantee }) => guarantee);
 
-/** Returns the checker of a guarantee that comes with splitbrain; undefined for a project's own. */
-export const builtInChecker = (guarantee: Guarantee): DefinedChecker | undefined => byName.get(guarantee);
+const byName = new Map(checkers.map((checker) => [checker.guarantee, checker]));
 
-/** Returns whether a guarantee comes with splitbrain. */
+/** Returns the checker of a built-in guarantee, or undefined for a custom one. */
+export const builtInChecker = (guarantee: Guarantee): Checker | undefined => byName.get(guarantee);
+
+/** Returns whether a guarantee is built in. */
 export const isBuiltIn = (guarantee: Guarantee): boolean => byName.has(guarantee);
 
-/** Returns the checkers that judge histories with this subject and find anything to judge in this one. */
-export function checkersAbout({ name, checkedAs = name }: DataType, history: History): readonly Checker[] {
-  const checks = (about: readonly string[]): boolean => about.includes(checkedAs);
+/** Returns the built-in checkers that support a data type and apply to a history. */
+export function checkersOfDataType(
+  { name, checkedAs = name }: DataType,
+  history: History,
+): readonly Checker[] {
   return checkers.filter(
-    ({ dataTypes: about, suits }) => (!about || checks(about)) && (suits?.(history) ?? true),
+    ({ dataTypes, appliesTo }) => (dataTypes?.includes(checkedAs) ?? true) && (appliesTo?.(history) ?? true),
   );
 }
 
-/** Returns the checkers that can judge a history with its subject; none if the subject is not recognised. */
+/** Returns the built-in checkers that apply to a history, or none if its data type is not recognized. */
 export function checkersFor(history: History): readonly Checker[] {
-  const dataType = dataTypeOf(history);
-  return dataType ? checkersAbout(dataType, history) : [];
+  const dataType = detectDataType(history);
+  return dataType ? checkersOfDataType(dataType, history) : [];
 }
 
-/** Names that stand for several guarantees. */
+/** Names of groups of guarantees. */
 export const guaranteeGroups: { readonly [name: string]: readonly Guarantee[] } = {
   terry: [
     'terry-read-your-writes',
@@ -194,18 +182,15 @@ export const guaranteeGroups: { readonly [name: string]: readonly Guarantee[] } 
 
 /**
  * Returns the checker of a guarantee.
- * @param known all checkers; default: those of splitbrain
- * @throws UnknownNameError that lists the names there are
+ * @throws UnknownNameError if a name is unknown
  */
 export function checkerOf(guarantee: string, known: readonly Checker[] = checkers): Checker {
   return findNamed('guarantee', known, guarantee, (checker) => checker.guarantee);
 }
 
 /**
- * Returns the guarantees for which these names stand, each once, in the order of the checkers. A name is that of a
- * guarantee or of a group.
- * @param known all checkers; default: those of splitbrain
- * @throws UnknownNameError that lists the names there are
+ * Expands names of guarantees and groups to a list of distinct guarantees, in the order of the checkers.
+ * @throws UnknownNameError if a name is unknown
  */
 export function guaranteesNamed(
   names: readonly string[],

@@ -39,6 +39,7 @@ const anomaly = z.object({
     .optional()
     .describe('Where the order of versions comes from that the argument rests on.'),
   facts: facts.describe('Further figures, such as staleForMs.'),
+  headline: z.string().optional(),
   text: z
     .string()
     .optional()
@@ -65,7 +66,11 @@ const result = z.object({
   guarantee,
   meaning: z.string().optional().describe("Meaning of a project's own guarantee, in a sentence."),
   holds,
-  timedOut: z.literal(true).optional().describe('It is unknown because the timeout stopped its checker.'),
+  title: z.string().optional(),
+  implies: z.array(guarantee).optional(),
+  reason: z
+    .looseObject({ kind: z.enum(['unsupported', 'timeout', 'too-little-evidence', 'undecided']) })
+    .optional(),
   anomalies: z.array(anomaly).describe('The smallest and earliest first; not all, if there are many.'),
   anomalyCount: count.describe('How many there are in all.'),
   evidence: z.object({
@@ -144,7 +149,7 @@ export const verdictSchema = z
       .object({ name, title: z.string() })
       .optional()
       .describe('What a history from elsewhere was taken to be about.'),
-    regions: z
+    sourcePositions: z
       .record(z.string(), z.object({ line: count, index: z.number().optional() }))
       .optional()
       .describe('Line and own index, in the file, of the operations that anomalies name, by their index.'),

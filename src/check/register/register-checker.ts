@@ -3,7 +3,7 @@ import {
   type CheckerDefinition,
   type CheckSettings,
   defineChecker,
-  type DefinedChecker,
+  type Checker,
   type Findings,
   type Guarantee,
   type Parameters,
@@ -18,21 +18,19 @@ import { isOlder, type Register, type Registers, registersOf, type Version } fro
 export const registerOperations = ['read', 'write', 'multi-read', 'inspect'] as const;
 
 /** A checker of registers, which are extracted from a history once for all such checkers. */
-export interface RegisterCheckerDraft<
-  Name extends Guarantee = Guarantee,
+export interface RegisterCheckerDefinition<
   Kind extends AnomalyKind = AnomalyKind,
   Known extends Parameters = Parameters,
-> extends Omit<CheckerDefinition<Name, Kind, Known>, 'find' | 'operations' | 'about'> {
+> extends Omit<CheckerDefinition<Kind, Known>, 'find' | 'operations' | 'about'> {
   readonly find: (registers: Registers, settings: CheckSettings & ValuesOf<Known>) => Findings;
 }
 
 /** Makes a checker of registers. */
 export function defineRegisterChecker<
-  const Name extends Guarantee,
   Kind extends AnomalyKind = never,
   Known extends Parameters = Record<never, never>,
->({ find, ...draft }: RegisterCheckerDraft<Name, Kind, Known>): DefinedChecker<Name, Kind, Known> {
-  return defineChecker<Name, Kind, Known>({
+>({ find, ...draft }: RegisterCheckerDefinition<Kind, Known>): Checker {
+  return defineChecker<Kind, Known>({
     ...draft,
     operations: registerOperations,
     dataTypes: ['register'],
@@ -45,11 +43,10 @@ export function defineRegisterChecker<
  * have produced returns no version at all, so it violates the guarantee too. `find` only has to examine the others.
  */
 export function defineReadChecker<
-  const Name extends Guarantee,
   Kind extends AnomalyKind = never,
   Known extends Parameters = Record<never, never>,
->({ find, ...draft }: RegisterCheckerDraft<Name, Kind, Known>): DefinedChecker<Name, Kind, Known> {
-  return defineRegisterChecker<Name, Kind, Known>({
+>({ find, ...draft }: RegisterCheckerDefinition<Kind, Known>): Checker {
+  return defineRegisterChecker<Kind, Known>({
     ...draft,
     find(registers, settings) {
       const found = find(registers, settings);

@@ -275,7 +275,7 @@ export interface Registers {
 export const registersOf = memoize((history: History): Registers => buildRegisters(history.operations));
 
 /** Returns the registers of a history, or undefined if a value is written twice, so that reads do not tell of which write. */
-export function registersToldByValue(history: History): Registers | undefined {
+export function uniqueValueRegisters(history: History): Registers | undefined {
   try {
     return registersOf(history);
   } catch (error) {

@@ -1,5 +1,5 @@
 import type { Anomaly } from '../../api/anomaly.js';
-import { defineChecker, type Findings, operationsBeside } from '../../api/checker.js';
+import { defineChecker, type Findings, unsupportedOperations } from '../../api/checker.js';
 import { returnedBy, theActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
@@ -8,10 +8,10 @@ import { type History, INSPECT } from '../../history/operation.js';
 import { type Inspection, inspectionsOf } from '../core/inspection.js';
 import { Witness } from '../core/witness.js';
 import { impossibleRead, registerOperations } from '../register/register-checker.js';
-import { type Register, type Registers, registersToldByValue, type Version } from '../register/registers.js';
+import { type Register, type Registers, uniqueValueRegisters, type Version } from '../register/registers.js';
 import {
+  type FinalObservation,
   finalReads,
-  type FinalSight,
   impossibleAmong,
   inspectedVersions,
   nodesNotInspected,
@@ -31,10 +31,10 @@ export const convergence = defineChecker({
   title: 'Convergence',
   needsQuiescence: true,
   meaning: 'After healing and quiet, all replicas hold the same.',
-  suits: (history) => isOfRegisters(history) || history.operations.some(({ f }) => f === INSPECT),
+  appliesTo: (history) => isOfRegisters(history) || history.operations.some(({ f }) => f === INSPECT),
   what: 'final looks of replicas at written keys',
   find(history) {
-    const registers = isOfRegisters(history) ? registersToldByValue(history) : undefined;
+    const registers = isOfRegisters(history) ? uniqueValueRegisters(history) : undefined;
     if (!registers) return replicaAgreement(history);
     const isInspected = history.operations.some(({ f }) => f === INSPECT);
     const hasFinalReads = history.operations.some(({ final, node }) => final && node !== undefined);
@@ -57,7 +57,7 @@ export const convergence = defineChecker({
 });
 
 function isOfRegisters(history: History): boolean {
-  return operationsBeside(registerOperations, history).length === 0;
+  return unsupportedOperations(registerOperations, history).length === 0;
 }
 
 function registerAgreement(registers: Registers): Findings {
@@ -105,11 +105,11 @@ function unexplained({ inspections, byKey }: Registers): Anomaly[] {
   return anomalies;
 }
 
-interface KnownSight extends FinalSight {
+interface KnownSight extends FinalObservation {
   readonly version: Version;
 }
 
-function divergenceAmong(register: Register, sights: readonly FinalSight[]): Anomaly | undefined {
+function divergenceAmong(register: Register, sights: readonly FinalObservation[]): Anomaly | undefined {
   const known = sights.filter((sight): sight is KnownSight => sight.version !== undefined);
   const [one] = known;
   const other = known.find(({ version }) => version !== one?.version);

@@ -15,8 +15,8 @@ import { Witness } from '../core/witness.js';
 import { defineRegisterChecker } from '../register/register-checker.js';
 import type { Version } from '../register/registers.js';
 import {
+  type FinalObservation,
   finalReads,
-  type FinalSight,
   impossibleAmong,
   inspectedVersions,
   lacks,
@@ -84,8 +84,8 @@ export const durability = defineRegisterChecker({
   },
 });
 
-function loss(lost: Version, sights: readonly FinalSight[]): Anomaly {
-  const age = (sight: FinalSight): number => sight.version?.acknowledged ?? -Infinity;
+function loss(lost: Version, sights: readonly FinalObservation[]): Anomaly {
+  const age = (sight: FinalObservation): number => sight.version?.acknowledged ?? -Infinity;
   const newest = sights.reduce((a, b) => (age(b) > age(a) ? b : a));
   const remains = newest.version ?? lost.register.initial;
   return new Witness()
@@ -185,11 +185,16 @@ export const writeQuorum = defineRegisterChecker({
 });
 
 /** Returns the latest answer of each node, so that a node that was asked twice counts once. */
-function latestOfEachNode(sights: readonly FinalSight[]): FinalSight[] {
+function latestOfEachNode(sights: readonly FinalObservation[]): FinalObservation[] {
   return [...new Map(sights.map((sight) => [sight.operation.node, sight])).values()];
 }
 
-function shortage(version: Version, lacking: readonly FinalSight[], asked: number, copies: number): Anomaly {
+function shortage(
+  version: Version,
+  lacking: readonly FinalObservation[],
+  asked: number,
+  copies: number,
+): Anomaly {
   const witness = new Witness().add(version.write);
   for (const { version: held } of lacking) if (held) witness.older(held, version);
   for (const { operation, version: held } of lacking) {

@@ -6,7 +6,7 @@ import { impossibleRead } from '../register/register-checker.js';
 import { isOlder, type Register, type Registers, type Version } from '../register/registers.js';
 
 /** One operation's view of a key in the final phase. */
-export interface FinalSight {
+export interface FinalObservation {
   readonly operation: Operation;
   readonly value: Value;
   /** The version that was shown; undefined if no write can have produced its value. */
@@ -17,7 +17,7 @@ export interface FinalSight {
  * Returns what each replica of a key says it holds of it in the final phase. If it does not know the key, it holds the
  * initial value.
  */
-export function inspectedVersions({ inspections }: Registers, register: Register): FinalSight[] {
+export function inspectedVersions({ inspections }: Registers, register: Register): FinalObservation[] {
   const key = register.key;
   const replicas = inspections.filter(({ elsewhere }) => key === undefined || !elsewhere.has(key));
   return replicas.map(({ operation, values }) => {
@@ -30,8 +30,8 @@ export function inspectedVersions({ inspections }: Registers, register: Register
 }
 
 /** Returns what the final reads of each key returned. */
-export function finalReads({ reads }: Registers): Map<Register, FinalSight[]> {
-  const sights = new Map<Register, FinalSight[]>();
+export function finalReads({ reads }: Registers): Map<Register, FinalObservation[]> {
+  const sights = new Map<Register, FinalObservation[]>();
   for (const { operation, register, value, version } of reads) {
     if (!operation.final) continue;
     const known = sights.get(register);
@@ -61,14 +61,14 @@ export function lastCandidates({ versions }: Register): Version[] {
 }
 
 /** Returns whether a final read shows an older version than `version`, or a value that no write can have produced. */
-export const lacks = (sight: FinalSight, version: Version): boolean =>
+export const lacks = (sight: FinalObservation, version: Version): boolean =>
   !sight.version || isOlder(sight.version, version);
 
 /** Returns the anomaly of the first final read whose value no write can have produced, if there is one. */
 export function impossibleAmong(
   guarantee: Guarantee,
   register: Register,
-  sights: readonly FinalSight[],
+  sights: readonly FinalObservation[],
 ): Anomaly | undefined {
   const sight = sights.find(({ version }) => !version);
   return (

@@ -75,7 +75,7 @@ export const userReadYourWrites = defineReadChecker({
     'a user never reads something older than an own write that was acknowledged on any of their devices',
   implies: ['read-your-writes'],
   what: 'reads after an acknowledged write of the key by the same user',
-  suits: ({ operations }) => operations.some(({ user }) => user !== undefined),
+  appliesTo: ({ operations }) => operations.some(({ user }) => user !== undefined),
   find(registers) {
     const { missed, checked } = findMissedWrites(registers, userOf);
     return { anomalies: missed.map(userViolation), checked };

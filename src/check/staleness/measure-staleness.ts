@@ -1,4 +1,4 @@
-import { operationsBeside } from '../../api/checker.js';
+import { unsupportedOperations } from '../../api/checker.js';
 import type { Distributions, KeyStaleness, Prediction, Quorum, Staleness } from '../../api/staleness.js';
 import type { History } from '../../history/operation.js';
 import { registerOperations } from '../register/register-checker.js';
@@ -31,7 +31,7 @@ export function measureStaleness(
   history: History,
   { maxKeys, quorum }: StalenessOptions,
 ): Staleness | undefined {
-  if (operationsBeside(registerOperations, history).length > 0) return undefined;
+  if (unsupportedOperations(registerOperations, history).length > 0) return undefined;
   const registers = registersOf(history);
   if (registers.reads.length === 0) return undefined;
   const keys = zonesOf(registers).map(({ key, byIndex, byTime }): KeyStaleness => ({

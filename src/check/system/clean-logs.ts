@@ -8,7 +8,7 @@ export const cleanLogs = defineChecker({
   guarantee: 'clean-logs',
   title: 'Clean logs',
   meaning: 'No node logs a line that matches a pattern of --fail-on-log.',
-  suits: ({ logScan }) => logScan !== undefined,
+  appliesTo: ({ logScan }) => logScan !== undefined,
   what: 'operations while the logs were watched',
   find({ logScan, operations }) {
     if (!logScan) {

@@ -37,7 +37,7 @@ export const liveness = defineChecker({
   meaning: 'Once all faults have healed, whoever keeps asking is served.',
   summary: `after healing and ${RECOVERY_MS / 1000} s for recovery, no node leaves a key unanswered for ${BOUND_MS / 1000} s`,
   // For a history of another tool it is unknown how soon the system should recover.
-  suits: ({ faults }) => !faults.some(isImportedFault),
+  appliesTo: ({ faults }) => !faults.some(isImportedFault),
   what: 'operations after the last fault had healed',
   find(history) {
     const healedAt = history.faults.reduce((latest, { to }) => Math.max(latest, to), -Infinity);

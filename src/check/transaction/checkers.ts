@@ -14,9 +14,9 @@
 
 import {
   beforeDeadline,
+  type Checker,
   type CheckSettings,
   defineChecker,
-  type DefinedChecker,
   type Findings,
   type FoundAnomaly,
 } from '../../api/checker.js';
@@ -92,7 +92,7 @@ export const checkObjects = memoize((transactions: Transactions): ObjectChecker 
   }
 });
 
-type IsolationChecker = DefinedChecker<IsolationGuarantee, ReadAnomalyKind | CycleKind>;
+type IsolationChecker = Checker;
 
 const variants: { readonly [order in Order]: { readonly prefix: string; readonly meaning: string } } = {
   none: { prefix: '', meaning: '' },
@@ -116,14 +116,14 @@ function define(level: Level, order: Order): IsolationChecker | undefined {
   if (guarantee === undefined) return undefined;
   const { title, meaning } = isolationLevels[level];
   const plain = guaranteeOf(level, 'none') ?? guaranteeOf(level, 'session');
-  return defineChecker<IsolationGuarantee, ReadAnomalyKind | CycleKind>({
+  return defineChecker<ReadAnomalyKind | CycleKind>({
     guarantee,
     title: titleOf(guarantee, title, order),
     meaning: `${meaning}.${level === 'causal' && order === 'session' ? '' : variants[order].meaning}`,
     implies: impliedBy(level, order),
     ...(plain !== undefined && plain !== guarantee && { variantOf: plain }),
     dataTypes: ['list-append', 'rw-register', 'selected-rows'],
-    ...(order === 'time' && { suits: ({ isUntimed }) => isUntimed !== true }),
+    ...(order === 'time' && { appliesTo: ({ isUntimed }) => isUntimed !== true }),
     what: EVIDENCE,
     find: (history, settings) => levelFindings(transactionsIn(history), settings, level, order),
     anomalies: isolationAnomalies,
@@ -231,7 +231,7 @@ export const perKeyLinearizability = defineChecker({
   title: 'Per-key linearizability',
   meaning: 'On each key, transactions take effect one at a time, in an order that respects real time.',
   dataTypes: ['list-append', 'rw-register', 'selected-rows'],
-  suits: ({ isUntimed }) => isUntimed !== true,
+  appliesTo: ({ isUntimed }) => isUntimed !== true,
   what: EVIDENCE,
   find(history, settings) {
     const transactions = transactionsIn(history);

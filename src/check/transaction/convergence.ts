@@ -23,7 +23,7 @@ export const transactionalConvergence = defineChecker({
   needsQuiescence: true,
   meaning: 'After the last write to a key, the final reads of all clients return the same value.',
   dataTypes: ['list-append', 'rw-register'],
-  suits: ({ operations, isUntimed }) => isUntimed !== true && !operations.some(({ f }) => f === INSPECT),
+  appliesTo: ({ operations, isUntimed }) => isUntimed !== true && !operations.some(({ f }) => f === INSPECT),
   what: 'final reads of written keys',
   find(history) {
     const transactions = transactionsIn(history);

@@ -1,5 +1,5 @@
 import { dataTypes } from '../../check/data-types/data-types.js';
-import { understoodBy } from '../../check/object/model.js';
+import { describeOperations } from '../../check/object/model.js';
 import { objectModels } from '../../check/object/models.js';
 import { guarantees as allGuarantees } from '../../check/pipeline/registry.js';
 import { checkInput, withChecking } from '../check-input.js';
@@ -39,7 +39,7 @@ Data types for --as:
 ${dataTypes.map(({ name, title }) => `  ${name.padEnd(18)} ${title}`).join('\n')}
 
 Models and their operations (one object per key, if operations have keys):
-${objectModels.map((model) => `  ${model.name.padEnd(18)} ${understoodBy(model)}`).join('\n')}
+${objectModels.map((model) => `  ${model.name.padEnd(18)} ${describeOperations(model)}`).join('\n')}
 
 ${formatHelp}
 

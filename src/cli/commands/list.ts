@@ -3,7 +3,7 @@ import pc from 'picocolors';
 import { z } from 'zod';
 import { unsupportedByCluster } from '../../api/cluster.js';
 import { pluralize } from '../../base/format.js';
-import { understoodBy } from '../../check/object/model.js';
+import { describeOperations } from '../../check/object/model.js';
 import { objectModels } from '../../check/object/models.js';
 import { formats } from '../../history/formats/import.js';
 import type { Catalog } from '../../run/catalog.js';
@@ -90,7 +90,10 @@ const lists: Readonly<Record<string, (catalog: Catalog) => string>> = {
   guarantees: ({ checkers }) => table(checkers.map(({ guarantee, summary }) => [guarantee, summary])),
   models: () =>
     table(
-      objectModels.map((model) => [model.name, `${model.summary} ${pc.dim(`(${understoodBy(model)})`)}`]),
+      objectModels.map((model) => [
+        model.name,
+        `${model.summary} ${pc.dim(`(${describeOperations(model)})`)}`,
+      ]),
     ),
   formats: () => table(formats.map(({ name, summary }) => [name, summary])),
   bugs: ({ targets }) =>

@@ -3,7 +3,7 @@
 // Replicas that disagree may only be lagging, so the reads are repeated, with exponential backoff, until they agree or a
 // deadline passes. Only the last poll is marked `final` in the history; earlier ones are ordinary operations. If the first
 // poll finds agreement, polling costs nothing.
-import type { DefinedChecker } from '../../api/checker.js';
+import type { Checker } from '../../api/checker.js';
 import type { Cluster } from '../../api/cluster.js';
 import { defaultFinalRounds, type FinalRound, type Plan, type PlannedOperation } from '../../api/plan.js';
 import { longestRoundTripMs } from '../../api/regions.js';
@@ -129,7 +129,7 @@ function polledRounds(
   const inspects = rounds[0]?.f === INSPECT;
   if (inspects && claimed.has('convergence')) return rounds.slice(0, 1);
   const dependsOnFinalReads = checkers.some(
-    ({ guarantee, needsQuiescence }: DefinedChecker) => needsQuiescence && claimed.has(guarantee),
+    ({ guarantee, needsQuiescence }: Checker) => needsQuiescence && claimed.has(guarantee),
   );
   // A target that declares its bound has had that long already, and its reads need not ever agree.
   const waitsForReads =

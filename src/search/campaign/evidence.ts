@@ -1,4 +1,4 @@
-import { NOT_LOOKED_FOR } from '../../api/checker.js';
+import { isUnsupported } from '../../api/checker.js';
 import type { Cause, Requirements, RunEvidence, Verdict } from '../../api/verdict.js';
 import { defaultThresholds, MIN_SAMPLE } from '../../check/pipeline/evidence.js';
 import { weakerThan } from '../../check/pipeline/hierarchy.js';
@@ -40,7 +40,7 @@ export function seedOutcome(
 ): SeedOutcome {
   const { valid, results, faults, causes } = verdict;
   const needed = Math.max(1, minEvidence);
-  const checked = results.filter(({ claim, evidence }) => claim && evidence.what !== NOT_LOOKED_FOR);
+  const checked = results.filter((result) => result.claim && !isUnsupported(result));
   const evidence: Record<string, Evidence> = verdict.evidence ? activityOf(verdict.evidence, thresholds) : {};
   for (const { guarantee, evidence: own, impliedBy } of checked) {
     // Evidence for another promise is counted there, not twice.

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Guarantee } from '../../api/checker.js';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
-import { violatedBeside } from '../../check/pipeline/hierarchy.js';
+import { unclaimedViolations } from '../../check/pipeline/hierarchy.js';
 import type { History } from '../../history/operation.js';
 import { builtIn, type Catalog } from '../../run/catalog.js';
 import { checkSimulated } from '../../run/check-run.js';
@@ -138,7 +138,7 @@ export function seedReport(
       .map(({ text }) => text),
   ];
   const { valid, evidence, why } = seedOutcome(verdict, plan.minEvidence, plan);
-  const beside = violatedBeside(verdict).map(({ guarantee }) => guarantee);
+  const beside = unclaimedViolations(verdict).map(({ guarantee }) => guarantee);
   return {
     number,
     cell,

@@ -1,11 +1,8 @@
-import { operationsBeside } from '../../api/checker.js';
+import { unsupportedOperations } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
-import {
-  checkClaims,
-  checkerFor,
-  joinVerdicts,
-  type PipelineOptions,
-} from '../../check/pipeline/pipeline.js';
+import { checkClaims } from '../../check/pipeline/pipeline.js';
+import { checkerFor, type PipelineOptions } from '../../check/pipeline/run-checkers.js';
+import { joinVerdicts } from '../../check/pipeline/verdict.js';
 import { registerOperations } from '../../check/register/register-checker.js';
 import type { Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
@@ -36,7 +33,7 @@ export function checkParts(history: History, options: PipelineOptions): Verdict 
 
 /** Returns the part of a history about keys that were only read and written; undefined where all keys are such. */
 function registerPart(history: History): History | undefined {
-  const statements = new Set(operationsBeside(registerOperations, history));
+  const statements = new Set(unsupportedOperations(registerOperations, history));
   if (statements.size === 0) return undefined;
   const changed = new Set(history.operations.flatMap(({ f, key }) => (statements.has(f) && key) || []));
   // A row's key begins with the name of its table.

@@ -66,12 +66,12 @@ export function checkExperiment(
       because: 'the experiment asks',
       ...(maxStaleMs !== undefined && { maxStaleMs }),
     })),
-    asked: true,
+    requested: true,
     guarantees,
     model: builtIn.workload(plan.workload).model,
     minEvidence: 0,
     // A script must test each guarantee itself, not another one that implies it.
-    ownEvidence: true,
+    directEvidenceOnly: true,
     maxAnomalies: MAX_ANOMALIES,
     ...(groundTruth && { groundTruth }),
   });

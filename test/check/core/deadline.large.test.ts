@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Deadline } from '../../../src/api/checker.js';
-import { defineOwnChecker } from '../../../src/api/own-checker.js';
-import { latticesOfParts } from '../../../src/check/pipeline/breakdown.js';
+import { type Deadline, defineChecker } from '../../../src/api/checker.js';
+import { latticeBreakdown } from '../../../src/check/pipeline/breakdown.js';
 import { checkObject } from '../../../src/check/pipeline/check-object.js';
 import { check } from '../../../src/check/pipeline/pipeline.js';
 import { fastestFirst } from '../../../src/check/pipeline/run-checkers.js';
@@ -45,7 +44,8 @@ test.each(Object.entries(histories))(
       const deadline = passingAtStep(count);
       const verdict = check(history, { deadline });
       if (deadline.remainingMs() > 0) return expect(verdict).toEqual(full);
-      for (const { guarantee, holds, timedOut } of verdict.results) {
+      for (const { guarantee, holds, reason } of verdict.results) {
+        const timedOut = reason?.kind === 'timeout' || undefined;
         if (!timedOut) expect(holds, `${guarantee} at step ${count}`).toBe(expected.get(guarantee));
         else expect(verdict.causes).toContainEqual(expect.objectContaining({ kind: 'timeout', guarantee }));
       }
@@ -67,7 +67,7 @@ describe('a proven violation still fails', () => {
 });
 
 describe('a checker that never returns', () => {
-  const endless = defineOwnChecker({
+  const endless = defineChecker({
     guarantee: 'endless',
     find() {
       for (;;) {
@@ -120,7 +120,7 @@ test('searches run after polynomial checkers', () => {
 
 test('the checks of single keys stop at the deadline', () => {
   const history = fromLines(...(histories['valid registers'] ?? []));
-  const [part] = latticesOfParts('key', history, {
+  const [part] = latticeBreakdown('key', history, {
     minEvidence: 1,
     maxAnomalies: 1,
     deadline: deadlineIn(0),

@@ -1,5 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { dataTypeNamed, dataTypeOf, whyUnrecognised } from '../../../src/check/data-types/data-types.js';
+import {
+  dataTypeNamed,
+  detectDataType,
+  explainUnrecognized,
+} from '../../../src/check/data-types/data-types.js';
 import { fromLines } from './from-lines.js';
 
 describe('recognises', () => {
@@ -44,7 +48,7 @@ describe('recognises', () => {
     ['txn-counter', '0 txn [[:inc :x 1]]', '1 txn [[:r :x nil]] → [[:r :x 1]]'],
     ['kafka', '0 send [[:send 4 10]] → [[:send 4 [0 10]]]', '1 poll [[:poll]] → [[:poll {4 [[0 10]]}]]'],
   ])('%s: %s, %s', (name, ...lines) => {
-    expect(dataTypeOf(fromLines(...lines))?.name).toBe(name);
+    expect(detectDataType(fromLines(...lines))?.name).toBe(name);
   });
 });
 
@@ -94,8 +98,8 @@ describe('does not recognise', () => {
     ['No client did anything: there is nothing to judge.'],
   ])('%s', (why, ...lines) => {
     const history = fromLines(...lines);
-    expect(dataTypeOf(history)).toBeUndefined();
-    expect(whyUnrecognised(history)).toBe(why);
+    expect(detectDataType(history)).toBeUndefined();
+    expect(explainUnrecognized(history)).toBe(why);
   });
 });
 
@@ -105,6 +109,6 @@ test('an unknown subject is an error that lists the known ones', () => {
 
 test('a log whose polls return lists of offsets and messages is not taken for a queue', () => {
   const history = fromLines('0 send "a" → 0', '1 poll nil → [[0 "a"]]');
-  expect(dataTypeOf(history)).toBeUndefined();
-  expect(whyUnrecognised(history)).toContain('"messages"');
+  expect(detectDataType(history)).toBeUndefined();
+  expect(explainUnrecognized(history)).toContain('"messages"');
 });

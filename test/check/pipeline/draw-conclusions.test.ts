@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly } from '../../../src/api/anomaly.js';
-import { type CheckResult, type Guarantee, NOT_LOOKED_FOR } from '../../../src/api/checker.js';
-import { drawConclusions } from '../../../src/check/pipeline/hierarchy.js';
+import { type CheckResult, type Guarantee } from '../../../src/api/checker.js';
+import { inferResults } from '../../../src/check/pipeline/hierarchy.js';
 
 const result = (guarantee: Guarantee, holds: CheckResult['holds'], checked = 20): CheckResult => ({
   guarantee,
@@ -22,10 +22,9 @@ const anomaly: Anomaly = {
 
 describe('a guarantee that follows from others', () => {
   it('holds if a stronger one does', () => {
-    const [, causal] = drawConclusions(
-      [result('linearizability', true), result('causal-memory', 'unknown')],
-      { minEvidence: 10 },
-    );
+    const [, causal] = inferResults([result('linearizability', true), result('causal-memory', 'unknown')], {
+      minEvidence: 10,
+    });
     expect(causal).toMatchObject({ holds: true, impliedBy: 'linearizability' });
     expect(causal).not.toHaveProperty('why');
   });
@@ -33,7 +32,7 @@ describe('a guarantee that follows from others', () => {
   it.each([0, 9])(
     'needs no more than %i chances of its own, and names the guarantee on which it is based',
     (checked) => {
-      const [, safe] = drawConclusions(
+      const [, safe] = inferResults(
         [result('regular-register', true, 50), result('safe-register', 'unknown', checked)],
         { minEvidence: 10 },
       );
@@ -48,29 +47,29 @@ describe('a guarantee that follows from others', () => {
   it('does not hold if the stronger one had too few chances itself, or is violated', () => {
     for (const holds of ['unknown', false] as const) {
       const results = [result('regular-register', holds, 9), result('safe-register', 'unknown', 0)];
-      expect(drawConclusions(results, { minEvidence: 10 })[1]).toEqual(results[1]);
+      expect(inferResults(results, { minEvidence: 10 })[1]).toEqual(results[1]);
     }
   });
 
   it('does not hold by conclusion alone if only its own chances count', () => {
     const few = [result('linearizability', true), result('causal-memory', 'unknown', 9)];
-    expect(drawConclusions(few, { minEvidence: 10, ownEvidence: true })).toEqual(few);
+    expect(inferResults(few, { minEvidence: 10, directEvidenceOnly: true })).toEqual(few);
     const none = [result('linearizability', true), result('causal-memory', 'unknown', 0)];
-    expect(drawConclusions(none, { minEvidence: 0, ownEvidence: true })).toEqual(none);
+    expect(inferResults(none, { minEvidence: 0, directEvidenceOnly: true })).toEqual(none);
   });
 
   it('stays undecided if it was not checked, because the history has another subject', () => {
     const unseen = {
       ...result('regular-register', 'unknown', 0),
-      evidence: { checked: 0, what: NOT_LOOKED_FOR },
+      reason: { kind: 'unsupported' } as const,
     };
     const results = [result('linearizability', true), unseen];
-    expect(drawConclusions(results, { minEvidence: 1 })).toEqual(results);
+    expect(inferResults(results, { minEvidence: 1 })).toEqual(results);
   });
 
   it('is violated if a weaker one is, by the same anomalies', () => {
     const broken = { ...result('causal-consistency', false), anomalies: [anomaly], anomalyCount: 3 };
-    const [, sequential] = drawConclusions([broken, result('sequential-consistency', 'unknown', 0)], {
+    const [, sequential] = inferResults([broken, result('sequential-consistency', 'unknown', 0)], {
       minEvidence: 10,
     });
     expect(sequential).toMatchObject({
@@ -88,6 +87,6 @@ describe('a guarantee that follows from others', () => {
       result('durability', false),
       result('consistent-prefix', 'unknown'),
     ];
-    expect(drawConclusions(results, { minEvidence: 10 })).toEqual(results);
+    expect(inferResults(results, { minEvidence: 10 })).toEqual(results);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { AmbiguousHistoryError } from '../../../src/check/pipeline/ambiguities.js';
-import { check, checkHistory, type HistoryOptions } from '../../../src/check/pipeline/pipeline.js';
+import { AmbiguousHistoryError, type HistoryOptions } from '../../../src/check/pipeline/ambiguities.js';
+import { check, checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { guarantees } from '../../../src/check/pipeline/registry.js';
 import { fromLines } from '../data-types/from-lines.js';
 import { m, makeHistory, r, w } from '../make-history.js';

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Guarantee } from '../../../src/api/checker.js';
-import { checkClaims, type PipelineOptions } from '../../../src/check/pipeline/pipeline.js';
+import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import { checkerOf, checkers, guarantees, guaranteesNamed } from '../../../src/check/pipeline/registry.js';
+import type { PipelineOptions } from '../../../src/check/pipeline/run-checkers.js';
 import { HistoryError, type HistoryEvent } from '../../../src/history/event.js';
 import { pair } from '../../../src/history/pair.js';
 import { type Draft, eventsOf, inspect, makeHistory, r, w } from '../make-history.js';
@@ -72,7 +73,7 @@ describe('judge', () => {
       options({
         claims: [claim('regular-register'), claim('monotonic-reads')],
         guarantees: ['regular-register', 'monotonic-reads'],
-        asked: true,
+        requested: true,
       }),
     );
     expect(asked).toBe(true);
@@ -136,7 +137,7 @@ describe('judge', () => {
     it.each(without)(
       'is kept even if the stronger one was neither promised nor requested: %s',
       (guarantee) => {
-        for (const more of [{ claimedOnly: true }, { asked: true }, {}]) {
+        for (const more of [{ claimedOnly: true }, { requested: true }, {}]) {
           const verdict = checkClaims(
             makeHistory(...overlapping),
             options({ claims: [claim(guarantee)], guarantees: [guarantee], minEvidence: 10, ...more }),
@@ -164,7 +165,7 @@ describe('judge', () => {
         options({
           claims: [claim('linearizability'), claim('safe-register')],
           guarantees: ['linearizability', 'safe-register'],
-          ownEvidence: true,
+          directEvidenceOnly: true,
         }),
       );
       expect(verdict.results.map(({ holds }) => holds)).toEqual(['unknown', true]);

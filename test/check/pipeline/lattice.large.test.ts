@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { latticeOf, requireConsistency, weakerThan } from '../../../src/check/pipeline/hierarchy.js';
+import { assertConsistent, latticeOf, weakerThan } from '../../../src/check/pipeline/hierarchy.js';
 import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import { checkers } from '../../../src/check/pipeline/registry.js';
 import { registerOperations } from '../../../src/check/register/register-checker.js';
@@ -56,7 +56,7 @@ describe('the lattice', () => {
 
   it('rejects a contradiction', () => {
     expect(() =>
-      requireConsistency([
+      assertConsistent([
         { guarantee: 'sequential-consistency', holds: true },
         { guarantee: 'pram', holds: false },
       ]),
@@ -71,7 +71,9 @@ describe('the lattice', () => {
       fc.property(arbitraryHistory(shape), fc.constantFrom(0, 1, 3), (drafts, minEvidence) => {
         const options = { claims: [], guarantees, minEvidence, maxAnomalies: 3 };
         const history = makeHistory(...drafts);
-        const [all, some] = [false, true].map((sparing) => checkClaims(history, { ...options, sparing }));
+        const [all, some] = [false, true].map((skipImplied) =>
+          checkClaims(history, { ...options, skipImplied }),
+        );
         const answers = (verdict = all) => verdict?.results.map(({ guarantee, holds }) => [guarantee, holds]);
         expect(answers(some)).toEqual(answers(all));
         expect(some?.lattice).toEqual(all?.lattice);

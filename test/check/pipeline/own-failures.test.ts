@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ownFailures } from '../../../src/check/pipeline/causes.js';
+import { nodeFailures } from '../../../src/check/pipeline/verdict.js';
 import { pair } from '../../../src/history/pair.js';
 
 const breach = (id: number, node: string, what: string) => ({
@@ -21,7 +21,7 @@ test('nodes that violated the protocol in the same way are reported together', (
     { process: 2, type: 'invoke', f: 'read', time: 6e9, node: 'n1' },
     { process: 2, type: 'info', f: 'read', time: 7e9, node: 'n1', error },
   ]);
-  expect(ownFailures(history).map(({ text }) => text)).toEqual([
+  expect(nodeFailures(history).map(({ text }) => text)).toEqual([
     'Nodes n0 and n2 broke the protocol, first at 1.000 s: each wrote “hello”.',
     'Node n1 broke the protocol at 3.000 s: it wrote “bye”.',
     'Node n1 broke the protocol at 5.000 s: it answered nothing.',
@@ -32,7 +32,7 @@ test('nodes that do not work together again after all faults are named', () => {
   const why = 'did not work together with the others within 60 s';
   const value = { id: 'not-joined-1', kind: 'not-joined', nodes: ['n1'], why };
   const history = pair([{ process: 'nemesis', type: 'info', f: 'inject', time: 1e9, value }]);
-  expect(ownFailures(history).map(({ text }) => text)).toEqual([
+  expect(nodeFailures(history).map(({ text }) => text)).toEqual([
     `Node n1 ${why} after all faults had healed`,
   ]);
 });

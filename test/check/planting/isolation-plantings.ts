@@ -1,5 +1,5 @@
 import type { Guarantee } from '../../../src/api/checker.js';
-import type { BuiltInAnomalyKind } from '../../../src/check/pipeline/registry.js';
+
 import type { Value } from '../../../src/history/event.js';
 import type { Operation } from '../../../src/history/operation.js';
 import { insert, type ObjectPlanting } from './object-plantings.js';
@@ -169,4 +169,4 @@ export const isolationPlantings = {
     [append('b', 1)],
     [r('a')],
   ),
-} satisfies { readonly [kind in BuiltInAnomalyKind]?: ObjectPlanting };
+} satisfies Record<string, ObjectPlanting>;

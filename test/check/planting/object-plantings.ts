@@ -1,6 +1,6 @@
 import { objectHistory } from '../../../bench/histories/object-history.js';
 import type { Guarantee } from '../../../src/api/checker.js';
-import type { BuiltInAnomalyKind } from '../../../src/check/pipeline/registry.js';
+
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
 
@@ -284,4 +284,4 @@ export const objectPlantings = {
     guarantee: 'echo',
     spoil: (operations, middle) => answer(operations, middle, 'echo', () => 'something else'),
   },
-} satisfies { readonly [kind in BuiltInAnomalyKind]?: ObjectPlanting };
+} satisfies Record<string, ObjectPlanting>;

@@ -1,5 +1,5 @@
 import type { CheckSettings, Guarantee, ParameterValues } from '../../../src/api/checker.js';
-import type { BuiltInAnomalyKind } from '../../../src/check/pipeline/registry.js';
+
 import type { Value } from '../../../src/history/event.js';
 import { m, r, w } from '../make-history.js';
 import type { RegisterPlanting } from './registers-history.js';
@@ -180,4 +180,4 @@ export const registerPlantings = {
     drafts: [w(1, 'x', 1, 0, 10), w(2, 'y', 1, 0, 10), r(1, 'y', null, 20, 30), r(2, 'x', null, 20, 30)],
     kept: ['causal-memory', 'causal-convergence', 'pram'],
   },
-} satisfies { readonly [kind in BuiltInAnomalyKind]?: Planting };
+} satisfies Record<string, Planting>;

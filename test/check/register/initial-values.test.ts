@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { valuesSeenFirst } from '../../../src/check/data-types/initial-values.js';
+import { inferInitialValues } from '../../../src/check/data-types/initial-values.js';
 import { makeHistory } from '../make-history.js';
 import { type Step, txn } from '../transaction/random-histories.js';
 
@@ -9,7 +9,7 @@ test('what a transaction reads of its own writes is no initial value, also among
     ['r', 'x', index],
   ]).flat();
   const history = makeHistory(txn(0, 0, 1, ['r', 'x', 7], ['r', 'y', 8], ...own, ['r', 'z', 9]));
-  expect([...valuesSeenFirst(history, 'begun')]).toEqual([
+  expect([...inferInitialValues(history, 'invoked')]).toEqual([
     ['x', 7],
     ['y', 8],
     ['z', 9],

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requireConsistency } from '../../../src/check/pipeline/hierarchy.js';
+import { assertConsistent } from '../../../src/check/pipeline/hierarchy.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import { isolationCheckers } from '../../../src/check/transaction/checkers.js';
 import { adyaLevels, levelsOf, type MicroOp, type Txn, variantsOf } from './adya.js';
@@ -81,7 +81,7 @@ test.each(['append', 'w'] as const)(
       fc.property(historiesOf(write), (txns) => {
         const history = historyOf(txns);
         const results = isolationCheckers.map((checker) => checker.check(history, settings));
-        requireConsistency(results);
+        assertConsistent(results);
         for (const { kind } of results.flatMap(({ anomalies }) => anomalies)) kinds.add(kind);
         const expected = levelsOf(txns);
         const found = new Map(results.map((result) => [result.guarantee, result]));

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { chancesWords, inSentence, titleOf } from '../../../reports/model/guarantees.js';
-import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
 
 describe('inSentence', () => {
   it('keeps acronyms in capitals', () => {
@@ -11,8 +10,12 @@ describe('inSentence', () => {
 
 describe('chancesWords', () => {
   it('counts the chances, or says that the guarantee was not checked', () => {
-    expect(chancesWords({ checked: 1204, what: 'reads of the key' })).toBe('1,204 reads of the key');
-    expect(chancesWords({ checked: 0, what: 'reads of the key' })).toBe('0 reads of the key');
-    expect(chancesWords({ checked: 0, what: NOT_LOOKED_FOR })).toBe('not looked for');
+    expect(chancesWords({ evidence: { checked: 1204, what: 'reads of the key' } })).toBe(
+      '1,204 reads of the key',
+    );
+    expect(chancesWords({ evidence: { checked: 0, what: 'reads of the key' } })).toBe('0 reads of the key');
+    expect(chancesWords({ evidence: { checked: 0, what: '' }, reason: { kind: 'unsupported' } })).toBe(
+      'not checked',
+    );
   });
 });

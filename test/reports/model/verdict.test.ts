@@ -5,7 +5,7 @@ import { renderRunMarkdown } from '../../../reports/markdown.js';
 import { answer, headline } from '../../../reports/model/verdict.js';
 import { renderVerdict } from '../../../reports/terminal/run.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
-import { violatedBeside } from '../../../src/check/pipeline/hierarchy.js';
+import { unclaimedViolations } from '../../../src/check/pipeline/hierarchy.js';
 import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import type { Operation } from '../../../src/history/operation.js';
 import type { RunRecord } from '../../../src/run/record.js';
@@ -46,7 +46,7 @@ describe('where nothing promised was broken, but other guarantees were violated'
   });
 
   test('the headline names a few guarantees and counts the others', () => {
-    const beside = violatedBeside(run.verdict).length;
+    const beside = unclaimedViolations(run.verdict).length;
     const named = /violated: (.*) and (\d+) others\.$/.exec(headline(run, { most: 2 }));
     expect(named?.[1]?.split(', ')).toHaveLength(2);
     expect(Number(named?.[2])).toBe(beside - 2);

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { StartReplica } from '../../../src/api/host.js';
-import { ownFailures } from '../../../src/check/pipeline/causes.js';
+import { nodeFailures } from '../../../src/check/pipeline/verdict.js';
 import { hashEvents } from '../../../src/history/formats/jsonl.js';
 import { pair } from '../../../src/history/pair.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
@@ -121,7 +121,7 @@ test('a probe that the target does not name ends the replica that marks it', asy
     return replica;
   };
   const { events } = await simulate(plan, { ...leaderless, start: careless });
-  expect(ownFailures(pair(events))[0]?.text).toMatch(
+  expect(nodeFailures(pair(events))[0]?.text).toMatch(
     /crashed by itself at 0\.010 s: There is no probe "no such thing"/,
   );
 });

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { NOT_LOOKED_FOR } from '../../../src/api/checker.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
 import { insufficientEvidence, seedOutcome } from '../../../src/search/campaign/evidence.js';
 
@@ -39,7 +38,7 @@ test('a seed is unknown if a promise with enough evidence could not be judged, a
 });
 
 test('guarantees that the workload cannot test, or that were not promised, give no evidence', () => {
-  const blind = result(0, { evidence: { checked: 0, what: NOT_LOOKED_FOR } });
+  const blind = result(0, { reason: { kind: 'unsupported' } });
   const { claim: _, ...unpromised } = result(3, { guarantee: 'integrity' });
   const { evidence, valid } = seedOutcome(verdict('unknown', blind, unpromised), 10);
   expect(Object.keys(evidence)).toEqual(['operations under kill']);

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { evidenceSection } from '../../../../reports/html/run/verdict.js';
-import { NOT_LOOKED_FOR } from '../../../../src/api/checker.js';
 import type { GuaranteeResult } from '../../../../src/api/verdict.js';
 import { sampleRun } from '../../sample-run.js';
 
@@ -12,6 +11,7 @@ function said(claimed: readonly (readonly [GuaranteeResult['guarantee'], number,
     guarantee,
     claim: { guarantee, because: 'the test says so' },
     evidence: { checked, what },
+    ...(what === 'unsupported' && { reason: { kind: 'unsupported' } as const }),
   }));
   const { text } = evidenceSection({ ...run, verdict: { ...run.verdict, results } });
   const [, row = ''] = /Chances to fail<\/dt>([\s\S]*?)<\/dd>/.exec(text) ?? [];
@@ -33,12 +33,12 @@ describe('the chances that promises had to fail', () => {
       said([
         ['durability', 12],
         ['liveness', 3],
-        ['consistent-prefix', 0, NOT_LOOKED_FOR],
+        ['consistent-prefix', 0, 'unsupported'],
         ['monotonic-reads', 2000],
         ['integrity', 7],
       ]),
     ).toEqual([
-      `Consistent prefix: ${NOT_LOOKED_FOR}`,
+      'Consistent prefix: not checked',
       'Liveness 3',
       'Integrity 7',
       'Durability 12',
