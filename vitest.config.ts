@@ -17,7 +17,7 @@ const realTime = [
   'test/package.test.ts',
   'test/reports/**/{app,prepared,serve}/**/*.test.ts',
   'test/run/trace-messages.test.ts',
-  'test/search/campaign/{run-alone,shrink-on-cluster}.test.ts',
+  'test/search/campaign/shrink-on-cluster.test.ts',
   'test/targets/databases/**/*.test.ts',
 ];
 

@@ -1,7 +1,7 @@
 // Measures one case of campaigns, in a thread like theirs.
+import { builtIn } from '../src/cli/builtins.js';
 import { EventQueue, type Scheduled } from '../src/cluster/simulation/event-queue.js';
 import { pair } from '../src/history/pair.js';
-import { builtIn } from '../src/run/catalog.js';
 import { checkRun } from '../src/run/check-run.js';
 import { simulate } from '../src/run/controller/simulate.js';
 import { drawPlan } from '../src/run/draw-plan.js';
@@ -54,7 +54,7 @@ const settingsOf = ({ settings, name, target, workload }: Seeds, number: number)
   ...settings,
   target,
   workload,
-  faults: defaultFaults('simulation'),
+  faults: defaultFaults('simulation', builtIn),
   seed: `${name} ${number}`,
 });
 
@@ -64,12 +64,12 @@ async function pass(one: Seeds): Promise<Pass> {
   for (let number = 0; number < one.seeds; number++) {
     const settings = settingsOf(one, number);
     const began = performance.now();
-    const plan = drawPlan(settings);
+    const plan = drawPlan(settings, builtIn);
     const drawn = performance.now();
     const run = await simulate(plan, builtIn.target(plan.target));
     const simulated = performance.now();
     const history = pair(run.events);
-    const { valid } = checkRun(history, plan, run.groundTruth, { claimedOnly: true });
+    const { valid } = checkRun(history, plan, run.groundTruth, { catalog: builtIn, claimedOnly: true });
     checkMs += performance.now() - simulated;
     simulateMs += simulated - drawn;
     drawMs += drawn - began;

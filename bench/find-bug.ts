@@ -1,7 +1,7 @@
 // Finds a planted bug with a campaign, shrinks the failure, and checks that the result is a true counterexample.
 import type { Plan } from '../src/api/plan.js';
+import { builtIn } from '../src/cli/builtins.js';
 import { planSize } from '../src/plan/edit-plan.js';
-import { builtIn } from '../src/run/catalog.js';
 import { checkSimulated } from '../src/run/check-run.js';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../src/run/settings.js';
@@ -9,7 +9,7 @@ import { defaultFaultsWith } from '../src/run/supported-faults.js';
 import { supportsWorkload } from '../src/run/validate-settings.js';
 import { type Campaign, cellsOf, taskNumber } from '../src/search/campaign/campaign.js';
 import type { Failure } from '../src/search/campaign/failure.js';
-import { type CandidateRunner, reproduce } from '../src/search/campaign/reproduce.js';
+import { type CandidateRunner, reproduce, type ReproduceTask } from '../src/search/campaign/reproduce.js';
 import { runSeed } from '../src/search/campaign/run-seed.js';
 import { shrink } from '../src/search/campaign/shrink.js';
 import { workloads } from '../workloads/registry.js';
@@ -47,7 +47,7 @@ export interface Find {
   };
 }
 
-const inline: CandidateRunner = { workers: 1, reproduce };
+const inline: CandidateRunner = { workers: 1, reproduce: (task: ReproduceTask) => reproduce(task, builtIn) };
 
 /** Returns the campaign that `splitbrain torture --bug` runs, over all workloads, but with runs half as long. */
 function campaignOf({ target, bug, campaign, aimed }: Search): Campaign {
@@ -66,7 +66,7 @@ function campaignOf({ target, bug, campaign, aimed }: Search): Campaign {
     };
   const served = workloads.filter((workload) => supportsWorkload(builtIn.target(target), workload));
   const cells = cellsOf(
-    { ...settings, faults: defaultFaultsWith(settings) },
+    { ...settings, faults: defaultFaultsWith(settings, builtIn) },
     { workloads: served.map((workload) => workload.name) },
   );
   return { seed: `planted ${campaign}`, cells, swarm: true };
@@ -78,9 +78,9 @@ async function firstFailure(
   firstSeed = 0,
 ): Promise<{ readonly seeds: number; readonly plan: Plan; readonly failure: Failure } | undefined> {
   for (let number = firstSeed; number < firstSeed + MAX_SEEDS; number++) {
-    const task = taskNumber(campaign, number);
-    const [failure] = (await runSeed(task)).failures;
-    if (failure) return { seeds: number + 1, plan: drawPlan(task.settings), failure };
+    const task = taskNumber(campaign, number, builtIn);
+    const [failure] = (await runSeed(task, builtIn)).failures;
+    if (failure) return { seeds: number + 1, plan: drawPlan(task.settings, builtIn), failure };
   }
   return undefined;
 }
@@ -95,14 +95,23 @@ export async function find(search: Search): Promise<Find | null> {
   const { seeds, plan, failure } = found;
   if (!search.shrinks) return { seeds, kind: failure.kind };
   const began = process.cpuUsage();
-  const shrunk = await shrink({ plan, failure, runner: inline, maxRuns: search.maxRuns ?? MAX_RUNS });
+  const shrunk = await shrink({
+    catalog: builtIn,
+    plan,
+    failure,
+    runner: inline,
+    maxRuns: search.maxRuns ?? MAX_RUNS,
+  });
   if (!shrunk) throw new Error(`${search.bug}: seed ${plan.seed} did not fail a second time`);
   const { user, system } = process.cpuUsage(began);
   const { operations, faults } = planSize(shrunk.plan);
-  if (!(await reproduce({ plan: shrunk.plan, failure, perturbations: [0] }))) {
+  if (!(await reproduce({ plan: shrunk.plan, failure, perturbations: [0] }, builtIn))) {
     throw new Error(`${search.bug}: the shrunk plan of seed ${plan.seed} does not show ${failure.kind}`);
   }
-  const { verdict } = await checkSimulated({ ...shrunk.plan, bugs: [] }, { claimedOnly: true });
+  const { verdict } = await checkSimulated(
+    { ...shrunk.plan, bugs: [] },
+    { catalog: builtIn, claimedOnly: true },
+  );
   const withoutBug = verdict.valid === false ? verdict.reasons : [];
   return {
     seeds,

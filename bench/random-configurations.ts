@@ -4,9 +4,9 @@ import { z, type ZodType } from 'zod';
 import { regionNames } from '../src/api/regions.js';
 import type { Target } from '../src/api/target.js';
 import { stream } from '../src/base/random.js';
+import { builtIn } from '../src/cli/builtins.js';
 import { commandLine, type GivenSettings, resolveSettings } from '../src/cli/settings.js';
 import type { Value } from '../src/history/event.js';
-import { builtIn } from '../src/run/catalog.js';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { type RunSettings, SettingsError } from '../src/run/settings.js';
 import { supportsWorkload } from '../src/run/validate-settings.js';
@@ -135,7 +135,7 @@ export function drawConfiguration(seed: string, number: number): RunSettings {
   for (;;) {
     try {
       const settings = resolveSettings({ ...drawSettings(dice, target), seed: name }, {}, builtIn);
-      drawPlan({ ...settings, timeLimitMs: 1 });
+      drawPlan({ ...settings, timeLimitMs: 1 }, builtIn);
       return settings;
     } catch (error) {
       if (!(error instanceof SettingsError)) throw error;
@@ -153,8 +153,11 @@ export interface SeedResult {
 /** Runs one seed of a configuration. Seeds after the first vary faults, rates and clients, as campaigns do. */
 export async function runConfiguration(configuration: RunSettings, index: number): Promise<SeedResult> {
   const seeded = { ...configuration, seed: `${configuration.seed}-${index}` };
-  const settings = index === 0 ? seeded : drawSwarm(seeded);
-  const { valid, failures, crash } = await runSeed({ number: index, cell: configuration.seed, settings });
+  const settings = index === 0 ? seeded : drawSwarm(seeded, builtIn);
+  const { valid, failures, crash } = await runSeed(
+    { number: index, cell: configuration.seed, settings },
+    builtIn,
+  );
   if (valid !== false) return { valid };
   const what = crash ?? failures.map(({ guarantee, kind }) => `${kind} (${guarantee})`).join(', ');
   return { valid, failure: `${what}\n  ${commandLine('test', settings, builtIn)}` };

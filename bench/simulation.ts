@@ -1,6 +1,6 @@
+import { builtIn } from '../src/cli/builtins.js';
 import { resolveSettings } from '../src/cli/settings.js';
 import { pair } from '../src/history/pair.js';
-import { builtIn } from '../src/run/catalog.js';
 import { checkRun, checkSimulated } from '../src/run/check-run.js';
 import { simulate } from '../src/run/controller/simulate.js';
 import { drawPlan } from '../src/run/draw-plan.js';
@@ -27,7 +27,7 @@ const longRun = (target: string): RunSettings =>
   );
 
 async function rowsOf(target: string): Promise<Row[]> {
-  const plan = drawPlan(longRun(target));
+  const plan = drawPlan(longRun(target), builtIn);
   const run = await simulate(plan, builtIn.target(target));
   const history = pair(run.events);
   const amount = history.operations.length;
@@ -36,7 +36,7 @@ async function rowsOf(target: string): Promise<Row[]> {
       name: `${target}: simulate, record and check`,
       amount,
       unit: 'operations',
-      runsMs: await measure(() => checkSimulated(plan)),
+      runsMs: await measure(() => checkSimulated(plan, { catalog: builtIn })),
     },
     {
       name: `${target}: simulate only`,
@@ -48,7 +48,7 @@ async function rowsOf(target: string): Promise<Row[]> {
       name: `${target}: join and check only`,
       amount,
       unit: 'operations',
-      runsMs: await measure(() => checkRun(pair(run.events), plan)),
+      runsMs: await measure(() => checkRun(pair(run.events), plan, undefined, { catalog: builtIn })),
     },
     {
       name: `${target}: events of the simulation`,

@@ -1,6 +1,7 @@
 import { linkSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { builtIn } from '../src/cli/builtins.js';
 import { drawPlan } from '../src/run/draw-plan.js';
 import { RunFolder } from '../src/run/run-folder.js';
 import { defaultSettings } from '../src/run/settings.js';
@@ -31,10 +32,10 @@ export const storeGroup: Group = {
     const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
     try {
       const run = join(folder, 'run');
-      await saveRun(new RunFolder(run), drawPlan(settings), 'replay');
+      await saveRun(new RunFolder(run), drawPlan(settings, builtIn), 'replay', undefined, builtIn);
       const store = join(folder, 'store');
       fillStore(store, run);
-      const index = new StoreIndex(store);
+      const index = new StoreIndex(store, builtIn);
       const first = await timed(() => index.list());
       await new Promise((resolve) => setTimeout(resolve, FRESH_MS));
       const again = await timed(() => index.list());

@@ -8,7 +8,7 @@ import { build } from 'esbuild';
 const programs = {
   cli: 'src/cli.js',
   'isolated-seed': 'src/cli/isolated-seed.js',
-  'seed-worker': 'src/cli/seed-worker.js',
+  worker: 'src/cli/worker.js',
   'plan-worker': 'src/cli/plan-worker.js',
 };
 

@@ -72,3 +72,5 @@ export { findProgram } from './cluster/maelstrom/find-program.js';
 export { completionOf } from './api/client.js';
 export { cachedByNodeCount } from './api/target.js';
 export { type FinalRound } from './api/plan.js';
+export { defineReporter, type CampaignRecord, type Reporter } from './search/campaign/record.js';
+export type { ReportContext, RunRecord, RunReportContext } from './run/record.js';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { isServer } from '../src/api/server.js';
-import { builtIn } from '../src/run/catalog.js';
+import { builtIn } from '../src/cli/builtins.js';
 
 const home = join(import.meta.dirname, '..');
 const npm = process.platform === 'win32' ? 'npm.cmd' : 'npm';

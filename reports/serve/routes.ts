@@ -59,8 +59,8 @@ async function compare(paths: readonly string[], served: Served): Promise<Answer
   }
   if (!a || !b) return notFound(served);
   try {
-    const { store } = served.index;
-    const pair = [await loadRun(store, a), await loadRun(store, b)] as const;
+    const { store, catalog } = served.index;
+    const pair = [await loadRun(store, a, catalog), await loadRun(store, b, catalog)] as const;
     return page(served, comparePage(pair, served.storeName));
   } catch (error) {
     return message(served, 422, 'These cannot be compared', (error as Error).message);

@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import type { Catalog } from '../../src/run/catalog.js';
 import { StoreIndex } from '../../src/search/store/store-index.js';
 import { askedFor, plain, send, sendStoredFile } from './http.js';
 import { LiveCampaigns } from './live-campaigns.js';
@@ -15,6 +16,7 @@ export interface ServeOptions {
   readonly storeName: string;
   /** Port to listen on; 0 chooses a free one. */
   readonly port: number;
+  readonly catalog: Catalog;
   /** Called with errors inside the server, as opposed to bad requests. */
   readonly onError: (error: unknown) => void;
 }
@@ -37,8 +39,14 @@ export class PortError extends Error {
  * of another site could have its name resolve to this machine (DNS rebinding). So are requests that such a page sends.
  * @throws PortError when the port is taken or not allowed
  */
-export async function serveStore({ store, storeName, port, onError }: ServeOptions): Promise<ServedStore> {
-  const index = new StoreIndex(store);
+export async function serveStore({
+  store,
+  storeName,
+  catalog,
+  port,
+  onError,
+}: ServeOptions): Promise<ServedStore> {
+  const index = new StoreIndex(store, catalog);
   const live = new LiveCampaigns(index);
   const server = createServer((request, response) => {
     respond(request, response).catch((error: unknown) => {

@@ -1,5 +1,5 @@
+import { builtIn } from '../cli/builtins.js';
 import type { Value } from '../history/event.js';
-import { builtIn } from '../run/catalog.js';
 import { defaultSettings, type RunSettings } from '../run/settings.js';
 import type { UnsyncedOutcome } from './cluster.js';
 import type { ClockPlan, NetworkPlan, Plan, PlannedFault, PlannedOperation } from './plan.js';

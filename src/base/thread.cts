@@ -8,7 +8,13 @@ const run = import('node:worker_threads').then(async ({ workerData }) => {
   return exported;
 });
 
+type Call = { readonly name: string; readonly task: unknown };
+
 Object.assign(exports as object, {
   default: run.then((exported) => exported['default']),
-  reproduce: run.then((exported) => exported['reproduce']),
+  call: run.then(
+    (exported) =>
+      ({ name, task }: Call) =>
+        (exported[name] as (task: unknown) => unknown)(task),
+  ),
 });

@@ -1,3 +1,9 @@
-// The only file of the kernel that names built-in plug-ins. It is also the entry point `splitbrain/builtins`.
+// The only file that names the built-in plug-ins. It is also the entry point `splitbrain/builtins`.
 
-export { builtIn } from '../run/catalog.js';
+import { reporters } from '../../reports/reporters.js';
+import { targets } from '../../targets/registry.js';
+import { workloads } from '../../workloads/registry.js';
+import { type Catalog, catalogOf } from '../run/catalog.js';
+
+/** The catalog of all targets, workloads, faults, checkers and reporters that ship with splitbrain. */
+export const builtIn: Catalog = catalogOf({ targets, workloads, reporters });

@@ -1,7 +1,8 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import pc from 'picocolors';
+import { describeCounterexample } from '../../reports/counterexample.js';
 import { githubAnnotations } from '../../reports/github.js';
 import { renderMarkdown } from '../../reports/markdown.js';
 import { renderQuorums } from '../../reports/quorums/page.js';
@@ -16,7 +17,6 @@ import type { Campaign, Shard } from '../search/campaign/campaign.js';
 import { concludeCampaign, type Conclusion } from '../search/campaign/conclude-campaign.js';
 import { CampaignSession, type SessionOptions } from '../search/campaign/run-campaign.js';
 import { campaignVerdict, type FailureTally, type Tally } from '../search/campaign/tally.js';
-import { isThreadEnd } from '../search/campaign/worker-pool.js';
 import { measureQuorums, type QuorumFigures } from '../search/experiment/measure-quorums.js';
 import { ExitCode, exitCodeOf } from './exit-code.js';
 import { writeCommand } from './guard-output.js';
@@ -55,8 +55,8 @@ export async function runTorture(requested: Campaign, shard: Shard, options: Ses
     }
     // If every run threw, the mistake is in the target or the workload, and no claim was violated.
     const { operations, failures } = blob.tally;
-    const crashes = Object.values(failures).map(({ crash }) => crash);
-    const isUntested = operations === 0 && crashes.some((crash) => crash && !isThreadEnd(crash));
+    const isUntested =
+      operations === 0 && Object.values(failures).some(({ crash, workerFailed }) => crash && !workerFailed);
     if (isUntested) {
       process.stderr.write(
         'Nothing was tested because no run completed. The command above shows where the error was thrown.\n',
@@ -115,13 +115,14 @@ export function campaignStatus(session: CampaignSession, tally: Tally, elapsedMs
  * failures are not shrunk.
  */
 export async function printConclusion(
-  conclusion: Omit<Conclusion, 'commandFor' | 'signal' | 'onStep'>,
+  conclusion: Omit<Conclusion, 'commandFor' | 'describe' | 'signal' | 'onStep'>,
 ): Promise<boolean | 'unknown'> {
   const { folder, blob, catalog } = conclusion;
   const line = new StatusLine();
   const record = await withPartialResult((signal) =>
     concludeCampaign({
       ...conclusion,
+      describe: describeCounterexample,
       commandFor: (settings) => commandLine('test', settings, catalog),
       signal,
       onStep: (step) => (step === '' ? line.clear() : line.show(() => step)),
@@ -130,7 +131,8 @@ export async function printConclusion(
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env;
   if (GITHUB_STEP_SUMMARY) appendFileSync(GITHUB_STEP_SUMMARY, renderMarkdown(record));
   const path = shortPath(folder.path);
-  process.stdout.write(`${renderCampaign(record, path, printing)}\n\n${pc.dim(`  ${path}/index.html`)}\n`);
+  const report = existsSync(join(folder.path, 'index.html')) ? `${path}/index.html` : path;
+  process.stdout.write(`${renderCampaign(record, path, printing)}\n\n${pc.dim(`  ${report}`)}\n`);
   if (GITHUB_ACTIONS === 'true') for (const line of githubAnnotations(record)) writeCommand(line);
   return campaignVerdict(blob);
 }

@@ -11,6 +11,7 @@ import { formatJson } from '../history/json.js';
 import { readNodeLogs } from '../run/node-logs.js';
 import { RunFolder } from '../run/run-folder.js';
 import { catalogForFile, modulesNamedIn } from '../run/trust.js';
+import { builtIn } from './builtins.js';
 import { readAsWritten } from './import-options.js';
 import { warnOnce } from './output.js';
 
@@ -59,7 +60,7 @@ async function readTraceRecord(path: string, options: ImportOptions): Promise<Tr
   return {
     history,
     ...(existsSync(folder.planFile) && {
-      plan: folder.readPlan(catalogForFile(modulesNamedIn(folder.planFile).modules)),
+      plan: folder.readPlan(catalogForFile(modulesNamedIn(folder.planFile).modules, builtIn)),
     }),
     ...(groundTruth && { groundTruth }),
     logs: readNodeLogs(folder.logs),

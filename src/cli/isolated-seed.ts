@@ -1,32 +1,32 @@
-// The process that `runAlone` starts. It runs one seed, which may crash it, and sends the report to its parent.
+// The child process of `runIsolated`. It runs one seed, which may crash it, and sends the report to its parent.
+
 import { loadCatalog } from '../run/catalog.js';
 import { CampaignFolder } from '../search/campaign/campaign-folder.js';
 import { ClusterRunner } from '../search/campaign/cluster-runs.js';
-import { type FromLoneSeed, type IsolatedSeed, WorkerPool } from '../search/campaign/worker-pool.js';
+import type { SeedReport } from '../search/campaign/run-seed.js';
+import { type IsolatedSeed, WorkerPool } from '../search/campaign/worker-pool.js';
+import { builtIn } from './builtins.js';
 
-const say = (what: FromLoneSeed): Promise<void> =>
-  new Promise((resolve) => process.send?.(what, undefined, undefined, () => resolve()));
+const send = (message: 'ready' | SeedReport): Promise<void> =>
+  new Promise((resolve) => process.send?.(message, undefined, undefined, () => resolve()));
 
-const callOff = new AbortController();
-// Ctrl-C reaches this process too, but the campaign's process decides when it ends.
+// Ctrl-C reaches this process too, but the parent decides when it stops.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
-process.once('message', (seed: IsolatedSeed) => {
-  void run(seed).then(() => process.exit());
-});
-void say('ready');
+process.once('message', (seed: IsolatedSeed) => void run(seed).then(() => process.exit()));
+void send('ready');
 
 async function run({ task, folder, pool }: IsolatedSeed): Promise<void> {
-  const { worker, ...options } = pool;
   const isSimulated = task.settings.cluster === 'simulation';
-  // The campaign has ended or was killed. Only a real cluster must be removed before this process ends.
+  const cancel = new AbortController();
+  // The parent has stopped or was killed. A real cluster must be torn down before this process exits.
   process.once('disconnect', () => {
     if (isSimulated) process.exit();
-    callOff.abort(new Error('The campaign has ended.'));
+    cancel.abort(new Error('The campaign has stopped.'));
   });
   const runner = isSimulated
-    ? new WorkerPool({ ...options, workers: 1, ...(worker !== undefined && { worker: new URL(worker) }) })
-    : new ClusterRunner(new CampaignFolder(folder), 1, await loadCatalog(pool.modules ?? []));
-  const report = await runner.run(task, callOff.signal);
-  if (process.connected) await say(report);
+    ? new WorkerPool({ ...pool, workers: 1 })
+    : new ClusterRunner(new CampaignFolder(folder), 1, await loadCatalog(pool.modules ?? [], builtIn));
+  const report = await runner.run(task, cancel.signal);
+  if (process.connected) await send(report);
 }

@@ -181,3 +181,9 @@ export const trendOption = new Option(
   '--trend <directories...>',
   'earlier campaigns to compare with, in addition to those in the store with the same matrix',
 );
+
+/** `--reporter`, for the commands that write reports. */
+export const reporterOption = new Option(
+  '--reporter <names>',
+  'reporters to run, by name or module path (default: html,junit,markdown)',
+).argParser(parseList);

@@ -9,7 +9,10 @@ import { guaranteeGroups } from '../check/pipeline/registry.js';
 import { type Catalog, findModule, isFile, isInstalled, loadCatalog, ModuleError } from '../run/catalog.js';
 import { SettingsError, settingsSchema } from '../run/settings.js';
 import { knownFailureSchema } from '../search/campaign/failure.js';
+import type { Reporter } from '../search/campaign/record.js';
+import { builtIn } from './builtins.js';
 import { configFileAt, NO_CONFIG } from './config-path.js';
+import { selectReporters } from './select-reporters.js';
 
 /** The schema of a list of plug-ins: values returned by a `define…` function, or names of modules that export them. */
 const definitions = <T extends object>(defineFunction: string) =>
@@ -31,10 +34,12 @@ const schema = z.strictObject({
   targets: definitions<Target>('defineTarget'),
   workloads: definitions<Workload>('defineWorkload'),
   checkers: definitions<Checker>('defineChecker'),
+  reporters: definitions<Reporter>('defineReporter'),
   // In a config file, these may also name modules.
   target: z.string().optional(),
   workload: z.string().optional(),
   faults: definitions<Fault>('defineFault'),
+  reporter: z.array(z.string()).optional(),
   bin: z.string().optional(),
   topology: z.string().optional(),
   matrix: z
@@ -89,12 +94,16 @@ export interface GivenNames {
   readonly faults?: readonly string[] | undefined;
   /** Guarantees or groups of guarantees. */
   readonly require?: readonly string[] | undefined;
+  readonly reporter?: readonly string[] | undefined;
   /** Additional modules to load. */
   readonly load?: readonly string[] | undefined;
 }
 
 /** The options of a config file, with definitions replaced by their names. */
-export type ConfigOptions = Omit<ConfigFile, 'targets' | 'workloads' | 'faults' | 'checkers'> & {
+export type ConfigOptions = Omit<
+  ConfigFile,
+  'targets' | 'workloads' | 'faults' | 'checkers' | 'reporters'
+> & {
   readonly faults?: string[] | undefined;
 };
 
@@ -106,7 +115,7 @@ export interface Project<Given> {
   readonly catalog: Catalog;
 }
 
-type Kind = 'target' | 'workload' | 'fault' | 'checker';
+type Kind = 'target' | 'workload' | 'fault' | 'checker' | 'reporter';
 
 /** Returns the catalog's entries of one kind, each with its name. */
 function entriesOf(kind: Kind, catalog: Catalog): readonly (readonly [name: string, thing: object])[] {
@@ -124,15 +133,16 @@ export async function loadProject<Given extends GivenNames>(given: Given): Promi
     targets = [],
     workloads = [],
     checkers = [],
+    reporters = [],
     faults,
     ...options
   } = await loadConfigFile(given.config);
-  const listed = [...targets, ...workloads, ...checkers];
+  const listed = [...targets, ...workloads, ...checkers, ...reporters];
   const isModule = (entry: unknown): entry is string => typeof entry === 'string';
   // The config file is itself the module of the definitions that it contains.
   const hasInlineDefinitions = [...listed, ...(faults ?? [])].some((entry) => !isModule(entry));
   const inline = hasInlineDefinitions ? [configFileAt(given.config) as string] : [];
-  let catalog = await loadCatalog([...inline, ...listed.filter(isModule), ...(given.load ?? [])]);
+  let catalog = await loadCatalog([...inline, ...listed.filter(isModule), ...(given.load ?? [])], builtIn);
 
   /** Resolves an argument to a name, loading it first if it is a module. */
   const nameOf = async (kind: Kind, word: string): Promise<string> => {
@@ -165,6 +175,7 @@ export async function loadProject<Given extends GivenNames>(given: Given): Promi
     ...(names.workload !== undefined && { workload: await nameOf('workload', names.workload) }),
     ...(names.faults !== undefined && { faults: await namesOf('fault', names.faults) }),
     ...(names.require !== undefined && { require: await namesOf('checker', names.require) }),
+    ...(names.reporter !== undefined && { reporter: await namesOf('reporter', names.reporter) }),
   });
   const { matrix } = options;
   const config: ConfigOptions = {
@@ -183,7 +194,8 @@ export async function loadProject<Given extends GivenNames>(given: Given): Promi
       },
     }),
   };
-  return { given: await resolveNames(given), config, catalog };
+  const resolved = await resolveNames(given);
+  return { given: resolved, config, catalog: selectReporters(catalog, resolved.reporter ?? config.reporter) };
 }
 
 /** Returns the argument that selects a target or workload: its module if that exports only one, otherwise its name. */

@@ -5,7 +5,7 @@ import pc from 'picocolors';
 import { escapeControls } from '../base/escape.js';
 import { fileNameFor } from '../base/file-name.js';
 import { writeFileAtomic } from '../base/files.js';
-import { type Catalog, modulesOf } from '../run/catalog.js';
+import type { Catalog } from '../run/catalog.js';
 import { withRequiredGuarantees } from '../run/claims.js';
 import { readPlanAt } from '../run/run-folder.js';
 import { commandForRun } from '../run/trust.js';
@@ -26,6 +26,7 @@ import { WorkerPool, type WorkerPoolOptions } from '../search/campaign/worker-po
 import { StatusLine, warnOnce } from './output.js';
 import { loadConfigFile } from './project.js';
 import { catalogOfFile, type GivenTrust } from './trusted-catalog.js';
+import { workerPool } from './workers.js';
 
 /** The options for rerunning a regression from the command line. */
 export interface RerunOptions extends Omit<Confirmation, 'runner' | 'onProgress'> {
@@ -47,7 +48,7 @@ export async function rerunRegression({
   const status = new StatusLine();
   // Start the pool lazily: threads take longer to start than a small plan takes to fail.
   let pool: WorkerPool | undefined;
-  const run = (task: SeedTask) => (pool ??= seedPool(catalog, { workers, ...limits })).run(task);
+  const run = (task: SeedTask) => (pool ??= workerPool(catalog, { workers, ...limits })).run(task);
   try {
     const confirmed = await confirmRegression({
       ...confirmation,
@@ -88,14 +89,6 @@ export function regressionRequiring(
     plan: withRequiredGuarantees(plan, names, catalog),
     ...(origin && names && { origin: { ...origin, settings: { ...origin.settings, require: names } } }),
   };
-}
-
-/** Returns a pool of threads that run seeds with this catalog. */
-export function seedPool(
-  catalog: Catalog,
-  options: Pick<WorkerPoolOptions, 'workers'> & Partial<WorkerPoolOptions>,
-): WorkerPool {
-  return new WorkerPool({ timeoutMs: 60_000, memoryMb: 1024, modules: modulesOf(catalog), ...options });
 }
 
 const GOOD = 0;

@@ -17,6 +17,7 @@ import {
   possibleExperiments,
 } from '../search/experiment/perform-experiment.js';
 import type { ExperimentOutcome } from '../search/store/experiment-outcomes.js';
+import { builtIn } from './builtins.js';
 import { exitCodeOf } from './exit-code.js';
 import { interruptible } from './interrupt.js';
 import { printing, StatusLine } from './output.js';
@@ -83,7 +84,7 @@ async function printExperiment(
       signal,
       // Threads know experiments by their names only.
       ...(experiments.includes(asked) && { pool }),
-      run: (plan) => runStage(plan, cluster, store, signal),
+      run: (plan) => runStage(plan, cluster, store, signal, builtIn),
       onRetry: ({ tries, slowness, report }) =>
         print(retryLine({ tries, of, slowness, report: shortPath(report) }, printing)),
       onScript: ({ run, report }) =>

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import pc from 'picocolors';
 import type { ClusterKind } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
@@ -6,7 +6,7 @@ import type { Verdict } from '../api/verdict.js';
 import { showName, showText } from '../base/escape.js';
 import { shortPath } from '../base/files.js';
 import { pluralize } from '../base/format.js';
-import { builtIn, type Catalog } from '../run/catalog.js';
+import type { Catalog } from '../run/catalog.js';
 import { claimNotices } from '../run/claims.js';
 import type { Progress } from '../run/controller/run-plan.js';
 import { startTimeout } from '../run/deadline.js';
@@ -25,7 +25,7 @@ export async function runStage(
   cluster: ClusterKind,
   store: string,
   signal: AbortSignal,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): Promise<{ folder: RunFolder; environment: RunEnvironment }> {
   // Validate first, so that an invalid plan leaves no directory behind.
   runnablePlan(plan, cluster, catalog);
@@ -93,9 +93,11 @@ export async function testPlan(
     const record = runRecordOf(folder, plan, history, verdict, environment, catalog);
     const report = replay === undefined ? record : { ...record, replay };
     await reportStage(folder, report, signal, catalog);
+    // Without a path, the verdict does not point to an HTML report.
+    const { runPath: _, ...withoutPath } = report;
     printVerdict(
       {
-        run: report,
+        run: existsSync(folder.reportFile) ? report : withoutPath,
         data: { ...verdict, run: shortPath(folder.path) },
         details: `${commandForRun('check', folder.path, plan, catalog)} --verbose`,
       },

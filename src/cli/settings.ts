@@ -23,7 +23,7 @@ import { argumentFor, type ConfigOptions, loadProject } from './project.js';
 export const REQUIRE_HELP = settings.require.help;
 
 /** The help text of `--load`. */
-export const LOAD_HELP = 'additional modules that export targets, workloads, faults or checkers';
+export const LOAD_HELP = 'additional modules that export targets, workloads, faults, checkers or reporters';
 
 /** The help text of `--config`. */
 export const CONFIG_HELP = `read options from this file instead of splitbrain.config.ts or .js; "${NO_CONFIG}" to use no file`;
@@ -54,6 +54,7 @@ export type GivenSettings = Partial<RunSettings> & {
   readonly preset?: string;
   readonly load?: readonly string[];
   readonly config?: string;
+  readonly reporter?: readonly string[];
 };
 
 /** Returns a command with an option for each setting of a run, or for the named ones. */
@@ -116,8 +117,8 @@ export const randomSeed = (): string => String(randomInt(1_000_000_000));
  * @throws SettingsError if options contradict each other
  */
 export function resolveSettings(
-  { load: _load, config: _config, preset: presetName, ...typed }: GivenSettings,
-  { matrix: _matrix, knownFailures: _known, ...inFile }: ConfigOptions,
+  { load: _load, config: _config, reporter: _reporter, preset: presetName, ...typed }: GivenSettings,
+  { matrix: _matrix, knownFailures: _known, reporter: _reporters, ...inFile }: ConfigOptions,
   catalog: Catalog,
 ): RunSettings {
   const preset = presetName === undefined ? undefined : presetNamed(presetName, typed.target, catalog);

@@ -23,7 +23,7 @@ import { CONFIG_HELP, type GivenSettings } from './settings.js';
 
 /** The command-line options that allow a file to use code. */
 export type GivenTrust = {
-  readonly [name in 'load' | 'target' | 'workload' | 'config' | 'bin' | 'image' | 'options']?:
+  readonly [name in 'load' | 'target' | 'workload' | 'config' | 'bin' | 'image' | 'options' | 'reporter']?:
     | GivenSettings[name]
     | undefined;
 };
@@ -89,7 +89,7 @@ export async function trustedCatalog(
   targets: readonly string[],
   given: GivenTrust,
 ): Promise<Catalog> {
-  const { load, target, workload } = given;
+  const { load, target, workload, reporter } = given;
   const names = { load, target, workload };
   const explicit = await loadProject({ ...names, config: NO_CONFIG });
   // If the command line names every module, skip those of the config file, which might define the same names.
@@ -97,10 +97,18 @@ export async function trustedCatalog(
   const { catalog } = isComplete ? explicit : await loadProject({ ...names, config: given.config });
   const startsPrograms = catalog.targets.some(({ name, nodes }) => nodes && targets.includes(name));
   const config = startsPrograms ? await loadConfigFile(given.config) : {};
-  return catalogForFile(modules, catalog, {
-    options: [given, config]
-      .flatMap(({ bin, options = {} }) => [options, bin === undefined ? {} : { bin }])
-      .concat(config.matrix?.options ?? []),
-    images: [given.image, config.image].filter((image) => image !== undefined),
-  });
+  // The config file may define a reporter even if none of its other plug-ins are needed.
+  const { reporters } = reporter
+    ? (await loadProject({ load, reporter, config: given.config })).catalog
+    : catalog;
+  return catalogForFile(
+    modules,
+    { ...catalog, reporters },
+    {
+      options: [given, config]
+        .flatMap(({ bin, options = {} }) => [options, bin === undefined ? {} : { bin }])
+        .concat(config.matrix?.options ?? []),
+      images: [given.image, config.image].filter((image) => image !== undefined),
+    },
+  );
 }

@@ -2,7 +2,6 @@ import type { KnownFaults } from '../api/fault.js';
 import type { Plan, PlannedFault, PlannedOperation } from '../api/plan.js';
 import { stream } from '../base/random.js';
 import type { Value } from '../history/event.js';
-import { builtInFaults } from '../nemesis/registry.js';
 
 /**
  * A way to make a plan simpler. The plan may have changed since the edit was made; it returns undefined when nothing is
@@ -117,7 +116,7 @@ const rounded = (ms: number): number => Math.round(ms * 1000) / 1000;
  * operations go to the node before it, and faults that affected only this node are removed. The target's options stay as
  * they are.
  */
-export function withoutNode(plan: Plan, node: string, known: KnownFaults = builtInFaults): Plan {
+export function withoutNode(plan: Plan, node: string, known: KnownFaults): Plan {
   const index = plan.nodes.indexOf(node);
   const left = plan.nodes.filter((name) => name !== node);
   // The remaining nodes get the first names, in their order.

@@ -15,7 +15,6 @@ import { nodesByRegion } from '../api/regions.js';
 import { requirementsIn } from '../api/verdict.js';
 import type { OperationDraft, StepDraft } from '../api/workload.js';
 import { stream } from '../base/random.js';
-import { builtInFaults } from '../nemesis/registry.js';
 
 /** The input of `generatePlan`: everything in a plan that is not drawn, and how to draw operations. */
 export interface PlanRequest
@@ -25,7 +24,7 @@ export interface PlanRequest
   /** Minimum number of nodes with which the target keeps working; undefined where it does not say. */
   readonly quorum?: number;
   /** Where faults are looked up; by default among those that come with splitbrain. */
-  readonly known?: KnownFaults;
+  readonly known: KnownFaults;
   /** Draws the next step of a client. */
   readonly step: (client: number) => Arbitrary<StepDraft>;
   /** Names the user whose device a client is; absent where clients do not belong to users. */
@@ -90,7 +89,7 @@ const placed = ({ regions }: PlanRequest): readonly (readonly string[])[] | unde
 
 /** Draws a fault that strikes once, when the clients have finished; none where the target needs all of its nodes. */
 function drawLastFault(request: PlanRequest, kind: string, durationMs: number): PlannedFault[] {
-  const { seed, nodes, timeLimitMs: atMs, quorum = nodes.length, known = builtInFaults } = request;
+  const { seed, nodes, timeLimitMs: atMs, quorum = nodes.length, known } = request;
   if (quorum >= nodes.length) return [];
   const fields = draw(
     known.fault(kind).draw(nodes, quorum, placed(request)),
@@ -119,7 +118,7 @@ function fieldsOf(
 
 /** Draws the faults of one kind, one after the other. Faults of different kinds may overlap. */
 function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
-  const { seed, nodes, timeLimitMs, faultIntervalMs, faultDurationMs, known = builtInFaults } = request;
+  const { seed, nodes, timeLimitMs, faultIntervalMs, faultDurationMs, known } = request;
   const { atEnd } = known.fault(kind);
   if (atEnd) return drawLastFault(request, kind, atEnd.durationMs);
   const random = randomFor(seed, `faults/${kind}`);

@@ -20,6 +20,7 @@ export const renamedFields = {
     knobs: 'workloadOptions',
     'settings.knobs': 'workloadOptions',
     quietMs: 'quiescenceMs',
+    inStep: 'lockstep',
   },
   verdict: {
     judgements: 'results',
@@ -28,11 +29,26 @@ export const renamedFields = {
     subject: 'dataType',
     places: 'sourcePositions',
   },
-  environment: {},
-  regression: {},
-  failure: {},
-  campaign: {},
-  seedReport: {},
+  environment: { truthHash: 'groundTruthHash', figures: 'statistics' },
+  explanation: {},
+  schedule: {},
+  regression: { seen: 'failureRate', 'origin.seen': 'failureRate' },
+  failure: { again: 'reruns', cutOffBy: 'stoppedBy', seen: 'failureRate' },
+  /** `campaign.json` and `blob.json`. */
+  campaign: {
+    lacking: 'incompleteShards',
+    'incompleteShards.cutOff': 'interrupted',
+    'tally.cells.*.beside': 'unclaimedViolations',
+    'tally.cells.*.evidence.*.met': 'observed',
+    'tally.cells.*.evidence.*.needed': 'required',
+  },
+  /** A line of `journal.jsonl`. */
+  seedReport: {
+    beside: 'unclaimedViolations',
+    whyUnknown: 'unknownReason',
+    'evidence.*.met': 'observed',
+    'evidence.*.needed': 'required',
+  },
 } satisfies Record<string, Renames>;
 
 /** Renamed workloads. */

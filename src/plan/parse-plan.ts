@@ -4,9 +4,7 @@ import type { KnownFaults } from '../api/fault.js';
 import { latencyPolicies, type Plan } from '../api/plan.js';
 import { requirementSchemas } from '../api/verdict.js';
 import { distinctFileNamesSchema, fileNameSchema } from '../base/file-name.js';
-import { guarantees } from '../check/pipeline/registry.js';
 import { parseJson } from '../history/parser.js';
-import { builtInFaults } from '../nemesis/registry.js';
 import { migrate } from './migrate.js';
 
 /** Thrown when a file is not a plan; the message names the fields that are wrong. */
@@ -122,7 +120,7 @@ const schema = z
 
 /** The faults and guarantees that a plan may name; default: those of splitbrain. */
 export type KnownToPlans = KnownFaults & {
-  readonly checkers?: readonly Pick<Checker, 'guarantee'>[];
+  readonly checkers: readonly Pick<Checker, 'guarantee'>[];
   /** If modules were not loaded, unknown faults and guarantees may be theirs. Such a plan can be read, but not run. */
   readonly trust?: { readonly unloaded: readonly string[] };
 };
@@ -131,7 +129,7 @@ export type KnownToPlans = KnownFaults & {
  * Reads a plan from the text of `plan.json`.
  * @throws PlanError when the text is not JSON or not a plan of this version
  */
-export function parsePlan(text: string, known: KnownToPlans = builtInFaults): Plan {
+export function parsePlan(text: string, known: KnownToPlans): Plan {
   let json: unknown;
   try {
     json = migrate('settings', parseJson(text));
@@ -140,7 +138,7 @@ export function parsePlan(text: string, known: KnownToPlans = builtInFaults): Pl
   }
   const result = schema
     .superRefine(({ faults, required = [] }, context) => {
-      const names: readonly string[] = known.checkers?.map(({ guarantee }) => guarantee) ?? guarantees;
+      const names: readonly string[] = known.checkers.map(({ guarantee }) => guarantee);
       const isPartial = Boolean(known.trust?.unloaded.length);
       const position = required.findIndex((name) => !names.includes(name));
       if (position !== -1 && !isPartial) {

@@ -14,7 +14,7 @@ export interface AboutTarget {
   readonly optionsFor: OptionsFor;
   readonly simplerOptions: SimplerOptions;
   /** Where faults are looked up; by default among those that come with splitbrain. */
-  readonly known?: KnownFaults;
+  readonly known: KnownFaults;
 }
 
 /**
@@ -141,7 +141,7 @@ function* pairCuts({ clients }: Plan): Iterable<Edit> {
 }
 
 /** Removes nodes, the last first, because the nodes after a removed one are renamed. */
-function nodeCuts(optionsFor: OptionsFor, known?: KnownFaults) {
+function nodeCuts(optionsFor: OptionsFor, known: KnownFaults) {
   return function* ({ nodes }: Plan): Iterable<Edit> {
     for (const node of [...nodes].reverse()) {
       // The number of options to choose from is known only when the cut is made.

@@ -19,7 +19,7 @@ import { HistoryError } from '../history/event.js';
 import type { GroundTruthEvent } from '../history/ground-truth.js';
 import type { History } from '../history/operation.js';
 import { pair } from '../history/pair.js';
-import { builtIn, type Catalog } from './catalog.js';
+import type { Catalog } from './catalog.js';
 import { claimsOf, suspendClaims, whyUnsupported, withRequired } from './claims.js';
 import { firstFinalProcess } from './controller/session.js';
 import { simulate, type SimulatedRun } from './controller/simulate.js';
@@ -36,7 +36,7 @@ export interface CheckRunOptions extends Pick<PipelineOptions, 'claimedOnly' | '
   /** The only promise to judge, when a known failure is looked for. */
   readonly only?: Guarantee;
   /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
-  readonly catalog?: Catalog;
+  readonly catalog: Catalog;
   /** Standstills of processes, because the machine of a real cluster was too busy. */
   readonly stalls?: Stalls | undefined;
 }
@@ -49,8 +49,8 @@ export interface CheckRunOptions extends Pick<PipelineOptions, 'claimedOnly' | '
 export function checkRun(
   history: History,
   given: Plan,
-  revealed?: readonly GroundTruthEvent[],
-  { claimedOnly = false, only, catalog = builtIn, stalls = {}, deadline }: CheckRunOptions = {},
+  revealed: readonly GroundTruthEvent[] | undefined,
+  { claimedOnly = false, only, catalog, stalls = {}, deadline }: CheckRunOptions,
 ): Verdict {
   const groundTruth = knownTruth(history, revealed);
   const plan = withAllOptions(given, catalog);
@@ -157,9 +157,9 @@ export interface SimulatedCheckOptions extends Pick<CheckRunOptions, 'claimedOnl
  */
 export async function checkSimulated(
   plan: Plan,
-  { checkTimeoutMs, ...options }: SimulatedCheckOptions = {},
+  { checkTimeoutMs, ...options }: SimulatedCheckOptions,
 ): Promise<CheckedSimulation> {
-  const { catalog = builtIn } = options;
+  const { catalog } = options;
   try {
     const target = catalog.target(plan.target);
     const run = await simulate(withAllOptions(plan, catalog), target, { faults: catalog });

@@ -12,7 +12,7 @@ import type { Workload } from '../api/workload.js';
 import { weakerThan, withCounterparts } from '../check/pipeline/hierarchy.js';
 import { guaranteesNamed, isBuiltIn } from '../check/pipeline/registry.js';
 import { checkerFor } from '../check/pipeline/run-checkers.js';
-import { builtIn, type Catalog } from './catalog.js';
+import type { Catalog } from './catalog.js';
 
 /** Minimum operation timeout for checking liveness, in milliseconds. With less, clients may give up before any system could respond. */
 const MIN_LIVENESS_TIMEOUT_MS = 300;
@@ -142,7 +142,7 @@ export const needsTruth: ReadonlySet<Guarantee> = new Set<Guarantee>([
 export function withRequiredGuarantees(
   plan: Plan,
   names: readonly string[] | undefined,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): Plan {
   if (names === undefined) return plan;
   const { required: _, ...rest } = plan;

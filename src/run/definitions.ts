@@ -1,58 +1,74 @@
+// Finds the plug-ins among a module's exports. This file is bundled into replicas, so it imports only types.
+
 import type { Checker } from '../api/checker.js';
 import type { Fault } from '../api/fault.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
+import type { RunReporter } from './record.js';
 
-/** Targets, workloads, faults and checkers of a module. */
-export interface Definitions {
+/** Plug-ins of every kind. */
+export interface PlugIns {
   readonly targets: readonly Target[];
   readonly workloads: readonly Workload[];
   readonly faults: readonly Fault[];
+  /** One checker per guarantee, in the order in which verdicts list them. */
   readonly checkers: readonly Checker[];
-  /** Names of further modules, as a config file may list them. */
-  readonly modules: readonly string[];
+  readonly reporters: readonly RunReporter[];
 }
 
-type Parts = Readonly<Record<string, unknown>>;
+type Fields = Readonly<Record<string, unknown>>;
 
-const isObject = (value: unknown): value is Parts => typeof value === 'object' && value !== null;
-const has = (value: Parts, ...names: string[]): boolean =>
-  names.every((name) => typeof value[name] === 'function');
+const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
+const hasMethod = (value: Fields, name: string): boolean => typeof value[name] === 'function';
+
+interface PlugInKind {
+  readonly list: keyof PlugIns;
+  /** The field that contains a plug-in's name. */
+  readonly nameField: string;
+  readonly matches: (value: Fields) => boolean;
+}
+
+/** The kinds of plug-ins. A value belongs to the first kind that matches it. */
+export const plugInKinds: readonly PlugInKind[] = [
+  {
+    list: 'targets',
+    nameField: 'name',
+    matches: (value) =>
+      hasMethod(value, 'connect') && (hasMethod(value, 'start') || isObject(value['nodes'])),
+  },
+  { list: 'workloads', nameField: 'name', matches: (value) => hasMethod(value, 'step') },
+  { list: 'faults', nameField: 'kind', matches: (value) => hasMethod(value, 'inject') },
+  {
+    list: 'checkers',
+    nameField: 'guarantee',
+    matches: (value) => hasMethod(value, 'check') && 'guarantee' in value,
+  },
+  {
+    list: 'reporters',
+    nameField: 'name',
+    matches: (value) => hasMethod(value, 'onRun') || hasMethod(value, 'onCampaign'),
+  },
+];
 
 /**
- * Returns the targets, workloads, faults and checkers that a module exports, the default export first. Those that a config
- * file lists count too. Other exports are ignored.
+ * Returns the plug-ins that a module exports, starting with the default export. If that is a configuration, the plug-ins
+ * and modules that it lists are included. Other exports are ignored.
  */
-export function definitionsIn(exported: unknown): Definitions {
-  const targets = new Set<Target>();
-  const workloads = new Set<Workload>();
-  const faults = new Set<Fault>();
-  const checkers = new Set<Checker>();
-  const modules = new Set<string>();
-  const take = (value: unknown): void => {
-    if (typeof value === 'string') modules.add(value);
-    else if (!isObject(value)) return;
-    else if (has(value, 'connect') && (has(value, 'start') || isObject(value['nodes'])))
-      targets.add(value as unknown as Target);
-    else if (has(value, 'step')) workloads.add(value as unknown as Workload);
-    else if (has(value, 'inject')) faults.add(value as unknown as Fault);
-    else if (has(value, 'check') && 'guarantee' in value) checkers.add(value as unknown as Checker);
-  };
+export function definitionsIn(exported: unknown): PlugIns & { readonly modules: readonly string[] } {
   const { default: main, ...named } = isObject(exported) ? exported : {};
-  take(typeof main === 'string' ? undefined : main);
-  if (isObject(main)) {
-    for (const list of [main['targets'], main['workloads'], main['checkers']])
-      if (Array.isArray(list)) list.forEach(take);
-    // The list may also contain names of faults.
-    const faults: unknown = main['faults'];
-    if (Array.isArray(faults)) faults.filter(isObject).forEach(take);
-  }
-  for (const value of Object.values(named)) if (isObject(value)) take(value);
-  return {
-    targets: [...targets],
-    workloads: [...workloads],
-    faults: [...faults],
-    checkers: [...checkers],
-    modules: [...modules],
-  };
+  const listedIn = ({ list }: PlugInKind): unknown[] =>
+    isObject(main) && Array.isArray(main[list]) ? main[list] : [];
+  const values = [...new Set([main, ...plugInKinds.flatMap(listedIn), ...Object.values(named)])].filter(
+    isObject,
+  );
+  const lists = plugInKinds.map((kind) => [
+    kind.list,
+    values.filter((value) => plugInKinds.find(({ matches }) => matches(value)) === kind),
+  ]);
+  // A string in `faults` selects a fault, and is resolved by the CLI.
+  const modules = plugInKinds
+    .filter(({ list }) => list !== 'faults')
+    .flatMap(listedIn)
+    .filter((entry) => typeof entry === 'string');
+  return { ...(Object.fromEntries(lists) as PlugIns), modules: [...new Set(modules)] };
 }

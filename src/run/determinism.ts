@@ -2,7 +2,7 @@ import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
 import { type Checkpoint, EVENTS_PER_CHECKPOINT } from '../cluster/simulation/timeline.js';
 import { Trace, type TracedEvent } from '../cluster/simulation/trace.js';
-import { builtIn, type Catalog } from './catalog.js';
+import type { Catalog } from './catalog.js';
 import { simulate } from './controller/simulate.js';
 import { withAllOptions } from './draw-plan.js';
 
@@ -18,9 +18,9 @@ export interface Divergence {
 export async function verifyDeterminism(
   plan: Plan,
   {
-    catalog = builtIn,
+    catalog,
     target = catalog.target(plan.target),
-  }: { readonly catalog?: Catalog; readonly target?: Pick<Target, 'start' | 'connect'> } = {},
+  }: { readonly catalog: Catalog; readonly target?: Pick<Target, 'start' | 'connect'> },
 ): Promise<Divergence | undefined> {
   const complete = withAllOptions(plan, catalog);
   const traces = [new Trace(), new Trace()] as const;

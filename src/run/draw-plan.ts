@@ -9,7 +9,7 @@ import { type StepDraft, userName, type Workload, type WorkloadContext } from '.
 import { findNamed, interned } from '../base/collections.js';
 import { guaranteesNamed } from '../check/pipeline/registry.js';
 import { generatePlan } from '../plan/generate-plan.js';
-import { builtIn, type Catalog, modulesOf } from './catalog.js';
+import { type Catalog, modulesOf } from './catalog.js';
 import { ownCheckersOf } from './claims.js';
 import { type RunSettings, SettingsError } from './settings.js';
 import { requireFaults, requirePlaces } from './supported-faults.js';
@@ -52,7 +52,7 @@ function parsed<T>(schema: z.ZodType<T>, given: unknown, whose: string): T {
  * is the behaviour from before the option.
  * @throws SettingsError if the target no longer has an option of the plan, or no longer takes its value
  */
-export function withAllOptions(plan: Plan, catalog: Catalog = builtIn): Plan {
+export function withAllOptions(plan: Plan, catalog: Catalog): Plan {
   const target = catalog.target(plan.target);
   const nodeCount = plan.nodes.length;
   let known = completed.get(plan.options);
@@ -69,7 +69,7 @@ export function withAllOptions(plan: Plan, catalog: Catalog = builtIn): Plan {
  * @throws SettingsError or UnknownNameError if it names something unknown, or something that the cluster cannot do
  * @throws UntrustedError if it comes from a file, and needs code that the user has not named
  */
-export function runnablePlan(plan: Plan, cluster: ClusterKind, catalog: Catalog = builtIn): Plan {
+export function runnablePlan(plan: Plan, cluster: ClusterKind, catalog: Catalog): Plan {
   requireTrusted(plan, catalog);
   const complete = withAllOptions(plan, catalog);
   const target = catalog.target(plan.target);
@@ -101,7 +101,7 @@ function quietFor({ quiescenceMs }: RunSettings, settling: ConvergenceBound | un
  * Draws a plan from settings and their seed.
  * @throws SettingsError if something in them does not exist or does not fit
  */
-export function drawPlan(settings: RunSettings, catalog: Catalog = builtIn): Plan {
+export function drawPlan(settings: RunSettings, catalog: Catalog): Plan {
   const target = catalog.target(settings.target);
   const workload = catalog.workload(settings.workload);
   requireCluster(target, settings.cluster);

@@ -8,7 +8,7 @@ import type { HistoryEvent } from '../history/event.js';
 import { hashFile, HistoryWriter } from '../history/formats/jsonl.js';
 import { formatGroundTruthEvent, type GroundTruthEvent } from '../history/ground-truth.js';
 import { formatJson } from '../history/json.js';
-import { builtIn, type Catalog } from './catalog.js';
+import type { Catalog } from './catalog.js';
 import { scannerFor } from './controller/log-scanner.js';
 import { type Progress, runPlan } from './controller/run-plan.js';
 import { createCluster } from './create-cluster.js';
@@ -29,10 +29,10 @@ import { version } from './version.js';
 export interface ExecuteOptions {
   readonly plan: Plan;
   /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
-  readonly catalog?: Catalog;
+  readonly catalog: Catalog;
   readonly cluster: ClusterKind;
   readonly folder: RunFolder;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   readonly onProgress?: (progress: Progress) => void;
   /** Called when the nodes are ready, with the time that it took in milliseconds. */
   readonly onReady?: (ms: number) => void;
@@ -46,7 +46,7 @@ export interface ExecuteOptions {
  * written.
  */
 export async function executeRun(options: ExecuteOptions): Promise<RunEnvironment> {
-  const { folder, catalog = builtIn, onProgress, onReady } = options;
+  const { folder, catalog, onProgress, onReady } = options;
   const plan = runnablePlan(options.plan, options.cluster, catalog);
   const target = catalog.target(plan.target);
   const startedAt = new Date();

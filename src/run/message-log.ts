@@ -9,7 +9,7 @@ import { type HistoryEvent, NEMESIS, type Value } from '../history/event.js';
 import { formatJson } from '../history/json.js';
 import type { Operation } from '../history/operation.js';
 import { clientOf } from './controller/session.js';
-import type { TracedMoments } from './trace-messages.js';
+import type { TracedMoments } from './record.js';
 
 /** Maximum length of a message in the file. Of longer ones only type and ids are written. */
 const LONGEST_KEPT = 2_000;

@@ -1,20 +1,25 @@
+// The directory of a run. Its files may come from another machine or an older version, so every one is validated, and a
+// damaged optional file is ignored with a warning.
+
 import { existsSync, lstatSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import type { AnomalyKind } from '../api/anomaly.js';
 import { type Guarantee, guaranteeSchema } from '../api/checker.js';
 import { type ClusterKind, clusterKinds } from '../api/cluster.js';
-import type { KnownFaults } from '../api/fault.js';
 import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
 import type { Verdict } from '../api/verdict.js';
 import { makeDirectory, writeFileAtomic } from '../base/files.js';
+import { verdictSchema } from '../check/pipeline/verdict-schema.js';
 import type { Checkpoint } from '../cluster/simulation/timeline.js';
 import { hashFile } from '../history/formats/jsonl.js';
 import { type GroundTruthEvent, readGroundTruth } from '../history/ground-truth.js';
 import { formatJson } from '../history/json.js';
 import { parseJson } from '../history/parser.js';
-import { parsePlan } from '../plan/parse-plan.js';
+import { type FileKind, migrate } from '../plan/migrate.js';
+import { OLD_GROUND_TRUTH_FILE } from '../plan/old-terminology.js';
+import { type KnownToPlans, parsePlan } from '../plan/parse-plan.js';
 import { type Explanation, explanationSchema } from './explanation.js';
 import type { Figures } from './message-log.js';
 import { summarizeRun } from './run-summary.js';
@@ -22,34 +27,34 @@ import type { KeptSchedule } from './schedule.js';
 import type { Stalls } from './stalls.js';
 import { createFolderInside, createUniqueFolder, datedName } from './store-paths.js';
 
-/** The circumstances of a run that are not part of its plan. Some are needed to repeat it. */
+/** The contents of `environment.json`: the facts about a run that are not part of its plan. */
 export interface RunEnvironment {
   readonly cluster: ClusterKind;
   readonly splitbrain: string;
   readonly node: string;
   readonly platform: string;
-  /** Time at which the run began, in ISO 8601. */
+  /** The start time, in ISO 8601. */
   readonly startedAt: string;
   readonly wallMs: number;
-  /** sha256 of `history.jsonl`. */
+  /** The SHA-256 hash of `history.jsonl`. */
   readonly historyHash: string;
-  /** sha256 of `ground-truth.jsonl`; only for simulations. */
+  /** The SHA-256 hash of `ground-truth.jsonl` (simulation only). */
   readonly groundTruthHash?: string;
-  /** Rolling hash over all events; only for simulations. */
+  /** The rolling hash of all events (simulation only). */
   readonly eventHash?: string;
-  /** Rolling hash before every thousandth event; only for simulations. */
+  /** The rolling hash before every thousandth event (simulation only). */
   readonly checkpoints?: readonly Checkpoint[];
-  /** Round trip to the nodes before operations began, in milliseconds; only for real clusters. */
+  /** The round-trip time to the nodes before the workload started, in milliseconds (real clusters only). */
   readonly roundTripMs?: number;
-  /** Timeout of the clients, in milliseconds: the plan's, or a longer one if the nodes answered slowly; only for real clusters. */
+  /** The client timeout in milliseconds, which exceeds the plan's if the nodes were slow (real clusters only). */
   readonly operationTimeoutMs?: number;
-  /** Options of the target that were made longer because the nodes answered slowly. */
+  /** The target's timeout options, if they were increased because the nodes were slow. */
   readonly timeouts?: Readonly<Record<string, number>>;
-  /** Standstills of processes because the machine was too busy; only for real clusters. */
+  /** Process stalls caused by an overloaded machine (real clusters only). */
   readonly stalls?: Stalls;
-  /** Messages, latencies and availability, if the harness carried the messages. */
+  /** Message counts, latencies and availability, if the harness routed the messages. */
   readonly statistics?: Figures;
-  /** Reason why the run ended early. */
+  /** The reason why the run stopped early. */
   readonly interrupted?: string;
 }
 
@@ -67,26 +72,25 @@ const environmentSchema = z.looseObject({
   interrupted: z.string().optional(),
 });
 
-/** The failure for which a campaign has kept a run, with notes on it. */
+/** The contents of `failure.json`: the failure for which a campaign saved the run, and how it was shrunk. */
 export interface SavedFailureKind {
   readonly guarantee: Guarantee;
   readonly kind: AnomalyKind;
-  readonly [noted: string]: unknown;
+  readonly [field: string]: unknown;
 }
+
+const failureSchema = z.looseObject({ guarantee: guaranteeSchema, kind: z.string() });
 
 const scheduleSchema = z.looseObject({
   crashes: z.int().nonnegative(),
   steps: z.array(z.looseObject({ kind: z.string(), at: z.string(), events: z.array(z.looseObject({})) })),
 });
 
-const failureSchema = z.looseObject({ guarantee: guaranteeSchema, kind: z.string() });
-
 /** Thrown if a path is not a run. */
 export class NoRunError extends Error {
   override readonly name = 'NoRunError';
 }
 
-/** Names of the files in a run's folder. */
 const RUN_FILES: readonly string[] = [
   'plan.json',
   'history.jsonl',
@@ -101,214 +105,205 @@ const RUN_FILES: readonly string[] = [
   'index.html',
 ];
 
-/** Returns whether a path has the name of one of a run's files. */
-export function isRunFile(path: string): boolean {
-  return RUN_FILES.includes(basename(path));
-}
+/** Returns whether a path has the name of one of the files in a run directory. */
+export const isRunFile = (path: string): boolean => RUN_FILES.includes(basename(path));
 
-/** The files of a run. Each stage can be repeated from the file before it. */
+/** Reads and writes the files of a run. The `read…` methods return undefined if an optional file is missing or damaged. */
 export class RunFolder {
   readonly path: string;
-  readonly #onLeftOut: (text: string) => void;
-  /** The revelations that were read last, because several stages need them, and the hash of their file. */
+  readonly planFile: string;
+  readonly historyFile: string;
+  readonly groundTruthFile: string;
+  readonly messagesFile: string;
+  readonly verdictFile: string;
+  readonly summaryFile: string;
+  readonly reportFile: string;
+  readonly environmentFile: string;
+  readonly failureFile: string;
+  readonly explanationFile: string;
+  readonly scheduleFile: string;
+  readonly logs: string;
+  readonly #warn: (text: string) => void;
+  /** A cache, because several stages need the ground truth. */
   #groundTruth:
-    | { readonly hash: string; readonly truthEvents: readonly GroundTruthEvent[] | undefined }
+    | { readonly hash: string; readonly events: readonly GroundTruthEvent[] | undefined }
     | undefined;
 
-  /** @param onLeftOut called for each file that is ignored because it is damaged, with the reason */
-  constructor(path: string, onLeftOut: (text: string) => void = () => {}) {
+  /** @param warn called for each file that is ignored, with the reason */
+  constructor(path: string, warn: (text: string) => void = () => {}) {
     this.path = path;
-    this.#onLeftOut = onLeftOut;
+    this.planFile = join(path, 'plan.json');
+    this.historyFile = join(path, 'history.jsonl');
+    this.groundTruthFile = join(path, 'ground-truth.jsonl');
+    this.messagesFile = join(path, 'messages.jsonl');
+    this.verdictFile = join(path, 'verdict.json');
+    this.summaryFile = join(path, 'summary.json');
+    this.reportFile = join(path, 'index.html');
+    this.environmentFile = join(path, 'environment.json');
+    this.failureFile = join(path, 'failure.json');
+    this.explanationFile = join(path, 'explanation.json');
+    this.scheduleFile = join(path, 'schedule.json');
+    this.logs = join(path, 'logs');
+    this.#warn = warn;
   }
 
   /**
-   * Creates a folder `store/<target>/<workload>/<time>-<seed>`, and lets `store/latest` point to it.
-   * @throws OutsideError if a link in the store leads out of it
+   * Creates the directory `<store>/<target>/<workload>/<time>-<seed>` and points `<store>/latest` to it.
+   * @throws PathEscapeError if a symbolic link leads out of the store
    */
-  static create(store: string, plan: Pick<Plan, 'target' | 'workload' | 'seed'>, at: Date): RunFolder {
+  static create(store: string, plan: Pick<Plan, 'target' | 'workload' | 'seed'>, time: Date): RunFolder {
     const parent = createFolderInside(store, plan.target, plan.workload);
-    const path = createUniqueFolder(join(parent, datedName(at, plan.seed)));
+    const path = createUniqueFolder(join(parent, datedName(time, plan.seed)));
     const latest = join(store, 'latest');
     if (lstatSync(latest, { throwIfNoEntry: false })?.isSymbolicLink()) rmSync(latest, { force: true });
     try {
-      symlinkSync(relative(dirname(latest), path), latest);
+      symlinkSync(relative(store, path), latest);
     } catch (error) {
-      // Something else has that name, or another run has just become the newest.
+      // Either `latest` is not a link, or a concurrent run has just created it.
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
     return new RunFolder(path);
   }
 
   /**
-   * Returns the run at a path, which is its folder, a link to it such as `store/latest`, or one of its files.
-   * @throws NoRunError if there is nothing, or a file with another name, which may not belong to the run beside it
+   * Opens a run, given its directory, a link such as `store/latest`, or one of its files.
+   * @throws NoRunError if the path does not exist or is some other file
    */
-  static open(path: string, onLeftOut?: (text: string) => void): RunFolder {
-    const full = resolve(path);
-    if (!existsSync(full)) {
+  static open(path: string, warn?: (text: string) => void): RunFolder {
+    const absolute = resolve(path);
+    if (!existsSync(absolute)) {
       throw new NoRunError(
-        `There is no run at ${path}. A run is a folder such as store/latest; \`splitbrain test\` makes one.`,
+        `No run found at ${path}. Expected a directory such as store/latest, which \`splitbrain test\` creates.`,
       );
     }
-    if (statSync(full).isDirectory()) return new RunFolder(followed(full), onLeftOut);
-    if (isRunFile(full)) return new RunFolder(followed(dirname(full)), onLeftOut);
+    if (statSync(absolute).isDirectory()) return new RunFolder(resolveLink(absolute), warn);
+    if (isRunFile(absolute)) return new RunFolder(resolveLink(dirname(absolute)), warn);
     throw new NoRunError(
-      `${path} is neither the folder of a run, such as store/latest, nor one of its files: ${RUN_FILES.join(', ')}.`,
+      `${path} is neither a run directory, such as store/latest, nor one of its files: ${RUN_FILES.join(', ')}.`,
     );
   }
 
-  /** Creates the folder again, after removing its old contents or a link in its place. */
+  /** Replaces the directory, or a link in its place, with an empty directory. */
   empty(): void {
-    rmSync(this.path, { recursive: true, force: true });
+    this.remove();
     makeDirectory(this.path);
   }
 
-  get planFile(): string {
-    return join(this.path, 'plan.json');
-  }
-  get historyFile(): string {
-    return join(this.path, 'history.jsonl');
-  }
-  /** File with the revelations of replicas; only for simulations. */
-  get groundTruthFile(): string {
-    return join(this.path, 'ground-truth.jsonl');
-  }
-  /** File with the messages between clients, nodes and services, if the harness carried them. */
-  get messagesFile(): string {
-    return join(this.path, 'messages.jsonl');
-  }
-  get verdictFile(): string {
-    return join(this.path, 'verdict.json');
-  }
-  get summaryFile(): string {
-    return join(this.path, 'summary.json');
-  }
-  get reportFile(): string {
-    return join(this.path, 'index.html');
-  }
-  get environmentFile(): string {
-    return join(this.path, 'environment.json');
-  }
-  /** File with the failure for which a campaign has kept the run. */
-  get failureFile(): string {
-    return join(this.path, 'failure.json');
-  }
-  /** File that says from when on the failure was likely, if that was asked. */
-  get explanationFile(): string {
-    return join(this.path, 'explanation.json');
-  }
-  /** File with the schedule of the run, if a search through all schedules of a small case has found it. */
-  get scheduleFile(): string {
-    return join(this.path, 'schedule.json');
-  }
-  get logs(): string {
-    return join(this.path, 'logs');
+  remove(): void {
+    rmSync(this.path, { recursive: true, force: true });
   }
 
   write(file: string, value: unknown): void {
     writeFileAtomic(file, `${formatJson(value, 2)}\n`);
   }
 
-  /** Writes the verdict, and the summary from which lists of runs are made. */
-  writeVerdict(plan: Plan, verdict: Verdict, targets: readonly Target[]): void {
-    this.write(this.verdictFile, verdict);
-    const files = { plan, environment: this.readEnvironment(), verdict };
-    this.write(this.summaryFile, summarizeRun(files, targets));
-  }
-
   writePlan(plan: Plan): void {
     this.write(this.planFile, plan);
   }
 
-  /** @throws NoRunError if there is no plan; PlanError if the file is not a plan */
-  readPlan(known?: KnownFaults): Plan {
-    if (!existsSync(this.planFile)) {
-      throw new NoRunError(`${this.path} holds no plan.json, so it is not a run.`);
-    }
+  /** Writes the verdict, and the summary that listings of the store use. */
+  writeVerdict(plan: Plan, verdict: Verdict, targets: readonly Target[]): void {
+    this.write(this.verdictFile, verdict);
+    this.write(
+      this.summaryFile,
+      summarizeRun({ plan, environment: this.readEnvironment(), verdict }, targets),
+    );
+  }
+
+  /** @throws NoRunError if there is no plan, or PlanError if it is invalid */
+  readPlan(known: KnownToPlans): Plan {
+    if (!existsSync(this.planFile)) throw new NoRunError(`${this.path} is not a run: it has no plan.json.`);
     return parsePlan(readFileSync(this.planFile, 'utf8'), known);
   }
 
-  /** Returns the failure for which a campaign has kept the run; undefined if there is none, or the file is damaged. */
-  readFailure(): SavedFailureKind | undefined {
-    return this.#readOptional(this.failureFile, failureSchema) as SavedFailureKind | undefined;
+  /** Does not warn about a damaged verdict, because callers check the history again. */
+  readVerdict(): Verdict | undefined {
+    return this.#readOptional(this.verdictFile, verdictSchema, 'verdict', () => {});
   }
 
-  /** Returns undefined if there is none, if the file is damaged, or if it explains another run. */
+  readEnvironment(): RunEnvironment | undefined {
+    return this.#readOptional(this.environmentFile, environmentSchema, 'environment');
+  }
+
+  readFailure(): SavedFailureKind | undefined {
+    return this.#readOptional(this.failureFile, failureSchema, 'failure');
+  }
+
+  readSchedule(): KeptSchedule | undefined {
+    return this.#readOptional(this.scheduleFile, scheduleSchema, 'schedule');
+  }
+
+  /** Also returns undefined if the explanation belongs to a different run. */
   readExplanation(): Explanation | undefined {
-    const explanation = this.#readOptional(this.explanationFile, explanationSchema) as
-      | Explanation
-      | undefined;
+    const explanation = this.#readOptional<Explanation>(
+      this.explanationFile,
+      explanationSchema,
+      'explanation',
+    );
     return explanation?.eventHash === this.readEnvironment()?.eventHash ? explanation : undefined;
   }
 
-  /** Returns the schedule of the run; undefined if it has none, or the file is damaged. */
-  readSchedule(): KeptSchedule | undefined {
-    return this.#readOptional(this.scheduleFile, scheduleSchema) as KeptSchedule | undefined;
-  }
-
-  /** Returns undefined if there is none, or the file is damaged. */
-  readEnvironment(): RunEnvironment | undefined {
-    return this.#readOptional(this.environmentFile, environmentSchema) as RunEnvironment | undefined;
-  }
-
-  /**
-   * Returns the revelations of replicas, if a simulation recorded them completely. Those of an interrupted run, or of changed
-   * files, would not match the history.
-   */
+  /** Also returns undefined if the run was interrupted or edited, because the ground truth would not match the history. */
   readGroundTruth(): readonly GroundTruthEvent[] | undefined {
-    if (!existsSync(this.groundTruthFile)) return undefined;
-    const { historyHash, groundTruthHash: truthHash, interrupted } = this.readEnvironment() ?? {};
-    const hash = hashFile(this.groundTruthFile);
-    const isWhole =
-      interrupted === undefined &&
-      historyHash === hashFile(this.historyFile) &&
-      (truthHash === undefined || truthHash === hash);
+    const file = [this.groundTruthFile, join(this.path, OLD_GROUND_TRUTH_FILE)].find(existsSync);
+    if (file === undefined) return undefined;
+    const hash = hashFile(file);
+    const { historyHash, groundTruthHash = hash, interrupted } = this.readEnvironment() ?? {};
+    const isIntact =
+      interrupted === undefined && historyHash === hashFile(this.historyFile) && groundTruthHash === hash;
     try {
-      if (isWhole) {
-        if (this.#groundTruth?.hash !== hash)
-          this.#groundTruth = { hash, truthEvents: readGroundTruth(this.groundTruthFile) };
-        return this.#groundTruth.truthEvents;
+      if (!isIntact) {
+        throw new Error(
+          'the run was interrupted or its files have changed, so it may not match the history.',
+        );
       }
-      this.#onLeftOut(
-        `${this.groundTruthFile} is left out: the run was interrupted, or its files have changed since, so it may not match the history.`,
-      );
+      if (this.#groundTruth?.hash !== hash) this.#groundTruth = { hash, events: readGroundTruth(file) };
+      return this.#groundTruth.events;
     } catch (error) {
-      this.#onLeftOut(`${this.groundTruthFile} is left out: ${(error as Error).message}`);
+      this.#warn(`Ignoring ${file}: ${(error as Error).message}`);
+      return undefined;
     }
-    return undefined;
   }
 
-  #readOptional(file: string, schema: z.ZodType): unknown {
+  #readOptional<T>(file: string, schema: z.ZodType, kind: FileKind, warn = this.#warn): T | undefined {
     if (!existsSync(file)) return undefined;
     try {
-      return schema.parse(parseJson(readFileSync(file, 'utf8')));
+      return parseStored<T>(readFileSync(file, 'utf8'), kind, schema);
     } catch (error) {
-      const why = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
-      this.#onLeftOut(`${file} is damaged, and left out: ${why}`);
+      warn(`Ignoring ${file}, which is damaged: ${(error as Error).message}`);
       return undefined;
     }
   }
 }
 
-/** Returns where a link leads, or the path itself: `store/latest` is another run tomorrow. */
-const followed = (path: string): string =>
+/**
+ * Parses, migrates and validates the text of a stored file. Fields that the schema does not know are preserved.
+ * @throws Error that describes the syntax error or lists the invalid fields
+ */
+export function parseStored<T>(text: string, kind: FileKind, schema: z.ZodType): T {
+  const json = migrate(kind, parseJson(text));
+  const { error } = schema.safeParse(json);
+  if (error) throw new Error(z.prettifyError(error));
+  return json as T;
+}
+
+/** Resolves a symbolic link, so that printed commands stay valid after `store/latest` has moved on. */
+const resolveLink = (path: string): string =>
   lstatSync(path).isSymbolicLink() ? resolve(dirname(path), readlinkSync(path)) : path;
 
 /**
- * Returns the plan at a path. The folder of a run, or one of its files, stands for the plan of that run; any other file must
- * be a plan itself.
- * @param onLeftOut called for each optional file of a run that is damaged
- * @param known the faults that the plan may have
- * @throws NoRunError if there is no run at the path; PlanError if the file is not a plan
+ * Reads the plan of a run, given its directory or one of its files. Any other file must itself be a plan.
+ * @param warn called for each optional file of the run that is damaged
+ * @throws NoRunError if there is no run at the path, or PlanError if the plan is invalid
  */
 export function readPlanAt(
   path: string,
-  onLeftOut?: (text: string) => void,
-  known?: KnownFaults,
+  warn: ((text: string) => void) | undefined,
+  known: KnownToPlans,
 ): { readonly plan: Plan; readonly run?: RunFolder } {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() && !isRunFile(path)) {
     return { plan: parsePlan(readFileSync(path, 'utf8'), known) };
   }
-  const run = RunFolder.open(path, onLeftOut);
+  const run = RunFolder.open(path, warn);
   return { plan: run.readPlan(known), run };
 }

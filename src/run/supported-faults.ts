@@ -8,7 +8,7 @@ import type { Fault } from '../api/fault.js';
 import type { Plan } from '../api/plan.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
-import { builtIn, type Catalog } from './catalog.js';
+import type { Catalog } from './catalog.js';
 import { type RunSettings, SettingsError } from './settings.js';
 
 /** Returns the clusters that can run a target. The first is the default. */
@@ -52,7 +52,7 @@ function whyNot({ needs }: Pick<Fault, 'needs'>, unable: UnsupportedCapabilities
 /** Returns the kinds of faults that a cluster can inject, without those that the target itself performs on order. */
 export function supportedFaults(
   cluster: ClusterKind,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
   target: Pick<Target, 'nodes'> = {},
 ): string[] {
   const unable = inabilitiesOf(target, cluster);
@@ -67,7 +67,7 @@ export function supportedFaults(
  */
 export function defaultFaults(
   cluster: ClusterKind,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
   target: Pick<Target, 'nodes'> = {},
 ): string[] {
   return supportedFaults(cluster, catalog, target).filter((kind) => {
@@ -80,7 +80,7 @@ export function defaultFaults(
 /** Returns the default faults of a run with planted bugs, including those without which these bugs do not show. */
 export function defaultFaultsWith(
   { cluster, target, bugs, regions }: Pick<RunSettings, 'cluster' | 'target' | 'bugs' | 'regions'>,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): string[] {
   const known = catalog.targets.find(({ name }) => name === target);
   const usual = known?.defaults?.faults ?? defaultFaults(cluster, catalog, known);
@@ -92,11 +92,7 @@ export function defaultFaultsWith(
 }
 
 /** @throws SettingsError if some of these faults need places and there are none */
-export function requirePlaces(
-  kinds: readonly string[],
-  regions: Plan['regions'],
-  catalog: Catalog = builtIn,
-): void {
+export function requirePlaces(kinds: readonly string[], regions: Plan['regions'], catalog: Catalog): void {
   const needy = kinds.find((kind) => catalog.fault(kind).needsRegions);
   if (needy === undefined || regions) return;
   throw new SettingsError(
@@ -112,7 +108,7 @@ export function requireFaults(
   kinds: readonly string[],
   cluster: ClusterKind,
   target: Pick<Target, 'name' | 'adminCommands' | 'nodes'>,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): void {
   const { name, adminCommands: orders = [] } = target;
   for (const kind of kinds) {
@@ -123,7 +119,7 @@ export function requireFaults(
         .filter((other) => other.adminCommands?.includes(order))
         .map((other) => other.name);
       // Nobody can add to the servers that come with splitbrain.
-      const isOwn = isServer(target.nodes) && !builtIn.targets.some((other) => other.name === name);
+      const isOwn = isServer(target.nodes) && catalog.sources.has(target);
       const how = isOwn
         ? ` Add "${order}" to its server({ … }): "What an operator does" in docs/servers.md shows how.`
         : '';

@@ -6,20 +6,13 @@ import {
 } from '../cluster/simulation/message-trace.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
 import { EVENTS_PER_CHECKPOINT } from '../cluster/simulation/timeline.js';
-import type { Operation } from '../history/operation.js';
-import { builtIn, type Catalog } from './catalog.js';
+import type { Catalog } from './catalog.js';
 import { runPlan } from './controller/run-plan.js';
 import { clientOf } from './controller/session.js';
 import { describeCheckpointMismatch } from './determinism.js';
 import { withAllOptions } from './draw-plan.js';
+import type { TracedMoments } from './record.js';
 import type { RunEnvironment } from './run-folder.js';
-
-/** The operations and moments of a run whose messages are wanted. */
-export interface TracedMoments {
-  readonly operations: readonly Operation[];
-  /** Times at which a node received something, in nanoseconds. */
-  readonly arrivals: readonly { readonly node: string; readonly at: number }[];
-}
 
 /** Maximum number of events of a run that is repeated. It takes about ten seconds. */
 const MAX_EVENTS = 5_000_000;
@@ -36,8 +29,8 @@ export async function traceMessages(
   given: Plan,
   moments: TracedMoments,
   { checkpoints = [], eventHash }: Pick<RunEnvironment, 'checkpoints' | 'eventHash'>,
-  signal?: AbortSignal,
-  catalog: Catalog = builtIn,
+  signal: AbortSignal | undefined,
+  catalog: Catalog,
 ): Promise<readonly TracedMessage[]> {
   const until = lastOf(moments) + AFTERMATH_NS;
   // The first hash after the last moment, or that of the whole run, proves that all events before it are the same.

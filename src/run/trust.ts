@@ -15,7 +15,7 @@ import { guaranteeGroups } from '../check/pipeline/registry.js';
 import type { Value } from '../history/event.js';
 import { formatJson } from '../history/json.js';
 import { parseJson } from '../history/parser.js';
-import { builtIn, type Catalog, modulesOf, type Trust } from './catalog.js';
+import { type Catalog, modulesOf, type Trust } from './catalog.js';
 import { isRunFile } from './run-folder.js';
 
 /** Thrown if a file needs a module or command that neither the command line nor the config file names. */
@@ -59,7 +59,7 @@ export function modulesNamedIn(path: string): {
  */
 export function catalogForFile(
   modules: readonly string[],
-  loaded: Catalog = builtIn,
+  loaded: Catalog,
   named: Omit<Trust, 'unloaded'> = { options: [], images: [] },
 ): Catalog {
   const known = new Set([...loaded.sources.values()].flatMap(({ module, file }) => [module, realPath(file)]));

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Host, Replica } from '../../src/api/host.js';
 import { defineTarget, type TargetDefinition } from '../../src/api/target.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import type { Value } from '../../src/history/event.js';
-import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { catalogOf } from '../../src/run/catalog.js';
 import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';

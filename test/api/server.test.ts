@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type MemberCommands, requirePackage, server } from '../../src/api/server.js';
 import { defineTarget } from '../../src/api/target.js';
-import { builtIn } from '../../src/run/catalog.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { defaultFaults, requireFaults } from '../../src/run/supported-faults.js';
 
 const program = defineTarget({
@@ -10,9 +10,9 @@ const program = defineTarget({
 });
 
 test('faults that need an unsupported capability are not injected', () => {
-  expect(defaultFaults('docker', undefined, program)).toContain('partition');
-  expect(defaultFaults('docker', undefined, program)).not.toContain('clock');
-  expect(() => requireFaults(['clock'], 'docker', program)).toThrow(
+  expect(defaultFaults('docker', builtIn, program)).toContain('partition');
+  expect(defaultFaults('docker', builtIn, program)).not.toContain('clock');
+  expect(() => requireFaults(['clock'], 'docker', program, builtIn)).toThrow(
     'cannot do the fault "clock": it uses an external time source',
   );
 });
@@ -25,12 +25,12 @@ test('promote and members are available only to servers that define the hooks', 
     members: { add: change, remove: change },
   });
   const operated = defineTarget({ name: 'operated', nodes });
-  expect(() => requireFaults(['promote', 'members'], 'docker', operated)).not.toThrow();
-  expect(() => requireFaults(['promote'], 'docker', program)).toThrow(
+  expect(() => requireFaults(['promote', 'members'], 'docker', operated, builtIn)).not.toThrow();
+  expect(() => requireFaults(['promote'], 'docker', program, builtIn)).toThrow(
     'The target program cannot do the fault "promote". Add "promote" to its server({ … })',
   );
-  expect(() => requireFaults(['members'], 'docker', program)).toThrow('Add "members" to its server');
-  expect(() => requireFaults(['members'], 'docker', builtIn.target('git'))).toThrow(
+  expect(() => requireFaults(['members'], 'docker', program, builtIn)).toThrow('Add "members" to its server');
+  expect(() => requireFaults(['members'], 'docker', builtIn.target('git'), builtIn)).toThrow(
     /"members". These can: .*etcd/,
   );
 });

@@ -10,6 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { type Ended, splitbrain as run } from './splitbrain.js';
@@ -57,11 +58,14 @@ const history = [
   ...[event('invoke', 5, { [hostile]: 1 }), event('info', 6, { [hostile]: 1 })],
 ].join('\n');
 
-const plan = drawPlan({
-  ...defaultSettings,
-  ...{ nodes: 3, workload: 'session', faults: [], seed: hostile, timeLimitMs: 500, quiescenceMs: 500 },
-  ...{ bugs: ['ack-before-quorum'] },
-});
+const plan = drawPlan(
+  {
+    ...defaultSettings,
+    ...{ nodes: 3, workload: 'session', faults: [], seed: hostile, timeLimitMs: 500, quiescenceMs: 500 },
+    ...{ bugs: ['ack-before-quorum'] },
+  },
+  builtIn,
+);
 
 describe('a history that is hostile', () => {
   beforeAll(() => write('history.jsonl', `${history}\n`));

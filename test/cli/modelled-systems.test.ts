@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { builtIn } from '../../src/run/catalog.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { textOf } from './documented-commands.js';
 import { runInProcess } from './run-in-process.js';
 

@@ -13,15 +13,19 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { hostileNames } from '../hostile-names.js';
 import { type Ended, splitbrain as run } from './splitbrain.js';
 
-const plan = drawPlan({
-  ...defaultSettings,
-  ...{ nodes: 3, workload: 'session', faults: ['kill'], seed: '7', timeLimitMs: 500, quiescenceMs: 500 },
-});
+const plan = drawPlan(
+  {
+    ...defaultSettings,
+    ...{ nodes: 3, workload: 'session', faults: ['kill'], seed: '7', timeLimitMs: 500, quiescenceMs: 500 },
+  },
+  builtIn,
+);
 
 /** Holds a campaign with a failure, made once. */
 let made: string;

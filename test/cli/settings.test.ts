@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import { resolveSettings } from '../../src/cli/settings.js';
-import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { catalogOf } from '../../src/run/catalog.js';
 
 const catalog = catalogOf(builtIn);
 

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { serveStore } from '../../reports/serve/server.js';
 import type { Plan } from '../../src/api/plan.js';
 import type { Verdict } from '../../src/api/verdict.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { commandWords } from '../../src/cluster/maelstrom/command-words.js';
 import { projectFolder } from '../examples/project-folder.js';
@@ -149,10 +150,10 @@ test('only the project loader and the processes that it starts call loadCatalog'
     (file) => file.endsWith('.ts') && /\bloadCatalog\(/.test(readFileSync(join(root, 'src', file), 'utf8')),
   );
   expect(callers.sort()).toEqual([
-    'campaign/lone-seed.ts',
-    'campaign/worker.ts',
+    'cli/isolated-seed.ts',
     'cli/project.ts',
-    'run/load-catalog.ts',
+    'cli/worker.ts',
+    'run/catalog.ts',
   ]);
 });
 
@@ -173,7 +174,13 @@ describe.each(Object.entries(attacks))('files that name code (%s)', (name, { opt
     for (const copy of ['a', 'b'])
       cpSync(`store/${name}/run`, `served/${name}/w/${copy}`, { recursive: true });
     rmSync(`served/${name}/w/b/verdict.json`);
-    const served = await serveStore({ store: 'served', storeName: '', port: 0, onError: () => {} });
+    const served = await serveStore({
+      catalog: builtIn,
+      store: 'served',
+      storeName: '',
+      port: 0,
+      onError: () => {},
+    });
     const { status } = await fetch(`${served.url}compare?run=${name}/w/a&run=${name}/w/b`);
     await served.close();
     expect([status, existsSync(marker)]).toEqual([200, false]);

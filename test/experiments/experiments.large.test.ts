@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { experiments } from '../../experiments/registry.js';
 import type { Experiment } from '../../src/api/experiment.js';
 import type { Plan } from '../../src/api/plan.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { SettingsError } from '../../src/run/settings.js';
 import { runCampaign, runExperiment } from '../../src/search/experiment/run-experiment.js';
@@ -37,7 +38,7 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
     test.runIf(script)('the script shows the expected anomaly, and breaks nothing else', async () => {
       const plan = scriptedPlan(experiment);
       if (!plan) throw new Error('There is no script.');
-      expect(parsePlan(JSON.stringify(plan))).toEqual(JSON.parse(JSON.stringify(plan)));
+      expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(JSON.parse(JSON.stringify(plan)));
       await isSeenIn(plan);
     });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { builtIn } from '../../src/run/catalog.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { comparedSizes, measureQuorums } from '../../src/search/experiment/measure-quorums.js';
 

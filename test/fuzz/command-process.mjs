@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers';
 import { answerTo } from '../../dist/reports/serve/routes.js';
 import { askedFor } from '../../dist/reports/serve/http.js';
 import { LiveCampaigns } from '../../dist/reports/serve/live-campaigns.js';
+import { builtIn } from '../../dist/src/cli/builtins.js';
 import { StoreIndex } from '../../dist/src/search/store/store-index.js';
 import { runCommand } from '../../dist/src/cli/commands/program.js';
 
@@ -19,7 +20,7 @@ process.stderr.write = collect;
 
 /** The pages of a store, as `serve` shows them; 255 when one of them fails. */
 async function showPages(store) {
-  const index = new StoreIndex(store);
+  const index = new StoreIndex(store, builtIn);
   const served = { index, live: new LiveCampaigns(index), origin: 'http://x', storeName: 'store' };
   const { runs, campaigns } = index.list();
   const paths = ['/', '/campaigns', '/experiments', ...campaigns.map(({ path }) => `/live/${path}`)];

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { AdminPort } from '../../src/api/cluster.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { rollingRestart } from '../../src/nemesis/rolling-restart.js';
 import { simulate } from '../../src/run/controller/simulate.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
@@ -94,7 +95,7 @@ test('a second rolling restart begins when the first one has no node down any mo
 
 test('simulated nodes restart in their turn, in the same way each time', async () => {
   const settings = { ...defaultSettings, target: 'single-leader', seed: '1', timeLimitMs: 3_000 };
-  const plan = drawPlan({ ...settings, faults: ['rolling-restart'] });
+  const plan = drawPlan({ ...settings, faults: ['rolling-restart'] }, builtIn);
   const started: string[] = [];
   const { hash } = await simulate(plan, singleLeader, {
     onLog: (node, _atMs, text) => {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../src/api/plan.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { generatePlan, type PlanRequest } from '../../src/plan/generate-plan.js';
 import { parsePlan, PlanError } from '../../src/plan/parse-plan.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
@@ -16,50 +17,50 @@ const settings: RunSettings = {
 const operations = (plan: Plan) => plan.clients.flatMap((client) => client.operations);
 
 test('the same seed always gives the same plan, whatever was drawn before', () => {
-  const first = JSON.stringify(drawPlan(settings));
-  drawPlan({ ...settings, seed: 'another' });
-  expect(JSON.stringify(drawPlan(settings))).toBe(first);
-  expect(JSON.stringify(drawPlan({ ...settings, seed: '43' }))).not.toBe(first);
+  const first = JSON.stringify(drawPlan(settings, builtIn));
+  drawPlan({ ...settings, seed: 'another' }, builtIn);
+  expect(JSON.stringify(drawPlan(settings, builtIn))).toBe(first);
+  expect(JSON.stringify(drawPlan({ ...settings, seed: '43' }, builtIn))).not.toBe(first);
 });
 
 test('a plan stays the same when it is written and read back', () => {
-  const plan = drawPlan(settings);
+  const plan = drawPlan(settings, builtIn);
   const text = JSON.stringify(plan);
-  expect(JSON.stringify(parsePlan(text))).toBe(text);
+  expect(JSON.stringify(parsePlan(text, builtIn))).toBe(text);
 });
 
 test('two clients each belong to one user in workloads about users, and to none in others', () => {
-  const plan = drawPlan({ ...settings, workload: 'devices' });
+  const plan = drawPlan({ ...settings, workload: 'devices' }, builtIn);
   expect(plan.clients.slice(0, 4).map(({ user }) => user)).toEqual(['user-1', 'user-1', 'user-2', 'user-2']);
-  expect(parsePlan(JSON.stringify(plan))).toEqual(plan);
-  expect(drawPlan(settings).clients.every((client) => !('user' in client))).toBe(true);
+  expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(plan);
+  expect(drawPlan(settings, builtIn).clients.every((client) => !('user' in client))).toBe(true);
 });
 
 describe('streams are independent', () => {
-  const plan = drawPlan(settings);
+  const plan = drawPlan(settings, builtIn);
 
   test('removing a kind of fault changes neither the clients nor the other faults', () => {
-    const calmer = drawPlan({ ...settings, faults: ['partition', 'clock', 'kill'] });
+    const calmer = drawPlan({ ...settings, faults: ['partition', 'clock', 'kill'] }, builtIn);
     expect(calmer.clients).toEqual(plan.clients);
     expect(calmer.faults).toEqual(plan.faults.filter(({ kind }) => kind !== 'pause'));
     expect(calmer.network).toEqual(plan.network);
   });
 
   test('changing an option of the target changes nothing else', () => {
-    const { options: _, ...rest } = drawPlan({ ...settings, options: { w: 1 } });
+    const { options: _, ...rest } = drawPlan({ ...settings, options: { w: 1 } }, builtIn);
     const { options: __, ...before } = plan;
     expect(rest).toEqual(before);
   });
 });
 
 test('written values are unique across all clients and keys', () => {
-  const written = operations(drawPlan(settings)).filter(({ f }) => f === 'write');
+  const written = operations(drawPlan(settings, builtIn)).filter(({ f }) => f === 'write');
   expect(written.length).toBeGreaterThan(500);
   expect(new Set(written.map(({ value }) => value)).size).toBe(written.length);
 });
 
 test('operations have the requested rate, are in order, and stay within the time limit', () => {
-  const plan = drawPlan(settings);
+  const plan = drawPlan(settings, builtIn);
   const expected = (settings.rate * settings.timeLimitMs) / 1000;
   expect(operations(plan).length).toBeGreaterThan(expected * 0.9);
   expect(operations(plan).length).toBeLessThan(expected * 1.1);
@@ -71,7 +72,7 @@ test('operations have the requested rate, are in order, and stay within the time
 });
 
 test('faults of one kind follow each other and end within the time limit', () => {
-  const plan = drawPlan(settings);
+  const plan = drawPlan(settings, builtIn);
   for (const kind of settings.faults) {
     const faults = plan.faults.filter((fault) => fault.kind === kind);
     expect(faults.length).toBeGreaterThan(1);
@@ -85,7 +86,8 @@ test('faults of one kind follow each other and end within the time limit', () =>
 test('operations of one step stay together and in order, and do not raise the rate', () => {
   const { regions: _, capacity: _capacity, allowUnchecked: _allowed, ...unplaced } = settings;
   const request: PlanRequest = {
-    ...drawPlan(settings),
+    known: builtIn,
+    ...drawPlan(settings, builtIn),
     ...unplaced,
     nodes: ['n1', 'n2'],
     faults: [],
@@ -115,7 +117,7 @@ test('operations of one step stay together and in order, and do not raise the ra
 describe('drawPlan and parsePlan refuse', () => {
   const refused = (over: Partial<RunSettings>): string => {
     try {
-      drawPlan({ ...settings, ...over });
+      drawPlan({ ...settings, ...over }, builtIn);
     } catch (error) {
       return (error as Error).message;
     }
@@ -143,7 +145,7 @@ describe('drawPlan and parsePlan refuse', () => {
 
   test('faults that the cluster cannot inject, and list those that it can', () => {
     const clocks = { cluster: 'processes', faults: ['clock'] } as const;
-    expect(() => drawPlan({ ...settings, ...clocks })).toThrow(SettingsError);
+    expect(() => drawPlan({ ...settings, ...clocks }, builtIn)).toThrow(SettingsError);
     expect(refused(clocks)).toMatch(
       /cannot do the fault "clock".*It can do: partition, outage, clog, slow-link, loss, kill, rolling-restart, pause/,
     );
@@ -151,23 +153,23 @@ describe('drawPlan and parsePlan refuse', () => {
 
   test.each([
     ['no JSON', '{'],
-    ['another version', JSON.stringify({ ...drawPlan(settings), version: 2 })],
-    ['an unknown field', JSON.stringify({ ...drawPlan(settings), extra: 1 })],
+    ['another version', JSON.stringify({ ...drawPlan(settings, builtIn), version: 2 })],
+    ['an unknown field', JSON.stringify({ ...drawPlan(settings, builtIn), extra: 1 })],
     [
       'a fault that does not exist',
       JSON.stringify({
-        ...drawPlan(settings),
+        ...drawPlan(settings, builtIn),
         faults: [{ id: 'a', kind: 'meteor', atMs: 0, durationMs: 1 }],
       }),
     ],
     [
       'a node that does not exist',
       JSON.stringify({
-        ...drawPlan(settings),
+        ...drawPlan(settings, builtIn),
         clients: [{ operations: [{ atMs: 0, node: 'n9', f: 'read', key: 'x', value: null }] }],
       }),
     ],
   ])('a file that is not a plan: %s', (_what, text) => {
-    expect(() => parsePlan(text)).toThrow(PlanError);
+    expect(() => parsePlan(text, builtIn)).toThrow(PlanError);
   });
 });

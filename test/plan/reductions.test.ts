@@ -1,17 +1,21 @@
 import { expect, test } from 'vitest';
 import type { Plan, PlannedOperation } from '../../src/api/plan.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { allReductions } from '../../src/plan/reductions.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 
-const plan = drawPlan({
-  ...defaultSettings,
-  workload: 'devices',
-  faults: [],
-  seed: 'cuts',
-  timeLimitMs: 1_000,
-  rate: 60,
-});
+const plan = drawPlan(
+  {
+    ...defaultSettings,
+    workload: 'devices',
+    faults: [],
+    seed: 'cuts',
+    timeLimitMs: 1_000,
+    rate: 60,
+  },
+  builtIn,
+);
 
 /** Maps the time of each operation to the user who invokes it. */
 const users = ({ clients }: Plan): ReadonlyMap<number, string | undefined> =>
@@ -23,7 +27,7 @@ const operationsOf = ({ clients }: Plan): readonly PlannedOperation[] =>
 test('no cut moves an operation from one user to another', () => {
   const before = users(plan);
   let merged = 0;
-  for (const cuts of allReductions({ optionsFor: () => [], simplerOptions: () => [] })) {
+  for (const cuts of allReductions({ optionsFor: () => [], simplerOptions: () => [], known: builtIn })) {
     for (const edit of cuts(plan)) {
       const cut = edit(plan);
       if (!cut) continue;

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import { perturbPlan } from '../../src/plan/edit-plan.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 
-const plan = drawPlan({ ...defaultSettings, faults: ['kill'], seed: 'root', timeLimitMs: 2_000 });
+const plan = drawPlan({ ...defaultSettings, faults: ['kill'], seed: 'root', timeLimitMs: 2_000 }, builtIn);
 
 test('varyPlan returns the plan itself for number 0, and plans with other seeds for all others', () => {
   expect(perturbPlan(plan, 0)).toBe(plan);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import type { HistoryEvent, Value } from '../../src/history/event.js';
 import { pair } from '../../src/history/pair.js';
 import { checkRun } from '../../src/run/check-run.js';
@@ -10,12 +11,12 @@ import { seedOutcome } from '../../src/search/campaign/evidence.js';
 import { singleLeader } from '../../targets/reference/single-leader/target.js';
 
 const settings = { ...defaultSettings, target: 'single-leader', nodes: 3, faults: [], timeLimitMs: 1_500 };
-const plan = drawPlan({ ...settings, seed: 'busy' });
+const plan = drawPlan({ ...settings, seed: 'busy' }, builtIn);
 const { events } = await simulate(plan, singleLeader);
 const stalled: Stalls = { nodes: { n2: { longestMs: 2_400, totalMs: 12_000 } } };
 
 const check = (history: readonly HistoryEvent[], stalls: Stalls) =>
-  checkRun(pair(history), plan, undefined, { stalls, claimedOnly: true });
+  checkRun(pair(history), plan, undefined, { catalog: builtIn, stalls, claimedOnly: true });
 
 /** Returns the events with another result for the final operations of one kind on n2. */
 const withFinal = (kind: string, result: Value): HistoryEvent[] =>

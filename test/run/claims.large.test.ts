@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Target } from '../../src/api/target.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
-import { builtIn, type Catalog } from '../../src/run/catalog.js';
+import type { Catalog } from '../../src/run/catalog.js';
 import { checkSimulated } from '../../src/run/check-run.js';
 import { claimNotices, claimsOf } from '../../src/run/claims.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
@@ -48,11 +49,14 @@ describe('a claim that the workload cannot check', () => {
   });
 
   test('makes a seed of a campaign unknown', async () => {
-    const report = await runSeed({
-      number: 1,
-      cell: '',
-      settings: { ...settings, require: ['serializability'] },
-    });
+    const report = await runSeed(
+      {
+        number: 1,
+        cell: '',
+        settings: { ...settings, require: ['serializability'] },
+      },
+      builtIn,
+    );
     expect(report.valid).toBe('unknown');
   });
 
@@ -60,7 +64,7 @@ describe('a claim that the workload cannot check', () => {
     const { plan, verdict } = await run(claiming('linearizability', 'serializability'), {
       allowUnchecked: ['linearizability', 'serializability'],
     });
-    expect(parsePlan(JSON.stringify(plan))).toEqual(plan);
+    expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(plan);
     expect(verdict).toMatchObject({ valid: true, unchecked: ['serializability'] });
     expect(verdict.results.filter(({ claim }) => claim)).toMatchObject([
       { guarantee: 'linearizability', holds: true },
@@ -123,7 +127,7 @@ test('a claim of liveness is checked under any faults', async () => {
 });
 
 test('no built-in target makes a claim for a workload that cannot check it', () => {
-  const base = drawPlan(settings);
+  const base = drawPlan(settings, builtIn);
   for (const target of builtIn.targets) {
     const options = target.options(3).parse(target.name === 'maelstrom' ? { bin: 'node' } : {});
     for (const { name: workload } of builtIn.workloads) {

@@ -3,8 +3,9 @@ import type { ClusterKind } from '../../src/api/cluster.js';
 import { existing } from '../../src/api/existing.js';
 import { server } from '../../src/api/server.js';
 import { defineTarget, type Target } from '../../src/api/target.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { commandLine, resolveSettings } from '../../src/cli/settings.js';
-import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { catalogOf } from '../../src/run/catalog.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import {
@@ -37,13 +38,13 @@ test('a target of programs runs where its nodes can', () => {
 
 test('replicas cannot run on a cluster that is there already', () => {
   expect(clustersFor(leaderless)[0]).toBe('simulation');
-  expect(() => drawPlan({ ...settings, cluster: 'existing' })).toThrow(
+  expect(() => drawPlan({ ...settings, cluster: 'existing' }, builtIn)).toThrow(
     'It is made of replicas, which are started for each run. Use --cluster simulation or --cluster processes or --cluster docker.',
   );
 });
 
 test('nodes of a target may allow other faults than replicas on the same cluster', () => {
-  expect(defaultFaults('processes')).not.toContain('corrupt');
+  expect(defaultFaults('processes', builtIn)).not.toContain('corrupt');
   expect(defaultFaults('processes', catalog, program)).toContain('corrupt');
   expect(() =>
     drawPlan({ ...settings, target: 'program', cluster: 'processes', faults: ['clock'] }, catalog),
@@ -74,10 +75,10 @@ test('a cluster that is there already has all of its nodes where nothing else is
 
 test('faults of disks must be named where containers need more rights for them, and later faults everywhere', () => {
   const servers = defineTarget({ name: 'servers', nodes: server({ command: () => ['true'] }) });
-  expect(defaultFaults('simulation')).toEqual(expect.arrayContaining(['disk-full', 'disk-error']));
-  expect(defaultFaults('simulation')).not.toContain('slow-disk');
-  expect(defaultFaults('docker')).toContain('disk-full');
-  expect(defaultFaults('docker')).not.toContain('disk-error');
+  expect(defaultFaults('simulation', builtIn)).toEqual(expect.arrayContaining(['disk-full', 'disk-error']));
+  expect(defaultFaults('simulation', builtIn)).not.toContain('slow-disk');
+  expect(defaultFaults('docker', builtIn)).toContain('disk-full');
+  expect(defaultFaults('docker', builtIn)).not.toContain('disk-error');
   expect(defaultFaults('docker', builtIn, servers)).not.toContain('disk-full');
   const named = ['disk-full', 'disk-error', 'slow-disk', 'lying-disk', 'power-loss'];
   expect(supportedFaults('docker', builtIn, servers)).toEqual(expect.arrayContaining(named));

@@ -1,24 +1,25 @@
 import { expect, test } from 'vitest';
 import { defineTarget } from '../../src/api/target.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { resolveSettings } from '../../src/cli/settings.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
-import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { catalogOf } from '../../src/run/catalog.js';
 import { drawPlan, runnablePlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 
 test('a run of PostgreSQL has one container and no faults where nothing else is said', () => {
   const given = resolveSettings({ target: 'postgres' }, {}, builtIn);
   expect(given).toMatchObject({ cluster: 'docker', nodes: 1, faults: [], workload: 'txn-list-append' });
-  expect(drawPlan(given).nodes).toEqual(['n1']);
-  expect(() => drawPlan({ ...given, cluster: 'processes' })).toThrow('Use --cluster docker.');
+  expect(drawPlan(given, builtIn).nodes).toEqual(['n1']);
+  expect(() => drawPlan({ ...given, cluster: 'processes' }, builtIn)).toThrow('Use --cluster docker.');
 });
 
 test('an image can be chosen for servers in containers, and for no others', () => {
   const given = resolveSettings({ target: 'postgres', image: 'postgres:16' }, {}, builtIn);
-  const plan = drawPlan(given);
-  expect(parsePlan(JSON.stringify(plan)).image).toBe('postgres:16');
+  const plan = drawPlan(given, builtIn);
+  expect(parsePlan(JSON.stringify(plan), builtIn).image).toBe('postgres:16');
   const own = resolveSettings({ target: 'leaderless', image: 'postgres:16' }, {}, builtIn);
-  expect(() => drawPlan(own)).toThrow('splitbrain’s own, which need no image. Leave out --image');
+  expect(() => drawPlan(own, builtIn)).toThrow('splitbrain’s own, which need no image. Leave out --image');
 });
 
 test('nodes are not inspected in the end by clients that cannot do it', () => {
@@ -32,9 +33,11 @@ test('nodes are not inspected in the end by clients that cannot do it', () => {
 });
 
 test('a version stays in the plan, and must be one that the target offers', () => {
-  const plan = drawPlan(resolveSettings({ target: 'kafka', targetVersion: '3.9.1' }, {}, builtIn));
-  expect(parsePlan(JSON.stringify(plan)).targetVersion).toBe('3.9.1');
-  expect(() => runnablePlan({ ...plan, targetVersion: '1' }, 'docker')).toThrow('There are: 4.4.0, 3.9.1.');
+  const plan = drawPlan(resolveSettings({ target: 'kafka', targetVersion: '3.9.1' }, {}, builtIn), builtIn);
+  expect(parsePlan(JSON.stringify(plan), builtIn).targetVersion).toBe('3.9.1');
+  expect(() => runnablePlan({ ...plan, targetVersion: '1' }, 'docker', builtIn)).toThrow(
+    'There are: 4.4.0, 3.9.1.',
+  );
 });
 
 test.each<[Parameters<typeof resolveSettings>[0], string]>([
@@ -46,5 +49,5 @@ test.each<[Parameters<typeof resolveSettings>[0], string]>([
   [{ target: 'mariadb', options: { binlog: 'statement', isolation: 'read-committed' } }, 'binlog=row'],
   [{ target: 'mariadb', workload: 'statements', options: { failover: 'fenced' } }, 'failover=none'],
 ])('settings that a database cannot run are refused: %j', (given, advice) => {
-  expect(() => drawPlan(resolveSettings(given, {}, builtIn))).toThrow(advice);
+  expect(() => drawPlan(resolveSettings(given, {}, builtIn), builtIn)).toThrow(advice);
 });

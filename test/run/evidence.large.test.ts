@@ -2,6 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { renderRunJunit } from '../../reports/junit.js';
 import { gapSentences } from '../../reports/model/campaign-evidence.js';
 import { summarizeVerdict } from '../../reports/terminal/run.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { pair } from '../../src/history/pair.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { checkRun, checkSimulated } from '../../src/run/check-run.js';
@@ -135,8 +136,10 @@ describe('evidence', () => {
   test('a plan keeps its requirements, and is refused if a pattern is no regular expression', () => {
     const requirements = { minSuccess: 0.5, maxOutageMs: 1_000, minAvailability: 0.9, failOnLog: ['panic'] };
     const plan = drawPlan(settingsFor('none', requirements), catalog);
-    expect(parsePlan(JSON.stringify(plan))).toMatchObject(requirements);
-    expect(() => parsePlan(JSON.stringify({ ...plan, failOnLog: ['('] }))).toThrow('regular expression');
+    expect(parsePlan(JSON.stringify(plan), builtIn)).toMatchObject(requirements);
+    expect(() => parsePlan(JSON.stringify({ ...plan, failOnLog: ['('] }), builtIn)).toThrow(
+      'regular expression',
+    );
   });
 });
 

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { defineTarget } from '../../src/api/target.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { faults } from '../../src/nemesis/registry.js';
-import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { catalogOf } from '../../src/run/catalog.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 
 /** Ways in which the store stops serving without ever returning a wrong value. */

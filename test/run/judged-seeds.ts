@@ -1,4 +1,5 @@
 import type { PipelineOptions } from '../../src/check/pipeline/run-checkers.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { type CheckedSimulation, checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import type { RunSettings } from '../../src/run/settings.js';
@@ -14,6 +15,9 @@ export async function* checkedSeeds(
 ): AsyncGenerator<CheckedSimulation & { readonly seed: string }> {
   for (let number = 0; number < seeds; number++) {
     const seed = `${settings.seed}-${number}`;
-    yield { seed, ...(await checkSimulated(drawPlan({ ...settings, seed }), options)) };
+    yield {
+      seed,
+      ...(await checkSimulated(drawPlan({ ...settings, seed }, builtIn), { ...options, catalog: builtIn })),
+    };
   }
 }

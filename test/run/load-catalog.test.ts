@@ -1,6 +1,7 @@
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { builtIn, loadCatalog, ModuleError, modulesOf } from '../../src/run/catalog.js';
+import { builtIn } from '../../src/cli/builtins.js';
+import { loadCatalog, ModuleError, modulesOf } from '../../src/run/catalog.js';
 import { projectFolder } from '../examples/project-folder.js';
 
 const target = (name: string): string => `{ name: ${JSON.stringify(name)}, start() {}, connect() {} }`;
@@ -17,7 +18,7 @@ const folder = projectFolder({
 const at = (name: string): string => join(folder, name);
 
 test('finds what modules export, whatever it is called, once', async () => {
-  const catalog = await loadCatalog(['one.js', 'several.js', 'listed.js', 'one.js'].map(at));
+  const catalog = await loadCatalog(['one.js', 'several.js', 'listed.js', 'one.js'].map(at), builtIn);
   const added = catalog.targets.slice(builtIn.targets.length).map(({ name }) => name);
   expect(added).toEqual(['one', 'a', 'b', 'listed']);
   expect(modulesOf(catalog, [catalog.target('a'), catalog.target('leaderless')])).toEqual([
@@ -36,7 +37,7 @@ test.each([
   [at('again.js'), 'There is a target "leaderless" already'],
   [at('no-name.js'), 'The name of a target in'],
 ])('%s is refused with a sentence', async (module, why) => {
-  const refused = expect(loadCatalog([module])).rejects;
+  const refused = expect(loadCatalog([module], builtIn)).rejects;
   await refused.toThrow(ModuleError);
-  await expect(loadCatalog([module])).rejects.toThrow(why);
+  await expect(loadCatalog([module], builtIn)).rejects.toThrow(why);
 });

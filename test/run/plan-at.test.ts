@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { readPlanAt, RunFolder } from '../../src/run/run-folder.js';
 import { defaultSettings } from '../../src/run/settings.js';
@@ -10,7 +11,7 @@ import { Corpus } from '../../src/search/campaign/regression.js';
 let folder: string;
 const at = (name: string): string => join(folder, name);
 const planOf = (seed: string): string =>
-  JSON.stringify(drawPlan({ ...defaultSettings, faults: [], seed, timeLimitMs: 50 }));
+  JSON.stringify(drawPlan({ ...defaultSettings, faults: [], seed, timeLimitMs: 50 }, builtIn));
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'splitbrain-plan-at-'));
@@ -24,17 +25,20 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 test('a file that is named is the one that is taken, not what lies beside it', () => {
   for (const name of ['x.json', 'link.json']) {
-    expect(readPlanAt(at(name))).toMatchObject({ plan: { seed: 'x' } });
-    expect(readPlanAt(at(name)).run).toBeUndefined();
+    expect(readPlanAt(at(name), undefined, builtIn)).toMatchObject({ plan: { seed: 'x' } });
+    expect(readPlanAt(at(name), undefined, builtIn).run).toBeUndefined();
   }
-  expect(() => readPlanAt(at('other.json'))).toThrow('not a plan');
+  expect(() => readPlanAt(at('other.json'), undefined, builtIn)).toThrow('not a plan');
 });
 
 test("a run's folder and its own files mean the run", () => {
   for (const path of [folder, at('plan.json'), at('history.jsonl')]) {
-    expect(readPlanAt(path)).toMatchObject({ plan: { seed: 'of the run' }, run: { path: folder } });
+    expect(readPlanAt(path, undefined, builtIn)).toMatchObject({
+      plan: { seed: 'of the run' },
+      run: { path: folder },
+    });
   }
-  expect(() => readPlanAt(at('nothing'))).toThrow('There is no run at');
+  expect(() => readPlanAt(at('nothing'), undefined, builtIn)).toThrow('There is no run at');
   expect(() => RunFolder.open(at('x.json'))).toThrow('is neither the folder of a run');
 });
 

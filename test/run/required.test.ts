@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { checkSimulated } from '../../src/run/check-run.js';
 import { withRequiredGuarantees } from '../../src/run/claims.js';
@@ -18,13 +19,13 @@ const settings: RunSettings = {
   quiescenceMs: 500,
   seed: 'required',
 };
-const drawn = (over: Partial<RunSettings>) => drawPlan({ ...settings, ...over });
+const drawn = (over: Partial<RunSettings>) => drawPlan({ ...settings, ...over }, builtIn);
 
 describe('a guarantee that a run requires', () => {
   test('is a failure where it is violated, though nobody promised it', async () => {
-    const without = await checkSimulated(drawn({}));
+    const without = await checkSimulated(drawn({}), { catalog: builtIn });
     expect(without.verdict.valid).toBe(true);
-    const { verdict } = await checkSimulated(drawn({ require: ['regular-register'] }));
+    const { verdict } = await checkSimulated(drawn({ require: ['regular-register'] }), { catalog: builtIn });
     expect(verdict.valid).toBe(false);
     expect(verdict.reasons[0]).toMatch(/^regular-register was required, but is violated \(\d+ anomal/);
     expect(verdict.results.find(({ guarantee }) => guarantee === 'regular-register')).toMatchObject({
@@ -35,34 +36,38 @@ describe('a guarantee that a run requires', () => {
 
   test('stays a promise where the target makes it', async () => {
     const options = { w: 2, r: 2 };
-    const { verdict } = await checkSimulated(drawn({ options, require: ['read-your-writes'] }));
+    const { verdict } = await checkSimulated(drawn({ options, require: ['read-your-writes'] }), {
+      catalog: builtIn,
+    });
     expect(verdict.valid).toBe(true);
     expect(verdict.results[0]?.claim).not.toHaveProperty('required');
   });
 
   test('fails a seed of a campaign, and is looked for when the seed is shrunk', async () => {
     const required = { ...settings, require: ['regular-register'] };
-    const report = await runSeed({ number: 1, cell: '', settings: required });
+    const report = await runSeed({ number: 1, cell: '', settings: required }, builtIn);
     expect(report).toMatchObject({ valid: false, failures: [{ guarantee: 'regular-register' }] });
     const [failure] = report.failures;
     if (!failure) throw new Error('no failure');
-    const plan = drawPlan(required);
-    expect(await reproduce({ plan, failure, perturbations: [0] })).toEqual({
+    const plan = drawPlan(required, builtIn);
+    expect(await reproduce({ plan, failure, perturbations: [0] }, builtIn)).toEqual({
       neighbor: 0,
       hash: report.hash,
     });
-    expect(await reproduce({ plan: drawn({}), failure, perturbations: [0] })).toBeUndefined();
+    expect(await reproduce({ plan: drawn({}), failure, perturbations: [0] }, builtIn)).toBeUndefined();
   });
 
   test('stands in the plan, whose operations and faults are the same without it', () => {
     const plan = drawn({ require: ['monotonic-reads', 'read-your-writes'] });
     expect(plan.required).toEqual(['read-your-writes', 'monotonic-reads']);
-    expect(parsePlan(JSON.stringify(plan))).toEqual(plan);
-    expect(originOf(plan)?.settings.require).toEqual(plan.required);
+    expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(plan);
+    expect(originOf(plan, builtIn)?.settings.require).toEqual(plan.required);
     const { required: _, ...rest } = plan;
     expect(drawn({})).toEqual(rest);
-    expect(withRequiredGuarantees(plan, ['none'].slice(1))).toEqual(rest);
-    expect(withRequiredGuarantees(rest, ['read-your-writes']).required).toEqual(['read-your-writes']);
+    expect(withRequiredGuarantees(plan, ['none'].slice(1), builtIn)).toEqual(rest);
+    expect(withRequiredGuarantees(rest, ['read-your-writes'], builtIn).required).toEqual([
+      'read-your-writes',
+    ]);
   });
 
   test('is refused if there is no guarantee of that name', () => {
@@ -70,14 +75,14 @@ describe('a guarantee that a run requires', () => {
   });
 
   test('is unknown, and so is the run, where there is nothing to judge it by', async () => {
-    const copies = await checkSimulated(drawn({ require: ['write-quorum'] }));
+    const copies = await checkSimulated(drawn({ require: ['write-quorum'] }), { catalog: builtIn });
     expect(copies.verdict).toMatchObject({
       valid: 'unknown',
       reasons: [
         expect.stringMatching(/^write-quorum was required, but could not be judged\. Nobody said how/),
       ],
     });
-    const blind = await checkSimulated(drawn({ require: ['unique-ids'] }));
+    const blind = await checkSimulated(drawn({ require: ['unique-ids'] }), { catalog: builtIn });
     expect(blind.verdict).toMatchObject({
       valid: 'unknown',
       causes: [{ kind: 'unsupported', guarantee: 'unique-ids' }],

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
@@ -21,17 +22,21 @@ test.each<[string, Partial<RunSettings>]>([
   ['a leader that steps down at once', { options: { demoteMs: 1 } }],
   ['no quiet', { quiescenceMs: 0 }],
 ])('nobody is accused of what replicas had no time for: %s', async (_, given) => {
-  const { verdict } = await checkSimulated(drawPlan({ ...settings, ...given }), { claimedOnly: true });
+  const { verdict } = await checkSimulated(drawPlan({ ...settings, ...given }, builtIn), {
+    catalog: builtIn,
+    claimedOnly: true,
+  });
   expect(verdict.valid, verdict.reasons.join(' ')).not.toBe(false);
 });
 
 test('a run waits as long as its options need, and as before where they need no more', () => {
-  const quiet = (options: RunSettings['options']): number => drawPlan({ ...settings, options }).quiescenceMs;
+  const quiet = (options: RunSettings['options']): number =>
+    drawPlan({ ...settings, options }, builtIn).quiescenceMs;
   expect(quiet({})).toBe(defaultSettings.quiescenceMs);
   expect(quiet({ electionTimeoutMs: 4_000, demoteMs: 0 })).toBe(24_000);
 });
 
 test('a workload without final reads does not wait for replicas', () => {
   const given = { target: 'transactional', workload: 'txn-list-append', quiescenceMs: 0 };
-  expect(drawPlan({ ...settings, ...given }).quiescenceMs).toBe(0);
+  expect(drawPlan({ ...settings, ...given }, builtIn).quiescenceMs).toBe(0);
 });

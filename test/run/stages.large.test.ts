@@ -4,26 +4,30 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { verdictSection } from '../../reports/html/run/verdict.js';
 import type { Verdict } from '../../src/api/verdict.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { readHistory } from '../../src/history/formats/jsonl.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { RunFolder } from '../../src/run/run-folder.js';
 import { defaultSettings } from '../../src/run/settings.js';
-import { reportStage, runRecordOf, saveRun, storedVerdict } from '../../src/run/stages.js';
+import { reportStage, runRecordOf, saveRun } from '../../src/run/stages.js';
 
 describe('a report', () => {
   const faults = ['partition', 'kill'];
-  const plan = drawPlan({
-    ...defaultSettings,
-    faults,
-    bugs: ['ack-before-quorum'],
-    seed: '3',
-    timeLimitMs: 2_000,
-  });
+  const plan = drawPlan(
+    {
+      ...defaultSettings,
+      faults,
+      bugs: ['ack-before-quorum'],
+      seed: '3',
+      timeLimitMs: 2_000,
+    },
+    builtIn,
+  );
   let run: RunFolder;
 
   beforeAll(async () => {
     run = new RunFolder(mkdtempSync(join(tmpdir(), 'splitbrain-stages-')));
-    await saveRun(run, plan, 'npx splitbrain replay store/latest');
+    await saveRun(run, plan, 'npx splitbrain replay store/latest', undefined, builtIn);
   });
 
   afterAll(() => rmSync(run.path, { recursive: true }));
@@ -31,8 +35,13 @@ describe('a report', () => {
   /** Writes the report again, and tells whether it has messages. */
   async function hasMessages(signal?: AbortSignal): Promise<boolean> {
     const history = await readHistory(run.historyFile);
-    const verdict = storedVerdict(run) as Verdict;
-    await reportStage(run, runRecordOf(run, run.readPlan(), history, verdict, run.readEnvironment()), signal);
+    const verdict = run.readVerdict() as Verdict;
+    await reportStage(
+      run,
+      runRecordOf(run, run.readPlan(builtIn), history, verdict, run.readEnvironment(), builtIn),
+      signal,
+      builtIn,
+    );
     return /class="message (request|reply|message)/.test(readFileSync(run.reportFile, 'utf8'));
   }
 
@@ -42,10 +51,10 @@ describe('a report', () => {
 
   test('names in its header the options that differ from the defaults', async () => {
     const history = await readHistory(run.historyFile);
-    const verdict = storedVerdict(run) as Verdict;
+    const verdict = run.readVerdict() as Verdict;
     const dataTypeWith = (options: typeof plan.options): string | undefined => {
       const changed = { ...plan, options: { ...plan.options, ...options } };
-      const { text } = verdictSection(runRecordOf(run, changed, history, verdict, undefined));
+      const { text } = verdictSection(runRecordOf(run, changed, history, verdict, undefined, builtIn));
       return /class="subject">([^<]*)/.exec(text)?.[1];
     };
     expect(dataTypeWith({})).toContain('leaderless · register · 5 nodes');

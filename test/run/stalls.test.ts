@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { dist } from '../../src/base/compiled-file.js';
-import { builtIn } from '../../src/run/catalog.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { stallInLog, stallsOf } from '../../src/run/stalls.js';
@@ -67,7 +67,7 @@ test('clients wait in proportion to how slowly nodes answer, never less than pla
 test('replicaPatience lengthens timeouts between replicas in proportion, unless one of them was set', () => {
   const target = builtIn.target('single-leader');
   const drawn = (options = {}) =>
-    drawPlan({ ...defaultSettings, target: target.name, faults: [], seed: 'a1', options });
+    drawPlan({ ...defaultSettings, target: target.name, faults: [], seed: 'a1', options }, builtIn);
   expect(scaleReplicaTimeouts(target, drawn(), 30)).toBeUndefined();
   expect(scaleReplicaTimeouts(target, drawn(), 90)).toMatchObject({
     timeouts: { electionTimeoutMs: 900, demoteMs: 1_800, leaseMs: 600 },

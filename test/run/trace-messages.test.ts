@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { Plan } from '../../src/api/plan.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { NEMESIS } from '../../src/history/event.js';
 import { type CheckedSimulation, checkSimulated } from '../../src/run/check-run.js';
 import { clientOf } from '../../src/run/controller/session.js';
@@ -21,18 +22,20 @@ const settings: RunSettings = {
   operationTimeoutMs: 300,
 };
 const plans = ['leaderless', 'single-leader'].map(
-  (target) => [target, drawPlan({ ...settings, target })] as const,
+  (target) => [target, drawPlan({ ...settings, target }, builtIn)] as const,
 );
 
 const hashesOf = ({ checkpoints, hash }: CheckedSimulation['run']) => ({ checkpoints, eventHash: hash });
 
 describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   test('have a request for each operation, sent while it was under way', async () => {
-    const { run, history } = await checkSimulated(plan);
+    const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const messages = await traceMessages(
       plan,
       { operations: history.operations, arrivals: [] },
       hashesOf(run),
+      undefined,
+      builtIn,
     );
     const processes = new Set(history.operations.map(({ process }) => process));
     // Otherwise the case says nothing about processes that took the place of others.
@@ -50,10 +53,10 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('tell what brought replicas to take in what they did', async () => {
-    const { run, history } = await checkSimulated(plan);
+    const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const arrivals = run.groundTruth.filter(({ life }) => life === 1).slice(20, 40);
     const operations = history.operations.slice(0, 1);
-    const messages = await traceMessages(plan, { operations, arrivals }, hashesOf(run));
+    const messages = await traceMessages(plan, { operations, arrivals }, hashesOf(run), undefined, builtIn);
     const brought = messages.flatMap(({ to, brought: moments }) => moments.map((at) => `${to} ${at}`));
     const known = new Set(arrivals.map(({ node, at }) => `${node} ${at}`));
     for (const moment of brought) expect(known).toContain(moment);
@@ -61,9 +64,15 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('have for each answered operation its reply, to the client that asked', async () => {
-    const { run, history } = await checkSimulated(plan);
+    const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const { operations } = history;
-    const messages = await traceMessages(plan, { operations, arrivals: [] }, hashesOf(run));
+    const messages = await traceMessages(
+      plan,
+      { operations, arrivals: [] },
+      hashesOf(run),
+      undefined,
+      builtIn,
+    );
     const replies = new Map(
       messages.filter(({ kind }) => kind === 'reply').map((reply) => [reply.operation, reply]),
     );
@@ -75,12 +84,12 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('are the same however fast the machine is', async () => {
-    const { run, history } = await checkSimulated(plan);
+    const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const moments = { operations: history.operations.slice(100, 140), arrivals: [] };
-    const fast = await traceMessages(plan, moments, hashesOf(run));
+    const fast = await traceMessages(plan, moments, hashesOf(run), undefined, builtIn);
     // Each look at the clock finds that much time has gone by: slices are as short as can be.
     pace.step = 30;
-    const slow = await traceMessages(plan, moments, hashesOf(run));
+    const slow = await traceMessages(plan, moments, hashesOf(run), undefined, builtIn);
     pace.step = 0;
     expect(pace.looks).toBeGreaterThan(10);
     expect(slow).toEqual(fast);
@@ -88,20 +97,24 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
   });
 
   test('are not told where the run would now be another', async () => {
-    const { run, history } = await checkSimulated(plan);
+    const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const hashes = hashesOf(run);
     const early = { operations: history.operations.slice(0, 3), arrivals: [] };
     const late = { operations: history.operations.slice(-1), arrivals: [] };
     for (const moments of [early, late]) {
-      expect(await traceMessages(plan, moments, hashes)).not.toEqual([]);
+      expect(await traceMessages(plan, moments, hashes, undefined, builtIn)).not.toEqual([]);
       for (const changed of [0, 1]) {
         const checkpoints = hashes.checkpoints.map((checkpoint, index) =>
           index === changed ? { ...checkpoint, hash: '0'.repeat(16) } : checkpoint,
         );
-        expect(await traceMessages(plan, moments, { ...hashes, checkpoints })).toEqual([]);
+        expect(await traceMessages(plan, moments, { ...hashes, checkpoints }, undefined, builtIn)).toEqual(
+          [],
+        );
       }
     }
-    expect(await traceMessages(plan, late, { ...hashes, eventHash: '0'.repeat(16) })).toEqual([]);
+    expect(
+      await traceMessages(plan, late, { ...hashes, eventHash: '0'.repeat(16) }, undefined, builtIn),
+    ).toEqual([]);
   });
 
   test('are not those of another run, however short', async () => {
@@ -112,23 +125,29 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
       timeLimitMs: 20,
       quiescenceMs: 10,
     };
-    const { run, history } = await checkSimulated(short);
+    const { run, history } = await checkSimulated(short, { catalog: builtIn });
     expect(run.eventCount).toBeLessThan(1_000);
     const moments = { operations: history.operations, arrivals: [] };
-    expect(await traceMessages(short, moments, hashesOf(run))).not.toEqual([]);
-    expect(await traceMessages({ ...short, seed: 'another' }, moments, hashesOf(run))).toEqual([]);
+    expect(await traceMessages(short, moments, hashesOf(run), undefined, builtIn)).not.toEqual([]);
+    expect(
+      await traceMessages({ ...short, seed: 'another' }, moments, hashesOf(run), undefined, builtIn),
+    ).toEqual([]);
   });
 
   test('are none when that is called off', async () => {
-    const { run, history } = await checkSimulated(plan);
+    const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const moments = { operations: history.operations, arrivals: [] };
-    expect(await traceMessages(plan, moments, hashesOf(run), AbortSignal.abort())).toEqual([]);
+    expect(await traceMessages(plan, moments, hashesOf(run), AbortSignal.abort(), builtIn)).toEqual([]);
   });
 });
 
 test('nobody asks, or nobody knows its hashes: nothing is run', async () => {
   const nowhere = { ...(plans[0]?.[1] as Plan), target: 'nobody' };
-  expect(await traceMessages(nowhere, { operations: [], arrivals: [] }, { checkpoints: [] })).toEqual([]);
-  const { history } = await checkSimulated(plans[0]?.[1] as Plan);
-  expect(await traceMessages(nowhere, { operations: history.operations, arrivals: [] }, {})).toEqual([]);
+  expect(
+    await traceMessages(nowhere, { operations: [], arrivals: [] }, { checkpoints: [] }, undefined, builtIn),
+  ).toEqual([]);
+  const { history } = await checkSimulated(plans[0]?.[1] as Plan, { catalog: builtIn });
+  expect(
+    await traceMessages(nowhere, { operations: history.operations, arrivals: [] }, {}, undefined, builtIn),
+  ).toEqual([]);
 });

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { builtIn } from '../../src/cli/builtins.js';
 import type { Value } from '../../src/history/event.js';
 import { isReadStep, stepsOf } from '../../src/history/steps.js';
 import { defineTarget } from '../../src/index.js';
-import { builtIn, catalogOf } from '../../src/run/catalog.js';
+import { catalogOf } from '../../src/run/catalog.js';
 import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';

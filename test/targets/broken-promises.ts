@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { z } from 'zod';
 import type { Target } from '../../src/api/target.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import type { Value } from '../../src/history/event.js';
-import { builtIn } from '../../src/run/catalog.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { supportsWorkload } from '../../src/run/validate-settings.js';
 import { checkedSeeds } from '../run/judged-seeds.js';

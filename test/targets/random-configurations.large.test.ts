@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { drawConfiguration, runConfiguration } from '../../bench/random-configurations.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { type GivenSettings, resolveSettings } from '../../src/cli/settings.js';
-import { builtIn } from '../../src/run/catalog.js';
 import { checkSimulated } from '../../src/run/check-run.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 
@@ -217,6 +217,9 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
 };
 
 test.each(Object.entries(regressions))('%s', async (_, given) => {
-  const { verdict } = await checkSimulated(drawPlan(resolveSettings({ seed: '1', ...given }, {}, builtIn)));
+  const { verdict } = await checkSimulated(
+    drawPlan(resolveSettings({ seed: '1', ...given }, {}, builtIn), builtIn),
+    { catalog: builtIn },
+  );
   expect(verdict.valid, verdict.reasons.join(' ')).not.toBe(false);
 });

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { type Guarantee, supportsOperation } from '../../src/api/checker.js';
 import { defaultFinalRounds } from '../../src/api/plan.js';
 import { checkerFor } from '../../src/check/pipeline/run-checkers.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 import { clustersFor } from '../../src/run/supported-faults.js';
@@ -21,16 +22,19 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
   });
 
   test('draws every operation and key that it declares, and no others', () => {
-    const plan = drawPlan({
-      ...defaultSettings,
-      ...where,
-      target: target?.name ?? '',
-      workload: name,
-      faults: [],
-      seed: 'names',
-      // Its default is 0.
-      ...(name === 'statements' && { workloadOptions: { registers: 0.2 } }),
-    });
+    const plan = drawPlan(
+      {
+        ...defaultSettings,
+        ...where,
+        target: target?.name ?? '',
+        workload: name,
+        faults: [],
+        seed: 'names',
+        // Its default is 0.
+        ...(name === 'statements' && { workloadOptions: { registers: 0.2 } }),
+      },
+      builtIn,
+    );
     const drawn = plan.clients.flatMap(({ operations }) => operations.map(({ f }) => f));
     const asked = (plan.final ?? defaultFinalRounds).map(({ f }) => f);
     expect(new Set([...drawn, ...asked])).toEqual(new Set(workload.operations));
@@ -55,7 +59,7 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
       seed: 'held',
       timeLimitMs: 500,
     };
-    const { options, nodes } = drawPlan(settings);
+    const { options, nodes } = drawPlan(settings, builtIn);
     const claimed = target?.claims(options, nodes.length, name).map(({ guarantee }) => guarantee);
     for await (const { verdict } of checkedSeeds(settings, 1, { claimedOnly: true })) {
       const held = verdict.results.filter(({ claim }) => claim).map(({ guarantee }) => guarantee);

@@ -2,6 +2,7 @@ import { showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize } from '../../../src/base/format.js';
 import type { CampaignRecord, SavedFailure } from '../../../src/search/campaign/record.js';
 import { campaignVerdict, failuresByFrequency, type Tally } from '../../../src/search/campaign/tally.js';
+import { sceneOf } from '../../diagram/scene.js';
 import {
   besideHint,
   campaignAnswer,
@@ -20,7 +21,7 @@ import {
 import { figuresList, icon } from '../base/components.js';
 import { aboutManyRuns } from '../base/document.js';
 import { html, type Markup } from '../base/markup.js';
-import { diagramMarkup } from '../diagram/space-time.js';
+import { diagramMarkup, drawAnomaly } from '../diagram/space-time.js';
 import {
   campaignTone,
   coverageSection,
@@ -149,6 +150,13 @@ function failureArticle(kept: SavedFailure, at: number): Markup {
   const search = searchWords(kept);
   const { cell, seeds, first, smallest } = failure;
   const known = knownWords(failure);
+  const witness = shrunk?.witness;
+  const diagram =
+    witness &&
+    drawAnomaly(witness.anomaly, witness.run.history, {
+      ...sceneOf(witness.run),
+      report: encodeURI(shrunk.report ?? ''),
+    });
   return html`<div class="group ${failure.known ? 'unknown' : 'broken'}" id="failure-${at}">
     <article class="anomaly">
       <h3>${showText(failureTitle(failure), 200)}</h3>
@@ -162,7 +170,7 @@ function failureArticle(kept: SavedFailure, at: number): Markup {
       ${
         shrunk &&
         html`<p>
-          <a href="${encodeURI(shrunk.report)}">Report of the shrunk run</a>:
+          <a href="${encodeURI(shrunk.report ?? '')}">Report of the shrunk run</a>:
           ${sizeWords(shrunk.size)}${shrinkingWords(shrunk)}.
         </p>`
       }
@@ -175,7 +183,7 @@ function failureArticle(kept: SavedFailure, at: number): Markup {
           </ol>
         </details>`
       }
-      ${shrunk?.diagram && diagramMarkup(shrunk.diagram, `Picture of failure ${at + 1}`)}
+      ${diagram && diagramMarkup(diagram, `Picture of failure ${at + 1}`)}
       ${report && html`<p><a href="${encodeURI(report)}">Report of the ${search ? 'run on the cluster' : 'smallest seed'}</a></p>`}
       ${[shrunk?.command, command].map(
         (text, which) =>

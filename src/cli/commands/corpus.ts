@@ -27,14 +27,16 @@ import {
   RegressionError,
 } from '../../search/campaign/regression.js';
 import { measureRates } from '../../search/campaign/reproduce.js';
+import { builtIn } from '../builtins.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import { parseDuration, parseList, parsePositiveCount, storeOption } from '../options.js';
 import { warnOnce } from '../output.js';
 import { loadConfigFile } from '../project.js';
-import { regressionRequiring, type RerunOptions, rerunRegression, seedPool } from '../regression.js';
+import { regressionRequiring, type RerunOptions, rerunRegression } from '../regression.js';
 import { REQUIRE_HELP } from '../settings.js';
 import { catalogOfFile, type GivenTrust, withTrust } from '../trusted-catalog.js';
+import { workerPool } from '../workers.js';
 
 const withCorpus = (name: string) =>
   new Command(name).option('--corpus <directory>', 'directory of the regression files', 'corpus');
@@ -86,7 +88,7 @@ function addCommand() {
       const { failure, hash } = await failureOf(plan, known, catalog);
       const origin = known?.origin ?? originOf(plan, catalog);
       const regressionName = name ?? `${failure.kind}-${plan.target}-${hash.slice(0, 8)}`;
-      const pool = seedPool(catalog, { workers });
+      const pool = workerPool(catalog, { workers });
       try {
         const { perturbed: seen, fresh } = await interruptible((signal) =>
           measureRates(
@@ -169,7 +171,7 @@ function listCommand() {
             commit,
             addedAt,
             plan,
-          } = readRegression(file, catalogForFile(modulesNamedIn(file).modules));
+          } = readRegression(file, catalogForFile(modulesNamedIn(file).modules, builtIn));
           const { operations, faults } = planSize(plan);
           return [
             name,

@@ -1,8 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
-import { builtIn } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../run/settings.js';
+import { builtIn } from '../builtins.js';
 import { exitCodeOf } from '../exit-code.js';
 import { storeOption } from '../options.js';
 import { testPlan } from '../run-plan.js';

@@ -27,10 +27,10 @@ import { interruptible, withPartialResult } from '../interrupt.js';
 import { parseDuration, parsePositiveCount, storeOption } from '../options.js';
 import { printing, StatusLine, warnOnce } from '../output.js';
 import { loadProject } from '../project.js';
-import { seedPool } from '../regression.js';
 import { runStage } from '../run-plan.js';
 import { type GivenSettings, resolveSettings, withSettings } from '../settings.js';
 import { catalogOfFile } from '../trusted-catalog.js';
+import { workerPool } from '../workers.js';
 
 /** `splitbrain explain` finds the point at which the failure of a run became likely. */
 export function explainCommand() {
@@ -66,7 +66,7 @@ Exit codes: 0 explained, 2 out of time, 254 the run did not fail or was not simu
       const { history, verdict } = await checkStage(folder, plan, catalog);
       const { headline } = explainAnomaly(failure.anomaly, history);
       if (!json) process.stdout.write(`${pc.red('✗')} ${pc.bold(headline)}\n\n`);
-      const pool = seedPool(catalog, { workers, timeoutMs: budget });
+      const pool = workerPool(catalog, { workers, timeoutMs: budget });
       const explanation = await searchWithProgress(
         { plan, history, failure },
         { pool, futures, budget, catalog },

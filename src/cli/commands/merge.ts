@@ -11,10 +11,16 @@ import { copySavedRuns, mergeCampaigns } from '../../search/campaign/merge-campa
 import { earlierCampaigns } from '../../search/campaign/trend.js';
 import { printConclusion } from '../campaign.js';
 import { exitCodeOf } from '../exit-code.js';
-import { parsePositiveCount, shrinkBudgetOption, storeOption, trendOption } from '../options.js';
+import {
+  parsePositiveCount,
+  reporterOption,
+  shrinkBudgetOption,
+  storeOption,
+  trendOption,
+} from '../options.js';
 import { warnOnce } from '../output.js';
-import { seedPool } from '../regression.js';
 import { trustedCatalog, warnUnloaded, withTrust } from '../trusted-catalog.js';
+import { workerPool } from '../workers.js';
 
 /** `splitbrain merge` combines the shards of a campaign. */
 export function mergeCommand() {
@@ -25,6 +31,7 @@ export function mergeCommand() {
     .argument('<directories...>', 'shard directories, each containing a campaign.json')
     .option('--out <directory>', 'output directory (default: a new one in the store)')
     .addOption(storeOption)
+    .addOption(reporterOption)
     .addOption(trendOption)
     .option('--workers <count>', 'number of threads', parsePositiveCount, availableParallelism())
     .addOption(shrinkBudgetOption)
@@ -65,7 +72,7 @@ Exit codes: the same as torture. A campaign with missing or unfinished shards is
           : CampaignFolder.at(out, header, new Date());
       for (const failure of failuresToSave(blob.tally)) copySavedRuns(failure, folders, folder);
       const earlier = earlierCampaigns({ campaign, folder, store, regions: trend });
-      const pool = seedPool(catalog, { workers });
+      const pool = workerPool(catalog, { workers });
       try {
         const valid = await printConclusion({
           folder,

@@ -14,7 +14,7 @@ import { commandForRun } from '../../run/trust.js';
 import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
 import { exitCodeOf } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
-import { storeOption, timeoutOption } from '../options.js';
+import { reporterOption, storeOption, timeoutOption } from '../options.js';
 import { jsonOption, quietOption, verboseOption, warnOnce } from '../output.js';
 import { bisect } from '../regression.js';
 import { runStage, type TestOptions, testPlan } from '../run-plan.js';
@@ -30,6 +30,7 @@ export function replayCommand() {
     )
     .argument('[run]', 'a run directory such as store/latest, a plan, or a regression')
     .addOption(storeOption)
+    .addOption(reporterOption)
     .option('--no-check', 'record the history without checking it')
     .option(
       '--bisect',

@@ -10,15 +10,16 @@ import { hashFile, readHistory } from '../../history/formats/jsonl.js';
 import type { RunRecord } from '../../run/record.js';
 import { RunFolder } from '../../run/run-folder.js';
 import { SettingsError } from '../../run/settings.js';
-import { reportStage, runRecordOf, storedVerdict } from '../../run/stages.js';
+import { reportStage, runRecordOf } from '../../run/stages.js';
 import { version } from '../../run/version.js';
+import { builtIn } from '../builtins.js';
 import { checkInput, checksClaims, type GivenChecking, withChecking } from '../check-input.js';
 import { exportFormats, exportHistory } from '../export-history.js';
 import { formatHelp, importOptions } from '../import-options.js';
 import { interrupted } from '../interrupt.js';
-import { parsePort, storeOption } from '../options.js';
+import { parsePort, reporterOption, storeOption } from '../options.js';
 import { printVerdict, type VerdictOutput, warnOnce } from '../output.js';
-import { catalogForReading, warnUnloaded } from '../trusted-catalog.js';
+import { catalogForReading, type GivenTrust, warnUnloaded } from '../trusted-catalog.js';
 
 /** `splitbrain report` writes the HTML report of a run or a history, exports a history, or serves the store. */
 export function reportCommand() {
@@ -47,6 +48,7 @@ export function reportCommand() {
     )
     .option('--port <number>', 'with --serve: the port, or 0 for any free one', parsePort, 4700)
     .addOption(storeOption)
+    .addOption(reporterOption)
     .addHelpText('after', `\n${help}`)
     .action(async (path, { title, notes, out, export: format, serve: isServing, port, store, ...given }) => {
       if (isServing) return serve(path ?? store, port);
@@ -61,6 +63,8 @@ export function reportCommand() {
       // A directory without a history is an incomplete run, for which `reportRun` has the better error message.
       const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
       const isRun = checksClaims(path, given) || (isDirectory && !existsSync(join(path, 'history.jsonl')));
+      if (given.reporter && !isRun)
+        throw new SettingsError('--reporter needs a run directory, such as store/latest.');
       const { file, output } = await (isRun ? reportRun : reportHistory)(path, given, heading, out);
       const report = shortPath(file);
       if (given.verbose ?? given.quiet ?? given.json ?? given.by) {
@@ -106,7 +110,7 @@ function paragraphsOf(notes: string): string[] {
 /** Writes the report of a run. The stored verdict is reused unless an option can change it. */
 async function reportRun(
   path: string,
-  given: GivenChecking,
+  given: GivenChecking & GivenTrust,
   heading: Heading,
   out?: string,
 ): Promise<Written> {
@@ -122,7 +126,7 @@ async function reportRun(
     return { file: out, output };
   };
   const canChange = given.by !== undefined || Object.keys(requirementsIn(given)).length > 0;
-  const stored = canChange ? undefined : storedVerdict(folder);
+  const stored = canChange ? undefined : folder.readVerdict();
   if (stored) {
     const history = await readHistory(folder.historyFile);
     const run = runRecordOf(folder, plan, history, stored, folder.readEnvironment(), catalog);
@@ -163,6 +167,7 @@ export async function serve(store: string, port: number): Promise<void> {
   const server = await serveStore({
     store,
     storeName: shortPath(store),
+    catalog: builtIn,
     port,
     onError: (error) => process.stderr.write(`${(error as Error).stack ?? String(error)}\n`),
   });

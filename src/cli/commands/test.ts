@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { drawPlan } from '../../run/draw-plan.js';
 import { SettingsError } from '../../run/settings.js';
 import { exitCodeOf } from '../exit-code.js';
-import { storeOption, timeoutOption } from '../options.js';
+import { reporterOption, storeOption, timeoutOption } from '../options.js';
 import { jsonOption, quietOption, verboseOption } from '../output.js';
 import { testPlan } from '../run-plan.js';
 import { commandLine, loadSettings, withSettings } from '../settings.js';
@@ -14,6 +14,7 @@ export function testCommand() {
       'Generates a plan from the seed, runs it on a cluster, checks the history and writes a report.',
     )
     .addOption(storeOption)
+    .addOption(reporterOption)
     .option('--dry-run', 'print the plan as JSON instead of running it')
     .option('--out <file>', 'with --dry-run: write the plan to this file')
     .option(

@@ -14,6 +14,7 @@ import {
   parseFrequency,
   parsePositive,
   parsePositiveCount,
+  reporterOption,
   shrinkBudgetOption,
   storeOption,
   timeoutOption,
@@ -24,6 +25,7 @@ import { regressionRequiring, rerunRegression, validOf } from '../regression.js'
 import { printClaimNotices } from '../run-plan.js';
 import { type GivenSettings, randomSeed, resolveSettings, withSettings } from '../settings.js';
 import { catalogOfFile } from '../trusted-catalog.js';
+import { isolatedSeedProgram, workerModule } from '../workers.js';
 
 const DEFAULT_SEEDS = 100;
 const DEFAULT_QUORUM_SEEDS = 20;
@@ -123,6 +125,7 @@ export function tortureCommand() {
     .addOption(trendOption)
     .option('--fresh', 'start over instead of resuming an interrupted campaign')
     .addOption(storeOption)
+    .addOption(reporterOption)
     .addHelpText(
       'after',
       `
@@ -198,6 +201,7 @@ Exit codes: 0 PASS (apart from known failures), 1 FAIL, 2 UNKNOWN, 254 bad argum
       const count = seeds ?? (budget === undefined ? DEFAULT_SEEDS : undefined);
       const isSimulated = cells.every((cell) => cell.settings.cluster === 'simulation');
       const pool = {
+        worker: workerModule,
         ...threads,
         workers: workers ?? (isSimulated ? threadsFor(count) : 1),
         modules: modulesOf(catalog),
@@ -225,6 +229,7 @@ Exit codes: 0 PASS (apart from known failures), 1 FAIL, 2 UNKNOWN, 254 bad argum
         trend: trend ?? [],
         shrinkBudgetMs: shrinkBudget,
         reruns,
+        isolatedSeedProgram,
         pool,
       });
     });

@@ -1,4 +1,4 @@
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import type { RunSettings } from '../../run/settings.js';
 import type { SeedTask } from './run-seed.js';
 import { drawSwarm } from './swarm.js';
@@ -37,7 +37,7 @@ const CANARY_AT = 9;
 export function* tasksOf(
   campaign: Campaign,
   { index, count }: Shard,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): Generator<SeedTask, undefined> {
   const { cells, seeds = Infinity } = campaign;
   for (let round = index - 1; round * cells.length < seeds; round += count) {
@@ -76,7 +76,7 @@ export function hasSeed({ cells, seeds = Infinity }: Campaign, number: number): 
 }
 
 /** Returns the task of the seed with this number. @throws RangeError when the campaign has no such seed */
-export function taskNumber(campaign: Campaign, number: number, catalog: Catalog = builtIn): SeedTask {
+export function taskNumber(campaign: Campaign, number: number, catalog: Catalog): SeedTask {
   const cell = campaign.cells[number % campaign.cells.length];
   if (!cell || !hasSeed(campaign, number)) {
     throw new RangeError(`The campaign has no seed number ${number}.`);

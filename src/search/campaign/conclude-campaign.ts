@@ -1,323 +1,277 @@
+// The steps after a campaign's last seed: save the smallest seed of each frequent failure, shrink it, and run the
+// reporters. Runs that are already saved, such as those copied from shards, are reused.
+
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { momentsOf, sceneOf } from '../../../reports/diagram/scene.js';
-import { renderCampaignPage } from '../../../reports/html/campaign/page.js';
-import { drawAnomaly } from '../../../reports/html/diagram/space-time.js';
-import { renderJunit } from '../../../reports/junit.js';
-import { renderMarkdown } from '../../../reports/markdown.js';
-import { explainAnomaly } from '../../../reports/model/anomalies.js';
-import { planSteps } from '../../../reports/model/campaign.js';
+import type { Anomaly } from '../../api/anomaly.js';
 import type { Plan } from '../../api/plan.js';
+import type { Verdict } from '../../api/verdict.js';
 import { writeFileAtomic } from '../../base/files.js';
-import { plainText } from '../../base/sentence.js';
 import { readHistory } from '../../history/formats/jsonl.js';
 import { planSize } from '../../plan/edit-plan.js';
 import type { Catalog } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
+import { executeRun } from '../../run/execute-run.js';
+import type { ReportContext, RunReportContext } from '../../run/record.js';
 import { RunFolder } from '../../run/run-folder.js';
 import type { RunSettings } from '../../run/settings.js';
-import {
-  messagesAround,
-  reportSavedRun,
-  reportStage,
-  runRecordOf,
-  saveRun,
-  storedVerdict,
-  withFindings,
-} from '../../run/stages.js';
+import { detailsLoader, readRunRecord, reportStage, saveRun } from '../../run/stages.js';
 import { clustersFor } from '../../run/supported-faults.js';
 import { commandForRun, missingDefinitions, untrustedReason } from '../../run/trust.js';
 import type { Blob, CampaignFolder } from './campaign-folder.js';
 import { taskNumber } from './campaign.js';
-import { ClusterReruns, shrinkOnCluster } from './cluster-runs.js';
-import type { FailureKind } from './failure.js';
-import type { CampaignRecord, Counterexample, SavedFailure } from './record.js';
+import { rerunOnCluster, shrinkOnCluster } from './cluster-runs.js';
+import { anomaliesOfKind, type FailureKind, failureRateIn } from './failure.js';
+import type { CampaignRecord, Counterexample, Reporter, SavedFailure } from './record.js';
 import type { Origin } from './regression.js';
 import { searchSimulation } from './reproduce.js';
-import { shrink, type ShrinkProgress, type ShrinkResult } from './shrink.js';
+import { shrink, type ShrinkOptions } from './shrink.js';
 import { failuresByFrequency, type FailureTally, type Tally } from './tally.js';
 import { trendOf, type TrendPoint, trendPointOf } from './trend.js';
 import type { WorkerPool } from './worker-pool.js';
 
-/** A campaign whose seeds have ended, and the settings for its conclusion. */
+const MAX_SAVED_FAILURES = 10;
+/** More runs than this hardly ever yield a smaller plan. */
+const MAX_SHRINKING_RUNS = 30_000;
+/** The number of simulations spent on reproducing a failure of a real cluster. */
+const MAX_SCHEDULES = 5_000;
+
+/** A campaign whose seeds have all run, and the options for concluding it. */
 export interface Conclusion {
   readonly folder: CampaignFolder;
   readonly blob: Blob;
   readonly pool: WorkerPool;
   readonly catalog: Catalog;
-  /** Milliseconds to spend on making a failure smaller; 0 leaves failures as they are. */
+  /** The time limit for shrinking each failure, in milliseconds; 0 disables shrinking. */
   readonly shrinkBudgetMs: number;
-  /** Number of times that what failed on a real cluster is run there again. */
+  /** How many times a plan that failed on a real cluster is rerun there. */
   readonly reruns: number;
-  /** Results of earlier campaigns with the same matrix. */
+  /** Earlier campaigns with the same matrix. */
   readonly earlier: readonly TrendPoint[];
-  /** Returns the command that makes a run with these settings. */
+  /** Returns the command that starts a run with these settings. */
   readonly commandFor: (settings: RunSettings) => string;
-  /** Ends the search for smaller plans; what was found until then is kept. */
+  /** Describes a counterexample for people. The anomaly is undefined if the saved run no longer contains it. */
+  readonly describe: (
+    plan: Plan,
+    anomaly: Anomaly | undefined,
+    withDetails: RunReportContext['withDetails'],
+  ) => Promise<Pick<Counterexample, 'steps' | 'explanation' | 'witness'>>;
+  /** Stops shrinking. The best plan so far is saved. */
   readonly signal: AbortSignal;
-  /** Called with the present step in words, and with an empty text after the last one. */
-  readonly onStep?: (words: string) => void;
+  /** Called with a description of the current step, and with an empty string when it has finished. */
+  readonly onStep?: (step: string) => void;
 }
 
-/** Seeds that are kept with their reports: those of the most frequent failures. */
-const MAX_KEPT = 10;
+/** Returns the failures whose runs a campaign saves: the most frequent ones. */
+export function failuresToSave(tally: Tally): readonly FailureTally[] {
+  return failuresByFrequency(tally).slice(0, MAX_SAVED_FAILURES);
+}
 
-/**
- * Concludes a campaign after its last seed: writes the blob, keeps failures and makes them smaller, and writes the reports
- * (`index.html`, `junit.xml`, `summary.md`).
- */
+/** Writes the blob, saves and shrinks failures, and passes the result to the catalog's reporters. */
 export async function concludeCampaign(conclusion: Conclusion): Promise<CampaignRecord> {
-  const { folder, blob, earlier } = conclusion;
+  const { folder, blob, earlier, catalog } = conclusion;
   folder.writeBlob(blob);
+  const saver = new FailureSaver(conclusion);
+  const saved: SavedFailure[] = [];
+  for (const failure of failuresToSave(blob.tally)) saved.push(await saver.save(failure));
   const record: CampaignRecord = {
     ...blob,
-    saved: await keepFailures(conclusion),
+    saved,
     ...(earlier.length > 0 && { trend: trendOf([...earlier, trendPointOf(blob)]) }),
   };
-  writeFileAtomic(join(folder.path, 'junit.xml'), renderJunit(record));
-  writeFileAtomic(join(folder.path, 'summary.md'), renderMarkdown(record));
-  writeFileAtomic(join(folder.path, 'index.html'), renderCampaignPage(record));
+  const context: ReportContext = {
+    directory: folder.path,
+    write: (name, text) => writeFileAtomic(join(folder.path, name), text),
+  };
+  const reporters: readonly Reporter[] = catalog.reporters;
+  for (const reporter of reporters) await reporter.onCampaign?.(record, context);
   return record;
 }
 
-/** Returns the failures whose runs a campaign keeps. */
-export function failuresToSave(tally: Tally): readonly FailureTally[] {
-  return failuresByFrequency(tally).slice(0, MAX_KEPT);
-}
+/** What shrinking found out about a failure. It is stored in the counterexample's `failure.json`. */
+type Findings = Pick<SavedFailure, 'reruns' | 'search'> & Pick<Counterexample, 'stoppedBy' | 'failureRate'>;
 
-/** Keeps the smallest seeds of the most frequent failures. After an interruption the rest is not made smaller. */
-async function keepFailures(conclusion: Conclusion): Promise<readonly SavedFailure[]> {
-  const { blob, signal, catalog } = conclusion;
-  const kept: SavedFailure[] = [];
-  const reruns = new ClusterReruns(conclusion.reruns, signal, catalog);
-  for (const failure of failuresToSave(blob.tally)) {
-    const { command, report } = await keepSmallest(conclusion, failure);
-    const shrunk = signal.aborted ? undefined : await shrinkFailure(conclusion, failure, reruns);
-    kept.push({ failure, command, ...(report !== undefined && { report }), ...shrunk });
-  }
-  return kept;
-}
+/** The findings, and whether a counterexample was saved. */
+type ShrinkOutcome = Findings & { readonly isSaved: boolean };
 
-/** Runs the smallest seed of a failure again, with all files and a report. A crash has none. */
-async function keepSmallest(
-  { folder, blob: { campaign }, catalog, commandFor, signal }: Conclusion,
-  { failure, smallest }: FailureTally,
-): Promise<{ readonly command: string; readonly report?: string }> {
-  const cell = campaign.cells[smallest.number % campaign.cells.length];
-  if (cell && missingDefinitions(cell.settings, catalog).length > 0) {
-    // Without its modules a seed can neither be drawn nor run, but a shard may have kept its run.
-    const kept = new RunFolder(folder.savedRunPath(smallest.number));
-    if (!existsSync(kept.historyFile)) return { command: '' };
-    await reportSavedRun(kept, undefined, signal, catalog);
-    const command = commandForRun('replay', kept.path, kept.readPlan(catalog), catalog);
-    return { command, report: relative(folder.path, kept.reportFile) };
-  }
-  const { settings } = taskNumber(campaign, smallest.number, catalog);
-  const command = commandFor(settings);
-  if (!failure) return { command };
-  // One seed may be the smallest of several failures.
-  const run = new RunFolder(folder.savedRunPath(smallest.number));
-  if (!existsSync(run.reportFile)) {
-    const isSimulated = settings.cluster === 'simulation';
-    if (existsSync(run.historyFile)) {
-      await reportSavedRun(run, isSimulated ? command : undefined, signal, catalog);
-    }
-    // A run on a real cluster cannot be made again.
-    else if (!isSimulated) return { command };
-    else await saveRun(run, drawPlan(settings, catalog), command, signal, catalog);
-  }
-  return { command, report: relative(folder.path, run.reportFile) };
-}
-
-/** Maximum number of runs for making a failure smaller. More hardly ever help. */
-const MAX_SHRINKING_RUNS = 30_000;
-/** Number of simulations in which the failure of a real cluster is looked for. */
-const MAX_SCHEDULES = 5_000;
-
-/** Result of running a failure again and making it smaller. */
-type Findings = Pick<SavedFailure, 'reruns' | 'search' | 'counterexample'>;
-
-/** The parts of it that are stored in a file beside the smaller run. */
-type Noted = Pick<SavedFailure, 'reruns' | 'search'> & Pick<Counterexample, 'stoppedBy' | 'failureRate'>;
-
-/** A failure to make smaller. */
-interface Task {
-  readonly conclusion: Conclusion;
+/** A failure to shrink. */
+interface ShrinkJob {
   readonly failure: FailureKind;
   readonly settings: RunSettings;
-  /** Run of its smallest seed. */
-  readonly failed: RunFolder;
-  /** Folder for the smaller run. */
-  readonly run: RunFolder;
-  readonly reruns: ClusterReruns;
+  /** The run of the smallest seed. */
+  readonly original: RunFolder;
+  /** The directory for the counterexample. */
+  readonly shrunk: RunFolder;
 }
 
-/**
- * Makes the plan of a failure smaller, and stores the result beside the original run. A failure of a real cluster is made
- * smaller in simulation if it occurs there too, and otherwise on the cluster.
- */
-export async function shrinkFailure(
-  conclusion: Conclusion,
-  { failure, smallest }: FailureTally,
-  reruns: ClusterReruns,
-): Promise<Findings | undefined> {
-  const { folder, blob, catalog, shrinkBudgetMs, signal } = conclusion;
-  const { campaign } = blob;
-  if (!failure || shrinkBudgetMs === 0) return undefined;
-  const run = new RunFolder(folder.savedRunPath(smallest.number, failure));
-  if (!existsSync(run.failureFile)) {
+/** Saves and shrinks failures. A seed that is the smallest for several failures is reported and rerun only once. */
+class FailureSaver {
+  readonly #conclusion: Conclusion;
+  readonly #reported = new Set<string>();
+  readonly #rerunVerdicts = new Map<string, readonly Verdict[]>();
+
+  constructor(conclusion: Conclusion) {
+    this.#conclusion = conclusion;
+  }
+
+  async save(tally: FailureTally): Promise<SavedFailure> {
+    const { signal, shrinkBudgetMs } = this.#conclusion;
+    const { failure, smallest } = tally;
+    const saved = { failure: tally, ...(await this.#saveSeed(tally)) };
+    if (!failure || shrinkBudgetMs === 0 || signal.aborted) return saved;
+    return { ...saved, ...(await this.#counterexampleOf(failure, smallest.number)) };
+  }
+
+  /** Saves and reports the run of a failure's smallest seed. A crash has no run. */
+  async #saveSeed({ failure, smallest }: FailureTally): Promise<Pick<SavedFailure, 'command' | 'report'>> {
+    const { folder, blob, catalog, commandFor, signal } = this.#conclusion;
+    const { campaign } = blob;
+    const run = new RunFolder(folder.savedRunPath(smallest.number));
+    const hasHistory = existsSync(run.historyFile);
     const cell = campaign.cells[smallest.number % campaign.cells.length];
-    if (cell && untrustedReason(cell.settings, catalog) !== undefined) return undefined;
+    if (cell && missingDefinitions(cell.settings, catalog).length > 0) {
+      // The seed cannot run without its modules, but a shard may have saved its run.
+      if (!hasHistory) return { command: '' };
+      await reportStage(run, await readRunRecord(run, catalog), signal, catalog);
+      const command = commandForRun('replay', run.path, run.readPlan(catalog), catalog);
+      return { command, ...this.#linkTo(run) };
+    }
     const { settings } = taskNumber(campaign, smallest.number, catalog);
-    const failed = new RunFolder(folder.savedRunPath(smallest.number));
-    const task: Task = { conclusion, failure, settings, failed, run, reruns };
-    const plan = drawPlan(settings, catalog);
-    const { isKept, ...noted } = await (settings.cluster === 'simulation'
-      ? shrinkInSimulation(task, plan)
-      : shrinkWhatClusterShowed(task, plan));
-    conclusion.onStep?.('');
-    if (!isKept) return noted;
-    const { swarm } = campaign;
-    // With its origin, a regression can be tested with new plans.
-    run.write(run.failureFile, {
-      ...failure,
-      ...noted,
-      ...(cell && { origin: { settings: cell.settings, swarm, cell: cell.name } satisfies Origin }),
+    const command = commandFor(settings);
+    if (!failure) return { command };
+    if (!existsSync(run.reportFile) && !this.#reported.has(run.path)) {
+      this.#reported.add(run.path);
+      const isSimulated = settings.cluster === 'simulation';
+      if (hasHistory) {
+        const record = await readRunRecord(run, catalog);
+        await reportStage(run, isSimulated ? { ...record, replay: command } : record, signal, catalog);
+      } else if (isSimulated) {
+        await saveRun(run, drawPlan(settings, catalog), command, signal, catalog);
+      }
+    }
+    return { command, ...this.#linkTo(run) };
+  }
+
+  /** Shrinks the plan of a seed, unless its counterexample is already saved, and reports the result. */
+  async #counterexampleOf(failure: FailureKind, number: number): Promise<Partial<SavedFailure>> {
+    const { folder, blob, catalog, describe, signal, onStep } = this.#conclusion;
+    const { campaign } = blob;
+    const shrunk = new RunFolder(folder.savedRunPath(number, failure));
+    if (!existsSync(shrunk.failureFile)) {
+      const cell = campaign.cells[number % campaign.cells.length];
+      if (!cell || untrustedReason(cell.settings, catalog) !== undefined) return {};
+      const { settings } = taskNumber(campaign, number, catalog);
+      const job = { failure, settings, shrunk, original: new RunFolder(folder.savedRunPath(number)) };
+      const plan = drawPlan(settings, catalog);
+      const { isSaved, ...findings } = await (settings.cluster === 'simulation'
+        ? this.#shrinkInSimulation(job, plan)
+        : this.#shrinkClusterFailure(job, plan));
+      onStep?.('');
+      if (!isSaved) return findings;
+      // The origin lets a regression generate fresh plans.
+      const origin: Origin = { settings: cell.settings, swarm: campaign.swarm, cell: cell.name };
+      shrunk.write(shrunk.failureFile, { ...failure, ...findings, origin });
+    }
+    const { stoppedBy, failureRate, search, reruns } = (shrunk.readFailure() ?? {}) as Findings;
+    const record = await readRunRecord(shrunk, catalog);
+    if (!existsSync(shrunk.reportFile)) await reportStage(shrunk, record, signal, catalog);
+    const [anomaly] = anomaliesOfKind(record.verdict, failure);
+    const counterexample: Counterexample = {
+      size: planSize(record.plan),
+      ...(stoppedBy && { stoppedBy }),
+      ...(failureRate && { failureRate }),
+      ...this.#linkTo(shrunk),
+      command: commandForRun('replay', shrunk.path, record.plan, catalog),
+      ...(await describe(record.plan, anomaly, detailsLoader(shrunk, record, catalog, signal))),
+    };
+    return { counterexample, ...(search && { search }), ...(reruns && { reruns }) };
+  }
+
+  async #shrinkInSimulation({ failure, shrunk }: ShrinkJob, plan: Plan): Promise<ShrinkOutcome> {
+    const { pool, catalog, shrinkBudgetMs } = this.#conclusion;
+    const limits = { maxRuns: MAX_SHRINKING_RUNS, budgetMs: shrinkBudgetMs };
+    const result = await shrink({ ...this.#shrinkOptions(failure, plan), ...limits, runner: pool });
+    if (!result) return { isSaved: false };
+    shrunk.empty();
+    await executeRun({ plan: result.plan, catalog, cluster: 'simulation', folder: shrunk });
+    return { isSaved: true, ...(result.stoppedBy && { stoppedBy: result.stoppedBy }) };
+  }
+
+  /** Measures how often the plan fails on its cluster, and shrinks it: in simulation if it fails there too. */
+  async #shrinkClusterFailure(job: ShrinkJob, plan: Plan): Promise<ShrinkOutcome> {
+    const { pool, catalog, shrinkBudgetMs: budgetMs, signal, onStep } = this.#conclusion;
+    const { failure } = job;
+    const verdicts = await this.#rerun(job, plan);
+    const measured = verdicts.length > 0 ? { reruns: failureRateIn(verdicts, failure) } : {};
+    if (!clustersFor(catalog.target(plan.target)).includes('simulation')) {
+      return { ...measured, ...(await this.#shrinkOnCluster(job, plan, budgetMs)) };
+    }
+    const deadline = performance.now() + budgetMs;
+    const found = await searchSimulation({
+      plan,
+      failure,
+      runner: pool,
+      maxRuns: MAX_SCHEDULES,
+      budgetMs,
+      signal,
+      onProgress: (runs) => onStep?.(`reproducing ${failure.kind} in simulation: ${runs} schedules`),
     });
+    const outcome = await (found.plan
+      ? this.#shrinkInSimulation(job, found.plan)
+      : this.#shrinkOnCluster(job, plan, deadline - performance.now()));
+    return { ...measured, search: { schedules: found.runs, found: found.plan !== undefined }, ...outcome };
   }
-  const {
-    stoppedBy: cutOffBy,
-    failureRate: seen,
-    search,
-    reruns: again,
-  } = run.readFailure() as FailureKind & Noted;
-  const plan = run.readPlan(catalog);
-  if (!existsSync(run.reportFile)) await reportSavedRun(run, undefined, signal, catalog);
-  const report = relative(folder.path, run.reportFile);
-  const proof = await proofOf(run, plan, failure, { report, signal, catalog });
-  const steps = planSteps(plan);
-  const shrunk: Counterexample = {
-    size: planSize(plan),
-    ...(steps && { steps }),
-    ...(cutOffBy && { stoppedBy: cutOffBy }),
-    ...(seen && { failureRate: seen }),
-    report,
-    command: commandForRun('replay', run.path, plan, catalog),
-    ...proof,
-  };
-  return { counterexample: shrunk, ...(search && { search }), ...(again && { reruns: again }) };
-}
 
-/** Result of making a plan smaller. */
-type Kept = Noted & { readonly isKept: boolean };
-
-async function shrinkInSimulation({ conclusion, failure, run }: Task, plan: Plan): Promise<Kept> {
-  const { pool, catalog, shrinkBudgetMs, signal } = conclusion;
-  const shrunk = await shrink({
-    plan,
-    failure,
-    runner: pool,
-    catalog,
-    maxRuns: MAX_SHRINKING_RUNS,
-    budgetMs: shrinkBudgetMs,
-    signal,
-    onProgress: (progress) => tellSize(conclusion, failure, progress),
-  });
-  if (!shrunk) return { isKept: false };
-  await saveRun(run, shrunk.plan, commandForRun('replay', run.path, shrunk.plan, catalog), signal, catalog);
-  return { isKept: true, ...cutOffOf(shrunk) };
-}
-
-/** Runs a plan on its cluster again to count its failures, and looks for the failure in simulation if the target can run there. */
-async function shrinkWhatClusterShowed(task: Task, plan: Plan): Promise<Kept> {
-  const { conclusion, failure, settings, failed, reruns } = task;
-  const { pool, catalog, shrinkBudgetMs, signal, onStep } = conclusion;
-  onStep?.(`running the plan of ${failure.kind} again: ${reruns.runs} times`);
-  const again = await reruns.count(plan, settings.cluster, failure, failed);
-  const noted = { ...(again && { reruns: again }) };
-  if (!clustersFor(catalog.target(plan.target)).includes('simulation')) {
-    return { ...noted, ...(await shrinkThere(task, plan, shrinkBudgetMs)) };
+  /** Reruns a seed on its cluster, and returns the verdicts of the runs that completed. */
+  async #rerun({ failure, settings, original }: ShrinkJob, plan: Plan): Promise<readonly Verdict[]> {
+    const { catalog, reruns, signal, onStep } = this.#conclusion;
+    let verdicts = this.#rerunVerdicts.get(original.path);
+    if (!verdicts) {
+      onStep?.(`rerunning the plan of ${failure.kind} ${reruns} times`);
+      const folder = new RunFolder(`${original.path}-rerun`);
+      const all = await rerunOnCluster({ plan, cluster: settings.cluster, folder, signal, catalog }, reruns);
+      verdicts = all.filter((verdict) => verdict !== undefined);
+      this.#rerunVerdicts.set(original.path, verdicts);
+    }
+    return verdicts;
   }
-  const searching = performance.now();
-  const found = await searchSimulation({
-    plan,
-    failure,
-    runner: pool,
-    maxRuns: MAX_SCHEDULES,
-    budgetMs: shrinkBudgetMs,
-    signal,
-    onProgress: (runs) => onStep?.(`looking for ${failure.kind} in simulation: ${runs} schedules`),
-  });
-  const search = { schedules: found.runs, found: found.plan !== undefined };
-  const kept = await (found.plan
-    ? shrinkInSimulation(task, found.plan)
-    : shrinkThere(task, plan, shrinkBudgetMs - (performance.now() - searching)));
-  return { ...noted, search, ...kept };
-}
 
-/** Makes a plan smaller on the cluster where it failed, if time is left. */
-async function shrinkThere(
-  { conclusion, failure, settings, failed, run }: Task,
-  plan: Plan,
-  budgetMs: number,
-): Promise<Kept> {
-  const { pool, catalog, reruns, signal } = conclusion;
-  const verdict = storedVerdict(failed);
-  if (!verdict || signal.aborted || budgetMs <= 0) return { isKept: false };
-  const shrunk = await shrinkOnCluster({
-    plan,
-    failure,
-    cluster: settings.cluster,
-    catalog,
-    seen: { history: await readHistory(failed.historyFile), verdict },
-    workers: pool.workers,
-    reruns,
-    folder: run,
-    budgetMs,
-    signal,
-    onProgress: (progress) => tellSize(conclusion, failure, progress),
-  });
-  if (!shrunk) return { isKept: false };
-  const record = runRecordOf(
-    run,
-    shrunk.plan,
-    await readHistory(run.historyFile),
-    storedVerdict(run) ?? verdict,
-    run.readEnvironment(),
-    catalog,
-  );
-  await reportStage(run, record, signal, catalog);
-  return { isKept: true, ...cutOffOf(shrunk), failureRate: shrunk.failureRate };
-}
+  async #shrinkOnCluster(job: ShrinkJob, plan: Plan, budgetMs: number): Promise<ShrinkOutcome> {
+    const { pool, reruns, signal } = this.#conclusion;
+    const verdict = job.original.readVerdict();
+    if (!verdict || signal.aborted || budgetMs <= 0) return { isSaved: false };
+    const result = await shrinkOnCluster({
+      ...this.#shrinkOptions(job.failure, plan),
+      cluster: job.settings.cluster,
+      original: { history: await readHistory(job.original.historyFile), verdict },
+      workers: pool.workers,
+      reruns,
+      folder: job.shrunk,
+      budgetMs,
+    });
+    if (!result) return { isSaved: false };
+    const { stoppedBy, failureRate } = result;
+    return { isSaved: true, ...(stoppedBy && { stoppedBy }), failureRate };
+  }
 
-const cutOffOf = ({ stoppedBy: cutOffBy }: ShrinkResult): Pick<Noted, 'stoppedBy'> => ({
-  ...(cutOffBy && { stoppedBy: cutOffBy }),
-});
+  #shrinkOptions(failure: FailureKind, plan: Plan): Omit<ShrinkOptions, 'runner'> {
+    const { catalog, signal, onStep } = this.#conclusion;
+    return {
+      plan,
+      failure,
+      catalog,
+      signal,
+      onProgress(progress) {
+        const { operations, faults } = planSize(progress.plan);
+        onStep?.(
+          `shrinking ${failure.kind}: ${operations} operations, ${faults} faults after ${progress.runs} runs`,
+        );
+      },
+    };
+  }
 
-function tellSize({ onStep }: Conclusion, { kind }: FailureKind, { plan, runs }: ShrinkProgress): void {
-  const { operations, faults } = planSize(plan);
-  onStep?.(`shrinking ${kind}: ${operations} operations, ${faults} faults after ${runs} runs`);
-}
-
-/**
- * Returns the proof of a failure in the words of a run's report, with its picture.
- * @param about.report path of that report, relative to the campaign's page
- */
-async function proofOf(
-  run: RunFolder,
-  plan: Plan,
-  { guarantee, kind }: FailureKind,
-  { report, signal, catalog }: { report: string; signal: AbortSignal; catalog: Catalog },
-): Promise<Pick<Counterexample, 'explanation' | 'diagram'>> {
-  const verdict = storedVerdict(run);
-  const result = verdict?.results.find((result) => result.guarantee === guarantee);
-  const anomaly = result?.anomalies.find((anomaly) => anomaly.kind === kind);
-  if (!verdict || !anomaly) return {};
-  const history = await readHistory(run.historyFile);
-  const environment = run.readEnvironment();
-  const record = withFindings(run, runRecordOf(run, plan, history, verdict, environment, catalog));
-  const messages = await messagesAround(run, record, momentsOf([anomaly], record), signal, catalog);
-  const scene = sceneOf({ ...record, messages });
-  const diagram = drawAnomaly(anomaly, history, { ...scene, report: encodeURI(report) });
-  return { explanation: plainText(explainAnomaly(anomaly, history).sentence), ...(diagram && { diagram }) };
+  /** Returns the path of a run's HTML report, if a reporter has written one. */
+  #linkTo({ reportFile }: RunFolder): { report?: string } {
+    return existsSync(reportFile) ? { report: relative(this.#conclusion.folder.path, reportFile) } : {};
+  }
 }

@@ -12,7 +12,6 @@ import { ACTIVITY, type EvidenceByName, insufficientEvidence, sumEvidence } from
 import { type Frequency, type KnownFailure, markedOccurrences, type Occurrence } from './failure.js';
 import { freshPlanOf, type Origin, originOf, type Regression } from './regression.js';
 import { seedReport, type SeedReport, type SeedRunner, type SeedTask } from './run-seed.js';
-import { isThreadEnd } from './worker-pool.js';
 
 /** A regression to run again, and the limits on its runs. */
 export interface Confirmation {
@@ -180,7 +179,7 @@ class Reruns {
     const { failure } = regression;
     this.#evidence = sumEvidence(this.#evidence, report.evidence);
     if (isFresh) this.#freshEvidence = sumEvidence(this.#freshEvidence, report.evidence);
-    const wasStopped = report.crash !== undefined && isThreadEnd(report.crash);
+    const wasStopped = report.workerFailed;
     const found = wasStopped ? [] : markedOccurrences(report, { knownFailures, startedAt: this.#startedAt });
     const unexpected = found.find(({ known }) => !known);
     const own = failure ? found.find((occurrence) => occurrence.failure?.kind === failure.kind) : unexpected;

@@ -131,6 +131,7 @@ export interface KnownFailure {
 export interface Occurrence {
   readonly cell: string;
   readonly failure?: Failure;
+  readonly workerFailed?: true;
   readonly crash?: string;
 }
 
@@ -170,7 +171,7 @@ function markOf(occurrence: Occurrence, { knownFailures = [], startedAt }: Known
  * the entry for it names that guarantee, the unrelated guarantees that it also violates are listed as failures of their own.
  */
 export function markedOccurrences(
-  { cell, failures, crash, otherCrashes = [] }: SeedReport,
+  { cell, failures, crash, otherCrashes = [], workerFailed }: SeedReport,
   known: KnownFailures = { startedAt: '' },
 ): (Occurrence & KnownMark)[] {
   const marked = (occurrence: Occurrence) => ({ ...occurrence, ...markOf(occurrence, known) });
@@ -180,5 +181,21 @@ export function markedOccurrences(
     return [first, ...others.map((guarantee) => marked({ cell, failure: { ...failure, guarantee } }))];
   });
   const crashes = crash === undefined ? [] : [crash, ...otherCrashes];
-  return [...anomalies, ...crashes.map((message) => marked({ cell, crash: message }))];
+  return [
+    ...anomalies,
+    ...crashes.map((message) => marked({ cell, crash: message, ...(workerFailed && { workerFailed }) })),
+  ];
+}
+
+/** Returns the anomalies in a verdict that are of a failure's kind and violate its guarantee. */
+export function anomaliesOfKind({ results }: Verdict, { guarantee, kind }: FailureKind): Anomaly[] {
+  return results
+    .filter((result) => result.guarantee === guarantee)
+    .flatMap(({ anomalies }) => anomalies.filter((anomaly) => anomaly.kind === kind));
+}
+
+/** Counts the runs that have a failure. A run without a verdict counts as not failing. */
+export function failureRateIn(verdicts: readonly (Verdict | undefined)[], failure: FailureKind): Frequency {
+  const failed = verdicts.filter((verdict) => verdict && hasFailure(verdict, failure));
+  return { failed: failed.length, of: verdicts.length };
 }

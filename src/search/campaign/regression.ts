@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } fr
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { guaranteeSchema } from '../../api/checker.js';
-import type { KnownFaults } from '../../api/fault.js';
 import type { Plan } from '../../api/plan.js';
 import { requirementsIn } from '../../api/verdict.js';
 import { findNamed } from '../../base/collections.js';
@@ -10,8 +9,8 @@ import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parser.js';
 import { migrate } from '../../plan/migrate.js';
-import { parsePlan, PlanError } from '../../plan/parse-plan.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import { type KnownToPlans, parsePlan, PlanError } from '../../plan/parse-plan.js';
+import type { Catalog } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { defaultSettings, type RunSettings, settingsSchema } from '../../run/settings.js';
 import type { FailureKind, Frequency } from './failure.js';
@@ -27,7 +26,7 @@ export interface Origin {
 }
 
 /** Draws a new plan from the same settings, for simulation even where the original ran on a cluster. */
-export function freshPlan({ settings, swarm }: Origin, seed: string, catalog: Catalog = builtIn): Plan {
+export function freshPlan({ settings, swarm }: Origin, seed: string, catalog: Catalog): Plan {
   const own: RunSettings = { ...settings, cluster: 'simulation', seed };
   return drawPlan(swarm ? drawSwarm(own, catalog) : own, catalog);
 }
@@ -36,7 +35,7 @@ export function freshPlan({ settings, swarm }: Origin, seed: string, catalog: Ca
  * Returns the settings that a plan was drawn from. A plan that was changed since, as by shrinking, no longer has its original
  * length, and gets at least the default one.
  */
-export function originOf(plan: Plan, catalog: Catalog = builtIn): Origin {
+export function originOf(plan: Plan, catalog: Catalog): Origin {
   const {
     target,
     workload,
@@ -150,7 +149,7 @@ const schema = z.looseObject({
  * Reads a regression file.
  * @throws RegressionError that says what is wrong with it
  */
-export function readRegression(file: string, known?: KnownFaults): Regression {
+export function readRegression(file: string, known: KnownToPlans): Regression {
   let json: unknown;
   try {
     json = migrate('regression', parseJson(readFileSync(file, 'utf8')));

@@ -2,7 +2,7 @@ import type { Plan } from '../../api/plan.js';
 import { forkedDraws } from '../../cluster/simulation/forked-draws.js';
 import { pair } from '../../history/pair.js';
 import { perturbPlan } from '../../plan/edit-plan.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { checkRun } from '../../run/check-run.js';
 import { simulate, type SimulateOptions } from '../../run/controller/simulate.js';
 import { withAllOptions } from '../../run/draw-plan.js';
@@ -43,7 +43,7 @@ export interface Reproduction {
  */
 export async function reproduce(
   { plan, failure, perturbations: neighbors, forkPoint: moment }: ReproduceTask,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): Promise<Reproduction | undefined> {
   for (const neighbor of neighbors) {
     try {
@@ -106,7 +106,7 @@ export const forksOf =
 
 /** Runs of new plans that are drawn from the same settings. */
 const freshPlansOf =
-  (origin: Origin, name: string, catalog: Catalog = builtIn): Sample =>
+  (origin: Origin, name: string, catalog: Catalog): Sample =>
   (number) => ({ plan: freshPlanOf(origin, name, number, catalog), perturbations: [0] });
 
 export interface CountOptions {

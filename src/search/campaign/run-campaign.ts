@@ -1,5 +1,5 @@
 import { ReplicaError } from '../../api/host.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { currentCommit } from '../../run/version.js';
 import { type Blob, type CampaignFile, CampaignFolder, StartedSeeds } from './campaign-folder.js';
 import { type Campaign, hasSeed, type Shard, taskNumber, tasksOf } from './campaign.js';
@@ -18,7 +18,7 @@ export interface RunCampaignOptions {
   readonly folder: CampaignFolder;
   readonly runner: SeedRunner;
   /** Catalogue of the campaign's targets; default: that of splitbrain. */
-  readonly catalog?: Catalog;
+  readonly catalog: Catalog;
   /**
    * Runs a seed that was running when an earlier process of the campaign ended. It does so in a separate process, which
    * the seed may crash, and never rejects because of the seed. By default the runner runs it like any other.
@@ -53,7 +53,7 @@ export interface CampaignResult {
  */
 export async function runCampaign(options: RunCampaignOptions): Promise<CampaignResult> {
   const { campaign, shard, folder, runner, budgetMs = Infinity, signal, onReport } = options;
-  const { catalog = builtIn, isEnough } = options;
+  const { catalog, isEnough } = options;
   const began = performance.now();
   const before = folder.reports();
   const known = folder.read();
@@ -138,7 +138,9 @@ export interface SessionOptions {
   readonly shrinkBudgetMs: number;
   /** Number of times that a plan that failed on a real cluster is run there again. */
   readonly reruns: number;
-  readonly pool: Omit<WorkerPoolOptions, 'worker'>;
+  readonly pool: WorkerPoolOptions;
+  /** The program that `runIsolated` starts. */
+  readonly isolatedSeedProgram: URL;
 }
 
 /** Callbacks of a session while its seeds run. */
@@ -215,7 +217,8 @@ export class CampaignSession {
       folder,
       catalog,
       runner: clusters ?? this.#pool,
-      runIsolated: (task, ended) => runIsolated({ task, folder: folder.path, pool }, ended),
+      runIsolated: (task, ended) =>
+        runIsolated(this.#options.isolatedSeedProgram, { task, folder: folder.path, pool }, ended),
       signal,
       ...(leftMs !== undefined && { budgetMs: leftMs }),
       isEnough: (tally) => newFailures(tally).length >= maxFailures,
@@ -240,7 +243,7 @@ export class CampaignSession {
   }
 
   /** Returns what the conclusion of the campaign needs, and notes that it has begun. */
-  concluding(blob: Blob): Omit<Conclusion, 'commandFor' | 'signal' | 'onStep'> {
+  concluding(blob: Blob): Omit<Conclusion, 'commandFor' | 'describe' | 'signal' | 'onStep'> {
     const { catalog, shrinkBudgetMs, reruns } = this.#options;
     updateLock(this.folder.path, { ...this.#note, phase: 'failures' });
     return {

@@ -4,7 +4,7 @@ import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
 import { unclaimedViolations } from '../../check/pipeline/hierarchy.js';
 import type { History } from '../../history/operation.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { checkSimulated } from '../../run/check-run.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { describeDivergence, verifyDeterminism } from '../../run/determinism.js';
@@ -46,6 +46,7 @@ export interface SeedReport {
   readonly crash?: string;
   /** Present if the target's code cannot be simulated: the message of the error, which ends the campaign. */
   readonly replicaError?: string;
+  readonly workerFailed?: true;
   /** Further crashes in the same run, so that a known crash does not hide them. */
   readonly otherCrashes?: readonly string[];
   /** The reason why the seed is unknown, if it is. */
@@ -92,7 +93,7 @@ export const seedReportSchema = z.looseObject({
  * that breaks a promise is repeated before it is reported: if the second run differs, that is a failure of its own kind.
  * Never throws: a run that does, or whose verdict contradicts what the simulation knows, is reported as a crash.
  */
-export async function runSeed(task: SeedTask, catalog: Catalog = builtIn): Promise<SeedReport> {
+export async function runSeed(task: SeedTask, catalog: Catalog): Promise<SeedReport> {
   const { settings, twice, checkTimeoutMs } = task;
   const began = performance.now();
   try {

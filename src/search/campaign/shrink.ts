@@ -8,7 +8,7 @@ import {
   type ReductionPass,
 } from '../../plan/reductions.js';
 import { type PlanPart, planParts, simplifications } from '../../plan/simplifications.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import type { FailureKind } from './failure.js';
 import { preconditionsOf } from './preconditions.js';
 import type { CandidateRunner, Reproduction } from './reproduce.js';
@@ -19,7 +19,7 @@ export interface ShrinkOptions {
   readonly failure: FailureKind;
   readonly runner: CandidateRunner;
   /** Catalogue of the plan's target and faults; default: that of splitbrain. */
-  readonly catalog?: Catalog;
+  readonly catalog: Catalog;
   /**
    * Number of runs after which a smaller plan counts as one that does not fail. By default it grows from stage to stage,
    * since simulations are cheap.
@@ -63,7 +63,7 @@ export interface ShrinkResult extends ShrinkProgress {
  * thing at a time would take too long.
  */
 function stagesFor({
-  catalog = builtIn,
+  catalog,
   attempts: given,
 }: ShrinkOptions): readonly { readonly cuts: readonly ReductionPass[]; readonly patience: number }[] {
   const about: AboutTarget = {
@@ -132,7 +132,7 @@ class Search {
 
   constructor(options: ShrinkOptions) {
     this.#options = options;
-    const { plan, failure, realTime = false, catalog = builtIn } = options;
+    const { plan, failure, realTime = false, catalog } = options;
     this.#plan = plan;
     this.#keepsPreconditions = preconditionsOf({ plan, guarantee: failure.guarantee, realTime }, catalog);
   }
@@ -172,7 +172,7 @@ class Search {
     await this.#rounds(async () => {
       await this.#tryEdits(gapReductions(this.#plan));
       await this.#tryEdits(simplifications(this.#plan));
-      const { catalog = builtIn } = this.#options;
+      const { catalog } = this.#options;
       const count = planParts(this.#plan, catalog).length;
       for (let position = 0; position < count; position++) {
         const part = planParts(this.#plan, catalog)[position];

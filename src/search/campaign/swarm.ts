@@ -4,7 +4,7 @@ import type { Plan } from '../../api/plan.js';
 import type { Target } from '../../api/target.js';
 import { stream } from '../../base/random.js';
 import type { Value } from '../../history/event.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import type { RunSettings } from '../../run/settings.js';
 
 /** The values drawn for a seed; factors multiply the values in the settings. */
@@ -29,7 +29,7 @@ function factor(most: number): Arbitrary<number> {
  * (Groce et al., "Swarm testing", ISSTA 2012: whatever one seed leaves out gives the rest more room). The behaviour of
  * the network is drawn with the plan. The result is ordinary settings, so plan and report show all of it.
  */
-export function drawSwarm(settings: RunSettings, catalog: Catalog = builtIn): RunSettings {
+export function drawSwarm(settings: RunSettings, catalog: Catalog): RunSettings {
   const { faults, rate, concurrency, faultIntervalMs, faultDurationMs } = settings;
   const arbitrary: Arbitrary<Draw> = fc.record({
     faults: fc.oneof(
@@ -94,7 +94,7 @@ export function claimsKey(target: Target, options: Plan['options'], nodeCount: n
  */
 export function smallerSwarmOptions(
   { target: name, options, nodes }: Plan,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): Plan['options'][] {
   const target = catalog.target(name);
   const before = claimsKey(target, options, nodes.length);
@@ -119,7 +119,7 @@ export function smallerSwarmOptions(
 export function optionsForNodeCount(
   { target, options, nodes }: Plan,
   count: number,
-  catalog: Catalog = builtIn,
+  catalog: Catalog,
 ): Plan['options'][] {
   const schemaFor = (nodeCount: number): ZodType => catalog.target(target).options(nodeCount);
   const [chosen, chooses] = [nodes.length, count].map(

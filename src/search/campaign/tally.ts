@@ -25,6 +25,7 @@ export interface FailureTally extends KnownMark {
   readonly failure?: Failure;
   /** Message of the crash; absent for a failure. */
   readonly crash?: string;
+  readonly workerFailed?: true;
   readonly seeds: number;
   /** Number of the first seed that showed it, from 0. */
   readonly first: number;

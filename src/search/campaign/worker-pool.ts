@@ -1,182 +1,155 @@
-import { type ChildProcess, fork } from 'node:child_process';
+// Runs the code under test where it cannot take the campaign down with it: on worker threads with time and memory
+// limits or, for a seed that may have crashed a whole process, in a child process.
+
+import { fork } from 'node:child_process';
 import type { Piscina } from 'piscina';
 import { compiledFile } from '../../base/compiled-file.js';
 import { startThreads } from '../../base/thread-pool.js';
 import type { CandidateRunner, ReproduceTask, Reproduction } from './reproduce.js';
-import { crashReport, type SeedReport, type SeedTask } from './run-seed.js';
+import { crashReport, type SeedReport, type SeedRunner, type SeedTask } from './run-seed.js';
 
+/** The options of a `WorkerPool`. */
 export interface WorkerPoolOptions {
-  /** Number of threads. */
+  /** The URL of the module that the threads load. It exports `runSeed` and `reproduce`. */
+  readonly worker: string;
+  /** The number of threads. */
   readonly workers: number;
-  /** Milliseconds after which a seed counts as hanging and its thread is ended. */
+  /** The time after which a task counts as hung and its thread is terminated, in milliseconds. */
   readonly timeoutMs: number;
-  /** Maximum memory of a thread, in mebibytes; a thread that needs more is ended. */
+  /** The memory limit of a thread, in mebibytes. */
   readonly memoryMb: number;
-  /** Modules with further targets, workloads and faults, beside those that come with splitbrain. */
+  /** The user's modules, which each thread loads into its catalog. */
   readonly modules?: readonly string[];
-  /** Compiled module that the threads run. It exports `default`, which runs seeds, and `reproduce`. */
-  readonly worker?: URL;
 }
 
-type Pool = Piscina<SeedTask | ReproduceTask, SeedReport | Reproduction | undefined>;
-
-/** Reason why a run was ended from outside. */
-type Cause = 'time' | 'no threads';
-
-/**
- * A pool of threads that run seeds. A thread that crashes, hangs or runs out of memory gives a report like any other
- * seed, and is replaced.
- */
-export class WorkerPool implements CandidateRunner {
+/** A pool of worker threads, which start with the first task. A thread that fails is replaced. */
+export class WorkerPool implements SeedRunner, CandidateRunner {
   readonly workers: number;
   readonly #options: WorkerPoolOptions;
-  #pool: Pool;
+  #pool: Piscina | undefined;
 
   constructor(options: WorkerPoolOptions) {
     this.workers = options.workers;
     this.#options = options;
-    this.#pool = newPool(options);
   }
 
+  /** Runs a seed. If its thread fails, the seed is reported as a crash. */
   async run(task: SeedTask): Promise<SeedReport> {
-    const began = performance.now();
-    try {
-      return (await this.#guarded((pool, signal) => pool.run(task, { signal }))) as SeedReport;
-    } catch (error) {
-      return crashReport(task, (error as Error).message, performance.now() - began);
-    }
+    const startedAt = performance.now();
+    return this.call<SeedReport>('runSeed', task).catch((error: Error) => ({
+      ...crashReport(task, error.message, performance.now() - startedAt),
+      workerFailed: true,
+    }));
   }
 
-  /** Runs `reproduce` on a thread. A candidate that hangs or crashes the thread counts as not showing the failure. */
-  async reproduce(task: ReproduceTask): Promise<Reproduction | undefined> {
-    try {
-      const run = (pool: Pool, signal: AbortSignal) => pool.run(task, { signal, name: 'reproduce' });
-      return (await this.#guarded(run)) as Reproduction | undefined;
-    } catch {
-      return undefined;
-    }
+  /** Runs a candidate plan. If its thread fails, the failure counts as not reproduced. */
+  reproduce(task: ReproduceTask): Promise<Reproduction | undefined> {
+    return this.call<Reproduction | undefined>('reproduce', task).catch(() => undefined);
   }
 
-  /** Ends a run that takes too long, or that would wait for ever because no thread could start. */
-  async #guarded<T>(run: (pool: Pool, signal: AbortSignal) => Promise<T>): Promise<T> {
-    // A pool whose threads end while they start makes no new ones.
-    if (this.#pool.threads.length === 0) {
-      void this.#pool.destroy();
-      this.#pool = newPool(this.#options);
-    }
-    const pool = this.#pool;
+  /**
+   * Calls an exported function of the worker module on a thread.
+   * @throws Error if the function throws, or the thread hangs, runs out of memory, exits or cannot start
+   */
+  async call<Result>(name: string, task: unknown): Promise<Result> {
     const { timeoutMs, memoryMb } = this.#options;
+    const pool = this.#livePool();
     const guard = new AbortController();
-    const end = (cause: Cause): void => guard.abort(cause);
-    const timer = setTimeout(() => end('time'), timeoutMs);
-    const look = (): void => void setImmediate(() => pool.threads.length === 0 && end('no threads'));
-    pool.on('workerDestroy', look);
+    const timer = setTimeout(() => guard.abort(`The run timed out after ${timeoutMs / 1000} s.`), timeoutMs);
+    // Without any threads, the task would wait forever.
+    const checkThreads = (): void => {
+      if (pool.threads.length > 0) return;
+      guard.abort(`No worker thread could start with ${memoryMb} MiB of memory. Increase --max-memory.`);
+    };
+    const onThreadExit = (): void => void setImmediate(checkThreads);
+    pool.on('workerDestroy', onThreadExit);
     try {
-      return await run(pool, guard.signal);
+      return (await pool.run({ name, task }, { signal: guard.signal, name: 'call' })) as Result;
     } catch (error) {
-      const why = {
-        time: `The run did not end within ${timeoutMs / 1000} s.`,
-        'no threads': `No thread could start with ${memoryMb} MiB of memory: allow more (--max-memory).`,
-        none: `The thread ended: ${(error as Error).message}`,
-      };
-      throw new Error(why[(guard.signal.reason as Cause | undefined) ?? 'none'], { cause: error });
+      const reason = guard.signal.reason as string | undefined;
+      throw new Error(reason ?? `The worker thread failed: ${(error as Error).message}`, { cause: error });
     } finally {
       clearTimeout(timer);
-      pool.off('workerDestroy', look);
+      pool.off('workerDestroy', onThreadExit);
     }
   }
 
-  /** Ends all threads at once. */
+  /** Terminates all threads. */
   async close(): Promise<void> {
-    await this.#pool.destroy();
+    await this.#pool?.destroy();
+  }
+
+  #livePool(): Piscina {
+    if (this.#pool?.threads.length) return this.#pool;
+    // Piscina does not replace threads that exit while they are starting.
+    void this.#pool?.destroy();
+    const { worker, workers, memoryMb, modules = [] } = this.#options;
+    this.#pool = startThreads({ module: new URL(worker), count: workers, memoryMb, given: modules });
+    // A thread that dies while it is idle is replaced. One that dies during a task rejects that task.
+    this.#pool.on('error', () => {});
+    // Every pending task adds a listener.
+    this.#pool.setMaxListeners(Infinity);
+    return this.#pool;
   }
 }
 
-function newPool({ workers, memoryMb, modules = [], worker }: WorkerPoolOptions): Pool {
-  const pool: Pool = startThreads({
-    module: worker ?? new URL('../../cli/seed-worker.js', import.meta.url),
-    count: workers,
-    memoryMb,
-    given: modules,
-  });
-  // A thread that dies between two seeds is replaced, which must not end the campaign. One that dies during a seed
-  // rejects its run.
-  pool.on('error', () => {});
-  // Each run adds a listener while it lasts.
-  pool.setMaxListeners(Infinity);
-  return pool;
-}
-
-/** Returns whether the message of a crash says that a run took too long, or that its thread needed too much memory. */
-export const isThreadEnd = (crash: string): boolean =>
-  /^(?:The run did not end within|The thread ended:|No thread could start)/.test(crash);
-
-/** A seed, and the settings with which a separate process runs it. */
+/** The request to a child process that runs one seed. The child sends `ready`, receives this, and sends the report. */
 export interface IsolatedSeed {
   readonly task: SeedTask;
-  /** Folder of the campaign, in which runs on real clusters are kept. */
+  /** The campaign's directory, in which runs on real clusters are saved. */
   readonly folder: string;
-  readonly pool: Omit<WorkerPoolOptions, 'worker'> & {
-    /** Address of the threads' compiled module; absent for the usual one. */
-    readonly worker?: string;
-  };
+  readonly pool: WorkerPoolOptions;
 }
 
-/** Messages of the process: first that it has started, then the seed's report. */
-export type FromLoneSeed = 'ready' | SeedReport;
+/** The number of processes that a seed must crash to be blamed. A single one may have been killed from outside. */
+const CRASHES_TO_BLAME = 2;
 
 /**
- * Number of processes that a seed must end to count as the cause. One may have been killed from outside, but hardly two
- * that ran the same seed.
+ * Runs a seed in a child process. If the process exits without a report each time, the seed is reported as a crash.
+ * @param signal stops the process, which first tears down its cluster
+ * @throws Error if the process cannot start
  */
-const ENDS_TO_PROVE_IT = 2;
-
-/**
- * Runs a seed in a separate process. If the process ends each time without a report, the seed is reported as a crash.
- * @param signal ends the process when it is aborted, after the process has removed its cluster
- * @throws Error if the process cannot be started, which is not the fault of the seed
- */
-export async function runIsolated(seed: IsolatedSeed, signal?: AbortSignal): Promise<SeedReport> {
-  const began = performance.now();
-  const ends: string[] = [];
-  while (ends.length < ENDS_TO_PROVE_IT) {
-    const ended = await inOwnProcess(seed, signal);
-    if (typeof ended !== 'string') return ended;
-    ends.push(ended);
-    if (signal?.aborted) break;
-  }
-  const how = [...new Set(ends)].join(' and ');
-  const crash = `This seed crashes the process that runs it: ${ENDS_TO_PROVE_IT} separate processes ended ${how}.`;
-  return crashReport(seed.task, crash, performance.now() - began);
+export async function runIsolated(
+  program: URL,
+  seed: IsolatedSeed,
+  signal?: AbortSignal,
+): Promise<SeedReport> {
+  const startedAt = performance.now();
+  const exits: string[] = [];
+  do {
+    const result = await runChild(program, seed, signal);
+    if (typeof result !== 'string') return result;
+    exits.push(result);
+  } while (exits.length < CRASHES_TO_BLAME && !signal?.aborted);
+  const causes = [...new Set(exits)].join(' and ');
+  const crash = `This seed crashes the process that runs it: ${CRASHES_TO_BLAME} separate processes exited with ${causes}.`;
+  return crashReport(seed.task, crash, performance.now() - startedAt);
 }
 
-/** Returns the seed's report or, if the process ended without one, the way in which it ended, such as `by SIGSEGV`. */
-function inOwnProcess(seed: IsolatedSeed, signal?: AbortSignal): Promise<SeedReport | string> {
+/** Returns the seed's report or, if the process exited without one, the signal or exit code. */
+function runChild(program: URL, seed: IsolatedSeed, signal?: AbortSignal): Promise<SeedReport | string> {
   return new Promise((resolve, reject) => {
-    const child: ChildProcess = fork(compiledFile(new URL('../../cli/isolated-seed.js', import.meta.url)), {
-      execArgv: [],
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-    });
+    const child = fork(compiledFile(program), { execArgv: [], stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
     let isReady = false;
     let report: SeedReport | undefined;
-    const callOff = (): void => {
+    const cancel = (): void => {
       if (child.connected) child.disconnect();
     };
-    signal?.addEventListener('abort', callOff, { once: true });
+    signal?.addEventListener('abort', cancel, { once: true });
     child.on('error', reject);
-    child.on('message', (said: FromLoneSeed) => {
-      if (said !== 'ready') report = said;
-      else {
-        isReady = true;
-        child.send(seed);
-      }
+    child.on('message', (message: 'ready' | SeedReport) => {
+      isReady = true;
+      if (message === 'ready') child.send(seed);
+      else report = message;
     });
-    child.on('exit', (code, by) => {
-      signal?.removeEventListener('abort', callOff);
-      const how = by === null ? `with exit code ${code}` : `by ${by}`;
-      if (report) resolve(report);
-      else if (isReady || signal?.aborted) resolve(how);
-      else reject(new Error(`The process for seed ${seed.task.number} did not start: it ended ${how}.`));
+    child.on('exit', (code, exitSignal) => {
+      signal?.removeEventListener('abort', cancel);
+      const cause = exitSignal ?? `code ${code}`;
+      if (isReady || signal?.aborted) resolve(report ?? cause);
+      else
+        reject(
+          new Error(`The process for seed ${seed.task.number} failed to start: it exited with ${cause}.`),
+        );
     });
   });
 }

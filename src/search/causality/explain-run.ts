@@ -1,6 +1,6 @@
 import type { Plan } from '../../api/plan.js';
 import type { History } from '../../history/operation.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { clientOf } from '../../run/controller/session.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { withAllOptions } from '../../run/draw-plan.js';
@@ -25,7 +25,7 @@ export interface ExplainOptions {
   /** Maximum time in milliseconds. */
   readonly budgetMs: number;
   /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
-  readonly catalog?: Catalog;
+  readonly catalog: Catalog;
   readonly signal?: AbortSignal;
   /** Called with the number of futures so far, and the time from which the last ones went on, in nanoseconds. */
   readonly onProgress?: (futures: number, at: number) => void;
@@ -45,7 +45,7 @@ export async function explainRun(
   { plan, history, failure: { guarantee, kind, completeAt } }: FailedRun,
   options: ExplainOptions,
 ): Promise<Explanation | undefined> {
-  const { runner, futures, budgetMs, catalog = builtIn, signal, onProgress } = options;
+  const { runner, futures, budgetMs, catalog, signal, onProgress } = options;
   const log = new DrawLog();
   const complete = withAllOptions(plan, catalog);
   const target = catalog.target(plan.target);

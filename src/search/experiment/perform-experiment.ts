@@ -5,8 +5,8 @@ import type { Experiment } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
 import { shellQuote } from '../../base/escape.js';
 import { plainText } from '../../base/sentence.js';
+import { builtIn } from '../../cli/builtins.js';
 import { readHistory } from '../../history/formats/jsonl.js';
-import { builtIn } from '../../run/catalog.js';
 import { readNodeLogs } from '../../run/node-logs.js';
 import type { RunRecord } from '../../run/record.js';
 import type { RunEnvironment, RunFolder } from '../../run/run-folder.js';
@@ -166,7 +166,7 @@ async function runScript(
   folder.writeVerdict(plan, run.verdict, builtIn.targets);
   const where = cluster === 'simulation' ? '--seeds 0' : `--cluster ${cluster}`;
   const record: RunRecord = {
-    ...runRecordOf(folder, plan, history, run.verdict, environment),
+    ...runRecordOf(folder, plan, history, run.verdict, environment, builtIn),
     title: `${experiment.id}: ${experiment.design}`,
     notes: experimentStory(experiment, run).map(plainText),
     replay: [
@@ -174,7 +174,7 @@ async function runScript(
       ...(nodes ? [`--nodes ${nodes}`] : []),
     ].join(' '),
   };
-  await reportStage(folder, record, stage.signal);
+  await reportStage(folder, record, stage.signal, builtIn);
   return { run, report: folder.reportFile };
 }
 

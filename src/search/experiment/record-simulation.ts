@@ -1,10 +1,11 @@
 import type { Plan } from '../../api/plan.js';
+import { builtIn } from '../../cli/builtins.js';
 import type { TracedMessage } from '../../cluster/simulation/message-trace.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
-import { builtIn } from '../../run/catalog.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { logLine } from '../../run/node-logs.js';
-import { type TracedMoments, traceMessages } from '../../run/trace-messages.js';
+import type { TracedMoments } from '../../run/record.js';
+import { traceMessages } from '../../run/trace-messages.js';
 
 /** Details of a simulated run beside its history, from which its picture is drawn. */
 export interface SimulationRecord {
@@ -28,6 +29,6 @@ export async function recordSimulation(plan: Plan): Promise<SimulationRecord> {
   return {
     groundTruth: revealed,
     logs: [...lines].map(([node, said]) => ({ node, text: said.join('\n') })),
-    trace: (moments) => traceMessages(plan, moments, { checkpoints, eventHash: hash }),
+    trace: (moments) => traceMessages(plan, moments, { checkpoints, eventHash: hash }, undefined, builtIn),
   };
 }

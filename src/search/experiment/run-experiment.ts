@@ -3,10 +3,10 @@ import type { Experiment, Never, Shows, Traces } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
 import { knownTruth } from '../../check/ground-truth/known-truth.js';
+import { builtIn } from '../../cli/builtins.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import type { History } from '../../history/operation.js';
 import { pair } from '../../history/pair.js';
-import { builtIn } from '../../run/catalog.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../run/settings.js';
@@ -196,7 +196,7 @@ export function randomPlan(experiment: Experiment, seed: string): Plan {
   const { target, workload, nodes, regions, options, bugs = [], campaign } = experiment;
   const settings: RunSettings = {
     ...defaultSettings,
-    faults: defaultFaults('simulation'),
+    faults: defaultFaults('simulation', builtIn),
     timeLimitMs: 5_000,
     ...campaign.settings,
     target,
@@ -207,5 +207,5 @@ export function randomPlan(experiment: Experiment, seed: string): Plan {
     bugs,
     seed,
   };
-  return drawPlan(drawSwarm(settings));
+  return drawPlan(drawSwarm(settings, builtIn), builtIn);
 }

@@ -2,7 +2,7 @@ import type { ClusterKind } from '../../api/cluster.js';
 import type { Experiment } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
 import { planOf, type Script } from '../../api/script.js';
-import { builtIn } from '../../run/catalog.js';
+import { builtIn } from '../../cli/builtins.js';
 import { SettingsError } from '../../run/settings.js';
 import { requireFaults } from '../../run/supported-faults.js';
 
@@ -29,7 +29,7 @@ export function scriptedPlan(experiment: Experiment, stage: Stage = {}): Plan | 
       `${experiment.id} can be seen in simulation only: ${why}. Leave out --cluster ${cluster}.`,
     );
   }
-  requireFaults([...new Set(script.faults.map(({ kind }) => kind))], cluster, target);
+  requireFaults([...new Set(script.faults.map(({ kind }) => kind))], cluster, target, builtIn);
   const complete = target.options(nodes).parse({ ...options, ...optionsOn?.(nodes) });
   return planOf(script, { ...experiment, nodes, added: nodes - experiment.nodes, options: complete });
 }

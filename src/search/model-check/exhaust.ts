@@ -1,7 +1,7 @@
 import type { Guarantee } from '../../api/checker.js';
 import type { Plan } from '../../api/plan.js';
 import { pair } from '../../history/pair.js';
-import { builtIn, type Catalog } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { checkRun } from '../../run/check-run.js';
 import { withAllOptions } from '../../run/draw-plan.js';
 import { SettingsError } from '../../run/settings.js';
@@ -32,7 +32,7 @@ export interface Exhausted extends Searched {
 export interface ExhaustOptions extends Omit<SearchOptions, 'breaks'> {
   /** Maximum number of crashes in a schedule. */
   readonly crashes: number;
-  readonly catalog?: Catalog;
+  readonly catalog: Catalog;
   /** Called before the search begins. */
   readonly onEstimate?: (estimate: Estimate) => void;
   /** True to go through every schedule, also where equivalent ones were seen. For tests. */
@@ -45,7 +45,7 @@ export interface ExhaustOptions extends Omit<SearchOptions, 'breaks'> {
  * @throws SettingsError if the target's nodes are no replicas on `Host`
  */
 export async function exhaust(given: Plan, options: ExhaustOptions): Promise<Exhausted> {
-  const { crashes, catalog = builtIn, onEstimate, isPlain = false, ...searching } = options;
+  const { crashes, catalog, onEstimate, isPlain = false, ...searching } = options;
   const plan = withAllOptions(given, catalog);
   const target = catalog.target(plan.target);
   const start = await loadVisible(target, catalog.sources.get(target));

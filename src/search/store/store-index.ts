@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { resolveInside } from '../../base/files.js';
+import type { Catalog } from '../../run/catalog.js';
 import { type CampaignSummary, JournalFollower, readCampaignSummary } from './campaign-summary.js';
 import { type ExperimentTable, readExperimentTable } from './experiment-outcomes.js';
 import { folderAt, type FolderKind, type StoreFolder, storeFolders } from './store-folders.js';
@@ -40,12 +41,14 @@ interface Known {
 /** A summary of a store. A folder is read again only when its files have changed. */
 export class StoreIndex {
   readonly store: string;
+  readonly catalog: Catalog;
   #known = new Map<string, Known>();
   readonly #followers = new Map<string, JournalFollower>();
   #listing: StoreListing | undefined;
   #listedAt = -Infinity;
 
-  constructor(store: string) {
+  constructor(store: string, catalog: Catalog) {
+    this.catalog = catalog;
     this.store = store;
   }
 
@@ -115,7 +118,7 @@ export class StoreIndex {
   #read(folder: StoreFolder): RunSummary | CampaignSummary | ExperimentsSummary {
     switch (folder.kind) {
       case 'run':
-        return readRunSummary(this.store, folder);
+        return readRunSummary(this.store, folder, this.catalog);
       case 'campaign':
         return readCampaignSummary(this.store, folder, this.#followerOf(folder.path));
       case 'experiments':

@@ -7,7 +7,7 @@ import type { Verdict } from '../../api/verdict.js';
 import { readHistory } from '../../history/formats/jsonl.js';
 import type { History } from '../../history/operation.js';
 import { parseJson } from '../../history/parser.js';
-import { builtIn } from '../../run/catalog.js';
+import type { Catalog } from '../../run/catalog.js';
 import { checkRun, checkWithoutModules } from '../../run/check-run.js';
 import { RunFolder } from '../../run/run-folder.js';
 import { summarizeRun, type Summary, summarySchema } from '../../run/run-summary.js';
@@ -44,7 +44,11 @@ export const summaryFiles: readonly string[] = [SUMMARY, ...Object.values(source
  * of, they are read instead; apart from the plan, missing and damaged ones are ignored.
  * @throws Error when the folder's `plan.json` cannot be read or is not a plan
  */
-export function readRunSummary(store: string, { path, files, campaign }: StoreFolder): RunSummary {
+export function readRunSummary(
+  store: string,
+  { path, files, campaign }: StoreFolder,
+  catalog: Catalog,
+): RunSummary {
   const folder = join(store, path);
   const {
     version: _version,
@@ -52,7 +56,7 @@ export function readRunSummary(store: string, { path, files, campaign }: StoreFo
     chosen,
     startedAt,
     ...summary
-  } = keptSummary(folder, files) ?? summarize(folder, files);
+  } = keptSummary(folder, files) ?? summarize(folder, files, catalog);
   const began = Date.parse(startedAt ?? '');
   return {
     ...summary,
@@ -74,13 +78,13 @@ function keptSummary(folder: string, files: ReadonlySet<string>): Summary | unde
 }
 
 /** Summarises a run whose summary is missing, as in folders of older versions. */
-function summarize(folder: string, files: ReadonlySet<string>): Summary {
+function summarize(folder: string, files: ReadonlySet<string>, catalog: Catalog): Summary {
   // Only regular files: reading a pipe would block for ever.
   const ifThere = (name: string): unknown =>
     files.has(name) ? optional(() => readJson(folder, name)) : undefined;
   const [environment, verdict] = [ifThere(sources.environment), ifThere(sources.verdict)];
   const summary = optional(() =>
-    summarizeRun({ plan: readJson(folder, sources.plan), environment, verdict }, builtIn.targets),
+    summarizeRun({ plan: readJson(folder, sources.plan), environment, verdict }, catalog.targets),
   );
   if (!summary) throw new Error(`${join(folder, sources.plan)} is not a plan.`);
   return summary;
@@ -112,9 +116,9 @@ export interface LoadedRun {
  * Reads a whole run, and never loads a module. A run without a verdict is judged now, by what its target promises.
  * @throws PlanError, HistoryError or NoRunError when its files are not those of a run
  */
-export async function loadRun(store: string, summary: RunSummary): Promise<LoadedRun> {
+export async function loadRun(store: string, summary: RunSummary, loaded: Catalog): Promise<LoadedRun> {
   const folder = new RunFolder(join(store, summary.path));
-  const catalog = catalogForFile(modulesNamedIn(folder.path).modules);
+  const catalog = catalogForFile(modulesNamedIn(folder.path).modules, loaded);
   const plan = folder.readPlan(catalog);
   const history = existsSync(folder.historyFile)
     ? await readHistory(folder.historyFile)

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { stream } from '../../../src/base/random.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { faults } from '../../../src/nemesis/registry.js';
 import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
@@ -104,7 +105,7 @@ function drawSettings(seed: string): RunSettings {
     rate: pick([100, 200, 400]),
     seed,
   };
-  return unit() < 0.5 ? drawSwarm(settings) : settings;
+  return unit() < 0.5 ? drawSwarm(settings, builtIn) : settings;
 }
 
 test(
@@ -115,7 +116,7 @@ test(
     for (let number = FROM; number < FROM + RUNS; number++) {
       const settings = drawSettings(`truth-${number}`);
       try {
-        const { verdict } = await checkSimulated(drawPlan(settings));
+        const { verdict } = await checkSimulated(drawPlan(settings, builtIn), { catalog: builtIn });
         if (settings.bugs.length === 0 && verdict.valid === false) {
           wrong.push(`Seed ${settings.seed} breaks promises without a bug: ${verdict.reasons.join(' ')}`);
         }

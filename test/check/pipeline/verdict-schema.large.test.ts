@@ -8,6 +8,7 @@ import type { Verdict } from '../../../src/api/verdict.js';
 import { checkClaims } from '../../../src/check/pipeline/pipeline.js';
 import { guarantees } from '../../../src/check/pipeline/registry.js';
 import { verdictJsonSchema, verdictSchema } from '../../../src/check/pipeline/verdict-schema.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { RunFolder } from '../../../src/run/run-folder.js';
 import { defaultSettings, type RunSettings, SettingsError } from '../../../src/run/settings.js';
@@ -41,15 +42,18 @@ describe('verdict.json matches its schema', () => {
   async function verdictOf(name: string, settings: Partial<RunSettings>): Promise<Verdict | undefined> {
     const run = new RunFolder(join(folder, name));
     try {
-      const plan = drawPlan({
-        ...defaultSettings,
-        faults: defaultFaults('simulation'),
-        timeLimitMs: 2_000,
-        quiescenceMs: 500,
-        ...settings,
-        seed: name,
-      });
-      await saveRun(run, plan, `npx splitbrain replay ${name}`);
+      const plan = drawPlan(
+        {
+          ...defaultSettings,
+          faults: defaultFaults('simulation', builtIn),
+          timeLimitMs: 2_000,
+          quiescenceMs: 500,
+          ...settings,
+          seed: name,
+        },
+        builtIn,
+      );
+      await saveRun(run, plan, `npx splitbrain replay ${name}`, undefined, builtIn);
     } catch (error) {
       // Not every target supports every workload.
       if (error instanceof SettingsError) return undefined;

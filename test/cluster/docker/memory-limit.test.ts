@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { createDockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
 import { parsePlan } from '../../../src/plan/parse-plan.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
@@ -11,10 +12,10 @@ import { describeWithDocker } from './with-docker.js';
 
 test('a plan keeps the memory of its containers, and refuses too little', () => {
   const settings = { ...defaultSettings, cluster: 'docker', faults: [], seed: 'a1' } as const;
-  const plan = drawPlan({ ...settings, containerMemoryMb: 200 });
-  expect(parsePlan(JSON.stringify(plan)).containerMemoryMb).toBe(200);
-  expect(drawPlan(settings)).not.toHaveProperty('containerMemoryMb');
-  expect(() => drawPlan({ ...settings, containerMemoryMb: 12 })).toThrow(/at least 128 MB .* is 12/);
+  const plan = drawPlan({ ...settings, containerMemoryMb: 200 }, builtIn);
+  expect(parsePlan(JSON.stringify(plan), builtIn).containerMemoryMb).toBe(200);
+  expect(drawPlan(settings, builtIn)).not.toHaveProperty('containerMemoryMb');
+  expect(() => drawPlan({ ...settings, containerMemoryMb: 12 }, builtIn)).toThrow(/at least 128 MB .* is 12/);
 });
 
 describeWithDocker('a replica that needs more memory than it may have', () => {

@@ -1,17 +1,20 @@
 import { expect, test } from 'vitest';
 import { type DrawsOf, stream } from '../../../src/base/random.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { forkedDraws } from '../../../src/cluster/simulation/forked-draws.js';
 import { Trace } from '../../../src/cluster/simulation/trace.js';
-import { builtIn } from '../../../src/run/catalog.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 
-const plan = drawPlan({
-  ...defaultSettings,
-  ...{ target: 'leaderless', workload: 'register', seed: 'forks' },
-  ...{ faults: ['partition', 'kill'], timeLimitMs: 2_000, quiescenceMs: 500 },
-});
+const plan = drawPlan(
+  {
+    ...defaultSettings,
+    ...{ target: 'leaderless', workload: 'register', seed: 'forks' },
+    ...{ faults: ['partition', 'kill'], timeLimitMs: 2_000, quiescenceMs: 500 },
+  },
+  builtIn,
+);
 
 async function traced(drawsOf?: DrawsOf) {
   const trace = new Trace();

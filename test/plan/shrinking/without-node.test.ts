@@ -1,27 +1,31 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Plan, PlannedFault } from '../../../src/api/plan.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { withoutNode, withoutWindow } from '../../../src/plan/edit-plan.js';
 import { parsePlan } from '../../../src/plan/parse-plan.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 
 const planOf = (seed: number): Plan =>
-  drawPlan({
-    ...defaultSettings,
-    workload: 'session',
-    faults: ['partition', 'clock', 'kill', 'pause'],
-    seed: String(seed),
-    timeLimitMs: 3_000,
-    rate: 50,
-  });
+  drawPlan(
+    {
+      ...defaultSettings,
+      workload: 'session',
+      faults: ['partition', 'clock', 'kill', 'pause'],
+      seed: String(seed),
+      timeLimitMs: 3_000,
+      rate: 50,
+    },
+    builtIn,
+  );
 
 test('withoutNode returns a valid plan for the remaining nodes', () => {
   fc.assert(
     fc.property(fc.nat(), fc.nat({ max: 4 }), (seed, at) => {
       const plan = planOf(seed);
-      const fewer = withoutNode(plan, `n${at + 1}`);
-      expect(parsePlan(JSON.stringify(fewer))).toEqual(fewer);
+      const fewer = withoutNode(plan, `n${at + 1}`, builtIn);
+      expect(parsePlan(JSON.stringify(fewer), builtIn)).toEqual(fewer);
       expect(fewer.nodes).toEqual(['n1', 'n2', 'n3', 'n4']);
       expect(Object.keys(fewer.clocks)).toEqual(fewer.nodes);
       const named = JSON.stringify([fewer.faults, fewer.clients]);
@@ -54,7 +58,7 @@ test('withoutNode removes the node from faults, and removes faults that affected
       }),
     ],
   };
-  expect(withoutNode(plan, 'n2').faults).toEqual([
+  expect(withoutNode(plan, 'n2', builtIn).faults).toEqual([
     fault('pause-1', { kind: 'pause', nodes: ['n2'] }),
     fault('partition-1', { kind: 'partition', shape: 'one-way', links: [['n1', 'n2']] }),
   ]);

@@ -6,6 +6,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ServedStore, serveStore } from '../../../reports/serve/server.js';
 import { fileNameFor } from '../../../src/base/file-name.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { splitbrain } from '../../cli/splitbrain.js';
 import { hostileStrings } from '../hostile-strings.js';
 import { seriousViolations } from '../html/app/axe.js';
@@ -43,7 +44,13 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
   });
 
   const serve = (path: string): Promise<ServedStore> =>
-    serveStore({ store: path, storeName: 'store', port: 0, onError: (error) => errors.push(error) });
+    serveStore({
+      catalog: builtIn,
+      store: path,
+      storeName: 'store',
+      port: 0,
+      onError: (error) => errors.push(error),
+    });
 
   /** Opens a page and collects its errors, warnings and requests to other hosts. */
   async function open(path: string, from = served) {

@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { RunFolder } from '../../../src/run/run-folder.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
@@ -26,15 +27,24 @@ export interface SampleStore {
 export async function sampleStore(path: string): Promise<SampleStore> {
   const kept = 'leaderless/register/20260102-030405-kept';
   const broken = 'leaderless/session/20260103-030405-broken';
-  await saveRun(new RunFolder(join(path, kept)), drawPlan({ ...settings, seed: 'kept' }), 'replay');
-  const plan = drawPlan({
-    ...settings,
-    workload: 'session',
-    seed: 'broken',
-    options: { w: 4 },
-    bugs: ['local-counter'],
-  });
-  await saveRun(new RunFolder(join(path, broken)), plan, 'replay');
+  await saveRun(
+    new RunFolder(join(path, kept)),
+    drawPlan({ ...settings, seed: 'kept' }, builtIn),
+    'replay',
+    undefined,
+    builtIn,
+  );
+  const plan = drawPlan(
+    {
+      ...settings,
+      workload: 'session',
+      seed: 'broken',
+      options: { w: 4 },
+      bugs: ['local-counter'],
+    },
+    builtIn,
+  );
+  await saveRun(new RunFolder(join(path, broken)), plan, 'replay', undefined, builtIn);
   symlinkSync(broken, join(path, 'latest'));
   return { path, kept, broken };
 }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { PortError, type ServedStore, serveStore } from '../../../reports/serve/server.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { copyRun, type SampleStore, sampleStore, writeInto } from './sample-store.js';
 
 interface Got {
@@ -38,7 +39,13 @@ describe('serveStore', () => {
   });
 
   const serve = (): Promise<ServedStore> =>
-    serveStore({ store: store.path, storeName: 'store', port: 0, onError: (error) => errors.push(error) });
+    serveStore({
+      catalog: builtIn,
+      store: store.path,
+      storeName: 'store',
+      port: 0,
+      onError: (error) => errors.push(error),
+    });
 
   /** Sends a request with exactly this path and these headers; `fetch` would normalise them. */
   function get(path: string, { method = 'GET', headers = {} } = {}): Promise<Got> {
@@ -254,6 +261,7 @@ describe('serveStore', () => {
 
   it('shows an empty list for a store that does not exist yet', async () => {
     const other = await serveStore({
+      catalog: builtIn,
       store: join(root, 'later'),
       storeName: 'later',
       port: 0,
@@ -268,7 +276,13 @@ describe('serveStore', () => {
 
   it('throws when the port is taken', async () => {
     const port = Number(new URL(served.url).port);
-    const again = serveStore({ store: store.path, storeName: 'store', port, onError: () => {} });
+    const again = serveStore({
+      catalog: builtIn,
+      store: store.path,
+      storeName: 'store',
+      port,
+      onError: () => {},
+    });
     await expect(again).rejects.toThrow(PortError);
     await expect(again).rejects.toThrow(`Port ${port} of 127.0.0.1 is taken. Name another with --port, or 0`);
   });

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { lanesOf } from '../../../reports/timeline/lanes.js';
 import { theActor } from '../../../src/api/explainer.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { actorOf } from '../../../src/history/describe.js';
 import { QUORUM_READERS } from '../../../src/history/event.js';
 import { pair } from '../../../src/history/pair.js';
-import { builtIn } from '../../../src/run/catalog.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
@@ -47,13 +47,16 @@ describe('lanesOf', () => {
   });
 
   it('gives quorum readers rows of their own', async () => {
-    const plan = drawPlan({
-      ...defaultSettings,
-      target: 'single-leader',
-      faults: ['minority'],
-      seed: 'quorum',
-      timeLimitMs: 500,
-    });
+    const plan = drawPlan(
+      {
+        ...defaultSettings,
+        target: 'single-leader',
+        faults: ['minority'],
+        seed: 'quorum',
+        timeLimitMs: 500,
+      },
+      builtIn,
+    );
     const { events } = await simulate(plan, builtIn.target(plan.target));
     const history = pair(events);
     const { lanes, laneOf } = lanesOf(history, plan);

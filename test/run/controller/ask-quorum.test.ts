@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { RECOVERY_MS } from '../../../src/api/fault.js';
 import type { Plan } from '../../../src/api/plan.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import type { FaultWindow, Operation } from '../../../src/history/operation.js';
 import { pair } from '../../../src/history/pair.js';
-import { builtIn } from '../../../src/run/catalog.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
@@ -19,7 +19,7 @@ async function askedUnderMinority(over: Partial<RunSettings>, change = (plan: Pl
     seed: 'quorum',
     ...over,
   };
-  const plan = change(drawPlan(settings));
+  const plan = change(drawPlan(settings, builtIn));
   const { events } = await simulate(plan, builtIn.target(plan.target));
   const { operations, faults } = pair(events);
   const window = faults.find(({ kind }) => kind === 'minority') as FaultWindow;

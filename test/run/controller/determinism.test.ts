@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { StartReplica } from '../../../src/api/host.js';
 import { nodeFailures } from '../../../src/check/pipeline/verdict.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { hashEvents } from '../../../src/history/formats/jsonl.js';
 import { pair } from '../../../src/history/pair.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
@@ -24,7 +25,7 @@ const settings: RunSettings = {
 };
 
 async function fingerprint(over: Partial<RunSettings> = {}): Promise<string> {
-  const run = await simulate(drawPlan({ ...settings, ...over }), leaderless);
+  const run = await simulate(drawPlan({ ...settings, ...over }, builtIn), leaderless);
   return `${run.hash} ${hashEvents(run.events)}`;
 }
 
@@ -68,13 +69,13 @@ describe('the same seed gives the same history', () => {
 
 describe('a run', () => {
   test('does not change messages after they were sent', async () => {
-    const plan = drawPlan(settings);
+    const plan = drawPlan(settings, builtIn);
     const frozen = await simulate(plan, leaderless, { freeze: true });
     expect(`${frozen.hash} ${hashEvents(frozen.events)}`).toBe(await fingerprint());
   });
 
   test('is verified by running it twice', async () => {
-    expect(await verifyDeterminism(drawPlan(settings))).toBeUndefined();
+    expect(await verifyDeterminism(drawPlan(settings, builtIn), { catalog: builtIn })).toBeUndefined();
   });
 
   test('that depends on anything else is detected, with the first event that differs', async () => {
@@ -85,7 +86,8 @@ describe('a run', () => {
       host.after(delayMs, () => {});
       return replica;
     };
-    const divergence = await verifyDeterminism(drawPlan(settings), {
+    const divergence = await verifyDeterminism(drawPlan(settings, builtIn), {
+      catalog: builtIn,
       target: { ...leaderless, start: fickle },
     });
     expect(divergence).toBeDefined();
@@ -95,7 +97,7 @@ describe('a run', () => {
   });
 
   test('has a hash every thousand events, so that runs of different code can be compared', async () => {
-    const plan = drawPlan(settings);
+    const plan = drawPlan(settings, builtIn);
     const one = await simulate(plan, leaderless);
     expect(one.checkpoints.length).toBe(Math.ceil(one.eventCount / 1_000));
     expect(
@@ -111,7 +113,7 @@ describe('a run', () => {
 });
 
 test('a probe that the target does not name ends the replica that marks it', async () => {
-  const plan = drawPlan(settings);
+  const plan = drawPlan(settings, builtIn);
   const marked = await simulate(plan, leaderless);
   expect(Object.keys(marked.probes)).toEqual(leaderless.probes);
   expect(Object.values(marked.probes).some((count) => count > 0)).toBe(true);

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Guarantee } from '../../../src/api/checker.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { defineTarget, type TargetDefinition } from '../../../src/index.js';
-import { builtIn, catalogOf } from '../../../src/run/catalog.js';
+import { catalogOf } from '../../../src/run/catalog.js';
 import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';

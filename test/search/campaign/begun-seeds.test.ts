@@ -2,6 +2,7 @@ import { appendFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { CampaignFolder, StartedSeeds } from '../../../src/search/campaign/campaign-folder.js';
 import { cellsOf } from '../../../src/search/campaign/campaign.js';
@@ -37,16 +38,17 @@ it('seeds that were running when a process ended run alone, before all others', 
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
   const begun = new StartedSeeds(folder.path);
   for (const number of [0, 4, 2, 99]) begun.note(number);
-  folder.appendReport(await runSeed({ number: 0, cell: 'one', settings }));
+  folder.appendReport(await runSeed({ number: 0, cell: 'one', settings }, builtIn));
   appendFileSync(folder.journal, '{"number":4,"ce');
   const resumed = new CampaignFolder(folder.path);
   const order: string[] = [];
   const noted = (how: string) => async (task: SeedTask) => {
     order.push(`${task.number} ${how}`);
     await new Promise((resolve) => setTimeout(resolve, 5));
-    return runSeed(task);
+    return runSeed(task, builtIn);
   };
   const { tally } = await runCampaign({
+    catalog: builtIn,
     campaign,
     shard,
     folder: resumed,
@@ -64,13 +66,14 @@ it('seeds that were to run alone when Ctrl-C came still run alone the next time'
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
   for (const number of [1, 3]) new StartedSeeds(folder.path).note(number);
   const ctrlC = new AbortController();
-  const runner = { workers: 1, run: (task: SeedTask) => runSeed(task) };
+  const runner = { workers: 1, run: (task: SeedTask) => runSeed(task, builtIn) };
   await runCampaign({
+    catalog: builtIn,
     campaign,
     shard,
     folder,
     runner,
-    runIsolated: (task) => runSeed(task),
+    runIsolated: (task) => runSeed(task, builtIn),
     signal: ctrlC.signal,
     onReport: () => ctrlC.abort(),
   });

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Target } from '../../../src/api/target.js';
-import { builtIn, type Catalog, catalogOf } from '../../../src/run/catalog.js';
+import { builtIn } from '../../../src/cli/builtins.js';
+import { type Catalog, catalogOf } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { type Confirmation, confirmRegression } from '../../../src/search/campaign/confirm-regression.js';
@@ -51,11 +52,13 @@ const settings = {
 /** Finds, shrinks and measures a planted bug, as `torture` and `corpus add` do. */
 async function regressionOf(bug: string): Promise<Required<Regression>> {
   const origin = { settings: { ...settings, bugs: [bug] }, swarm: false };
-  const runner = { workers: 1, reproduce: (task: ReproduceTask) => reproduce(task) };
+  const runner = { workers: 1, reproduce: (task: ReproduceTask) => reproduce(task, builtIn) };
   for (let number = 0; number < 500; number++) {
     const seeded = { ...origin.settings, seed: `${number}` };
-    const [failure] = (await runSeed({ number, cell: '', settings: seeded })).failures;
-    const shrunk = failure && (await shrink({ plan: drawPlan(seeded), failure, runner, maxRuns: 100 }));
+    const [failure] = (await runSeed({ number, cell: '', settings: seeded }, builtIn)).failures;
+    const shrunk =
+      failure &&
+      (await shrink({ catalog: builtIn, plan: drawPlan(seeded, builtIn), failure, runner, maxRuns: 100 }));
     if (!shrunk) continue;
     const known = { name: bug, plan: shrunk.plan, origin };
     const { perturbed, fresh } = await measureRates(known, { failure, runner, count: 10 }, builtIn);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineChecker } from '../../../src/api/checker.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { defaultFaultsWith } from '../../../src/run/supported-faults.js';
 import { cellsOf, tasksOf } from '../../../src/search/campaign/campaign.js';
@@ -118,9 +119,9 @@ test('a frequent known anomaly does not push a rare one beyond the limit on anom
 test('a new lost write fails a campaign in which every seed also has a known stale read', async () => {
   const seedsWith = (bugs: string[]): Promise<SeedReport[]> => {
     const base = { ...defaultSettings, nodes: 3, workload: 'session', timeLimitMs: 2_000, bugs, seed: 'n3' };
-    const cells = cellsOf({ ...base, faults: defaultFaultsWith(base) });
-    const tasks = tasksOf({ seed: 'n3', cells, seeds: 8, swarm: true }, { index: 1, count: 1 });
-    return Promise.all([...tasks].map((task) => runSeed(task)));
+    const cells = cellsOf({ ...base, faults: defaultFaultsWith(base, builtIn) });
+    const tasks = tasksOf({ seed: 'n3', cells, seeds: 8, swarm: true }, { index: 1, count: 1 }, builtIn);
+    return Promise.all([...tasks].map((task) => runSeed(task, builtIn)));
   };
   const oneBug = await seedsWith(['read-one']);
   const kinds = [...new Set(kindsIn(tallyOf(oneBug)))];

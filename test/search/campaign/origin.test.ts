@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { withoutNode } from '../../../src/plan/edit-plan.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
@@ -18,28 +19,33 @@ const settings = {
 test('originOf recovers the settings from an unchanged plan, also when a swarm drew them', () => {
   for (const own of [
     settings,
-    drawSwarm(settings),
+    drawSwarm(settings, builtIn),
     { ...settings, regions: { eu: 3, us: 2 }, capacity: 900 },
   ]) {
-    const plan = drawPlan(own);
-    const origin = originOf(plan);
-    expect(freshPlan(origin, plan.seed)).toEqual(plan);
-    const other = freshPlan(origin, 'another');
+    const plan = drawPlan(own, builtIn);
+    const origin = originOf(plan, builtIn);
+    expect(freshPlan(origin, plan.seed, builtIn)).toEqual(plan);
+    const other = freshPlan(origin, 'another', builtIn);
     expect(other).toMatchObject({ target: 'leaderless', workload: 'session', bugs: ['amnesia'] });
     expect(other.clients).not.toEqual(plan.clients);
   }
 });
 
 test('originOf gives a plan that was shrunk the default length', () => {
-  const plan = drawPlan(settings);
+  const plan = drawPlan(settings, builtIn);
   const { timeLimitMs } = defaultSettings;
-  expect(originOf({ ...plan, timeLimitMs: 500 }).settings).toMatchObject({ timeLimitMs, nodes: 5 });
-  expect(originOf(withoutNode(plan, 'n5')).settings).toMatchObject({ timeLimitMs, nodes: 4 });
+  expect(originOf({ ...plan, timeLimitMs: 500 }, builtIn).settings).toMatchObject({ timeLimitMs, nodes: 5 });
+  expect(originOf(withoutNode(plan, 'n5', builtIn), builtIn).settings).toMatchObject({
+    timeLimitMs,
+    nodes: 4,
+  });
 });
 
 test('freshPlan draws new faults and rates for a swarm, and always plans a simulation', () => {
   const { seed: _, ...origin } = { ...settings, cluster: 'docker' as const };
-  const plans = ['a', 'b', 'c', 'd'].map((seed) => freshPlan({ settings: origin, swarm: true }, seed));
+  const plans = ['a', 'b', 'c', 'd'].map((seed) =>
+    freshPlan({ settings: origin, swarm: true }, seed, builtIn),
+  );
   expect(new Set(plans.map((plan) => plan.settings.rate)).size).toBeGreaterThan(1);
-  expect(plans[0]).toEqual(drawPlan(drawSwarm({ ...settings, seed: 'a' })));
+  expect(plans[0]).toEqual(drawPlan(drawSwarm({ ...settings, seed: 'a' }, builtIn), builtIn));
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../../src/api/plan.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { perturbPlan, withoutNode } from '../../../src/plan/edit-plan.js';
-import { builtIn } from '../../../src/run/catalog.js';
 import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
@@ -9,18 +9,21 @@ import { preconditionsOf } from '../../../src/search/campaign/preconditions.js';
 import { shrink } from '../../../src/search/campaign/shrink.js';
 
 const planOf = (settings: Partial<RunSettings>): Plan =>
-  drawPlan({
-    ...defaultSettings,
-    target: 'single-leader',
-    seed: 'preconditions',
-    faults: [],
-    timeLimitMs: 1_000,
-    rate: 30,
-    concurrency: 3,
-    faultIntervalMs: 100,
-    faultDurationMs: 100,
-    ...settings,
-  });
+  drawPlan(
+    {
+      ...defaultSettings,
+      target: 'single-leader',
+      seed: 'preconditions',
+      faults: [],
+      timeLimitMs: 1_000,
+      rate: 30,
+      concurrency: 3,
+      faultIntervalMs: 100,
+      faultDurationMs: 100,
+      ...settings,
+    },
+    builtIn,
+  );
 
 const accepts = (plan: Plan, candidate: Plan, realTime = false): boolean =>
   preconditionsOf({ plan, guarantee: 'linearizability', realTime }, builtIn)(candidate);
@@ -47,7 +50,7 @@ describe('preconditionsOf', () => {
     const plan = planOf({ faults: ['minority'] });
     const failed = plan.faults[0]?.['nodes'] as string[];
     const without = (isFailed: boolean): Plan => ({
-      ...withoutNode(plan, plan.nodes.find((node) => failed.includes(node) === isFailed) as string),
+      ...withoutNode(plan, plan.nodes.find((node) => failed.includes(node) === isFailed) as string, builtIn),
       options: builtIn.target(plan.target).options(4).parse({}),
     });
     expect(accepts(plan, without(true))).toBe(true);
@@ -90,7 +93,12 @@ describe('preconditionsOf', () => {
 test('a plan that is shrunk for another guarantee no longer requires a minimum availability', async () => {
   const plan = planOf({ minAvailability: 0.5 });
   const runner = { workers: 1, reproduce: () => Promise.resolve({ perturbation: 0, hash: '' }) };
-  const shrunk = await shrink({ plan, failure: { guarantee: 'durability', kind: 'lost-write' }, runner });
+  const shrunk = await shrink({
+    catalog: builtIn,
+    plan,
+    failure: { guarantee: 'durability', kind: 'lost-write' },
+    runner,
+  });
   expect(shrunk?.plan).not.toHaveProperty('minAvailability');
 });
 
@@ -105,7 +113,7 @@ test.each<Partial<RunSettings>>([
   const reproduce = (task: { plan: Plan }) =>
     Promise.resolve(candidates.push(task.plan) % 3 === 1 ? { perturbation: 0, hash: '' } : undefined);
   const failure = { guarantee: 'convergence', kind: 'diverged-replicas' } as const;
-  await shrink({ plan, failure, runner: { workers: 1, reproduce } });
+  await shrink({ catalog: builtIn, plan, failure, runner: { workers: 1, reproduce } });
   expect(candidates.length).toBeGreaterThan(20);
   const fixed = ({ quiescenceMs, operationTimeoutMs, final }: Plan) => ({
     quiescenceMs,
@@ -114,7 +122,7 @@ test.each<Partial<RunSettings>>([
   });
   for (const candidate of candidates) expect(fixed(candidate)).toEqual(fixed(plan));
   for (const candidate of candidates.slice(0, 40)) {
-    const { verdict } = await checkSimulated(candidate, { claimedOnly: true });
+    const { verdict } = await checkSimulated(candidate, { catalog: builtIn, claimedOnly: true });
     expect(verdict.valid, verdict.reasons.join(' ')).not.toBe(false);
   }
 });

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
+import { workerModule } from '../../../src/cli/workers.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { CampaignFolder } from '../../../src/search/campaign/campaign-folder.js';
 import { type Campaign, cellsOf } from '../../../src/search/campaign/campaign.js';
@@ -41,7 +43,7 @@ const campaign: Campaign = {
   swarm: true,
 };
 const whole = { index: 1, count: 1 };
-const inline = { run: (task: SeedTask) => runSeed(task), workers: 2 };
+const inline = { run: (task: SeedTask) => runSeed(task, builtIn), workers: 2 };
 
 const folderOf = (shard = whole): CampaignFolder =>
   CampaignFolder.create(store, { campaign, shard }, new Date(0));
@@ -51,20 +53,32 @@ describe('a campaign', () => {
     const isEnough = ({ seeds }: Tally): boolean => seeds >= 3;
     const common = { campaign, shard: whole, isEnough, runner: { ...inline, workers: 1 } };
     const folder = folderOf();
-    const result = await runCampaign({ ...common, folder });
+    const result = await runCampaign({ catalog: builtIn, ...common, folder });
     expect(result).toMatchObject({ complete: true, stopped: true, tally: { seeds: 3 } });
-    const all = await runCampaign({ ...common, folder, isEnough: () => false });
+    const all = await runCampaign({ catalog: builtIn, ...common, folder, isEnough: () => false });
     expect(all).toMatchObject({ complete: true, stopped: false, tally: { seeds: 16 } });
   });
 
   it('gives the same results as a whole and in four shards', async () => {
-    const one = await runCampaign({ campaign, shard: whole, folder: folderOf(), runner: inline });
+    const one = await runCampaign({
+      catalog: builtIn,
+      campaign,
+      shard: whole,
+      folder: folderOf(),
+      runner: inline,
+    });
     expect(one.complete).toBe(true);
     expect(one.tally.seeds).toBe(16);
     let sum = emptyTally;
     for (const index of [3, 1, 4, 2]) {
       const shard = { index, count: 4 };
-      const { tally } = await runCampaign({ campaign, shard, folder: folderOf(shard), runner: inline });
+      const { tally } = await runCampaign({
+        catalog: builtIn,
+        campaign,
+        shard,
+        folder: folderOf(shard),
+        runner: inline,
+      });
       sum = mergeTallies(sum, tally);
     }
     expect(sum).toEqual(one.tally);
@@ -75,6 +89,7 @@ describe('a campaign', () => {
     const seen: number[] = [];
     const ends = new AbortController();
     const begun = await runCampaign({
+      catalog: builtIn,
       campaign,
       shard: whole,
       folder,
@@ -94,16 +109,16 @@ describe('a campaign', () => {
 
   it('skips seeds whose reports are in its folder', async () => {
     const folder = folderOf();
-    const first = await runCampaign({ campaign, shard: whole, folder, runner: inline });
+    const first = await runCampaign({ catalog: builtIn, campaign, shard: whole, folder, runner: inline });
     const again: SeedTask[] = [];
     const pool = {
       workers: 1,
       run: (task: SeedTask) => {
         again.push(task);
-        return runSeed(task);
+        return runSeed(task, builtIn);
       },
     };
-    const second = await runCampaign({ campaign, shard: whole, folder, runner: pool });
+    const second = await runCampaign({ catalog: builtIn, campaign, shard: whole, folder, runner: pool });
     expect(again).toEqual([]);
     expect(second.tally).toEqual(first.tally);
     expect(readFileSync(folder.journal, 'utf8').trim().split('\n')).toHaveLength(16);
@@ -112,6 +127,7 @@ describe('a campaign', () => {
   it('stops when its time has run out', async () => {
     const endless = { ...campaign, seeds: undefined } as unknown as Campaign;
     const result = await runCampaign({
+      catalog: builtIn,
       campaign: endless,
       shard: whole,
       folder: folderOf(),
@@ -132,10 +148,10 @@ describe('a pool of threads', () => {
   });
 
   it('gives the same reports as running seeds on this thread', async () => {
-    const pool = new WorkerPool({ workers: 2, timeoutMs: 30_000, memoryMb: 500 });
+    const pool = new WorkerPool({ worker: workerModule, workers: 2, timeoutMs: 30_000, memoryMb: 500 });
     try {
       const seeds = ['a', 'b', 'c'].map((seed) => task({ seed }));
-      const { wallMs: _, ...first } = await runSeed(seeds[0] as SeedTask);
+      const { wallMs: _, ...first } = await runSeed(seeds[0] as SeedTask, builtIn);
       const reports = await Promise.all(seeds.map((seed) => pool.run(seed)));
       expect(reports[0]).toMatchObject(first);
       expect(reports.map(({ seed }) => seed)).toEqual(['a', 'b', 'c']);
@@ -145,18 +161,18 @@ describe('a pool of threads', () => {
   });
 
   it('reports a seed that takes too long or needs too much memory, and continues', async () => {
-    const slow = new WorkerPool({ workers: 1, timeoutMs: 700, memoryMb: 500 });
+    const slow = new WorkerPool({ worker: workerModule, workers: 1, timeoutMs: 700, memoryMb: 500 });
     try {
       const hung = await slow.run(task({ timeLimitMs: 3_000_000 }));
       expect(hung).toMatchObject({
         valid: false,
-        crash: 'The run did not end within 0.7 s.',
+        crash: 'The run timed out after 0.7 s.',
         operations: 0,
       });
     } finally {
       await slow.close();
     }
-    const small = new WorkerPool({ workers: 1, timeoutMs: 60_000, memoryMb: 60 });
+    const small = new WorkerPool({ worker: workerModule, workers: 1, timeoutMs: 60_000, memoryMb: 60 });
     try {
       const large = await small.run(task({ timeLimitMs: 3_000_000 }));
       expect(large.valid).toBe(false);
@@ -179,13 +195,13 @@ describe('a pool of threads', () => {
     const cases = Object.entries(ends).map(([seed, deed]) => `case '${seed}': ${deed};`);
     writeFileSync(
       file,
-      `export default async ({ settings: { seed } }) => { switch (seed) { ${cases.join(' ')} } return { seed }; };`,
+      `export const runSeed = async ({ settings: { seed } }) => { switch (seed) { ${cases.join(' ')} } return { seed }; };`,
     );
     const pool = new WorkerPool({
       workers: 1,
       timeoutMs: 60_000,
       memoryMb: 500,
-      worker: pathToFileURL(file),
+      worker: pathToFileURL(file).href,
     });
     const crashes: (string | undefined)[] = [];
     try {
@@ -199,16 +215,16 @@ describe('a pool of threads', () => {
       await pool.close();
     }
     expect(crashes).toEqual([
-      'The thread ended: worker exited with code: 3',
-      'The thread ended: process.abort() is not supported in workers',
-      'The thread ended: later',
-      'The thread ended: unheard',
-      'The thread ended: Maximum call stack size exceeded',
+      'The worker thread failed: worker exited with code: 3',
+      'The worker thread failed: process.abort() is not supported in workers',
+      'The worker thread failed: later',
+      'The worker thread failed: unheard',
+      'The worker thread failed: Maximum call stack size exceeded',
     ]);
   });
 
   it('fails at once when no thread can start with so little memory', async () => {
-    const pool = new WorkerPool({ workers: 2, timeoutMs: 60_000, memoryMb: 2 });
+    const pool = new WorkerPool({ worker: workerModule, workers: 2, timeoutMs: 60_000, memoryMb: 2 });
     try {
       const reports = await Promise.all(['a', 'b', 'c', 'd'].map((seed) => pool.run(task({ seed }))));
       for (const { valid, crash } of reports) {
@@ -216,7 +232,7 @@ describe('a pool of threads', () => {
         expect(crash).toMatch(/memory/);
       }
       expect(reports.map(({ crash }) => crash)).toContain(
-        'No thread could start with 2 MiB of memory: allow more (--max-memory).',
+        'No worker thread could start with 2 MiB of memory. Increase --max-memory.',
       );
     } finally {
       await pool.close();
@@ -224,7 +240,7 @@ describe('a pool of threads', () => {
   });
 
   it('reports a seed that throws', async () => {
-    const report = await runSeed(task({ options: { w: 99 } }));
+    const report = await runSeed(task({ options: { w: 99 } }), builtIn);
     expect(report).toMatchObject({ valid: false, failures: [] });
     expect(report.crash).toContain('Options of leaderless');
     expect(verdictOf({ ...emptyTally, failures: { x: {} as never } })).toBe(false);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { pair } from '../../../src/history/pair.js';
-import { builtIn } from '../../../src/run/catalog.js';
 import { checkRun } from '../../../src/run/check-run.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
@@ -25,11 +25,11 @@ test.each([
     for (const workload of ['register', 'session']) {
       const more = { workload, bugs, options, timeLimitMs: 1_500, rate: 400 };
       const settings: RunSettings = { ...defaultSettings, faults, seed: `promised/${workload}`, ...more };
-      const plan = drawPlan(settings);
+      const plan = drawPlan(settings, builtIn);
       const run = await simulate(plan, builtIn.target(plan.target));
       const history = pair(run.events);
-      const verdict = checkRun(history, plan, run.groundTruth);
-      expect(await runSeed({ number: 0, cell: '', settings })).toMatchObject({
+      const verdict = checkRun(history, plan, run.groundTruth, { catalog: builtIn });
+      expect(await runSeed({ number: 0, cell: '', settings }, builtIn)).toMatchObject({
         valid: verdict.valid,
         failures: failuresOf(verdict, history),
         hash: run.hash,
@@ -40,7 +40,7 @@ test.each([
 
 test('a seed whose check runs out of time is unknown, not a failure', async () => {
   const settings: RunSettings = { ...defaultSettings, faults, seed: 'timeout', timeLimitMs: 1_500 };
-  const run = (checkTimeoutMs: number) => runSeed({ number: 0, cell: '', settings, checkTimeoutMs });
+  const run = (checkTimeoutMs: number) => runSeed({ number: 0, cell: '', settings, checkTimeoutMs }, builtIn);
   expect((await run(0)).valid).toBe('unknown');
   expect((await run(600_000)).valid).toBe(true);
 });

@@ -2,14 +2,13 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { readHistory } from '../../../src/history/formats/jsonl.js';
 import { planSize } from '../../../src/plan/edit-plan.js';
-import { builtIn } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { RunFolder } from '../../../src/run/run-folder.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { storedVerdict } from '../../../src/run/stages.js';
-import { runAgain, shrinkOnCluster } from '../../../src/search/campaign/cluster-runs.js';
+import { tryRun, shrinkOnCluster } from '../../../src/search/campaign/cluster-runs.js';
 import { failuresOf, hasFailure } from '../../../src/search/campaign/failure.js';
 
 test('a failure of local processes is made smaller there, and what is left says how often it fails', async () => {
@@ -17,19 +16,22 @@ test('a failure of local processes is made smaller there, and what is left says 
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const { signal } = new AbortController();
   // Coordinators that number versions by themselves overwrite each other's writes even in a calm network.
-  const plan = drawPlan({
-    ...defaultSettings,
-    cluster: 'processes',
-    nodes: 3,
-    seed: 'smaller',
-    faults: [],
-    timeLimitMs: 2_000,
-    quiescenceMs: 200,
-    bugs: ['local-counter'],
-  });
+  const plan = drawPlan(
+    {
+      ...defaultSettings,
+      cluster: 'processes',
+      nodes: 3,
+      seed: 'smaller',
+      faults: [],
+      timeLimitMs: 2_000,
+      quiescenceMs: 200,
+      bugs: ['local-counter'],
+    },
+    builtIn,
+  );
   const failed = new RunFolder(join(dir, 'failed'));
   const again = { cluster: 'processes', signal, catalog: builtIn } as const;
-  const verdict = await runAgain({ ...again, plan, folder: failed });
+  const verdict = await tryRun({ ...again, plan, folder: failed });
   const history = await readHistory(failed.historyFile);
   const failure = verdict && failuresOf(verdict, history)[0];
   if (!failure) throw new Error('The planted bug did not show.');
@@ -39,7 +41,7 @@ test('a failure of local processes is made smaller there, and what is left says 
     ...again,
     plan,
     failure,
-    seen: { history, verdict },
+    original: { history, verdict },
     workers: 2,
     reruns: 1,
     folder,
@@ -47,8 +49,8 @@ test('a failure of local processes is made smaller there, and what is left says 
   });
   expect(shrunk?.failureRate.of).toBe(1);
   expect(planSize(shrunk?.plan ?? plan).operations).toBeLessThan(planSize(plan).operations);
-  const kept = storedVerdict(folder);
+  const kept = folder.readVerdict();
   expect(kept && hasFailure(kept, failure)).toBe(true);
-  expect(folder.readPlan()).toEqual(shrunk?.plan);
+  expect(folder.readPlan(builtIn)).toEqual(shrunk?.plan);
   expect(readdirSync(dir).sort()).toEqual(['failed', 'smaller']);
 }, 60_000);

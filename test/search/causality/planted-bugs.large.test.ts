@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { explanationWords } from '../../../reports/model/causality.js';
 import { plainText } from '../../../src/base/sentence.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { reproduce } from '../../../src/search/campaign/reproduce.js';
+import { reproduce, type ReproduceTask } from '../../../src/search/campaign/reproduce.js';
 import { explainRun } from '../../../src/search/causality/explain-run.js';
 import { shownFailures } from '../../../src/search/causality/failure-to-explain.js';
 
@@ -45,14 +46,14 @@ test.each([
 ])(
   'explain finds what brought about a failure: %s, %s, %s, seed %s',
   async (target, bug, fault, seed, event) => {
-    const plan = drawPlan({ ...settings, target, bugs: [bug], faults: [fault], seed });
-    const { history, verdict } = await checkSimulated(plan, { claimedOnly: true });
+    const plan = drawPlan({ ...settings, target, bugs: [bug], faults: [fault], seed }, builtIn);
+    const { history, verdict } = await checkSimulated(plan, { catalog: builtIn, claimedOnly: true });
     const [failure] = shownFailures(verdict, history);
     if (!failure) throw new Error('The run does not fail.');
-    const runner = { workers: 1, reproduce };
+    const runner = { workers: 1, reproduce: (task: ReproduceTask) => reproduce(task, builtIn) };
     const explanation = await explainRun(
       { plan, history, failure },
-      { runner, futures: 50, budgetMs: 600_000 },
+      { runner, catalog: builtIn, futures: 50, budgetMs: 600_000 },
     );
     if (!explanation) throw new Error('The search was ended too early.');
     expect(plainText(explanationWords(explanation, history).answer)).toMatch(event);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { scheduleLines } from '../../../reports/model/schedule.js';
 import type { Plan } from '../../../src/api/plan.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
 import { exhaust } from '../../../src/search/model-check/exhaust.js';
@@ -10,7 +11,7 @@ import { describeSchedule } from '../../../src/search/model-check/schedule.js';
 /** Returns the plan of a small case on three nodes of the leaderless store. */
 function planOf(operations: string, bug?: string, more: Partial<RunSettings> = {}): Plan {
   const settings = { ...defaultSettings, seed: '0', nodes: 3, faults: [], timeLimitMs: 1, minEvidence: 1 };
-  const plan = drawPlan({ ...settings, ...(bug !== undefined && { bugs: [bug] }), ...more });
+  const plan = drawPlan({ ...settings, ...(bug !== undefined && { bugs: [bug] }), ...more }, builtIn);
   return { ...plan, keys: ['x'], clients: parseOperations(operations, plan.nodes, ['read', 'write']) };
 }
 
@@ -27,7 +28,7 @@ const planted: readonly (readonly [bug: string, operations: string, crashes: num
 
 describe('exhaust', () => {
   test.each(planted)('finds the planted bug %s with: %s', async (bug, operations, crashes) => {
-    const { valid, violation } = await exhaust(planOf(operations, bug), { crashes });
+    const { valid, violation } = await exhaust(planOf(operations, bug), { catalog: builtIn, crashes });
     expect(violation).toBeDefined();
     expect(valid).toBe(false);
   });
@@ -37,7 +38,7 @@ describe('exhaust', () => {
       ['write x, read x', 1],
       ['write x, read x then read x', 0],
     ] as const) {
-      const { valid, stopped } = await exhaust(planOf(operations), { crashes });
+      const { valid, stopped } = await exhaust(planOf(operations), { catalog: builtIn, crashes });
       expect([operations, valid, stopped]).toEqual([operations, true, undefined]);
     }
   });
@@ -47,7 +48,7 @@ describe('exhaust', () => {
     const plan = planOf('write x, read x', undefined, { target: 'single-leader', options });
     const { system, violation = [] } = await exhaust(
       { ...plan, required: ['linearizability'] },
-      { crashes: 1 },
+      { catalog: builtIn, crashes: 1 },
     );
     expect(scheduleLines(describeSchedule(system, violation)).slice(0, 4)).toEqual([
       'client 0 begins write x=1 at n1; client 0 is told write x=1',
@@ -59,6 +60,7 @@ describe('exhaust', () => {
 
   test('shows the shortest schedule that breaks a promise', async () => {
     const { system, violation = [] } = await exhaust(planOf('write x, read x', 'ack-before-quorum'), {
+      catalog: builtIn,
       crashes: 0,
     });
     expect(scheduleLines(describeSchedule(system, violation))).toMatchInlineSnapshot(`
@@ -74,13 +76,17 @@ describe('exhaust', () => {
   });
 
   test('is unknown if no operation can break a promise', async () => {
-    const { valid, violation } = await exhaust(planOf('write x'), { crashes: 0 });
+    const { valid, violation } = await exhaust(planOf('write x'), { catalog: builtIn, crashes: 0 });
     expect(violation).toBeUndefined();
     expect(valid).toBe('unknown');
   });
 
   test('says how far it came if time is up', async () => {
-    const found = await exhaust(planOf('write x, write x, read x'), { crashes: 1, timeLimitMs: 50 });
+    const found = await exhaust(planOf('write x, write x, read x'), {
+      catalog: builtIn,
+      crashes: 1,
+      timeLimitMs: 50,
+    });
     expect(found).toMatchObject({ stopped: 'time', valid: 'unknown' });
     expect(found.steps).toBeGreaterThan(0);
   });

@@ -2,6 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeF
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { StoreIndex } from '../../../src/search/store/store-index.js';
 import { type SampleStore, sampleStore } from '../../reports/serve/sample-store.js';
 
@@ -22,7 +23,7 @@ describe('the file summary.json', () => {
   afterAll(() => rmSync(root, { recursive: true }));
 
   const file = (name: string): string => join(store, original.broken, name);
-  const listed = () => new StoreIndex(store).list().runs;
+  const listed = () => new StoreIndex(store, builtIn).list().runs;
 
   it('is written when a run ends, with everything that lists show', () => {
     expect(JSON.parse(readFileSync(file('summary.json'), 'utf8'))).toMatchObject({

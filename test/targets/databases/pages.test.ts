@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { experimentNamed } from '../../../experiments/registry.js';
-import { builtIn } from '../../../src/run/catalog.js';
+import { builtIn } from '../../../src/cli/builtins.js';
 
 const folder = join(import.meta.dirname, '../../../docs/databases');
 const pages = readdirSync(folder).filter((name) => name !== 'README.md');

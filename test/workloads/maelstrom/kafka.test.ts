@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { defineTarget } from '../../../src/index.js';
-import { builtIn, catalogOf } from '../../../src/run/catalog.js';
+import { catalogOf } from '../../../src/run/catalog.js';
 import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';

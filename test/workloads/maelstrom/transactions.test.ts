@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../../src/cli/builtins.js';
 import { resolveSettings } from '../../../src/cli/settings.js';
 import type { Step } from '../../../src/history/steps.js';
-import { builtIn } from '../../../src/run/catalog.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 
 test('lists do not grow with the length of a run, because whoever reads one reads all of it', () => {
   const given = { target: 'transactional', workload: 'txn-list-append', rate: 2_000, timeLimitMs: 5_000 };
-  const { clients } = drawPlan(resolveSettings(given, {}, builtIn));
+  const { clients } = drawPlan(resolveSettings(given, {}, builtIn), builtIn);
   const lengths = new Map<unknown, number>();
   for (const { operations } of clients) {
     for (const { value } of operations)

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
 import { RunFolder } from '../../../../src/run/run-folder.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
@@ -90,20 +91,23 @@ describe.skipIf(chromiumPath === undefined)('the views of a report', { timeout: 
     folder = mkdtempSync(join(tmpdir(), 'splitbrain-views-'));
     mkdirSync(artefacts, { recursive: true });
     const run = new RunFolder(folder);
-    const plan = drawPlan({
-      ...defaultSettings,
-      nodes: 3,
-      // Few operations and anomalies, because screenshots of large pages take long.
-      rate: 30,
-      concurrency: 4,
-      workload: 'session',
-      faults: ['partition', 'clock', 'kill'],
-      options: { w: 1, r: 1 },
-      bugs: ['local-counter'],
-      timeLimitMs: 5_000,
-      seed: 'views',
-    });
-    await saveRun(run, plan, 'npx splitbrain replay store/latest');
+    const plan = drawPlan(
+      {
+        ...defaultSettings,
+        nodes: 3,
+        // Few operations and anomalies, because screenshots of large pages take long.
+        rate: 30,
+        concurrency: 4,
+        workload: 'session',
+        faults: ['partition', 'clock', 'kill'],
+        options: { w: 1, r: 1 },
+        bugs: ['local-counter'],
+        timeLimitMs: 5_000,
+        seed: 'views',
+      },
+      builtIn,
+    );
+    await saveRun(run, plan, 'npx splitbrain replay store/latest', undefined, builtIn);
     url = pathToFileURL(run.reportFile).href;
   });
 

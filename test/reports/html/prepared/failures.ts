@@ -5,6 +5,7 @@ import { picturedMoments } from '../../../../reports/diagram/scene.js';
 import type { Experiment } from '../../../../src/api/experiment.js';
 import type { Plan } from '../../../../src/api/plan.js';
 import { apart, read, write } from '../../../../src/api/script.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { readHistory } from '../../../../src/history/formats/jsonl.js';
 import { readGroundTruth } from '../../../../src/history/ground-truth.js';
 import { checkRun } from '../../../../src/run/check-run.js';
@@ -12,7 +13,7 @@ import { executeRun } from '../../../../src/run/execute-run.js';
 import { readNodeLogs } from '../../../../src/run/node-logs.js';
 import type { RunRecord } from '../../../../src/run/record.js';
 import { RunFolder } from '../../../../src/run/run-folder.js';
-import { messagesAround, runRecordOf, withFindings } from '../../../../src/run/stages.js';
+import { detailsLoader, runRecordOf } from '../../../../src/run/stages.js';
 import { checkExperiment, type Recorded } from '../../../../src/search/experiment/run-experiment.js';
 import { scriptedPlan } from '../../../../src/search/experiment/scripted-plan.js';
 
@@ -121,7 +122,9 @@ async function runScript(experiment: Experiment, path: string): Promise<RunRecor
 async function plantedBug(path: string): Promise<RunRecord> {
   const plan = scriptedPlan(forgottenRepair);
   if (!plan) throw new Error('It has no script.');
-  return run(plan, path, ({ history, groundTruth }) => checkRun(history, plan, groundTruth));
+  return run(plan, path, ({ history, groundTruth }) =>
+    checkRun(history, plan, groundTruth, { catalog: builtIn }),
+  );
 }
 
 async function run(
@@ -131,15 +134,15 @@ async function run(
 ): Promise<RunRecord> {
   mkdirSync(path, { recursive: true });
   const folder = new RunFolder(path);
-  const environment = await executeRun({ plan, cluster: 'simulation', folder });
+  const environment = await executeRun({ catalog: builtIn, plan, cluster: 'simulation', folder });
   const history = await readHistory(folder.historyFile);
   const groundTruth = readGroundTruth(folder.groundTruthFile);
   const logs = readNodeLogs(folder.logs);
   const runPath = join('store', plan.target, plan.workload, 'prepared');
-  const record = withFindings(folder, {
-    ...runRecordOf(folder, plan, history, check({ history, groundTruth, logs }), environment),
+  const record = {
+    ...runRecordOf(folder, plan, history, check({ history, groundTruth, logs }), environment, builtIn),
     runPath,
     replay: `npx splitbrain replay ${runPath}`,
-  });
-  return { ...record, messages: await messagesAround(folder, record, picturedMoments(record)) };
+  };
+  return detailsLoader(folder, record, builtIn)(picturedMoments);
 }

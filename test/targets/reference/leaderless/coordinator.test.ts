@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { RequestResult } from '../../../../src/api/cluster.js';
 import type { StartReplica } from '../../../../src/api/host.js';
 import type { Body } from '../../../../src/api/message.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { Simulation, type SimulationPlan } from '../../../../src/cluster/simulation/simulation.js';
 import { checkSimulated } from '../../../../src/run/check-run.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
@@ -67,12 +68,16 @@ describe('a coordinator that restarts', () => {
 
   test('regression: ignores an old answer to a new request (seed alarm-60 of the session workload)', async () => {
     const { verdict } = await checkSimulated(
-      drawPlan({
-        ...defaultSettings,
-        workload: 'session',
-        faults: ['partition', 'clock', 'kill', 'pause'],
-        seed: 'alarm-60',
-      }),
+      drawPlan(
+        {
+          ...defaultSettings,
+          workload: 'session',
+          faults: ['partition', 'clock', 'kill', 'pause'],
+          seed: 'alarm-60',
+        },
+        builtIn,
+      ),
+      { catalog: builtIn },
     );
     expect(verdict.valid).toBe(true);
   });

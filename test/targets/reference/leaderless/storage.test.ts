@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
@@ -6,12 +7,15 @@ import { defaultSettings } from '../../../../src/run/settings.js';
 import { leaderless } from '../../../../targets/reference/leaderless/target.js';
 
 test('a replica reveals each write that it stores, and reports at the end what it revealed last', async () => {
-  const plan = drawPlan({
-    ...defaultSettings,
-    faults: ['partition', 'kill', 'pause'],
-    seed: 'revealed',
-    timeLimitMs: 3_000,
-  });
+  const plan = drawPlan(
+    {
+      ...defaultSettings,
+      faults: ['partition', 'kill', 'pause'],
+      seed: 'revealed',
+      timeLimitMs: 3_000,
+    },
+    builtIn,
+  );
   const { events, groundTruth: revealed } = await simulate(plan, leaderless);
   const { operations } = pair(events);
   const looks = operations.filter(({ f, type }) => f === 'inspect' && type === 'ok');
@@ -29,7 +33,10 @@ test('a replica reveals each write that it stores, and reports at the end what i
 });
 
 test('an acknowledged write has reached w replicas', async () => {
-  const plan = drawPlan({ ...defaultSettings, faults: ['partition'], seed: 'reached', timeLimitMs: 2_000 });
+  const plan = drawPlan(
+    { ...defaultSettings, faults: ['partition'], seed: 'reached', timeLimitMs: 2_000 },
+    builtIn,
+  );
   const { events, groundTruth: revealed } = await simulate(plan, leaderless);
   const writes = pair(events).operations.filter(({ f, type }) => f === 'write' && type === 'ok');
   expect(writes.length).toBeGreaterThan(50);

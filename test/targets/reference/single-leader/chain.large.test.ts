@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
@@ -10,7 +11,7 @@ const settings: RunSettings = {
   target: 'single-leader',
   nodes: 3,
   options: { topology: 'chain', reads: 'tail' },
-  faults: defaultFaults('simulation'),
+  faults: defaultFaults('simulation', builtIn),
   seed: 'chain',
   timeLimitMs: 5_000,
   rate: 200,

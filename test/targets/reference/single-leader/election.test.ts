@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { apart, planOf, promoted, read, type Script, write } from '../../../../src/api/script.js';
 import { checkClaims } from '../../../../src/check/pipeline/pipeline.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { pair } from '../../../../src/history/pair.js';
-import { builtIn } from '../../../../src/run/catalog.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 
 async function run(script: Script, given: Record<string, string>) {

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Clock, Host } from '../../../../src/api/host.js';
 import type { Body } from '../../../../src/api/message.js';
 import type { PlantedBug } from '../../../../src/api/target.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
@@ -15,7 +16,7 @@ const settings: RunSettings = {
   target: 'single-leader',
   workload: 'session',
   nodes: 3,
-  faults: defaultFaults('simulation'),
+  faults: defaultFaults('simulation', builtIn),
   seed: 'lag',
   timeLimitMs: 2_500,
   faultIntervalMs: 500,

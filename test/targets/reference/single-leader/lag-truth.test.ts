@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { StartReplica } from '../../../../src/api/host.js';
 import type { Plan } from '../../../../src/api/plan.js';
 import { planOf, type Script, write } from '../../../../src/api/script.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { compareVersions, type GroundTruthEvent } from '../../../../src/history/ground-truth.js';
 import type { Operation } from '../../../../src/history/operation.js';
 import { pair } from '../../../../src/history/pair.js';
@@ -88,18 +89,21 @@ function trueLagMs(
 const options = { reads: 'fresh', maxLagMs: 150 };
 
 const randomPlan = (seed: string, lag: string, faults: readonly string[]): Plan =>
-  drawPlan({
-    ...defaultSettings,
-    target: 'single-leader',
-    workload: 'register',
-    nodes: 3,
-    faults: [...faults],
-    faultIntervalMs: 500,
-    timeLimitMs: 1_500,
-    rate: 60,
-    options: { ...options, lag },
-    seed,
-  });
+  drawPlan(
+    {
+      ...defaultSettings,
+      target: 'single-leader',
+      workload: 'register',
+      nodes: 3,
+      faults: [...faults],
+      faultIntervalMs: 500,
+      timeLimitMs: 1_500,
+      rate: 60,
+      options: { ...options, lag },
+      seed,
+    },
+    builtIn,
+  );
 
 const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 6) }, (_, index) => `truth-${index}`);
 
@@ -107,7 +111,7 @@ test('by echoes no node ever reports less than its true lag, under any faults', 
   let behind = 0;
   for (const seed of seeds) {
     for (const { node, saidMs, trueMs } of await compare(
-      randomPlan(seed, 'echoes', defaultFaults('simulation')),
+      randomPlan(seed, 'echoes', defaultFaults('simulation', builtIn)),
     )) {
       if (trueMs > 0) behind++;
       expect(saidMs, `${seed}, ${node}`).toBeGreaterThanOrEqual(trueMs - ROUNDING);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { apart, membersAre, planOf, promoted, type Script, write } from '../../../../src/api/script.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { checkSimulated } from '../../../../src/run/check-run.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
@@ -103,7 +104,7 @@ const twoLeadersChangeMembers: Script = {
 async function checkScript(script: Script, firstChange: SingleLeaderOptions['firstChange']) {
   const options = optionsFor(5).parse({ spares: 1, demoteMs: 0, firstChange });
   const context = { id: 'members', target: 'single-leader', workload: 'register', nodes: 5, options };
-  return checkSimulated(planOf(script, context));
+  return checkSimulated(planOf(script, context), { catalog: builtIn });
 }
 
 describe('a leader that changes members before an entry of its own term is committed', () => {

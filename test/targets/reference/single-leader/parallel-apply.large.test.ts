@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../../src/api/host.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
@@ -117,7 +118,7 @@ const settings: RunSettings = {
   target: 'single-leader',
   workload: 'session',
   nodes: 3,
-  faults: defaultFaults('simulation'),
+  faults: defaultFaults('simulation', builtIn),
   seed: 'parallel',
   timeLimitMs: 2_500,
   faultIntervalMs: 500,

@@ -3,6 +3,7 @@ import { leaderTurns } from '../../../../reports/diagram/scene.js';
 import { metricsByPart, metricsIn, rivalLeaders } from '../../../../reports/model/logs.js';
 import { behindByPositions } from '../../../../reports/timeline/lag.js';
 import { apart, planOf, read, readAll, write } from '../../../../src/api/script.js';
+import { builtIn } from '../../../../src/cli/builtins.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
@@ -17,7 +18,7 @@ const settings: RunSettings = {
   target: 'single-leader',
   workload: 'session',
   nodes: 3,
-  faults: defaultFaults('simulation'),
+  faults: defaultFaults('simulation', builtIn),
   seed: 'partitions',
   timeLimitMs: 2_500,
   faultIntervalMs: 500,

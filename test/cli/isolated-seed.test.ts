@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it, test } from 'vitest';
-import { defaultSettings } from '../../../src/run/settings.js';
-import { runIsolated } from '../../../src/search/campaign/worker-pool.js';
+import { isolatedSeedProgram } from '../../src/cli/workers.js';
+import { defaultSettings } from '../../src/run/settings.js';
+import { runIsolated } from '../../src/search/campaign/worker-pool.js';
 
 let folder: string;
 let worker: string;
@@ -17,7 +18,7 @@ beforeAll(() => {
     `import { existsSync, writeFileSync } from 'node:fs';
      const mark = ${JSON.stringify(join(folder, 'ended'))};
      const end = (signal) => { process.kill(process.pid, signal); return new Promise(() => {}); };
-     export default async ({ number, settings: { seed } }) => {
+     export const runSeed = async ({ number, settings: { seed } }) => {
        if (seed === 'sound') return { number, valid: true };
        if (seed !== 'once') return end(seed);
        if (existsSync(mark)) return { number, valid: true };
@@ -37,22 +38,26 @@ const lone = (seed: string) => ({
 test.each(['SIGSEGV', 'SIGKILL', 'SIGABRT'])(
   'a seed that ends its process each time by %s',
   async (signal) => {
-    expect(await runIsolated(lone(signal))).toMatchObject({
+    expect(await runIsolated(isolatedSeedProgram, lone(signal))).toMatchObject({
       number: 3,
       valid: false,
-      crash: `This seed crashes the process that runs it: 2 separate processes ended by ${signal}.`,
+      crash: `This seed crashes the process that runs it: 2 separate processes exited with ${signal}.`,
     });
   },
 );
 
 test('a seed whose process was ended once, perhaps from outside, is not accused', async () => {
-  expect(await runIsolated(lone('once'))).toEqual({ number: 3, valid: true });
+  expect(await runIsolated(isolatedSeedProgram, lone('once'))).toEqual({ number: 3, valid: true });
 });
 
 it('ends with the campaign', async () => {
   const ctrlC = new AbortController();
   setTimeout(() => ctrlC.abort(), 1_500);
   const began = performance.now();
-  await runIsolated({ ...lone('SIGCONT'), pool: { ...lone('').pool, timeoutMs: 100_000 } }, ctrlC.signal);
+  await runIsolated(
+    isolatedSeedProgram,
+    { ...lone('SIGCONT'), pool: { ...lone('').pool, timeoutMs: 100_000 } },
+    ctrlC.signal,
+  );
   expect(performance.now() - began).toBeLessThan(30_000);
 });
