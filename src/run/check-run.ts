@@ -8,7 +8,7 @@ import {
 import { defaultFinalRounds, type Plan } from '../api/plan.js';
 import { type Cause, type Claim, outcomeOf, type Verdict } from '../api/verdict.js';
 import { stream } from '../base/random.js';
-import { knownTruth } from '../check/ground-truth/known-truth.js';
+import { usableGroundTruth } from '../check/ground-truth/cross-check.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
 import { type PlanExpectations, withEvidence } from '../check/pipeline/evidence.js';
 import { withCounterparts } from '../check/pipeline/hierarchy.js';
@@ -52,7 +52,7 @@ export function checkRun(
   revealed: readonly GroundTruthEvent[] | undefined,
   { claimedOnly = false, only, catalog, stalls = {}, deadline }: CheckRunOptions,
 ): Verdict {
-  const groundTruth = knownTruth(history, revealed);
+  const groundTruth = usableGroundTruth(history, revealed);
   const plan = withAllOptions(given, catalog);
   const target = catalog.target(plan.target);
   const workload = catalog.workload(plan.workload);

@@ -4,7 +4,7 @@ import type { Checker } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
 import type { ConvergenceBound } from '../api/target.js';
-import { logAnomalyWords } from '../check/log/anomaly-words.js';
+import { logAnomalies } from '../check/log/anomalies.js';
 import { QUORUM_READERS } from '../history/event.js';
 import type { History } from '../history/operation.js';
 import type { Catalog } from './catalog.js';
@@ -23,7 +23,7 @@ const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
   'unexpected-element',
   'unexpected-item',
   // In a log, only the end can lag.
-  ...Object.keys(logAnomalyWords).filter((kind) => kind !== 'unseen-message' && kind !== 'torn-transaction'),
+  ...Object.keys(logAnomalies).filter((kind) => kind !== 'unseen-message' && kind !== 'torn-transaction'),
 ]);
 
 /** Returns how long after healing the replicas of a plan may need to catch up. */

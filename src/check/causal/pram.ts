@@ -1,15 +1,11 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { Witness } from '../core/witness.js';
-import { defineRegisterChecker, impossibleRead } from '../register/register-checker.js';
-import { causalAnalysis } from './analysis.js';
-import { isConvergent } from './causal-convergence.js';
-import { addStep } from './causal-witness.js';
-import { WHAT_COUNTS } from './define-causal-checker.js';
-import { type Edge, Edges } from './edges.js';
-import { isPlainlySequential } from './plain-order.js';
-import { withSmallestWitnesses } from './smallest-witnesses.js';
-import { INITIAL, type Trace, traceOf } from './trace.js';
-import { WriteIndex } from './write-index.js';
+import { defineRegisterChecker } from '../register/register-checker.js';
+import { causalAnalysis, type Edge, Edges, SESSION_ORDER } from './causal-order.js';
+import { CAUSAL_EVIDENCE, isConvergent } from './checkers.js';
+import { addStep, impossibleReads, missedWrite, withMinimalWitnesses } from './counterexample.js';
+import { passesFastPath } from './first-seen-order.js';
+import { INITIAL, type Trace, traceOf, WriteIndex } from './trace.js';
 
 /**
  * PRAM (FIFO consistency: Lipton and Sandberg, 1988; as in Viotti and Vukolić, "Consistency in non-transactional
@@ -24,22 +20,20 @@ export const pram = defineRegisterChecker({
   guarantee: 'pram',
   title: 'PRAM',
   position: [0, 3],
-  meaning: 'The writes of a client are seen by all in the order in which it wrote them.',
-  summary: 'the writes of a session are seen by all in the order in which it wrote them',
-  what: WHAT_COUNTS,
-  find: withSmallestWitnesses((registers, { maxAnomalies }) => {
+  meaning: 'All clients see each client’s writes in the order in which it issued them.',
+  summary: 'all sessions see each session’s writes in the order in which it issued them',
+  what: CAUSAL_EVIDENCE,
+  find: withMinimalWitnesses((registers, { maxAnomalies }) => {
     const trace = traceOf(registers);
     const { checked } = trace;
-    if (isPlainlySequential(registers)) return { anomalies: [], checked };
+    if (passesFastPath(registers)) return { anomalies: [], checked };
     const analysis = causalAnalysis(registers);
-    // PRAM follows from causal convergence, which has far fewer conflicts to check.
+    // Causal convergence implies PRAM, and has far fewer conflicts to check.
     if (analysis && isConvergent(analysis)) return { anomalies: [], checked };
-    const anomalies = trace.impossible.map(({ operation, register, value, write }) =>
-      impossibleRead('pram', operation, register, value, write),
-    );
-    const { overlooked, conflicts } = visitSessions(trace);
-    const count = anomalies.length + overlooked.length;
-    for (const { read, newer } of overlooked.slice(0, maxAnomalies))
+    const anomalies = impossibleReads('pram', trace);
+    const { misses, conflicts } = visitSessions(trace);
+    const count = anomalies.length + misses.length;
+    for (const { read, newer } of misses.slice(0, maxAnomalies))
       anomalies.push(violation(trace, read, newer));
     if (count === 0) {
       addWriteOrder(trace, conflicts);
@@ -50,26 +44,21 @@ export const pram = defineRegisterChecker({
   }),
 });
 
-const SESSION_ORDER = -1;
-
 interface Visit {
-  readonly overlooked: { readonly read: number; readonly newer: number }[];
-  /**
-   * Edges from a write that a read's session had to see to the write whose value the read returned; labelled with the
-   * read.
-   */
+  readonly misses: { readonly read: number; readonly newer: number }[];
+  /** Edges from a write that a read had to see to the write that it returned, labeled with the read. */
   readonly conflicts: Edges;
 }
 
-/** Visits the events of each session, with how much it must have seen of each other session. */
+/** Visits the events of each session, tracking the prefix of every other session that it must have seen. */
 function visitSessions(trace: Trace): Visit {
   const { sessionStart, session, key, source, isWrite, lastOfOperation } = trace;
   const sessions = sessionStart.length - 1;
   const writes = new WriteIndex(trace);
-  const visit = { overlooked: [] as { read: number; newer: number }[], conflicts: new Edges() };
-  /** The last edge into a write from each session; earlier ones follow from it. */
+  const visit: Visit = { misses: [], conflicts: new Edges() };
+  /** The latest edge into each write from each session, which implies the earlier ones. */
   const known = new Map<number, number>();
-  const look = (read: number, seen: Int32Array): void => {
+  const checkRead = (read: number, seen: Int32Array): void => {
     const returned = source[read] as number;
     const end = writes.cellStart[(key[read] as number) + 1] as number;
     for (let cell = writes.cellStart[key[read] as number] as number; cell < end; cell++) {
@@ -78,7 +67,7 @@ function visitSessions(trace: Trace): Visit {
       const write = writes.lastBefore(cell, seen[writer] as number);
       if (write < 0 || write === returned) continue;
       if (returned === INITIAL || (session[returned] === writer && write > returned)) {
-        visit.overlooked.push({ read, newer: write });
+        visit.misses.push({ read, newer: write });
       } else if (session[returned] !== writer) {
         const cell = returned * sessions + writer;
         if ((known.get(cell) ?? -1) >= write) continue;
@@ -96,12 +85,12 @@ function visitSessions(trace: Trace): Visit {
     const seen = sessionStart.slice(0, sessions);
     for (let event = sessionStart[i] as number; event < (sessionStart[i + 1] as number);) {
       const last = lastOfOperation[event] as number;
-      for (let one = event; one <= last && !isWrite[one]; one++) {
+      for (let read = event; read <= last && !isWrite[read]; read++) {
         const own = last === event ? seen : seen.slice();
-        see(own, source[one] as number);
-        look(one, own);
+        see(own, source[read] as number);
+        checkRead(read, own);
       }
-      for (let one = event; one <= last && !isWrite[one]; one++) see(seen, source[one] as number);
+      for (let read = event; read <= last && !isWrite[read]; read++) see(seen, source[read] as number);
       seen[i] = last + 1;
       event = last + 1;
     }
@@ -109,7 +98,7 @@ function visitSessions(trace: Trace): Visit {
   return visit;
 }
 
-/** Adds edges that keep the writes of a session in its order. */
+/** Adds session-order edges between writes. */
 function addWriteOrder({ events, session, isWrite }: Trace, edges: Edges): void {
   let before = -1;
   for (let event = 0; event < events; event++) {
@@ -123,47 +112,37 @@ function violation(trace: Trace, read: number, newer: number): Anomaly {
   const witness = new Witness();
   const returned = trace.source[read] as number;
   if (returned !== INITIAL) addStep(witness, trace, returned, newer, 'session order');
-  addSight(witness, trace, newer, read);
-  if (returned !== INITIAL) addStep(witness, trace, returned, read, 'wr');
-  addStep(witness, trace, read, newer, 'rw');
-  const key = trace.operationOf(newer).key;
-  return {
-    ...witness.anomaly({
-      kind: 'causality-violation',
-      guarantee: 'pram',
-      versionOrder: 'session order',
-      facts: {
-        returned: returned === INITIAL ? null : trace.operationOf(returned).input,
-        expected: trace.operationOf(newer).input,
-      },
-    }),
-    ...(key !== undefined && { key }),
-  };
+  addVisibility(witness, trace, newer, read);
+  return missedWrite(witness, trace, read, newer, {
+    kind: 'causality-violation',
+    guarantee: 'pram',
+    versionOrder: 'session order',
+  });
 }
 
 /**
- * Adds why a session must have seen a write by the time of a read: the write is its own, or it has read that write or a
- * later one of the same session.
+ * Adds the reason why a read must see a write: it is the session's own, or the session has read that write or a later
+ * one by the same writer.
  */
-function addSight(witness: Witness, trace: Trace, write: number, read: number): void {
+function addVisibility(witness: Witness, trace: Trace, write: number, read: number): void {
   const { session, source, isWrite, sessionStart, firstOfOperation } = trace;
   if (session[write] === session[read]) {
     addStep(witness, trace, write, read, 'session order');
     return;
   }
-  const sees = (one: number): boolean => {
-    const from = source[one] as number;
-    return !isWrite[one] && from !== INITIAL && session[from] === session[write] && from >= write;
+  const sees = (event: number): boolean => {
+    const from = source[event] as number;
+    return !isWrite[event] && from !== INITIAL && session[from] === session[write] && from >= write;
   };
-  let seer = read;
+  let observer = read;
   if (!sees(read)) {
-    seer = (firstOfOperation[read] as number) - 1;
-    while (seer >= (sessionStart[session[read] as number] as number) && !sees(seer)) seer--;
+    observer = (firstOfOperation[read] as number) - 1;
+    while (observer >= (sessionStart[session[read] as number] as number) && !sees(observer)) observer--;
   }
-  const from = source[seer] as number;
+  const from = source[observer] as number;
   if (from !== write) addStep(witness, trace, write, from, 'session order');
-  addStep(witness, trace, from, seer, 'wr');
-  if (seer !== read) addStep(witness, trace, seer, read, 'session order');
+  addStep(witness, trace, from, observer, 'wr');
+  if (observer !== read) addStep(witness, trace, observer, read, 'session order');
 }
 
 function disagreement(trace: Trace, cycle: readonly Edge[]): Anomaly {
@@ -173,7 +152,7 @@ function disagreement(trace: Trace, cycle: readonly Edge[]): Anomaly {
       addStep(witness, trace, from, to, 'session order');
       continue;
     }
-    addSight(witness, trace, from, label);
+    addVisibility(witness, trace, from, label);
     addStep(witness, trace, to, label, 'wr');
     addStep(witness, trace, from, to, 'ww');
   }

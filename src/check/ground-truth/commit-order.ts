@@ -1,15 +1,19 @@
-import { type CheckResult, ContradictionError, type Guarantee } from '../../api/checker.js';
+// Cross-checks isolation verdicts against the commit order that a simulated store recorded. Given that order, an
+// isolation level can be verified directly from its definition, without any search.
+
+import type { CheckResult, Guarantee } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isReadStep, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
+import { contradiction } from './cross-check.js';
 
-/** The value of a key from a commit on. */
+/** The value of a key as of a commit. */
 interface Version {
-  readonly at: number;
+  readonly commit: number;
   readonly value: Value;
-  /** The value as text, to compare it. */
+  /** The value as JSON, for comparison. */
   readonly text: string;
 }
 
@@ -17,93 +21,105 @@ interface Version {
 interface Transaction {
   readonly operation: Operation;
   readonly steps: readonly Step[];
-  /** Number of its commit; undefined if it has changed nothing. */
-  readonly at: number | undefined;
+  /** Its commit number; undefined if it changed nothing. */
+  readonly commit: number | undefined;
 }
 
-/** A key without a value is shown as null, or as an empty list. */
+/** A missing key reads as null or as an empty list. */
 const textOf = (value: Value | undefined): string => formatJson(value ?? []);
 
-const NEVER_WRITTEN: readonly Version[] = [{ at: 0, value: null, text: textOf(null) }];
+const NEVER_WRITTEN: readonly Version[] = [{ commit: 0, value: null, text: textOf(null) }];
 
 /**
- * Checks the levels of isolation of a simulated history against the true order of commits: what that order proves must not be
- * called violated.
- * @throws ContradictionError that names the level
+ * Checks that no isolation level that the commit order proves was reported as violated.
+ * @throws ContradictionError if one was
  */
-export function requireCommitOrder(
+export function crossCheckTransactions(
   history: History,
   results: readonly Pick<CheckResult, 'guarantee' | 'holds'>[],
   groundTruth: readonly GroundTruthEvent[],
   weakerThan: (guarantee: Guarantee) => ReadonlySet<Guarantee>,
 ): void {
-  const accused = new Set(results.flatMap(({ guarantee, holds }) => (holds === false ? [guarantee] : [])));
-  const isAccused = (level: Guarantee): boolean =>
-    accused.has(level) || [...weakerThan(level)].some((weaker) => accused.has(weaker));
-  if (!history.operations.some(({ f }) => f === 'txn') || !isAccused('strict-serializability')) return;
-  const proof = new CommitOrder(history, groundTruth).proven().find(isAccused);
+  const violated = new Set(results.flatMap(({ guarantee, holds }) => (holds === false ? [guarantee] : [])));
+  const isViolated = (level: Guarantee): boolean =>
+    violated.has(level) || [...weakerThan(level)].some((weaker) => violated.has(weaker));
+  if (!history.operations.some(({ f }) => f === 'txn') || !isViolated('strict-serializability')) return;
+  const proof = new CommitOrder(history, groundTruth).proven().find(isViolated);
   if (proof === undefined) return;
-  throw new ContradictionError(
-    `The verdict contradicts what the simulation knows: ${[...accused].join(', ')} are said to be violated, but the store's own order of commits proves ${proof}. This is a mistake in splitbrain; please report it together with the run.`,
+  contradiction(
+    `${[...violated].join(', ')} are reported as violated, but the store's commit order proves ${proof}`,
   );
 }
 
 /**
- * The order in which a simulated store has committed its transactions, as its nodes revealed it: the first part of each version is
- * the number of the commit. If all that clients have seen follows from this order, it proves what isolation they had.
+ * The order in which a simulated store committed its transactions. The first component of each recorded version is
+ * the commit number. If this order explains everything that clients observed, it proves which isolation levels they
+ * had.
  */
 export class CommitOrder {
   readonly #versions = new Map<string, Version[]>();
   readonly #last: number;
   readonly #transactions: readonly Transaction[];
-  /** True if each value follows from the one before by the steps of one transaction, which did not fail. */
+  /** True if each value results from the previous one by the steps of a single transaction that did not fail. */
   readonly #explainsValues: boolean;
 
-  constructor({ operations }: History, revealed: readonly GroundTruthEvent[]) {
-    const all = revealed.map(({ key, version, holds }) => ({ key, at: Number(version[0]), value: holds }));
-    for (const { key, at, value } of all.sort((a, b) => a.at - b.at)) {
+  constructor({ operations }: History, groundTruth: readonly GroundTruthEvent[]) {
+    const all = groundTruth.map(({ key, version, holds }) => ({
+      key,
+      commit: Number(version[0]),
+      value: holds,
+    }));
+    for (const { key, commit, value } of all.sort((a, b) => a.commit - b.commit)) {
       const versions = this.#versions.get(key) ?? [...NEVER_WRITTEN];
       this.#versions.set(key, versions);
-      if (versions.at(-1)?.at !== at) versions.push({ at, value, text: textOf(value) });
+      if (versions.at(-1)?.commit !== commit) versions.push({ commit, value, text: textOf(value) });
     }
-    this.#last = all.at(-1)?.at ?? 0;
+    this.#last = all.at(-1)?.commit ?? 0;
     this.#transactions = operations
       .filter(({ f, type }) => f === 'txn' && type !== 'fail')
       .map((operation) => {
         const steps = stepsOf(operation.type === 'ok' ? operation.output : operation.input);
-        return { operation, steps, at: this.#commitOf(steps) };
+        return { operation, steps, commit: this.#commitOf(steps) };
       });
     this.#explainsValues = this.#areExplained();
   }
 
-  /** Returns the levels of isolation that the order proves, without those that follow from them. */
+  /** Returns the isolation levels that the commit order proves. Weaker levels may be omitted. */
   proven(): readonly Guarantee[] {
     if (!this.#explainsValues) return [];
-    const moments = new Map(
-      this.#transactions.map((transaction) => [transaction, this.#momentsOf(transaction)]),
+    const candidates = new Map(
+      this.#transactions.map((transaction) => [transaction, this.#snapshotsOf(transaction)]),
     );
-    const everywhere = (holds: (one: Transaction, moments: readonly number[]) => boolean): boolean =>
-      [...moments].every(([one, its]) => holds(one, its));
+    const everywhere = (holds: (txn: Transaction, candidates: readonly number[]) => boolean): boolean =>
+      [...candidates].every(([txn, snapshots]) => holds(txn, snapshots));
     const proven: Guarantee[] = [];
-    if (everywhere((one, its) => this.#readsSnapshot(one, its))) proven.push('snapshot-isolation');
-    if (everywhere(({ at }, its) => (at === undefined ? its.length > 0 : its.includes(at - 1)))) {
+    if (everywhere((txn, snapshots) => this.#readsSnapshot(txn, snapshots)))
+      proven.push('snapshot-isolation');
+    if (
+      everywhere(({ commit }, snapshots) =>
+        commit === undefined ? snapshots.length > 0 : snapshots.includes(commit - 1),
+      )
+    ) {
       proven.push('serializability');
-      if (followsTime(moments)) proven.push('strict-serializability');
+      if (respectsRealTime(candidates)) proven.push('strict-serializability');
     }
     return proven;
   }
 
-  /** Returns whether a transaction has read the data of one moment, and no other one has changed since then what it writes. */
-  #readsSnapshot({ steps, at = Infinity }: Transaction, moments: readonly number[]): boolean {
-    // Rows that are inserted or deleted do not conflict with others of their condition.
+  /**
+   * Returns whether a transaction read from a single snapshot, after which no other transaction changed the keys that
+   * it writes.
+   */
+  #readsSnapshot({ steps, commit = Infinity }: Transaction, candidates: readonly number[]): boolean {
+    // Inserts and deletes of different rows do not conflict, even if they match the same predicate.
     const written = steps.filter(([name]) => name === 'append' || name === 'w' || name === 'write');
     const lastBefore = (key: string): number =>
-      this.#versions.get(key)?.findLast((version) => version.at < at)?.at ?? 0;
+      this.#versions.get(key)?.findLast((version) => version.commit < commit)?.commit ?? 0;
     const earliest = Math.max(0, ...written.map((step) => lastBefore(keyOfStep(step))));
-    return moments.some((moment) => moment >= earliest && moment < at);
+    return candidates.some((moment) => moment >= earliest && moment < commit);
   }
 
-  /** Returns the number of the first commit that shows a change of a transaction. */
+  /** Returns the first commit that reflects one of a transaction's writes. */
   #commitOf(steps: readonly Step[]): number | undefined {
     for (const step of steps) {
       if (isReadStep(step)) continue;
@@ -113,7 +129,7 @@ export class CommitOrder {
         Array.isArray(value) ? value.includes(changed) : value === changed;
       const gone = versions.findLastIndex(shows) + 1;
       const seen = name === 'remove' ? (gone > 0 ? versions[gone] : undefined) : versions.find(shows);
-      if (seen) return seen.at;
+      if (seen) return seen.commit;
     }
     return undefined;
   }
@@ -121,71 +137,71 @@ export class CommitOrder {
   #areExplained(): boolean {
     const byCommit = new Map<number, Transaction>();
     for (const transaction of this.#transactions) {
-      const changes = transaction.steps.some((step) => !isReadStep(step));
-      if (
-        transaction.at === undefined
-          ? changes && transaction.operation.type === 'ok'
-          : byCommit.has(transaction.at)
-      )
-        return false;
-      if (transaction.at !== undefined) byCommit.set(transaction.at, transaction);
+      const { commit, steps, operation } = transaction;
+      if (commit === undefined) {
+        if (operation.type === 'ok' && !steps.every(isReadStep)) return false;
+      } else if (byCommit.has(commit)) return false;
+      else byCommit.set(commit, transaction);
     }
     const isExplained = (key: string, versions: readonly Version[]): boolean =>
-      versions.every(({ at, text }, place) => {
-        if (place === 0) return true;
-        const own = changesOf(byCommit.get(at)?.steps ?? [], key);
-        const before = versions[place - 1]?.value ?? null;
-        return own.length > 0 && textOf(own.reduce(after, before)) === text;
+      versions.every(({ commit, text }, index) => {
+        if (index === 0) return true;
+        const own = changesOf(byCommit.get(commit)?.steps ?? [], key);
+        const before = versions[index - 1]?.value ?? null;
+        return own.length > 0 && textOf(own.reduce(applyStep, before)) === text;
       });
-    const isWhole = ({ at, steps }: Transaction): boolean =>
-      at === undefined ||
+    const isAtomic = ({ commit, steps }: Transaction): boolean =>
+      commit === undefined ||
       steps.every(
         (step) =>
-          isReadStep(step) || this.#versions.get(keyOfStep(step))?.some((version) => version.at === at),
+          isReadStep(step) ||
+          this.#versions.get(keyOfStep(step))?.some((version) => version.commit === commit),
       );
     return (
       [...this.#versions].every(([key, versions]) => isExplained(key, versions)) &&
-      this.#transactions.every(isWhole)
+      this.#transactions.every(isAtomic)
     );
   }
 
-  /** Returns the numbers of all commits after which a transaction would have seen what it has seen. */
-  #momentsOf({ operation, steps }: Transaction): readonly number[] {
-    let moments = Array.from({ length: this.#last + 1 }, (_, index) => index);
-    if (operation.type !== 'ok') return moments;
+  /** Returns the commits whose resulting state explains all reads of a transaction. */
+  #snapshotsOf({ operation, steps }: Transaction): readonly number[] {
+    let candidates = Array.from({ length: this.#last + 1 }, (_, index) => index);
+    if (operation.type !== 'ok') return candidates;
     for (const [number, step] of steps.entries()) {
-      // A deletion shows that the row was there.
+      // A deletion proves that the row existed.
       const isDeletion = step[0] === 'remove';
       if (!isReadStep(step) && !isDeletion) continue;
       const key = keyOfStep(step);
       const own = changesOf(steps.slice(0, number + 1), key);
       const read = textOf(step[2]);
       const versions = this.#versions.get(key) ?? NEVER_WRITTEN;
-      const fitting = versions.flatMap(({ at, value, text }, place) => {
-        const seen = own.reduce(after, value);
+      const fitting = versions.flatMap(({ commit, value, text }, index) => {
+        const seen = own.reduce(applyStep, value);
         const fits = isDeletion ? seen !== IMPOSSIBLE : (own.length === 0 ? text : textOf(seen)) === read;
-        return fits ? [{ from: at, to: versions[place + 1]?.at ?? Infinity }] : [];
+        return fits ? [{ from: commit, to: versions[index + 1]?.commit ?? Infinity }] : [];
       });
-      moments = moments.filter((at) => fitting.some(({ from, to }) => from <= at && at < to));
+      candidates = candidates.filter((commit) =>
+        fitting.some(({ from, to }) => from <= commit && commit < to),
+      );
     }
-    return moments;
+    return candidates;
   }
 }
 
-/** Returns whether the transactions can be placed so that those which began after others had ended also come after them. */
-function followsTime(all: ReadonlyMap<Transaction, readonly number[]>): boolean {
-  const placed: { readonly place: number; readonly completedIndex: number }[] = [];
-  for (const [{ operation, at }, moments] of all) {
+/** Returns whether the transactions can be ordered consistently with both the commit order and real time. */
+function respectsRealTime(all: ReadonlyMap<Transaction, readonly number[]>): boolean {
+  const placed: { readonly position: number; readonly completedIndex: number }[] = [];
+  for (const [{ operation, commit }, candidates] of all) {
     // Events are compared by index, not time: a client may invoke an operation at the instant that its last one completes.
     const { type, index, completedIndex } = operation;
     const bound = placed.reduce(
-      (most, one) => (one.completedIndex < index ? Math.max(most, one.place) : most),
+      (max, earlier) => (earlier.completedIndex < index ? Math.max(max, earlier.position) : max),
       0,
     );
-    // Those that only read come between two commits, as early as they can.
-    const moment = moments.find((moment) => moment >= Math.floor(bound));
-    if (at === undefined ? moment === undefined : bound >= at) return false;
-    if (type === 'ok') placed.push({ place: at ?? (moment as number) + 0.5, completedIndex });
+    // A read-only transaction goes between two commits, as early as possible.
+    const moment = candidates.find((moment) => moment >= Math.floor(bound));
+    if (commit === undefined ? moment === undefined : bound >= commit) return false;
+    if (type === 'ok') placed.push({ position: commit ?? (moment as number) + 0.5, completedIndex });
   }
   return true;
 }
@@ -193,16 +209,16 @@ function followsTime(all: ReadonlyMap<Transaction, readonly number[]>): boolean 
 const changesOf = (steps: readonly Step[], key: string): readonly Step[] =>
   steps.filter((step) => !isReadStep(step) && keyOfStep(step) === key);
 
-/** The value of a key after a step that could not have been done. */
+/** A sentinel for the result of deleting a row that does not exist. */
 const IMPOSSIBLE = 'a row was removed that was not there';
 
-/** Returns the value of a key after a step. */
-function after(value: Value, [name, , changed = null]: Step): Value {
+/** Applies a write step to the value of a key. */
+function applyStep(value: Value, [name, , changed = null]: Step): Value {
   if (value === IMPOSSIBLE) return value;
   if (name === 'w' || name === 'write') return changed;
   const held = Array.isArray(value) ? (value as readonly Value[]) : [];
   if (name === 'append') return [...held, changed];
-  const others = held.filter((one) => one !== changed);
+  const others = held.filter((row) => row !== changed);
   if (name === 'remove') return others.length < held.length ? others : IMPOSSIBLE;
   return [...others, changed].sort((a, b) => Number(a) - Number(b));
 }

@@ -1,9 +1,16 @@
+// Checkers for partitioned logs that are read by offset, such as Kafka. They follow `jepsen.tests.kafka` (Kingsbury,
+// "Jepsen: Redpanda 21.10.1", 2022). Sends and polls reveal the version order of each log. Polls may lag
+// indefinitely, so a message counts as lost only if some poll provably should have returned it.
+//
+// Reading order: `log-history.ts` parses the history, and `log-index.ts` derives the version orders. `contents.ts`,
+// `consumers.ts`, `losses.ts` and `cycles.ts` each find one family of anomalies, which `anomalies.ts` explains.
+
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { memoize } from '../../base/memoize.js';
 import { showKey, showValue } from '../../history/describe.js';
 import type { History } from '../../history/operation.js';
 import { isLogTransaction } from '../../history/steps.js';
-import { logAnomalyWords } from './anomaly-words.js';
+import { logAnomalies, type LogAnomaly, type LogAnomalyKind } from './anomalies.js';
 import { followConsumers } from './consumers.js';
 import {
   findInsertedMessages,
@@ -12,16 +19,15 @@ import {
   findWrongContents,
 } from './contents.js';
 import { findCycles } from './cycles.js';
-import type { LogAnomaly, LogAnomalyKind } from './log-anomaly.js';
 import { logOperations, parseLogHistory, type Send } from './log-history.js';
 import { LogIndex } from './log-index.js';
 import { findLosses } from './losses.js';
 
-/** Returns whether any operation has several micro-operations. Without one there are no transactions to check. */
+/** Returns whether any operation has several micro-operations. */
 const hasTransactions = ({ operations }: History): boolean =>
   operations.some(({ input }) => isLogTransaction(input) && input.length > 1);
 
-/** The analysis that all guarantees of logs share. */
+/** The analysis that all log guarantees share. */
 const analyze = memoize((history: History) => {
   const index = new LogIndex(parseLogHistory(history));
   const consumption = followConsumers(index);
@@ -40,12 +46,12 @@ const analyze = memoize((history: History) => {
     .reduce((sum, { records }) => sum + records.length, 0);
   const { unexplainedJumps: jumps, withoutOffsets } = consumption;
   const unordered = withoutOffsets && {
-    why: `A poll of process ${withoutOffsets.process} returned a message whose offset the history does not show, so duplicates and order cannot be checked. Record offsets, or check only at-least-once.`,
+    why: `A poll of process ${withoutOffsets.process} returned a message without an offset, so duplicates and order cannot be checked. Record offsets, or check only at-least-once.`,
   };
   return { index, anomalies, polled, delivered, undecided, jumps, unordered };
 });
 
-/** Returns why a history cannot show that nothing was lost, if any of its messages is unaccounted for. */
+/** Explains why losses cannot be ruled out, if any message is unaccounted for. */
 function explainUndecided(sends: readonly Send[]): { why?: string } {
   const [first] = sends;
   if (!first) return {};
@@ -55,12 +61,12 @@ function explainUndecided(sends: readonly Send[]): { why?: string } {
   };
 }
 
-/** Returns why a history cannot show that consumers polled in order, if a subscriber jumped for no recorded reason. */
+/** Explains why poll order cannot be verified, if a subscriber jumped without a recorded rebalance. */
 function explainJumps([jump]: readonly LogAnomaly[]): { why?: string } {
   if (!jump) return {};
   const direction = jump.kind === 'poll-skip' ? 'skipped' : 'went back to';
   return {
-    why: `A subscriber ${direction} message ${showValue(jump.facts['message'] ?? null, 32)} in log ${showKey(jump.key ?? '')}. Only a rebalance allows that, and the history records none there. Record rebalances in :rebalance-log, or check only at-least-once.`,
+    why: `A subscriber ${direction} message ${showValue(jump.facts.message ?? null, 32)} in log ${showKey(jump.key ?? '')}. Only a rebalance allows that, and the history records none there. Record rebalances in :rebalance-log, or check only at-least-once.`,
   };
 }
 
@@ -70,9 +76,9 @@ const NOT_SENT: readonly LogAnomalyKind[] = ['unexpected-message', 'future-messa
 const isLoss = ({ kind }: LogAnomaly): boolean => kind === 'lost-message' || kind === 'unseen-message';
 
 const isDuplicate = ({ kind, facts }: LogAnomaly): boolean =>
-  kind === 'duplicate-message' || facts['isRepeated'] === true;
+  kind === 'duplicate-message' || facts.isRepeated === true;
 
-/** Finds the violations of at-least-once delivery in a history of logs. */
+/** Finds the violations of at-least-once delivery in a log history. */
 export function findLogLosses(history: History): Findings<LogAnomaly> {
   const { anomalies, delivered, undecided } = analyze(history);
   return {
@@ -82,7 +88,7 @@ export function findLogLosses(history: History): Findings<LogAnomaly> {
   };
 }
 
-/** Finds the violations of at-most-once delivery in a history of logs. */
+/** Finds the violations of at-most-once delivery in a log history. */
 export function findLogDuplicates(history: History): Findings<LogAnomaly> {
   const { anomalies, polled, jumps, unordered } = analyze(history);
   return {
@@ -93,10 +99,7 @@ export function findLogDuplicates(history: History): Findings<LogAnomaly> {
   };
 }
 
-/**
- * Checks logs that are read by offset, as in Kafka, for the anomalies that Jepsen's `jepsen.tests.kafka` rejects
- * (Kingsbury, "Jepsen: Redpanda 21.10.1", 2022). docs/logs.md lists them.
- */
+/** Checks a log history for the anomalies that `jepsen.tests.kafka` rejects, as listed in docs/logs.md. */
 export const offsetLog = defineChecker({
   guarantee: 'offset-log',
   title: 'Offset log',
@@ -112,7 +115,7 @@ export const offsetLog = defineChecker({
     const checked = polled + anomalies.filter(isLoss).length;
     return { anomalies, checked, ...unordered, ...explainJumps(jumps), ...explainUndecided(undecided) };
   },
-  anomalies: logAnomalyWords,
+  anomalies: logAnomalies,
 });
 
 /**
@@ -136,7 +139,7 @@ export const logIsolation = defineChecker({
     return {
       anomalies: [...findCycles(index, ['ww']), ...findCycles(index, ['ww', 'wr'])],
       checked: transactions.length,
-      // The dependencies of a message that nobody polled are not all known.
+      // The dependencies of a message that was never polled are not fully known.
       ...explainUndecided(undecided),
     };
   },

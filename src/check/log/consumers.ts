@@ -11,14 +11,13 @@
  * - A rebalance, which `rebalance-log` records, may move the position anywhere.
  */
 import { firstIndex } from '../../base/binary-search.js';
-import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { isList } from '../core/values.js';
-import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
+import { type LogAnomaly, logAnomaly, type LogFacts, relate } from './anomalies.js';
 import { type Batch, logName, type LogOperation, type LogRecord } from './log-history.js';
 import type { Log, LogIndex, Message } from './log-index.js';
 
-/** A range of offsets of which a poll claims to have returned all messages. */
+/** A range of offsets for which a poll claims to have returned every message. */
 export interface PolledRange {
   readonly op: Operation;
   /** First offset; undefined if the consumer's position is unknown. */
@@ -28,23 +27,26 @@ export interface PolledRange {
   /** Last offset; `Infinity` for a final poll that reached the end of the log. */
   readonly to: number;
   /**
-   * True if the range also proves the loss of messages that were polled earlier. That takes a final poll, and to reach
-   * the end one that is marked as final: a consumer that merely rewound may lag.
+   * True if the range also proves the loss of messages that were polled earlier. This requires a final poll. To reach
+   * the end of the log, the poll must be explicitly marked as final, because a consumer that merely rewound may lag.
    */
   readonly isConclusive: boolean;
 }
 
-/** What the consumers of a history did. */
+/** The result of following all consumers. */
 export interface Consumption {
   /** Skips and non-monotonic polls. */
   readonly anomalies: readonly LogAnomaly[];
-  /** The same between operations of a subscriber, where they prove nothing: a rebalance may have gone unrecorded. */
+  /**
+   * Skips and reversals between a subscriber's operations. They prove nothing, because a rebalance may have gone
+   * unrecorded.
+   */
   readonly unexplainedJumps: readonly LogAnomaly[];
-  /** The first poll that returned a message whose offset is unknown, so that its order could not be checked. */
+  /** The first poll whose order could not be checked because an offset is unknown. */
   readonly withoutOffsets: Operation | undefined;
   /** Polled ranges, by log. */
   readonly ranges: ReadonlyMap<string, readonly PolledRange[]>;
-  /** The offsets at which each message was polled without an abort, and those at which a final poll returned it. */
+  /** The offsets at which each message was returned by a non-aborted poll, and by a final poll. */
   readonly polledAt: ReadonlyMap<Message, ReadonlySet<number | null>>;
   readonly finallyPolledAt: ReadonlyMap<Message, ReadonlySet<number | null>>;
 }
@@ -54,17 +56,17 @@ interface Position {
   readonly next: number;
   /** The poll or assignment that moved the consumer here. */
   readonly op?: Operation;
-  /** Offsets that were delivered since the consumer last moved backward on purpose. */
+  /** The offsets delivered since the consumer last rewound deliberately. */
   readonly delivered: Set<number>;
 }
 
 interface Consumer {
   isSubscribed: boolean;
-  /** True once it has rewound after the last send, which is how Jepsen's final polls begin. */
+  /** True once it has rewound after the last send, which is how Jepsen's final polls start. */
   isFinal: boolean;
-  /** Its logs, with its position in each if that is known. */
+  /** The logs assigned to it, with its position in each if known. */
   positions: Map<string, Position | undefined>;
-  /** The logs in which its latest poll was a final one that found nothing more. */
+  /** The logs for which its latest poll was final and empty. */
   readonly ends: Map<string, PolledRange>;
 }
 
@@ -130,7 +132,7 @@ export function followConsumers(index: LogIndex): Consumption {
         for (const offset of offsets) position.delivered.add(offset);
       }
       if (records.length > 0 || position) consumer.positions.set(key, position);
-      // A subscriber also polls nothing when another member of its group has the log.
+      // A subscriber's poll is also empty if the log is assigned to another member of its group.
       if (isFinal && batch.endsEmpty && !mayJump)
         consumer.ends.set(key, {
           ...range,
@@ -163,8 +165,8 @@ function reassign(consumer: Consumer, op: Operation, isAfterLastSend: boolean): 
 }
 
 /**
- * Returns the batches of an operation. Logs with no new messages matter in a final poll, but Jepsen omits them, and so does a poll
- * that returns nothing at all.
+ * Returns the batches of an operation. Empty batches matter in a final poll, so this restores those that the history
+ * omits.
  */
 function batchesOf(
   { batches, hasPolled, op }: LogOperation,
@@ -229,8 +231,8 @@ function findReversals(
   return [...found.values()];
 }
 
-/** Returns what the explanation says about the start of a poll: the requested offset or the last one polled. */
-function startFacts(from: number | undefined, start: Position | undefined): { [name: string]: Value } {
+/** Returns the facts that describe where a poll started: the requested offset, or the last one polled. */
+function startFacts(from: number | undefined, start: Position | undefined): LogFacts {
   if (from !== undefined) return { from };
   return start && Number.isFinite(start.next) ? { after: start.next - 1 } : {};
 }

@@ -1,6 +1,8 @@
+// Finds anomalies in the contents of a log: invalid, duplicate and reordered messages, and inconsistent offsets.
+
 import { firstIndex } from '../../base/binary-search.js';
 import type { Operation } from '../../history/operation.js';
-import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
+import { type LogAnomaly, logAnomaly, type LogAnomalyKind, type LogFacts, relate } from './anomalies.js';
 import type { Send } from './log-history.js';
 import { type Entry, firstToComplete, type LogIndex, type Message, writerOf } from './log-index.js';
 
@@ -34,7 +36,7 @@ function findInvalidPoll(key: string, message: Message): LogAnomaly | undefined 
   return logAnomaly('future-message', key, { poll, send }, facts, relate(poll, send, 'real time'));
 }
 
-/** Finds a message that was at more offsets than sends of it had begun. */
+/** Finds a message that appeared at more offsets than it had been sent by then. */
 function findDuplicate(key: string, { entries, sends }: Message): LogAnomaly | undefined {
   if (entries.size < 2) return undefined;
   const all = [...entries.values()];
@@ -46,11 +48,11 @@ function findDuplicate(key: string, { entries, sends }: Message): LogAnomaly | u
     .map((entry) => ({ ...entry, op: firstToComplete(entry.op, entry.firstPoll) }))
     .sort((a, b) => a.op.completedIndex - b.op.completedIndex);
   for (const [earlier, entry] of shown.entries()) {
-    const begun = firstIndex(sends, ({ op }) => op.index > entry.op.completedIndex);
-    if (earlier > 0 && begun <= earlier)
+    const started = firstIndex(sends, ({ op }) => op.index > entry.op.completedIndex);
+    if (earlier > 0 && started <= earlier)
       return conflict('duplicate-message', key, shown[0] as Entry, entry, {
         copies: earlier + 1,
-        sends: begun,
+        sends: started,
       });
   }
   return undefined;
@@ -69,27 +71,20 @@ function findSharedOffset(key: string, { entries, sends }: Message): LogAnomaly 
   return undefined;
 }
 
-const conflict = (
-  kind: 'duplicate-message' | 'inconsistent-offsets',
-  key: string,
-  first: Entry,
-  second: Entry,
-  facts: LogAnomaly['facts'] = {},
-): LogAnomaly =>
-  logAnomaly(
-    kind,
-    key,
-    { source: first.op, otherSource: second.op },
-    {
-      message: first.message.value,
-      offset: first.offset,
-      otherMessage: second.message.value,
-      otherOffset: second.offset,
-      ...facts,
-    },
-  );
+/** Returns the facts that describe two entries. */
+const pairFacts = (first: Entry, second: Entry): LogFacts => ({
+  message: first.message.value,
+  offset: first.offset,
+  otherMessage: second.message.value,
+  otherOffset: second.offset,
+});
 
-/** Finds transactions that polled a message of their own, which cannot have been committed yet. */
+function conflict(kind: LogAnomalyKind, key: string, first: Entry, second: Entry, facts = {}): LogAnomaly {
+  const roles = { source: first.op, otherSource: second.op };
+  return logAnomaly(kind, key, roles, { ...pairFacts(first, second), ...facts });
+}
+
+/** Finds transactions that polled one of their own messages before committing. */
 export function findPrecommittedReads(index: LogIndex): LogAnomaly[] {
   return index.operations.flatMap(({ op, sends, batches }) => {
     if (sends.length === 0 || batches.length === 0) return [];
@@ -104,7 +99,10 @@ export function findPrecommittedReads(index: LogIndex): LogAnomaly[] {
   });
 }
 
-/** Finds messages below an offset that had been polled before their send began. That consumer will never get them. */
+/**
+ * Finds messages that were stored below an offset that had already been polled. That consumer will never receive
+ * them.
+ */
 export function findInsertedMessages(index: LogIndex): LogAnomaly[] {
   const anomalies: LogAnomaly[] = [];
   for (const [key, { order }] of index.logs) {
@@ -113,23 +111,14 @@ export function findInsertedMessages(index: LogIndex): LogAnomaly[] {
     for (const entry of order.toReversed()) {
       const { message, offset, firstPoll } = entry;
       const send = writerOf(message, offset);
-      // Duplicates and messages that were polled before they were sent are anomalies of their own.
+      // Duplicates and future messages are reported separately.
       if (!send || index.entryOf(send) !== entry) continue;
       if (firstPoll && firstPoll.completedIndex < send.op.index) continue;
       if (higher && higher.poll.completedIndex < send.op.index) {
+        const roles = { poll: higher.poll, send: send.op, source: entry.op };
+        const facts = pairFacts(entry, higher.entry);
         anomalies.push(
-          logAnomaly(
-            'inserted-message',
-            key,
-            { poll: higher.poll, send: send.op, source: entry.op },
-            {
-              message: message.value,
-              offset,
-              otherMessage: higher.entry.message.value,
-              otherOffset: higher.entry.offset,
-            },
-            relate(higher.poll, send.op, 'real time'),
-          ),
+          logAnomaly('inserted-message', key, roles, facts, relate(higher.poll, send.op, 'real time')),
         );
       }
       if (firstPoll && firstPoll.completedIndex < (higher?.poll.completedIndex ?? Infinity))
@@ -151,26 +140,16 @@ export function findNonmonotonicSends(index: LogIndex): LogAnomaly[] {
       const previous = latest.get(producer);
       latest.set(producer, { send, entry });
       if (!previous || previous.entry.offset <= entry.offset) continue;
-      anomalies.push(
-        logAnomaly(
-          previous.send.op === op ? 'int-nonmonotonic-send' : 'nonmonotonic-send',
-          send.key,
-          {
-            previous: previous.send.op,
-            send: op,
-            // An offset that was not acknowledged is known from a poll.
-            otherSource: previous.send.offset === null ? previous.entry.op : undefined,
-            source: send.offset === null ? entry.op : undefined,
-          },
-          {
-            message: send.message,
-            offset: entry.offset,
-            otherMessage: previous.send.message,
-            otherOffset: previous.entry.offset,
-          },
-          relate(previous.send.op, op, 'session order'),
-        ),
-      );
+      const kind = previous.send.op === op ? 'int-nonmonotonic-send' : 'nonmonotonic-send';
+      const roles = {
+        previous: previous.send.op,
+        send: op,
+        // An offset that was not acknowledged is known from a poll.
+        otherSource: previous.send.offset === null ? previous.entry.op : undefined,
+        source: send.offset === null ? entry.op : undefined,
+      };
+      const relations = relate(previous.send.op, op, 'session order');
+      anomalies.push(logAnomaly(kind, send.key, roles, pairFacts(entry, previous.entry), relations));
     }
   }
   return anomalies;

@@ -6,21 +6,14 @@
  * Real time takes a linear number of edges: each completion is a node that points to the next completion and to the
  * transactions invoked before that one. Each strongly connected component yields one cycle, by breadth-first search.
  */
-import type { Reason } from '../../api/anomaly.js';
+import type { Relation } from '../../api/anomaly.js';
 import { firstIndex } from '../../base/binary-search.js';
-import { Graph, stronglyConnected } from '../../base/graph.js';
+import { Graph, type Hop, shortestPath, stronglyConnected } from '../../base/graph.js';
 import type { Operation } from '../../history/operation.js';
-import type { CycleEdge, DependencyType } from './cycle-edge.js';
-import type { LogAnomaly } from './log-anomaly.js';
+import type { CycleEdge, DependencyType, LogAnomaly } from './anomalies.js';
 import { type LogIndex, writerOf } from './log-index.js';
 
 const REAL_TIME: CycleEdge = { type: 'rt' };
-
-const reasons: Readonly<Record<DependencyType, Reason>> = {
-  ww: 'ww',
-  wr: 'wr',
-  rt: 'real time',
-};
 
 /**
  * Finds cycles in the graph with these types of edges. If they include wr, each cycle has such an edge and is a G1c;
@@ -32,25 +25,19 @@ export function findCycles(index: LogIndex, types: readonly DependencyType[]): L
   const required = types.includes('wr') ? 'wr' : 'ww';
   return stronglyConnected(graph).flatMap((component): LogAnomaly[] => {
     const cycle = cycleIn(graph, new Set(component), (edge) => edges[edge]?.type === required);
-    // Nodes after the transactions stand for points in time.
-    const steps = cycle.flatMap(({ node, edge }) => {
-      const txn = txns[node];
+    // Nodes beyond the transactions represent points in time.
+    const steps = cycle.flatMap(({ from, edge }) => {
+      const txn = txns[from];
       return txn ? [{ index: txn.index, edge: edges[edge] as CycleEdge }] : [];
     });
     if (steps.length === 0) return [];
     const operations = steps.map((step) => step.index);
-    return [
-      {
-        kind: required === 'wr' ? 'log-g1c' : 'log-g0',
-        operations,
-        relations: steps.map(({ index: from, edge }, position) => ({
-          from,
-          to: operations[(position + 1) % steps.length] as number,
-          reason: reasons[edge.type],
-        })),
-        facts: { edges: steps.map(({ edge }) => edge) },
-      },
-    ];
+    const relations = steps.map(({ index: from, edge: { type } }, position): Relation => {
+      const to = operations[(position + 1) % steps.length] as number;
+      return { from, to, reason: type === 'rt' ? 'real time' : type };
+    });
+    const kind = required === 'wr' ? 'log-g1c' : 'log-g0';
+    return [{ kind, operations, relations, facts: { edges: steps.map(({ edge }) => edge) } }];
   });
 }
 
@@ -82,7 +69,7 @@ function buildGraph(
     for (const { key, records } of batches) {
       for (const [offset, message] of records) {
         const writer = writerOf(index.log(key).message(message), offset)?.op;
-        // A message that was polled before it was sent is an anomaly of its own.
+        // A message that was polled before it was sent is reported separately.
         if (writer && writer.index < op.completedIndex)
           add(nodes.get(writer), nodes.get(op), { type: 'wr', key, message });
       }
@@ -105,31 +92,14 @@ function buildGraph(
   return { graph, edges };
 }
 
-/** A node of a cycle and the edge by which the cycle leaves it. */
-interface Step {
-  readonly node: number;
-  readonly edge: number;
-}
-
 /** Returns a shortest cycle through the first edge of a component that satisfies a predicate; empty if none does. */
-function cycleIn(graph: Graph, component: ReadonlySet<number>, isWanted: (edge: number) => boolean): Step[] {
-  function* stepsFrom(node: number): Generator<Step> {
-    for (let edge = graph.firstEdge(node); edge >= 0; edge = graph.nextEdge(edge))
-      if (component.has(graph.target(edge))) yield { node, edge };
-  }
-  for (const start of component) {
-    const first = [...stepsFrom(start)].find(({ edge }) => isWanted(edge));
-    if (!first) continue;
-    // The map is also the queue of the search: iteration visits entries that are added meanwhile.
-    const reachedBy = new Map([[graph.target(first.edge), first]]);
-    for (const node of reachedBy.keys()) {
-      if (reachedBy.has(start)) break;
-      for (const step of stepsFrom(node))
-        if (!reachedBy.has(graph.target(step.edge))) reachedBy.set(graph.target(step.edge), step);
+function cycleIn(graph: Graph, component: ReadonlySet<number>, isWanted: (edge: number) => boolean): Hop[] {
+  const follows = (edge: number): boolean => component.has(graph.target(edge));
+  for (const from of component) {
+    for (let edge = graph.firstEdge(from); edge >= 0; edge = graph.nextEdge(edge)) {
+      if (follows(edge) && isWanted(edge))
+        return [{ from, edge }, ...(shortestPath(graph, graph.target(edge), from, { follows }) ?? [])];
     }
-    const cycle = [reachedBy.get(start) as Step];
-    while (cycle.at(-1) !== first) cycle.push(reachedBy.get((cycle.at(-1) as Step).node) as Step);
-    return cycle.reverse();
   }
   return [];
 }

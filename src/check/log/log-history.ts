@@ -14,7 +14,7 @@ import { isLogTransaction, keyOfStep, type Step } from '../../history/steps.js';
 import { isFields, isList } from '../core/values.js';
 import { pollsByOffset } from '../data-types/heuristics.js';
 
-/** Names of all operations in histories of logs. */
+/** The names of all operations in log histories. */
 export const logOperations = [
   'send',
   'poll',
@@ -56,7 +56,7 @@ export interface LogOperation {
   readonly hasPolled: boolean;
 }
 
-/** Returns whether a history is one of logs. Queues also have operations named `send` and `poll`. */
+/** Returns whether this is a log history. Queues also have operations named `send` and `poll`. */
 export const isLogHistory = ({ operations }: History): boolean =>
   pollsByOffset(operations) ||
   operations.some(({ input, output }) => isLogTransaction(input) || isLogTransaction(output));
@@ -78,7 +78,7 @@ export function parseLogHistory({ operations }: History): LogOperation[] {
     const isData = f === 'send' || f === 'poll' || f === 'txn';
     if (isData && isLogTransaction(output)) return parseSteps(op, output, false);
     const attempted = op.partialOutput ?? input;
-    // Like Jepsen, take a pair for [offset message], unless this history is known to send lists.
+    // Like Jepsen, interpret a pair as [offset message], unless this history is known to send lists.
     if (isData && isLogTransaction(attempted)) return parseSteps(op, attempted, hasListMessages);
     if (f === 'send') {
       if (!isOffset(output)) throw malformed(op, 'an offset', output);

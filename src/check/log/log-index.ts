@@ -1,3 +1,5 @@
+// Indexes the messages of each log, and derives its version order from the offsets that sends and polls reported.
+
 import type { Scalar } from 'porcupine-ts';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';

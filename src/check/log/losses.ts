@@ -1,6 +1,6 @@
 /*
  * Finds committed messages that are missing from their log. Polls may lag for any length of time, so a message that
- * nobody polled is an anomaly only with proof:
+ * was never polled is an anomaly only with proof:
  *
  * - lost: a poll went past its offset.
  * - unseen: a final poll, invoked after the commit, reached the end of the log.
@@ -10,12 +10,12 @@
  */
 import { firstIndex } from '../../base/binary-search.js';
 import type { Operation } from '../../history/operation.js';
+import { type LogAnomaly, logAnomaly, relate } from './anomalies.js';
 import type { Consumption, PolledRange } from './consumers.js';
-import { type LogAnomaly, logAnomaly, relate } from './log-anomaly.js';
 import type { Send } from './log-history.js';
 import type { LogIndex } from './log-index.js';
 
-/** The fate of the committed messages of a history. */
+/** The outcome of the committed messages of a history. */
 export interface Losses {
   readonly anomalies: readonly LogAnomaly[];
   /** Number of acknowledged messages that were polled. */
@@ -27,7 +27,7 @@ export interface Losses {
 /** The polled ranges of one log, searchable by offset. */
 class Coverage {
   readonly #ends: readonly { from: number; range: PolledRange }[];
-  /** Ascending by `from`; each has the range that reaches furthest among those that start there or earlier. */
+  /** Sorted by `from`. Each item has the range that reaches furthest among those that start there or earlier. */
   readonly #furthest: { from: number; range: PolledRange }[] = [];
 
   constructor(ranges: readonly PolledRange[], fromOf: (range: PolledRange) => number | undefined) {

@@ -28,8 +28,8 @@ import { type EventInput, pair } from '../../history/pair.js';
 import { explainUnrecognized } from '../data-types/data-types.js';
 import { withInitialCounts } from '../data-types/initial-values.js';
 import { withIndependentKeys } from '../data-types/normalize.js';
-import { requireCommitOrder } from '../ground-truth/commit-order.js';
-import { requireTruth } from '../ground-truth/contradictions.js';
+import { crossCheckTransactions } from '../ground-truth/commit-order.js';
+import { crossCheckRegisters } from '../ground-truth/cross-check.js';
 import { availability } from '../system/availability.js';
 import {
   type HistoryOptions,
@@ -77,8 +77,8 @@ function evaluate(given: History, options: PipelineOptions): Evaluation {
   assertConsistent(results);
   if (groundTruth) {
     beforeDeadline(deadline, () => {
-      if (checksRegisters(options)) requireTruth(history, results, groundTruth, weakerThan);
-      requireCommitOrder(history, results, groundTruth, weakerThan);
+      if (checksRegisters(options)) crossCheckRegisters(history, results, groundTruth, weakerThan);
+      crossCheckTransactions(history, results, groundTruth, weakerThan);
     });
   }
   return { history, options, results };

@@ -3,9 +3,8 @@ import type { Checker, Guarantee, ParameterValues } from '../../api/checker.js';
 import type { AnomalyDescription } from '../../api/explainer.js';
 import { findNamed } from '../../base/collections.js';
 import type { History } from '../../history/operation.js';
-import { causalConsistency } from '../causal/causal-consistency.js';
-import { causalConvergence } from '../causal/causal-convergence.js';
 import { causalMemory } from '../causal/causal-memory.js';
+import { causalConsistency, causalConvergence } from '../causal/checkers.js';
 import { pram } from '../causal/pram.js';
 import { sequentialConsistency } from '../causal/sequential-consistency.js';
 import { monotonicWrites, writesFollowReads } from '../causal/session-writes.js';
@@ -25,9 +24,13 @@ import { bankTotals } from '../counter/bank-totals.js';
 import { counterBounds } from '../counter/counter-bounds.js';
 import { counterTotal } from '../counter/counter-total.js';
 import { type DataType, detectDataType } from '../data-types/data-types.js';
+import {
+  terryMonotonicReads,
+  terryMonotonicWrites,
+  terryReadYourWrites,
+  terryWritesFollowReads,
+} from '../ground-truth/session-guarantees.js';
 import { strongEventualConsistency } from '../ground-truth/strong-eventual-consistency.js';
-import { terryMonotonicReads, terryReadYourWrites } from '../ground-truth/terry-reads.js';
-import { terryMonotonicWrites, terryWritesFollowReads } from '../ground-truth/terry-writes.js';
 import { fencing } from '../lock/fencing.js';
 import { mutualExclusion } from '../lock/mutual-exclusion.js';
 import { logIsolation, offsetLog } from '../log/checkers.js';

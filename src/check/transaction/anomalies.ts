@@ -26,6 +26,17 @@ export type CycleStep = {
   readonly because?: readonly CycleStep[];
 };
 
+/** The payload of a read anomaly: the offending value, or the results of two reads that disagree. */
+type ReadFacts = { readonly value?: Value; readonly here?: Value; readonly there?: Value };
+
+type CycleFacts = { readonly steps: readonly CycleStep[] };
+
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts extends Record<CycleKind, CycleFacts>, Record<ReadAnomalyKind, ReadFacts> {
+    'diverged-final-reads': ReadFacts;
+  }
+}
+
 /** Each kind of cycle with its general description and its code in the literature (Adya, Elle). */
 const cycleClasses = {
   'write-cycle': ['Write cycle', 'G0'],
@@ -95,7 +106,7 @@ const popularNames: { readonly [kind in CycleKind]?: { readonly [edges: string]:
   'write-skew': { 'rw rw': 'Write skew' },
 };
 
-const stepsIn = ({ facts }: Anomaly): readonly CycleStep[] => (facts.steps ?? []) as readonly CycleStep[];
+const stepsIn = ({ facts }: Anomaly): readonly CycleStep[] => (facts as Partial<CycleFacts>).steps ?? [];
 
 /** Names a transaction of an anomaly: T1, T2 and so on. */
 export function txnName({ anomaly }: Explainer, index: number): Part {
@@ -194,9 +205,9 @@ function firstDifference(a: readonly Value[], b: readonly Value[]): number {
 }
 
 /** Contrasts the reads of T1 and T2 (the facts `here` and `there`). Of two lists, it names only the first element that differs. */
-export function describeDifference(explainer: Explainer): Sentence {
+export function describeDifference(explainer: Explainer<ReadFacts>): Sentence {
   const [first, second] = explainer.operations.map(({ index }) => txnName(explainer, index)) as [Part, Part?];
-  const [here, there] = [explainer.fact('here'), explainer.fact('there')];
+  const { here = null, there = null } = explainer.facts;
   if (!Array.isArray(here) || !Array.isArray(there))
     return say`${first} read ${explainer.value(here)}, but ${second ?? first} read ${explainer.value(there)}.`;
   const index = firstDifference(here, there);
@@ -216,9 +227,9 @@ interface ReadPhrases {
 
 const describeRead = (
   headline: (key: string) => string,
-  explain: (phrases: ReadPhrases, explainer: Explainer) => Sentence,
+  explain: (phrases: ReadPhrases, explainer: Explainer<ReadFacts>) => Sentence,
   conclusion: string,
-): AnomalyDescription => ({
+): AnomalyDescription<ReadFacts> => ({
   object: 'the object',
   headline,
   explain(explainer) {
@@ -229,13 +240,13 @@ const describeRead = (
       reader: txnName(explainer, reader.index),
       writer: txnName(explainer, writer.index),
       key: say`key ${explainer.key}`,
-      value: explainer.value(explainer.fact('value')),
+      value: explainer.value(explainer.facts.value ?? null),
     };
     return { sentence: say`${explain(phrases, explainer)} ${strong(conclusion)}` };
   },
 });
 
-const readAnomalies: { readonly [kind in ReadAnomalyKind]: AnomalyDescription } = {
+const readAnomalies: { readonly [kind in ReadAnomalyKind]: AnomalyDescription<ReadFacts> } = {
   'aborted-read': describeRead(
     (key) => `Aborted read (G1a) of key ${key}`,
     ({ reader, writer, key, value }) => say`${reader} read ${key} and saw ${value}, which ${writer} wrote.`,

@@ -2,7 +2,7 @@ import type { Guarantee } from '../../api/checker.js';
 import type { Experiment, Never, Shows, Traces } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
-import { knownTruth } from '../../check/ground-truth/known-truth.js';
+import { usableGroundTruth } from '../../check/ground-truth/cross-check.js';
 import { builtIn } from '../../cli/builtins.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
 import type { History } from '../../history/operation.js';
@@ -53,7 +53,7 @@ export function checkExperiment(
   plan: Plan,
   { history, groundTruth: revealed, logs }: Recorded,
 ): ExperimentRun {
-  const groundTruth = knownTruth(history, revealed);
+  const groundTruth = usableGroundTruth(history, revealed);
   const guarantees = [
     ...new Set([
       ...(shows && 'guarantee' in shows ? [shows.guarantee] : (shows?.guarantees ?? [])),

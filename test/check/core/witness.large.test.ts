@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AnomalyKind } from '../../../src/api/anomaly.js';
 import type { Guarantee } from '../../../src/api/checker.js';
-import { byThemselves } from '../../../src/check/causal/smallest-witnesses.js';
+import { selfContained } from '../../../src/check/causal/counterexample.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import type { History } from '../../../src/history/operation.js';
 import { arbitraryHistory, type Shape } from '../arbitrary-history.js';
@@ -70,7 +70,7 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
               );
             }
             if (!restsOnCausality.has(kind)) return kinds(guarantee, ofKey(chosen, key));
-            const operations = byThemselves(chosen.operations);
+            const operations = selfContained(chosen.operations);
             return kinds(guarantee, { ...chosen, operations }).filter((one) => restsOnCausality.has(one));
           };
           expect(among(operations)).toEqual([kind]);

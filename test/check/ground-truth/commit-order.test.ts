@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { CommitOrder, requireCommitOrder } from '../../../src/check/ground-truth/commit-order.js';
+import { CommitOrder, crossCheckTransactions } from '../../../src/check/ground-truth/commit-order.js';
 import { weakerThan } from '../../../src/check/pipeline/hierarchy.js';
 import type { Value } from '../../../src/history/event.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
@@ -85,8 +85,8 @@ test('what the order proves must not be called violated', () => {
   const history = historyOf([0, 10, first], [0, 10, blind]);
   const groundTruth = committed({ y: [1] }, { x: [2] });
   const said = (guarantee: string) => () =>
-    requireCommitOrder(history, [{ guarantee, holds: false }], groundTruth, weakerThan);
+    crossCheckTransactions(history, [{ guarantee, holds: false }], groundTruth, weakerThan);
   expect(said('serializability')).not.toThrow();
   expect(said('snapshot-isolation')).toThrow('proves snapshot-isolation');
-  expect(said('read-committed')).toThrow('read-committed are said to be violated');
+  expect(said('read-committed')).toThrow('read-committed are reported as violated');
 });

@@ -48,7 +48,7 @@ describe('strong eventual consistency', () => {
 
   test('cannot be judged if it is unknown what replicas receive', () => {
     expect(strongEventualConsistency.check(history, { minEvidence: 1, maxAnomalies: 1 }).why).toBe(
-      'What replicas receive is known only in a simulation.',
+      'The writes that replicas receive are known only in a simulation.',
     );
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
-import type { LogAnomalyKind } from '../../../src/check/log/log-anomaly.js';
+import type { LogAnomalyKind } from '../../../src/check/log/anomalies.js';
 import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
 import { operationLine } from '../../../src/history/describe.js';
 import { formatEdnEvent } from '../../../src/history/formats/edn.js';
@@ -68,7 +68,7 @@ const examples: Record<LogAnomalyKind, readonly [explanation: string, ...lines: 
     ...['0 info txn [[:send :y :p] [:send :x [0 :a]]]', send(1, 1, ':b')],
     '2 ok poll [[:poll {:y [[0 :p]] :x [[1 :b]]}]]',
   ],
-  'unexpected-message': ['message "z" of log x: nobody sent it', ...complete, poll(9, '[4 :z]')],
+  'unexpected-message': ['message "z" of log x: no client sent it', ...complete, poll(9, '[4 :z]')],
   'future-message': ['polled before it was sent', poll(1, '[0 :a]'), send(0, 0, ':a')],
   'aborted-message': ["client 0's send of it failed", '0 fail send [[:send :x :a]]', poll(1, '[0 :a]')],
   'precommitted-read': ['in the same transaction', '0 ok txn [[:send :x [0 :a]] [:poll {:x [[0 :a]]}]]'],

@@ -374,9 +374,9 @@ describe('explainAnomaly, for violations of causality', () => {
       r(3, 'question', null, 80, 90),
     );
     expect(told(only(of, 'causal-consistency', 'causality-violation'), of)).toMatchInlineSnapshot(`
-      "# Effect seen, cause of it on question not
-      Client 1 wrote question="when?" at 1.000 s. Client 2 read it. It went on to write answer="now". Client 3 read it. Yet at 1.080 s client 3 read question and got question=null: the effect was seen, but not its cause.
-      Order: The order of versions comes from what clients knew when they wrote, not from clocks.
+      "# Causality violation on key question
+      Client 1 wrote question="when?" at 1.000 s. Client 2 read it. Its next step was write answer="now". Client 3 read it. Yet at 1.080 s, client 3 read question and got question=null. It saw the effect, but not its cause.
+      Order: The version order follows from what clients had seen when they wrote, not from clocks.
       wr: client 2's read question="when?" returned what client 1's write question="when?" had written.
       session order: Same client: client 2's read question="when?" came before its write answer="now".
       wr: client 3's read answer="now" returned what client 2's write answer="now" had written.
@@ -385,8 +385,8 @@ describe('explainAnomaly, for violations of causality', () => {
     `);
     expect(told(only(of, 'writes-follow-reads', 'write-without-its-reads'), of)).toMatchInlineSnapshot(`
       "# Write seen without what its client had read of question
-      Client 1 wrote question="when?" at 1.000 s. Client 2 read it. It went on to write answer="now". Client 3 read it. Yet at 1.080 s client 3 read question and got question=null: the effect was seen, but not its cause.
-      Order: The order of versions comes from what clients knew when they wrote, not from clocks.
+      Client 1 wrote question="when?" at 1.000 s. Client 2 read it. Its next step was write answer="now". Client 3 read it. Yet at 1.080 s, client 3 read question and got question=null. It saw the effect, but not its cause.
+      Order: The version order follows from what clients had seen when they wrote, not from clocks.
       wr: client 2's read question="when?" returned what client 1's write question="when?" had written.
       session order: Same client: client 2's read question="when?" came before its write answer="now".
       wr: client 3's read answer="now" returned what client 2's write answer="now" had written.
@@ -398,8 +398,8 @@ describe('explainAnomaly, for violations of causality', () => {
   it('explains concurrent writes that were seen in two orders', () => {
     const of = history(w(1, 'x', 1, 0, 10), w(2, 'x', 2, 0, 10), r(1, 'x', 2, 20, 30), r(2, 'x', 1, 20, 30));
     expect(told(only(of, 'causal-convergence', 'divergent-order'), of)).toMatchInlineSnapshot(`
-      "# Clients disagree on the order of writes
-      By what clients read, client 2's write x=2 must come after client 1's write x=1 and client 1's write x=1 must come after client 2's write x=2: no order of writes fits all of them.
+      "# Divergent write order
+      The reads imply that client 2's write x=2 must come after client 1's write x=1 and client 1's write x=1 must come after client 2's write x=2. These constraints form a cycle, so no single write order explains all reads.
       session order: Same client: client 1's write x=1 came before its read x=2.
       wr: client 1's read x=2 returned what client 2's write x=2 had written.
       ww: A client that had to know client 1's write x=1 returned client 2's write x=2: so that came later.
@@ -420,8 +420,8 @@ describe('explainAnomaly, for violations of causality', () => {
       r(2, 'x', 2, 100, 110),
     );
     expect(told(only(of, 'causal-memory', 'disordered-memory'), of)).toMatchInlineSnapshot(`
-      "# No single order explains what one client saw
-      By what client 2 read, client 2's write x=2 must come after client 1's write x=1. Then client 1's write z=1 comes before client 2's read z=null: no order of the writes that it could know fits all of its reads.
+      "# Causal memory violation
+      The reads of client 2 imply that client 2's write x=2 must come after client 1's write x=1. Therefore, client 1's write z=1 precedes client 2's read z=null. No single write order explains all of its reads.
       session order: Same client: client 1's write z=1 came before its write x=1.
       session order: Same client: client 1's write x=1 came before its write y=1.
       wr: client 2's read y=1 returned what client 1's write y=1 had written.
@@ -441,8 +441,8 @@ describe('explainAnomaly, for violations of causality', () => {
       r(2, 'x', null, 20, 30),
     );
     expect(told(only(of, 'sequential-consistency', 'non-sequential'), of)).toMatchInlineSnapshot(`
-      "# No single order explains what the clients saw
-      Take client 1's write x=1, client 1's read y=null, client 2's write y=1 and client 2's read x=null: whatever order they are put in, some read is wrong.
+      "# Sequential consistency violation
+      Consider client 1's write x=1, client 1's read y=null, client 2's write y=1 and client 2's read x=null. In every possible order of these operations, some read returns the wrong value.
       session order: Same client: client 1's write x=1 came before its read y=null.
       rw: client 1's read y=null shows a version older than that of client 2's write y=1.
       session order: Same client: client 2's write y=1 came before its read x=null.

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { trueOrder } from '../../../src/check/ground-truth/true-order.js';
+import { recordedOrder } from '../../../src/check/ground-truth/version-order.js';
 import { registersOf } from '../../../src/check/register/registers.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
 import { makeHistory, w } from '../make-history.js';
@@ -16,7 +16,7 @@ function ranks(...given: [value: number, version: GroundTruthEvent['version']][]
     value,
     holds: value,
   }));
-  const [order] = [...trueOrder(registers, groundTruth).values()];
+  const [order] = [...recordedOrder(registers, groundTruth).values()];
   return order && Object.fromEntries([...order].map(([{ value }, rank]) => [value as number, rank]));
 }
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { laggingHistory } from '../../../bench/histories/lagging-history.js';
-import { fitsPlainOrder, isPlainlySequential } from '../../../src/check/causal/plain-order.js';
+import { fitsFirstSeenOrder, passesFastPath } from '../../../src/check/causal/first-seen-order.js';
 import { traceOf } from '../../../src/check/causal/trace.js';
 import { registersOf } from '../../../src/check/register/registers.js';
 import { arbitraryHistory } from '../arbitrary-history.js';
@@ -25,7 +25,7 @@ test('a history that fits the plain order has all causal guarantees by their def
   const seen = { fits: 0, refuted: 0 };
   fc.assert(
     fc.property(histories, (history) => {
-      const fits = fitsPlainOrder(traceOf(registersOf(history)));
+      const fits = fitsFirstSeenOrder(traceOf(registersOf(history)));
       if (!isSequentiallyConsistent(history.operations)) seen.refuted++;
       if (!fits) return;
       seen.fits++;
@@ -39,5 +39,5 @@ test('a history that fits the plain order has all causal guarantees by their def
 
 test('a long history of copies that lag behind one leader fits the plain order', () => {
   const history = laggingHistory({ seed: 'plain', operations: 30_000, keys: 10, sessions: 5, maxLag: 50 });
-  expect(isPlainlySequential(registersOf(history))).toBe(true);
+  expect(passesFastPath(registersOf(history))).toBe(true);
 });

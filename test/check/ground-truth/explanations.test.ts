@@ -48,14 +48,14 @@ test('explains replicas that received the same writes and differ', () => {
     got(4, 'n2', 'x', 1),
   ];
   expect(told('strong-eventual-consistency', history, ...groundTruth).sentence).toBe(
-    'Replicas n1 and n2 had received the same 2 writes of x, but then n1 held x=2, and n2 x=1: what a replica shows depends on the order in which it hears of writes.',
+    'Replicas n1 and n2 had received the same 2 writes of x, but n1 stored x=2 and n2 stored x=1. The state of a replica depends on the order in which writes arrive.',
   );
 });
 
 test('explains a replica that has a write without the writes before it', () => {
   const history = makeHistory(w(1, 'x', 1, 0, 2 * ms), w(1, 'y', 2, 3 * ms, 5 * ms));
   expect(told('terry-monotonic-writes', history, got(1, 'n1', 'x', 1), got(4, 'n2', 'y', 2)).sentence).toBe(
-    'Client 1 wrote x=1, and then wrote y=2. But at 4.000 ms replica n2 had taken in the second, but held something older than x=1: it had the later write without what came before.',
+    'Client 1 wrote x=1, and then wrote y=2. But at 4.000 ms, replica n2 had applied that write and still stored a version older than x=1. It applied a write without its dependency.',
   );
 });
 

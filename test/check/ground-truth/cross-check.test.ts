@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../../src/api/anomaly.js';
 import type { CheckResult, Guarantee } from '../../../src/api/checker.js';
-import { requireTruth } from '../../../src/check/ground-truth/contradictions.js';
+import { crossCheckRegisters } from '../../../src/check/ground-truth/cross-check.js';
 import { weakerThan } from '../../../src/check/pipeline/hierarchy.js';
 import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
@@ -40,30 +40,36 @@ describe('the verdict must not contradict the facts known from a simulation', ()
   test.each(['linearizability', 'regular-register', 'read-your-writes', 'monotonic-reads', 'pram'] as const)(
     '%s is not violated if the replicas’ order proves it',
     (guarantee) => {
-      expect(() => requireTruth(fresh, [check(fresh, guarantee)], ordered(1, 2), weakerThan)).not.toThrow();
-      expect(() => requireTruth(fresh, [saying(guarantee, false)], ordered(1, 2), weakerThan)).toThrow(
-        `${guarantee} is said to be violated, but`,
+      expect(() =>
+        crossCheckRegisters(fresh, [check(fresh, guarantee)], ordered(1, 2), weakerThan),
+      ).not.toThrow();
+      expect(() => crossCheckRegisters(fresh, [saying(guarantee, false)], ordered(1, 2), weakerThan)).toThrow(
+        `${guarantee} is reported as violated, but`,
       );
     },
   );
 
   test('an order that proves nothing contradicts nothing', () => {
     expect(() =>
-      requireTruth(fresh, [saying('linearizability', false)], ordered(2, 1), weakerThan),
+      crossCheckRegisters(fresh, [saying('linearizability', false)], ordered(2, 1), weakerThan),
     ).not.toThrow();
     expect(() =>
-      requireTruth(fresh, [saying('linearizability', false)], ordered(1), weakerThan),
+      crossCheckRegisters(fresh, [saying('linearizability', false)], ordered(1), weakerThan),
     ).not.toThrow();
     const same = ordered(1, 2).map((one) => ({ ...one, version: [1] }));
-    expect(() => requireTruth(fresh, [saying('linearizability', false)], same, weakerThan)).not.toThrow();
+    expect(() =>
+      crossCheckRegisters(fresh, [saying('linearizability', false)], same, weakerThan),
+    ).not.toThrow();
   });
 
   test.each(['linearizability', 'regular-register', 'read-your-writes', 'user-read-your-writes'] as const)(
     'a violation of %s is not overlooked',
     (guarantee) => {
-      expect(() => requireTruth(stale, [check(stale, guarantee)], ordered(1, 2), weakerThan)).not.toThrow();
-      expect(() => requireTruth(stale, [saying(guarantee, true)], ordered(1, 2), weakerThan)).toThrow(
-        `${guarantee} is said to hold, but the read of event 4 breaks it`,
+      expect(() =>
+        crossCheckRegisters(stale, [check(stale, guarantee)], ordered(1, 2), weakerThan),
+      ).not.toThrow();
+      expect(() => crossCheckRegisters(stale, [saying(guarantee, true)], ordered(1, 2), weakerThan)).toThrow(
+        `${guarantee} is reported to hold, but the read at event 4 violates it`,
       );
     },
   );
@@ -75,7 +81,7 @@ describe('the verdict must not contradict the facts known from a simulation', ()
       const turned = { ...relation, from: relation.to, to: relation.from };
       const relations = anomaly.relations.map((relation, place) => (place === index ? turned : relation));
       expect(() =>
-        requireTruth(
+        crossCheckRegisters(
           stale,
           [{ ...result, anomalies: [{ ...anomaly, relations }] }],
           ordered(1, 2),
@@ -87,8 +93,8 @@ describe('the verdict must not contradict the facts known from a simulation', ()
 
   test('replicas report at the end what they revealed', () => {
     const said = (value: number) => makeHistory(w(1, 'x', 1, 0, 5), inspect('n1', { x: value }, 10, 11));
-    expect(() => requireTruth(said(1), [], ordered(1), weakerThan)).not.toThrow();
-    expect(() => requireTruth(said(7), [], ordered(1), weakerThan)).toThrow('n1 said that it holds 7 of x');
+    expect(() => crossCheckRegisters(said(1), [], ordered(1), weakerThan)).not.toThrow();
+    expect(() => crossCheckRegisters(said(7), [], ordered(1), weakerThan)).toThrow('n1 reported 7 for x');
   });
 
   test('no order of versions contradicts the checkers', () => {
@@ -121,10 +127,10 @@ describe('the verdict must not contradict the facts known from a simulation', ()
           .sort((a, b) => a.rank - b.rank)
           .map(({ value }) => value);
         const results = guarantees.map((guarantee) => check(history, guarantee));
-        requireTruth(history, results, ordered(...values), weakerThan);
+        crossCheckRegisters(history, results, ordered(...values), weakerThan);
         const lies = results.map(({ guarantee }) => saying(guarantee, false));
         try {
-          requireTruth(history, lies, ordered(...values), weakerThan);
+          crossCheckRegisters(history, lies, ordered(...values), weakerThan);
         } catch {
           proven++;
         }

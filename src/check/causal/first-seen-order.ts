@@ -1,27 +1,32 @@
+// A linear-time fast path for long histories that are sequentially consistent.
+
 import { zeros } from '../../base/int-list.js';
 import { memoize } from '../../base/memoize.js';
 import type { Registers } from '../register/registers.js';
 import { INITIAL, type Trace, traceOf } from './trace.js';
 
 /**
- * Minimum number of events for which the plain order is tried. Shorter histories are analysed in full within milliseconds, so
- * that the causal checkers go on checking each other there.
+ * Minimum number of events for the fast path. Shorter histories take only milliseconds to analyze in full, which lets
+ * the causal checkers cross-check each other.
  */
-const MANY_EVENTS = 20_000;
+const MIN_EVENTS = 20_000;
 
-/** Returns true if a long history fits the plain order, so that all causal guarantees hold. False proves nothing. */
-export const isPlainlySequential = memoize(
+/**
+ * Returns true if a long history fits the first-seen order, in which case all causal guarantees hold. False proves
+ * nothing.
+ */
+export const passesFastPath = memoize(
   (registers: Registers): boolean =>
-    registers.reads.length + registers.versions.length >= MANY_EVENTS && fitsPlainOrder(traceOf(registers)),
+    registers.reads.length + registers.versions.length >= MIN_EVENTS &&
+    fitsFirstSeenOrder(traceOf(registers)),
 );
 
 /**
- * Returns whether a history is sequentially consistent with the _plain order_ of each key's writes: that in which they were first
- * seen, by an acknowledgement or a read. With a given order of writes the question takes linear time,
- * however many sessions there are (Gibbons and Korach, "Testing shared memories", SIAM J. Comput. 1997): each session goes on until
- * its next event has to wait for another one.
+ * Returns whether a history is sequentially consistent when each key's writes are ordered by when they were first
+ * acknowledged or read. For a given write order, this takes linear time regardless of the number of sessions (Gibbons
+ * and Korach, "Testing shared memories", SIAM J. Comput. 1997): each session runs until its next event is blocked.
  */
-export function fitsPlainOrder(trace: Trace): boolean {
+export function fitsFirstSeenOrder(trace: Trace): boolean {
   const { events, keys, sessionStart, isWrite, source, key, impossible } = trace;
   if (impossible.length > 0) return false;
   // A version is the event of its write, or `events + key` for an initial value.
@@ -31,9 +36,9 @@ export function fitsPlainOrder(trace: Trace): boolean {
   /** For each version, the number of its reads that have not happened yet. */
   const unread = zeros(events + keys);
   for (let event = 0; event < events; event++) if (!isWrite[event]) (unread[versionOf(event)] as number)++;
-  const holds = Int32Array.from({ length: keys }, (_, one) => events + one);
+  const current = Int32Array.from({ length: keys }, (_, index) => events + index);
   const next = sessionStart.slice(0, -1);
-  /** For each version, a linked list of the sessions that wait until it is written, or read by all. */
+  /** For each version, a linked list of the sessions that wait for it to be written or fully read. */
   const firstWaiting = zeros(events + keys).fill(-1);
   const nextWaiting = zeros(next.length);
   const ready = [...next.keys()];
@@ -42,16 +47,16 @@ export function fitsPlainOrder(trace: Trace): boolean {
     let event = next[session] as number;
     for (; event < (sessionStart[session + 1] as number); event++, left--) {
       const needed = isWrite[event] ? (replaced[event] as number) : versionOf(event);
-      if (holds[key[event] as number] !== needed || (isWrite[event] && unread[needed] !== 0)) {
+      if (current[key[event] as number] !== needed || (isWrite[event] && unread[needed] !== 0)) {
         nextWaiting[session] = firstWaiting[needed] as number;
         firstWaiting[needed] = session;
         break;
       }
-      if (isWrite[event]) holds[key[event] as number] = event;
+      if (isWrite[event]) current[key[event] as number] = event;
       else if (--(unread[needed] as number) > 0) continue;
       const changed = isWrite[event] ? event : needed;
-      for (let one = firstWaiting[changed] as number; one >= 0; one = nextWaiting[one] as number)
-        ready.push(one);
+      for (let waiter = firstWaiting[changed] as number; waiter >= 0; waiter = nextWaiting[waiter] as number)
+        ready.push(waiter);
       firstWaiting[changed] = -1;
     }
     next[session] = event;
@@ -59,11 +64,11 @@ export function fitsPlainOrder(trace: Trace): boolean {
   return left === 0;
 }
 
-/** Returns, for the event of each write, the version before it in the plain order. */
-function replacedVersions({ events, keys, key, writesBySight }: Trace): Int32Array {
+/** Returns the version that each write overwrites in the first-seen order. */
+function replacedVersions({ events, keys, key, writesByFirstSeen }: Trace): Int32Array {
   const replaced = zeros(events);
-  const last = Int32Array.from({ length: keys }, (_, one) => events + one);
-  for (const write of writesBySight()) {
+  const last = Int32Array.from({ length: keys }, (_, index) => events + index);
+  for (const write of writesByFirstSeen()) {
     replaced[write] = last[key[write] as number] as number;
     last[key[write] as number] = write;
   }
