@@ -1,27 +1,21 @@
+import type { History, Operation, Value } from 'splitbrain';
 import {
-  type Experiment,
-  type History,
-  observationOf,
-  type Operation,
-  type PlannedOperation,
+  crash,
+  type ExperimentDefinition,
+  invoke,
+  promote,
+  read,
   type Rule,
-  type Value,
-} from 'splitbrain';
-import { act, besideRegister, down, promoted, read, type Script, write } from '../src/api/script.js';
-import { finalStates, replicasAgree, replicasDiffer } from './final-states.js';
+  type Script,
+  write,
+} from 'splitbrain/experiment';
+import { observationOf } from '../src/api/experiment.js';
+import { agrees, besideRegister, differs, finalStates, three } from './vocabulary.js';
 
-/** A cluster of three nodes. `n1` always becomes the first leader when nothing fails. */
-const three = { target: 'single-leader', workload: 'register', nodes: 3 } as const;
+const statement = (atMs: number, f: string, key: string, value: Value = 1) =>
+  invoke(atMs, 'n1', f, key, value);
 
-const statement = (atMs: number, f: string, key: string, value: Value = 1): PlannedOperation => ({
-  atMs,
-  node: 'n1',
-  f,
-  key,
-  value,
-});
-
-/** Statements with functions that return another result on each replica. */
+/** Statements with nondeterministic functions. */
 const functions = besideRegister({
   clients: [
     [
@@ -30,45 +24,40 @@ const functions = besideRegister({
       statement(800, 'add', 'sum'),
     ],
   ],
-  faults: [],
   untilMs: 2_000,
 });
 
-/** The same with functions whose results differ even if the log contains the time and a random seed. */
+/** Statements with functions that are nondeterministic even if the log contains the time and a random seed. */
 const unseededFunctions = besideRegister({
   clients: [[statement(600, 'write-uuid', 'id'), statement(700, 'write-sysdate', 'time')]],
-  faults: [],
   untilMs: 2_000,
 });
 
-/** A client takes one of three free jobs. */
+/** A client claims one of three free jobs. */
 const takeOne = besideRegister({
   clients: [
     [
-      // Not in the order of their keys, so that replicas that search in key order find another job.
+      // Inserted out of key order, so that replicas that scan in key order find a different job.
       ...['job/c', 'job/a', 'job/b'].map((key, index) => statement(600 + 20 * index, 'write', key, 'free')),
       statement(700, 'update-one', 'job', { from: 'free', to: 'taken' }),
     ],
   ],
-  faults: [],
   untilMs: 2_000,
 });
 
 /** A row is inserted into a table with a trigger that records the node. */
 const audited = besideRegister({
   clients: [[statement(600, 'audited-insert', 'row')]],
-  faults: [],
   untilMs: 2_000,
 });
 
-/** Two rows hold the same value, and one of them is changed. */
+/** Two rows have the same value, and one of them is updated. */
 const twins: Script = {
   clients: [[write(600, 'n1', 'x', 1), write(620, 'n1', 'y', 1), write(700, 'n1', 'y', 2)]],
-  faults: [],
   untilMs: 2_000,
 };
 
-/** One leader numbers rows and goes down; the next leader continues the numbering. */
+/** One leader assigns row IDs and crashes. Its successor continues the sequence. */
 const numberedByTwo = besideRegister({
   clients: [
     [1, 2, 3, 4, 5, 6].map((row) => ({
@@ -76,12 +65,12 @@ const numberedByTwo = besideRegister({
       node: row < 4 ? 'n1' : 'n2',
     })),
   ],
-  faults: [down(1_000, 5_000, ['n1'])],
+  faults: [crash(1_000, 5_000, ['n1'])],
   untilMs: 5_500,
 });
 
 /**
- * A bit flips in the leader's memory, in a row that shares a page with another row. The other row is written afterwards.
+ * A bit flips in the leader's memory, in a row that shares its page with another row. Then the other row is written.
  */
 const damagedPage: Script = {
   clients: [[write(600, 'n1', 'x', 1), write(620, 'n1', 'z', 2), write(1_200, 'n1', 'z', 3)]],
@@ -89,10 +78,7 @@ const damagedPage: Script = {
   untilMs: 2_000,
 };
 
-/**
- * Few writes and many keys: damage is found at the end only where the row was not overwritten, but another on its page
- * was.
- */
+/** Few writes to many keys: corruption is detectable only if the row is not overwritten but another on its page is. */
 const rareWrites = {
   faults: ['bad-memory'],
   faultIntervalMs: 3_000,
@@ -100,29 +86,27 @@ const rareWrites = {
   workloadOptions: { keys: 20 },
 } as const;
 
-/** Several clients insert rows at the same time, which are numbered in the order of their arrival. */
+/** Several clients concurrently insert rows, which get IDs in order of arrival. */
 const numbered = besideRegister({
   clients: [1, 2, 3].map((client) =>
     Array.from({ length: 5 }, (_, index) => statement(600 + 10 * index + client, 'insert', 'row')),
   ),
-  faults: [],
   untilMs: 2_000,
 });
 
 /** A client writes and reads while two of three nodes already run a new version. */
 const rollingUpgrade: Script = {
   clients: [[write(600, 'n1', 'x', 1), write(1_200, 'n1', 'x', 2), read(2_500, 'n1', 'x')]],
-  faults: [],
   untilMs: 3_000,
 };
 
-/** The same, until an operator promotes a node with the new version. */
+/** The same, until an operator promotes a node that runs the new version. */
 const upgradeAndPromotion: Script = {
   clients: [
     [write(600, 'n1', 'x', 1), write(1_200, 'n1', 'x', 2)],
     [write(3_000, 'n2', 'x', 3), read(3_200, 'n2', 'x')],
   ],
-  faults: [promoted(2_500, 'n2')],
+  faults: [promote(2_500, 'n2')],
   untilMs: 4_000,
 };
 
@@ -136,14 +120,7 @@ const writesBeforePromotion = (history: History): readonly Operation[] => {
 
 const writes = ({ operations }: History) => operations.filter(({ f }) => f === 'write');
 
-const differs = {
-  what: 'replicas hold something different in the end',
-  isSeen: replicasDiffer,
-  guarantees: ['convergence'],
-} as const;
-const agrees = { what: 'all replicas hold the same in the end', isSeen: replicasAgree } as const;
-
-/** Returns the number of replicas whose final state holds a value that no client wrote. */
+/** Returns the number of replicas whose final state contains a value that no client wrote. */
 function damagedReplicas(history: History): number {
   const written = new Set(writes(history).map(({ key, input }) => JSON.stringify([key, input])));
   return finalStates(history).filter((state) =>
@@ -151,8 +128,8 @@ function damagedReplicas(history: History): number {
   ).length;
 }
 
-/** Returns the nodes whose memory was damaged by a fault. */
-function unsoundNodes({ faults }: History): ReadonlySet<unknown> {
+/** Returns the nodes whose memory was corrupted by a fault. */
+function corruptedNodes({ faults }: History): ReadonlySet<unknown> {
   return new Set(
     faults
       .filter(({ kind }) => kind === 'bad-memory')
@@ -161,13 +138,13 @@ function unsoundNodes({ faults }: History): ReadonlySet<unknown> {
 }
 
 const damageSpreads: Rule = {
-  what: 'replicas whose memory is sound hold what no client wrote',
-  isSeen: (history) => damagedReplicas(history) > unsoundNodes(history).size,
+  what: 'replicas with intact memory contain a value that no client wrote',
+  isSeen: (history) => damagedReplicas(history) > corruptedNodes(history).size,
   guarantees: ['integrity'],
   checked: (history) => (damagedReplicas(history) > 0 ? finalStates(history).length - 1 : 0),
 };
 
-/** Groups inserts by table and the number that their row was given. */
+/** Groups inserts by table and assigned ID. */
 function numberedRows({ operations }: History): ReadonlyMap<string, readonly Operation[]> {
   const rows = new Map<string, Operation[]>();
   for (const operation of operations) {
@@ -180,23 +157,23 @@ function numberedRows({ operations }: History): ReadonlyMap<string, readonly Ope
 
 const reusedIds: Rule = {
   ...observationOf(
-    'a number is given to two rows',
+    'two rows get the same ID',
     (history) => [...numberedRows(history).values()].find(({ length }) => length > 1) ?? [],
   ),
   checked: (history) => numberedRows(history).size - 1,
 };
 
-/** A part of the random operations acts on registers that no statement changes. */
+/** Some of the random operations use registers that no statement changes. */
 const besideRegisters = { workloadOptions: { registers: 0.3 } } as const;
 
-/** Experiments RL: what the replication log contains. */
-export const replicationLogExperiments: readonly Experiment[] = [
+/** Experiments RL: statement-based, physical and row-based replication logs. */
+export const replicationLogExperiments: readonly ExperimentDefinition[] = [
   {
     ...three,
     workload: 'statements',
     id: 'RL1',
-    design: 'the log holds statements, which every replica carries out',
-    description: 'NOW() and RAND() return something else at each of them, and replicas differ for ever.',
+    design: 'statement-based replication: every replica executes each statement',
+    description: 'NOW() and RAND() return different values at each replica, so the replicas diverge.',
     options: { logFormat: 'statements' },
     shows: differs,
     never: ['integrity'],
@@ -206,9 +183,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL1-deterministic',
-    design: 'the log holds statements, which return the same wherever they are carried out in the same order',
-    description:
-      'Several clients insert rows whose numbers count up. All replicas number them in the log’s order.',
+    design: 'statement-based replication of deterministic statements',
+    description: 'Clients insert rows with auto-increment IDs, which all replicas assign in log order.',
     options: { logFormat: 'statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -218,8 +194,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL1-fixed',
-    design: 'the log holds statements, with what NOW() and RAND() returned at the leader',
-    description: 'Every replica takes the leader’s time and number for its own.',
+    design: 'statement-based replication that logs the results of NOW() and RAND()',
+    description: 'Every replica uses the leader’s values.',
     options: { logFormat: 'fixed-statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -230,10 +206,9 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     workload: 'statements',
     id: 'RL1-order',
-    design:
-      'the log holds statements with all that functions returned, and a replica has another storage engine',
+    design: 'statements with logged function results, and a replica with another storage engine',
     description:
-      'UPDATE … LIMIT 1 changes the first row that a scan comes upon. One engine keeps rows in the order of their keys, the other as they came: each changes another row.',
+      'UPDATE … LIMIT 1 changes the first row that a scan finds. One engine scans in key order and the other in insertion order, so they change different rows.',
     options: { logFormat: 'fixed-statements', upgraded: 1 },
     shows: differs,
     never: ['integrity'],
@@ -244,9 +219,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     workload: 'statements',
     id: 'RL1-trigger',
-    design: 'the log holds statements with all that functions returned, and a trigger has a side effect',
-    description:
-      'What the trigger does is not in the statement, so nobody fixed it: every replica notes that the row was inserted at itself.',
+    design: 'statements with logged function results, and a trigger with a side effect',
+    description: 'The trigger’s result is not logged, so each replica records itself as the row’s origin.',
     options: { logFormat: 'fixed-statements' },
     shows: differs,
     never: ['integrity'],
@@ -257,8 +231,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     workload: 'statements',
     id: "RL1'",
-    design: 'the log holds statements, with the time and the seed for their functions',
-    description: 'UUID() and SYSDATE() take neither from the log, and return something else everywhere.',
+    design: 'statement-based replication that logs the timestamp and the random seed',
+    description: 'UUID() and SYSDATE() use neither, and return different values at each replica.',
     options: { logFormat: 'seeded-statements' },
     shows: differs,
     never: ['integrity'],
@@ -268,8 +242,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: "RL1'-seeded",
-    design: 'the same log, and statements that ask only for the time and for random numbers',
-    description: 'NOW() and RAND() return at every replica what they returned at the leader.',
+    design: 'the same log, with statements that use only the timestamp and the random seed',
+    description: 'NOW() and RAND() return the same values at every replica.',
     options: { logFormat: 'seeded-statements' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -279,13 +253,13 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL2',
-    design: 'the log holds what the storage engine wrote, and most replicas have a newer version of it',
+    design: 'physical replication, and most replicas run a newer storage format',
     description:
-      'They cannot read what the leader sends, so no write gets its copies until a node with their version leads: there is no upgrade without an outage.',
+      'They cannot read the leader’s log, so no write is replicated until one of them is promoted. Upgrading requires downtime.',
     options: { logFormat: 'pages', upgraded: 2, failover: 'manual' },
     optionsOn: (nodes) => ({ upgraded: nodes - 1 }),
     shows: {
-      what: 'no write is acknowledged until another leads, and the replicas say that they refuse to follow',
+      what: 'the followers reject the log, and no write is acknowledged until one of them is promoted',
       isSeen: (history, { logs }) =>
         writesBeforePromotion(history).length > 0 &&
         writesBeforePromotion(history).every(({ type }) => type !== 'ok') &&
@@ -299,8 +273,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL2-same-version',
-    design: 'the log holds what the storage engine wrote, and all replicas have the same version',
-    description: 'Replicas have the leader’s bytes, whatever its functions returned.',
+    design: 'physical replication, and all replicas run the same version',
+    description: 'Replicas get the leader’s bytes, whatever its functions returned.',
     options: { logFormat: 'pages' },
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
@@ -310,9 +284,9 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL2-corruption',
-    design: 'the log holds pages, and one is damaged in the leader’s memory',
+    design: 'physical replication, and a page is corrupted in the leader’s memory',
     description:
-      'Another row of that page is written, and the page is shipped as it is. Checksums find nothing, for it was damaged before; every replica has the damage now.',
+      'Another row on that page is written, and the whole page is shipped. The checksum is computed after the corruption, so it spreads to every replica.',
     options: { logFormat: 'pages', snapshotEvery: 0 },
     shows: damageSpreads,
     never: [],
@@ -322,11 +296,11 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL2-corruption-rows',
-    design: 'the log holds rows, and a page is damaged in the leader’s memory',
-    description: 'Only the row that was written is shipped, so the damage stays where it happened.',
+    design: 'row-based replication, and a page is corrupted in the leader’s memory',
+    description: 'Only the written row is shipped, so the corruption does not spread.',
     options: { snapshotEvery: 0 },
     shows: {
-      what: 'one replica alone holds what no client wrote',
+      what: 'only one replica contains a value that no client wrote',
       isSeen: (history) => damagedReplicas(history) === 1,
     },
     never: [damageSpreads],
@@ -336,8 +310,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL3',
-    design: 'the log holds rows, and nodes have different versions',
-    description: 'Rows mean the same to all of them: nodes are upgraded one by one, and writes go on.',
+    design: 'row-based replication between nodes that run different versions',
+    description: 'All versions interpret rows the same way, so a rolling upgrade does not block writes.',
     options: { upgraded: 2 },
     shows: {
       what: 'every write is acknowledged',
@@ -350,9 +324,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
   {
     ...three,
     id: 'RL3-functions',
-    design: 'the log holds rows, which functions gave their values at the leader',
-    description: 'What NOW() and RAND() returned is in the rows, so replicas agree.',
-    options: {},
+    design: 'row-based replication of values computed by functions at the leader',
+    description: 'The rows contain the results of NOW() and RAND(), so the replicas converge.',
     shows: agrees,
     never: ['integrity', 'durability', 'convergence', 'linearizability'],
     script: functions,
@@ -362,9 +335,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     workload: 'records',
     id: 'RL3-delete',
-    design: 'the log holds rows, and a deletion names its row by the key',
-    description: 'Two rows hold the same, and one is deleted. All replicas delete that one.',
-    options: {},
+    design: 'row-based replication, where a deletion identifies its row by primary key',
+    description: 'One of two rows with the same value is deleted, and all replicas delete the same one.',
     shows: agrees,
     never: ['record-total', 'convergence'],
     script: {
@@ -372,11 +344,10 @@ export const replicationLogExperiments: readonly Experiment[] = [
         [
           write(600, 'n1', 'x', 1),
           write(620, 'n1', 'y', 1),
-          act(700, 'n1', 'delete', 'y'),
+          invoke(700, 'n1', 'delete', 'y'),
           read(800, 'n1', 'x'),
         ],
       ],
-      faults: [],
       untilMs: 2_000,
     },
     campaign: { seeds: 100 },
@@ -385,9 +356,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     workload: 'statements',
     id: 'RL3-no-key',
-    design: 'the log holds rows of a table without a key, known by what they held',
-    description:
-      'Two rows hold the same, and the second is changed. Followers change the first one that they come upon.',
+    design: 'row-based replication of a table without a primary key',
+    description: 'The second of two identical rows is updated, but followers update the first match.',
     options: { rowIdentity: 'values' },
     shows: differs,
     never: [],
@@ -398,9 +368,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     workload: 'statements',
     id: 'RL3-sequences',
-    design: 'the log holds rows, and not the state of auto-increments',
-    description:
-      'The next leader has the rows, but begins to count anew: it gives numbers out that are taken.',
+    design: 'row-based replication that omits the state of auto-increment sequences',
+    description: 'The next leader has the rows but restarts the sequence, and assigns IDs that are in use.',
     options: { sequences: 'local' },
     shows: reusedIds,
     never: ['integrity'],
@@ -411,9 +380,8 @@ export const replicationLogExperiments: readonly Experiment[] = [
     ...three,
     workload: 'statements',
     id: 'RL3-sequences-shipped',
-    design: 'the log holds rows, and the state of auto-increments among them',
-    description: 'The next leader goes on where the last one ended.',
-    options: {},
+    design: 'row-based replication that includes the state of auto-increment sequences',
+    description: 'The next leader continues the sequence.',
     never: ['integrity', 'durability', 'convergence', 'linearizability', reusedIds],
     script: numberedByTwo,
     campaign: { seeds: 100, settings: besideRegisters },

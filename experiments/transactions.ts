@@ -1,115 +1,185 @@
-import type { Experiment } from 'splitbrain';
-import { apart, readAll, type Script } from '../src/api/script.js';
-import { alwaysOnCall, nobodyOnCall } from './on-call.js';
-import { noPhantom, phantom } from './phantoms.js';
+import type { History, Operation } from 'splitbrain';
+import {
+  type ExperimentDefinition,
+  observationOf,
+  partition,
+  readAll,
+  type Rule,
+  type Script,
+} from 'splitbrain/experiment';
 
-/** The store that all experiments are about. */
+/** Returns the values that a transaction read. */
+const valuesReadBy = ({ output }: Operation): readonly string[] =>
+  (output as readonly (readonly [name: string, doctor: string, register: string | null])[]).flatMap(
+    ([name, , register]) => (name === 'r' ? [String(register)] : []),
+  );
+
+/** Returns the transactions that read the status of both doctors on a shift. */
+const shiftReads = ({ operations }: History): readonly Operation[] =>
+  operations.filter(
+    (operation) => operation.f === 'txn' && operation.type === 'ok' && valuesReadBy(operation).length === 2,
+  );
+
+/** Write skew: both doctors on a shift went off call, each having seen that the other was on call. */
+export const nobodyOnCall = observationOf('no doctor is on call', (history) =>
+  shiftReads(history).filter((txn) => valuesReadBy(txn).every((register) => register.startsWith('off'))),
+);
+
+/** The rule form of `nobodyOnCall`. */
+export const alwaysOnCall: Rule = { ...nobodyOnCall, checked: (history) => shiftReads(history).length };
+
+type Step = readonly [name: string, group: string, row: unknown];
+
+/** An inserted row, and the rows that its transaction had selected with the same predicate. */
+interface Insertion {
+  readonly operation: Operation;
+  /** The predicate that the row matches. */
+  readonly group: string;
+  readonly row: unknown;
+  readonly selected: readonly unknown[];
+}
+
+/** Returns the rows that were inserted after a predicate read and never deleted. */
+function insertionsIn({ operations }: History): readonly Insertion[] {
+  const done = operations.filter(({ f, type }) => f === 'txn' && type !== 'fail');
+  const steps = ({ type, input, output }: Operation) =>
+    (type === 'ok' ? output : input) as unknown as readonly Step[];
+  const deleted = new Set(done.flatMap(steps).flatMap(([name, , row]) => (name === 'remove' ? [row] : [])));
+  return done
+    .filter(({ type }) => type === 'ok')
+    .flatMap((operation) => {
+      const all = steps(operation);
+      return all.flatMap(([name, group, row]) => {
+        const selection = all.find(([stepName, predicate]) => stepName === 'r' && predicate === group);
+        if (name !== 'add' || !selection || deleted.has(row)) return [];
+        return [{ operation, group, row, selected: selection[2] as readonly unknown[] }];
+      });
+    });
+}
+
+/** A phantom: two clients each find a room free and book it, because neither sees the other's row. */
+export const phantom = observationOf(
+  'two transactions read a predicate and insert matching rows, and neither sees the other’s',
+  (history) => {
+    const all = insertionsIn(history);
+    for (const first of all) {
+      const second = all.find(
+        ({ group, row, selected }) =>
+          group === first.group &&
+          row !== first.row &&
+          !selected.includes(first.row) &&
+          !first.selected.includes(row),
+      );
+      if (second) return [first.operation, second.operation];
+    }
+    return [];
+  },
+);
+
+/** The rule form of `phantom`. */
+export const noPhantom: Rule = { ...phantom, checked: (history) => insertionsIn(history).length };
+
 const store = { target: 'transactional', nodes: 3 } as const;
 
 type Planned = Script['clients'][number][number];
-type Step = readonly [name: string, key: string, value: string | number | null];
+type MicroOperation = readonly [name: string, key: string, value: string | number | null];
 
 /** Returns a transaction with these steps. */
-const transaction = (atMs: number, node: string, ...steps: readonly Step[]): Planned => ({
+const transaction = (atMs: number, node: string, ...steps: readonly MicroOperation[]): Planned => ({
   atMs,
   node,
   f: 'txn',
   value: steps,
 });
 
-/** Returns the step that reads a key. */
-const look = (key: string): Step => ['r', key, null];
+/** Returns the micro-operation that reads a key. */
+const r = (key: string): MicroOperation => ['r', key, null];
 
-/** A pause between steps that is long enough for transactions to meet. */
+/** A delay between micro-operations that is long enough for transactions to overlap. */
 const slowly = { pauseMs: 100 } as const;
 const UNTIL_MS = 3_000;
 
-/** Two clients look at a list, and then append to it. */
+/** Two clients read a list and then append to it. */
 const twoUpdates: Script = {
   clients: [
-    [transaction(1_000, 'n1', look('x'), ['append', 'x', 1])],
-    [transaction(1_030, 'n2', look('x'), ['append', 'x', 2])],
-    [transaction(2_000, 'n3', look('x'))],
+    [transaction(1_000, 'n1', r('x'), ['append', 'x', 1])],
+    [transaction(1_030, 'n2', r('x'), ['append', 'x', 2])],
+    [transaction(2_000, 'n3', r('x'))],
   ],
-  faults: [],
   untilMs: UNTIL_MS,
 };
 
-/** Two doctors look who is on call, and leave. Then somebody needs one. */
+/** Two doctors each check who is on call, and go off call. Then a third client reads the shift. */
 const twoLeave: Script = {
   clients: [
-    [transaction(1_000, 'n1', look('shift/alice'), look('shift/bob'), ['w', 'shift/alice', 'off 1'])],
-    [transaction(1_000, 'n2', look('shift/bob'), look('shift/alice'), ['w', 'shift/bob', 'off 2'])],
-    [transaction(2_000, 'n3', look('shift/alice'), look('shift/bob'))],
+    [transaction(1_000, 'n1', r('shift/alice'), r('shift/bob'), ['w', 'shift/alice', 'off 1'])],
+    [transaction(1_000, 'n2', r('shift/bob'), r('shift/alice'), ['w', 'shift/bob', 'off 2'])],
+    [transaction(2_000, 'n3', r('shift/alice'), r('shift/bob'))],
   ],
-  faults: [],
   untilMs: UNTIL_MS,
 };
 
-/** Money moves from one account to another, while somebody adds up both. */
+/** A transfer between two accounts runs while another client sums both. */
 const oneTransfer: Script = {
   clients: [
     [{ atMs: 1_000, node: 'n1', f: 'transfer', value: { from: 'x', to: 'y', amount: 30 } }],
     [readAll(500, 'n2', ['y', 'x']), readAll(1_200, 'n2', ['y', 'x'])],
   ],
-  faults: [],
   untilMs: UNTIL_MS,
 };
 
-/** Two transactions change something, each alone, and two followers each lack one of them. */
+/** Two transactions write different keys, and each of two followers misses one of them. */
 const twoFollowers: Script = {
   clients: [
     [transaction(1_000, 'n1', ['w', 'x', 1])],
     [transaction(1_000, 'n1', ['w', 'y', 2])],
-    [transaction(1_500, 'n3', look('x'), look('y'))],
-    [transaction(1_500, 'n4', look('x'), look('y'))],
-    [transaction(2_500, 'n3', look('x'), look('y'))],
+    [transaction(1_500, 'n3', r('x'), r('y'))],
+    [transaction(1_500, 'n4', r('x'), r('y'))],
+    [transaction(2_500, 'n3', r('x'), r('y'))],
   ],
-  faults: [apart(900, 1_900, ['n3'], ['n1']), apart(900, 1_900, ['n4'], ['n2'])],
+  faults: [partition(900, 1_900, ['n3'], ['n1']), partition(900, 1_900, ['n4'], ['n2'])],
   untilMs: UNTIL_MS,
 };
 
-/** Two clients at different leaders each change two lists, of which one is the same. */
+/** Two clients at different leaders each append to two lists, one of which they share. */
 const twoLeaders: Script = {
   clients: [
     [transaction(1_000, 'n1', ['append', 'x', 1], ['append', 'y', 1])],
     [transaction(1_000, 'n2', ['append', 'y', 2], ['append', 'z', 2])],
-    [transaction(2_000, 'n3', look('x'), look('y'), look('z'))],
+    [transaction(2_000, 'n3', r('x'), r('y'), r('z'))],
   ],
-  faults: [],
   untilMs: UNTIL_MS,
 };
 
-/** A client changes something, and another one, who knows that it has, reads at a follower that cannot hear of it. */
+/** A client commits a write, and another later reads from a follower that is partitioned from the leader. */
 const laterRead: Script = {
   clients: [
     [transaction(1_000, 'n1', ['append', 'x', 1])],
-    [transaction(1_500, 'n3', look('x')), transaction(2_500, 'n3', look('x'))],
+    [transaction(1_500, 'n3', r('x')), transaction(2_500, 'n3', r('x'))],
   ],
-  faults: [apart(900, 1_900, ['n3'], ['n1', 'n2'])],
+  faults: [partition(900, 1_900, ['n3'], ['n1', 'n2'])],
   untilMs: UNTIL_MS,
 };
 
-/** Two clients look whether a room is booked, and book it. */
+/** Two clients check whether a room is free, and book it. */
 const twoBookings: Script = {
   clients: [
-    [transaction(1_000, 'n1', look('room'), ['add', 'room', 1])],
-    [transaction(1_000, 'n2', look('room'), ['add', 'room', 2])],
-    [transaction(2_000, 'n3', look('room'))],
+    [transaction(1_000, 'n1', r('room'), ['add', 'room', 1])],
+    [transaction(1_000, 'n2', r('room'), ['add', 'room', 2])],
+    [transaction(2_000, 'n3', r('room'))],
   ],
-  faults: [],
   untilMs: UNTIL_MS,
 };
 
-/** Experiments TX1 to TX7: transactions that run at the same time, and how far a database keeps them apart. */
-export const transactionExperiments: readonly Experiment[] = [
+/** Experiments TX1 to TX7: concurrent transactions and isolation levels. */
+export const transactionExperiments: readonly ExperimentDefinition[] = [
   {
     ...store,
     id: 'TX1',
     workload: 'txn-list-append',
-    design: 'read committed: a transaction sees only what was committed, but not always the same',
+    design: 'read committed: a transaction sees only committed data, which may change',
     description:
-      'Two clients read a list and then change it. The second does not know what the first has done in between, and decides by old data.',
+      'Two clients read a list and then update it. The second misses the first’s change and acts on stale data.',
     options: { isolation: 'read-committed', ...slowly },
     shows: { guarantee: 'snapshot-isolation', kinds: ['lost-update'] },
     never: ['read-committed'],
@@ -120,9 +190,8 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX1-snapshot',
     workload: 'txn-list-append',
-    design: 'snapshot isolation: of two transactions that change the same, the first to commit wins',
-    description:
-      'The second client is told that somebody else was faster, and can begin again from the new list.',
+    design: 'snapshot isolation, where the first committer wins',
+    description: 'The second transaction is aborted, and can retry with the new list.',
     options: { isolation: 'snapshot', ...slowly },
     never: ['snapshot-isolation'],
     script: twoUpdates,
@@ -132,9 +201,9 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX2',
     workload: 'write-skew',
-    design: 'snapshot isolation: each transaction reads the data of one moment',
+    design: 'snapshot isolation: each transaction reads from one snapshot',
     description:
-      'Two doctors leave at the same time, each because the other one is still there. Nobody has changed what somebody else changed, so the database has no objection.',
+      'Write skew: two doctors go off call concurrently, each because the other is on call. They write different rows, so the database detects no conflict.',
     options: { isolation: 'snapshot', ...slowly },
     shows: nobodyOnCall,
     never: ['snapshot-isolation', 'convergence'],
@@ -145,8 +214,8 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX2-locks',
     workload: 'write-skew',
-    design: 'serializable by locks: nobody may change what a transaction has read until it ends',
-    description: 'One of the doctors must wait or begin again, and then sees that the other one has left.',
+    design: 'serializability by two-phase locking',
+    description: 'One doctor has to wait or retry, and then sees that the other has gone off call.',
     options: { isolation: 'serializable', conflicts: 'locks', ...slowly },
     never: [alwaysOnCall, 'serializability'],
     script: twoLeave,
@@ -156,8 +225,8 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX2-validation',
     workload: 'write-skew',
-    design: 'serializable by validation: a transaction is refused if what it has read has changed',
-    description: 'Both doctors may try, and the one who commits second is told to begin again.',
+    design: 'serializability by optimistic concurrency control',
+    description: 'Both transactions run, but the second to commit is aborted because its reads are stale.',
     options: { isolation: 'serializable', conflicts: 'validation', ...slowly },
     never: [alwaysOnCall, 'serializability'],
     script: twoLeave,
@@ -167,9 +236,9 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX6',
     workload: 'predicate',
-    design: 'snapshot isolation: conflicts are looked for among rows that are there',
+    design: 'snapshot isolation, which detects conflicts only on existing rows',
     description:
-      'Two clients find a room free, and each inserts a booking. No row was changed twice. What each of them has not seen is called a phantom.',
+      'Two clients find a room free, and each inserts a booking. No row is written twice; each row is a phantom to the other transaction.',
     options: { isolation: 'snapshot', ...slowly },
     shows: phantom,
     never: ['snapshot-isolation', 'convergence'],
@@ -180,8 +249,8 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX6-conditions',
     workload: 'predicate',
-    design: 'serializable: who selects rows locks the condition, and not only what fulfils it',
-    description: 'The second client cannot book before the first has ended, and is refused.',
+    design: 'serializability with predicate locks',
+    description: 'The second client cannot book until the first has finished, and is then rejected.',
     options: { isolation: 'serializable', ...slowly },
     never: [noPhantom, 'serializability', 'convergence'],
     script: twoBookings,
@@ -191,9 +260,9 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX3',
     workload: 'bank',
-    design: 'no transactions: each step stands for itself',
+    design: 'no transactions: each step commits on its own',
     description:
-      'Money is taken from one account and put into another. Whoever adds them up in between finds less than there is, and the application has to know that this can happen.',
+      'A reader that sums the accounts in the middle of a transfer gets the wrong total, and the application has to cope with that.',
     options: { isolation: 'none', ...slowly },
     shows: { guarantee: 'bank-totals', kinds: ['wrong-total'] },
     never: ['convergence'],
@@ -204,8 +273,8 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX3-transactions',
     workload: 'bank',
-    design: 'a transfer is a transaction, and so is a look at all accounts',
-    description: 'The application need not think of what else happens at the same time: the database does.',
+    design: 'transfers and reads of all accounts are transactions',
+    description: 'The database hides concurrency from the application.',
     options: { isolation: 'snapshot', ...slowly },
     never: ['bank-totals', 'convergence'],
     script: oneTransfer,
@@ -216,9 +285,9 @@ export const transactionExperiments: readonly Experiment[] = [
     nodes: 4,
     id: 'TX4',
     workload: 'long-fork',
-    design: 'followers copy each partition by itself, and answer reads',
+    design: 'followers replicate each partition independently and serve reads',
     description:
-      'One follower has the first change and not the second, another one the second and not the first. Their readers have seen two different pasts.',
+      'Long fork: one follower has only the first write and another only the second, so their readers disagree on the order.',
     options: { isolation: 'snapshot', reads: 'followers', partitions: 2 },
     shows: { guarantee: 'snapshot-isolation', kinds: ['transaction-fork'] },
     never: ['read-atomic', 'convergence'],
@@ -230,8 +299,8 @@ export const transactionExperiments: readonly Experiment[] = [
     nodes: 4,
     id: 'TX4-one',
     workload: 'long-fork',
-    design: 'followers copy one log of all changes, and answer reads',
-    description: 'What a follower shows may be old, but all of them go through the same past.',
+    design: 'followers replicate a single log and serve reads',
+    description: 'A follower may be stale, but all of them see the writes in the same order.',
     options: { isolation: 'snapshot', reads: 'followers' },
     never: ['snapshot-isolation', 'convergence'],
     script: twoFollowers,
@@ -241,9 +310,9 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX7',
     workload: 'txn-list-append',
-    design: 'serializable, with reads at followers',
+    design: 'serializability, with reads from followers',
     description:
-      'The order of the transactions is right, but it is not that of time: somebody is told that a change is saved, and another one does not see it.',
+      'The transactions have a serial order, but not the real-time one: a later read misses an acknowledged write.',
     options: { isolation: 'serializable', reads: 'followers' },
     shows: { guarantee: 'strict-serializability', kinds: ['read-skew-in-time'] },
     never: ['serializability'],
@@ -254,8 +323,8 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX7-asked',
     workload: 'txn-list-append',
-    design: 'strictly serializable: a follower first asks the leader how far it must be',
-    description: 'While the follower cannot reach the leader it answers nobody.',
+    design: 'strict serializability: a follower first gets a read index from the leader',
+    description: 'While the follower cannot reach the leader, it serves no reads.',
     options: { isolation: 'strict-serializable', reads: 'followers' },
     never: ['strict-serializability'],
     script: laterRead,
@@ -265,9 +334,9 @@ export const transactionExperiments: readonly Experiment[] = [
     ...store,
     id: 'TX5',
     workload: 'txn-list-append',
-    design: 'two leaders take transactions, and conflicts are resolved row by row',
+    design: 'two leaders accept transactions, and conflicts are resolved per row',
     description:
-      'Both transactions were committed. Of the row that both have changed one version stays, and of the other transaction only a half is left.',
+      'Both transactions commit. One version of the shared row wins, so only half of the other transaction survives.',
     options: { leaders: 'all' },
     shows: { guarantee: 'snapshot-isolation', kinds: ['read-skew'] },
     never: [],

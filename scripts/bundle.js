@@ -9,7 +9,6 @@ const programs = {
   cli: 'src/cli.js',
   'isolated-seed': 'src/cli/isolated-seed.js',
   worker: 'src/cli/worker.js',
-  'plan-worker': 'src/cli/plan-worker.js',
 };
 
 /** Dependencies that most commands need. All others stay external. */

@@ -1,12 +1,11 @@
 // Runs the experiments that docs/replication speaks of, and writes there what each prints and its picture. Needs a build.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { experimentNamed } from '../dist/experiments/registry.js';
-import { recordSimulation } from '../dist/src/search/experiment/record-simulation.js';
-import { runExperiment } from '../dist/src/search/experiment/run-experiment.js';
-import { scriptedPlan } from '../dist/src/search/experiment/scripted-plan.js';
-import { blocksIn, experimentBlock, diagramFile, withBlocks } from '../dist/reports/terminal/experiment.js';
 import { experimentDiagram } from '../dist/reports/html/experiment/diagram.js';
+import { blocksIn, diagramFile, experimentBlock, withBlocks } from '../dist/reports/terminal/experiment.js';
+import { builtIn } from '../dist/src/cli/builtins.js';
+import { recordSimulation, runExperiment } from '../dist/src/search/experiment/run-experiment.js';
+import { scriptedPlan } from '../dist/src/search/experiment/script.js';
 
 const folder = join(import.meta.dirname, '..', 'docs', 'replication');
 const diagrams = join(folder, 'pictures');
@@ -17,9 +16,9 @@ for (const name of readdirSync(folder).filter((file) => file.endsWith('.md'))) {
   const page = readFileSync(join(folder, name), 'utf8');
   const texts = new Map();
   for (const [id] of blocksIn(page)) {
-    const experiment = experimentNamed(id);
-    const run = await runExperiment(experiment, scriptedPlan(experiment));
-    const diagram = await experimentDiagram(experiment, run, await recordSimulation(run.plan));
+    const experiment = builtIn.experiments.find((candidate) => candidate.id === id);
+    const run = await runExperiment(experiment, scriptedPlan(experiment, builtIn), builtIn);
+    const diagram = await experimentDiagram(experiment, run, await recordSimulation(run.plan, builtIn));
     if (diagram) writeFileSync(join(diagrams, diagramFile(id)), diagram);
     texts.set(id, experimentBlock(experiment, run, diagram !== undefined));
   }

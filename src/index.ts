@@ -46,14 +46,6 @@ export { type Body, type ErrorBody, ErrorCode } from './api/message.js';
 export type { Metrics } from './api/host.js';
 export { withGlobalsOf } from './api/host.js';
 export type { ConfigFile } from './cli/project.js';
-export {
-  type Experiment,
-  observationOf,
-  type Rule,
-  type Observation,
-  type Traces,
-  type ExperimentGroup,
-} from './api/experiment.js';
 export { type Value, MALFORMED_RESPONSE } from './history/event.js';
 export { findNamed } from './base/collections.js';
 export { type Claim } from './api/verdict.js';

@@ -1,36 +1,42 @@
+// The entry point `splitbrain/experiment`. An experiment states what a replication design must show under a fault,
+// and what it must never show. A script, which is a hand-written schedule, demonstrates the anomaly directly; random
+// plans must then find it too.
+
+import type { Value } from '../history/event.js';
 import type { History, Operation } from '../history/operation.js';
-import type { RunSettings } from '../run/settings.js';
 import type { AnomalyKind } from './anomaly.js';
 import type { Guarantee } from './checker.js';
-import type { Script } from './script.js';
+import type { UnsyncedOutcome } from './cluster.js';
+import type { ClockPlan, NetworkPlan, Plan, PlannedFault, PlannedOperation, PlanSettings } from './plan.js';
+import { regionsWith } from './regions.js';
 import type { Verdict } from './verdict.js';
 
-/** The results of a run, beside its history. */
+/** The results of a run other than its history. */
 export interface Traces {
-  /** Verdict on the guarantees that the experiment names. */
+  /** The verdict on the guarantees that the experiment names. */
   readonly verdict: Verdict;
-  /** Log lines of all nodes, those of each node in their order. */
+  /** The log lines of all nodes, in order for each node. */
   readonly logs: readonly { readonly node: string; readonly text: string }[];
 }
 
-/** An observation that a run can show, other than the violation of a guarantee. */
+/** A property of a run that is not the violation of a guarantee. */
 export interface Observation {
-  /** The observation as a clause, such as `no write is acknowledged while a follower is down`. */
+  /** The observation as a clause, such as `writes wait while a follower is down`. */
   readonly what: string;
   readonly isSeen: (history: History, traces: Traces) => boolean;
-  /** Finds the operations that show it, the most telling first; absent where it shows only in final states or logs. */
+  /** Returns the operations that demonstrate it, best first. Absent if it appears only in final states or logs. */
   readonly shownBy?: (history: History, traces: Traces) => readonly Operation[];
-  /** Guarantees that it needs in the verdict. */
+  /** The guarantees whose results it reads from the verdict. */
   readonly guarantees?: readonly Guarantee[];
 }
 
 /** An observation that no run may show. */
 export interface Rule extends Observation {
-  /** Counts the chances that a run had to show it. A run without any chance says nothing about the rule. */
+  /** Counts the opportunities that a run had to show it. A run without any is no evidence for the rule. */
   readonly checked: (history: History, traces: Traces) => number;
 }
 
-/** Returns an observation that is made exactly when some operations show it. */
+/** Returns an observation that holds whenever `shownBy` finds operations. */
 export function observationOf(
   what: string,
   shownBy: (history: History, traces: Traces) => readonly Operation[],
@@ -38,67 +44,192 @@ export function observationOf(
   return { what, shownBy, isSeen: (history, traces) => shownBy(history, traces).length > 0 };
 }
 
-/** An anomaly, or another observation, that a design must show under some fault. */
+/** The anomaly or observation that a design must show. */
 export type Shows =
   | {
       readonly guarantee: Guarantee;
-      /** Kinds of anomalies that count. */
+      /** The kinds of anomaly that count. */
       readonly kinds: readonly AnomalyKind[];
     }
   | Observation;
 
-/** The violation of a guarantee, or another observation, that a design must never show. */
+/** A guarantee that a design must never violate, or an observation that it must never show. */
 export type Never = Guarantee | Rule;
 
-/**
- * A replication design under faults, and what it must and must never show. Its script, a directed schedule, shows the
- * anomaly at once. A campaign of random plans must find it too within a number of seeds, and must never break the rules
- * in `never`.
- */
+/** A replication design under faults, with its expected behavior. */
 export interface Experiment {
-  /** Unique name, such as `SL1`. */
+  /** A unique name, such as `SL1`. */
   readonly id: string;
-  /** The design in a line. */
+  /** The heading under which the experiment is listed. */
+  readonly topic: string;
+  /** A one-line summary of the design. */
   readonly design: string;
-  /** The design's fault and its consequences, in one or two sentences. */
+  /** What happens under the fault, in one or two sentences. */
   readonly description: string;
   readonly target: string;
   readonly workload: string;
   readonly nodes: number;
-  /** Number of nodes in each place, such as `{ eu: 2, us: 1 }`; absent if it makes no difference where they are. */
-  readonly regions?: RunSettings['regions'];
-  /** Target options that differ from the defaults. */
-  readonly options: RunSettings['options'];
-  /** Further options for a cluster of another size than `nodes`. */
-  readonly optionsOn?: (nodes: number) => RunSettings['options'];
+  /** The number of nodes per region, such as `{ eu: 2, us: 1 }`. */
+  readonly regions?: Parameters<typeof regionsWith>[0];
+  /** The target options that differ from the defaults. */
+  readonly options: Plan['options'];
+  /** Returns additional options for a cluster with more than `nodes` nodes. */
+  readonly optionsOn?: (nodes: number) => Plan['options'];
   readonly bugs?: readonly string[];
-  /** For `bounded-staleness`: maximum time in milliseconds for which a returned value may have been overwritten. */
+  /** The bound for `bounded-staleness`, in milliseconds. */
   readonly maxStaleMs?: number;
-  /** The anomaly that the design must show; absent where the design is sound. */
+  /** The anomaly that the design must show. Absent if the design is safe. */
   readonly shows?: Shows;
-  /** Guarantees and rules that no run may break, whatever the faults. */
+  /** The guarantees and rules that must hold in every run, whatever the faults. */
   readonly never: readonly Never[];
-  /** The directed schedule that shows the anomaly at once; absent only where there is nothing to show. */
+  /** The schedule that demonstrates the anomaly. Absent only if there is nothing to show. */
   readonly script?: Script;
-  /** Reason, as a clause, why the script shows nothing on a real cluster. */
+  /** Why the script cannot run on a real cluster, as a clause. */
   readonly onlySimulated?: string;
-  /** Reason, as a clause, why the script needs exactly `nodes` nodes. */
+  /** Why the script needs exactly `nodes` nodes, as a clause. */
   readonly onlyNodes?: string;
-  /** The random plans. Settings that are missing here have their defaults. */
+  /** The random plans. */
   readonly campaign: {
-    /** Number of plans, within which the anomaly must be found and no rule may be broken. */
+    /** The number of plans within which the anomaly must be found. */
     readonly seeds: number;
-    /** Options that differ from the script's, such as automatic failover where the script has an operator. */
-    readonly options?: RunSettings['options'];
+    /** Options that differ from the script's, such as automatic failover instead of an operator. */
+    readonly options?: Plan['options'];
+    /** Settings that differ from the defaults of `splitbrain test`. */
     readonly settings?: Partial<
-      Omit<RunSettings, 'seed' | 'target' | 'workload' | 'nodes' | 'options' | 'bugs'>
+      PlanSettings & Pick<Plan, 'timeLimitMs' | 'quiescenceMs' | 'operationTimeoutMs' | 'capacity'>
     >;
   };
 }
 
-/** A group of experiments on one topic, whose names begin with the same letters. */
+/** The argument of `defineExperiment`. */
+export type ExperimentDefinition = Omit<Experiment, 'topic' | 'options'> &
+  Partial<Pick<Experiment, 'topic' | 'options'>>;
+
+/** Defines an experiment, which `splitbrain experiment --load MODULE` can run. */
+export function defineExperiment(definition: ExperimentDefinition): Experiment {
+  return { topic: 'Custom experiments', options: {}, ...definition };
+}
+
+/** Experiments with the same topic. */
 export interface ExperimentGroup {
   /** The topic. */
   readonly about: string;
   readonly experiments: readonly Experiment[];
+}
+
+/** A hand-written schedule: the operations of each client and the faults, with their times. */
+export interface Script {
+  /** The operations of each client, in order. */
+  readonly clients: readonly (readonly PlannedOperation[])[];
+  readonly faults?: readonly ScriptedFault[];
+  /** The time at which clients stop and the remaining faults are healed, in milliseconds. */
+  readonly untilMs: number;
+  readonly operationTimeoutMs?: number;
+  /** Changes to the default network, in which every message takes 1 ms. */
+  readonly network?: Partial<NetworkPlan>;
+  /** The number of messages that each node can process per second. */
+  readonly capacity?: number;
+  readonly clocks?: Readonly<Record<string, ClockPlan>>;
+  /** The latency of an fsync, in milliseconds. */
+  readonly syncMs?: number;
+}
+
+/** A fault in a script. Its ID and, for a partition, the links between its `sides` are filled in later. */
+export type ScriptedFault = Omit<PlannedFault, 'id'> & {
+  readonly kind: string;
+  readonly sides?: readonly [left: readonly string[], right: readonly string[]];
+};
+
+/** Returns a write to a register. */
+export function write(atMs: number, node: string, key: string, value: Value): PlannedOperation {
+  return { atMs, node, f: 'write', key, value };
+}
+
+/** Returns a read of a register. */
+export function read(atMs: number, node: string, key: string): PlannedOperation {
+  return { atMs, node, f: 'read', key, value: null };
+}
+
+/** Returns an operation with any name. */
+export function invoke(
+  atMs: number,
+  node: string,
+  f: string,
+  key: string,
+  value: Value = null,
+): PlannedOperation {
+  return { atMs, node, f, key, value };
+}
+
+/** Returns an atomic read of several registers. */
+export function readAll(atMs: number, node: string, keys: readonly string[]): PlannedOperation {
+  return { atMs, node, f: 'multi-read', value: Object.fromEntries(keys.map((key) => [key, null])) };
+}
+
+/** Returns a partition between two groups of nodes. */
+export function partition(
+  fromMs: number,
+  toMs: number,
+  left: readonly string[],
+  right: readonly string[],
+): ScriptedFault {
+  return {
+    kind: 'partition',
+    atMs: fromMs,
+    durationMs: toMs - fromMs,
+    shape: 'halves',
+    sides: [left, right],
+  };
+}
+
+/** Returns a crash of nodes, which restart from their disks at `toMs`. */
+export function crash(
+  fromMs: number,
+  toMs: number,
+  nodes: readonly string[],
+  unsynced: UnsyncedOutcome = 'kept',
+): ScriptedFault {
+  return { kind: 'kill', atMs: fromMs, durationMs: toMs - fromMs, nodes, unsynced };
+}
+
+/** Returns a pause of nodes, which resume at `toMs`. */
+export function pause(fromMs: number, toMs: number, nodes: readonly string[]): ScriptedFault {
+  return { kind: 'pause', atMs: fromMs, durationMs: toMs - fromMs, nodes };
+}
+
+/** Returns a fault that offsets the wall clocks of nodes. */
+export function skewClocks(
+  fromMs: number,
+  toMs: number,
+  nodes: readonly string[],
+  offsetMs: number,
+): ScriptedFault {
+  return { kind: 'clock', atMs: fromMs, durationMs: toMs - fromMs, shape: 'jump', nodes, offsetMs };
+}
+
+/** Returns an admin command that promotes a node to leader. */
+export function promote(atMs: number, node: string): ScriptedFault {
+  return { kind: 'promote', atMs, durationMs: 0, node };
+}
+
+/**
+ * Returns a membership change that makes exactly these nodes members until `toMs`, after which all nodes are members.
+ */
+export function setMembers(fromMs: number, toMs: number, nodes: readonly string[]): ScriptedFault {
+  return { kind: 'members', atMs: fromMs, durationMs: toMs - fromMs, nodes };
+}
+
+/** Returns `count` operations at regular intervals. `operation` receives the time and a number starting at 1. */
+export function repeated(
+  fromMs: number,
+  everyMs: number,
+  count: number,
+  operation: (atMs: number, number: number) => PlannedOperation,
+): PlannedOperation[] {
+  return Array.from({ length: count }, (_, index) => operation(fromMs + index * everyMs, index + 1));
+}
+
+/** Returns a script with additional faults. */
+export function withFaults(script: Script, ...faults: readonly ScriptedFault[]): Script {
+  return { ...script, faults: [...(script.faults ?? []), ...faults] };
 }

@@ -5,8 +5,7 @@ import pc from 'picocolors';
 import { describeCounterexample } from '../../reports/counterexample.js';
 import { githubAnnotations } from '../../reports/github.js';
 import { renderMarkdown } from '../../reports/markdown.js';
-import { renderQuorums } from '../../reports/quorums/page.js';
-import { quorumHeading, quorumLine } from '../../reports/quorums/terminal.js';
+import { quorumHeading, quorumLine, renderQuorums } from '../../reports/quorums.js';
 import { renderCampaign } from '../../reports/terminal/campaign.js';
 import { escapeControls, showName, showText } from '../base/escape.js';
 import { shortPath, writeFileAtomic } from '../base/files.js';
@@ -17,7 +16,7 @@ import type { Campaign, Shard } from '../search/campaign/campaign.js';
 import { concludeCampaign, type Conclusion } from '../search/campaign/conclude-campaign.js';
 import { CampaignSession, type SessionOptions } from '../search/campaign/run-campaign.js';
 import { campaignVerdict, type FailureTally, type Tally } from '../search/campaign/tally.js';
-import { measureQuorums, type QuorumFigures } from '../search/experiment/measure-quorums.js';
+import { measureQuorums, type QuorumStatistics } from '../search/experiment/measure-quorums.js';
 import { ExitCode, exitCodeOf } from './exit-code.js';
 import { writeCommand } from './guard-output.js';
 import { interruptible, withPartialResult } from './interrupt.js';
@@ -194,22 +193,22 @@ const DEFAULT_FAULTS = ['kill', 'partition'] as const;
 export async function compareQuorums(given: GivenSettings, seeds: number, store: string): Promise<void> {
   const { catalog, settings } = await loadSettings({ faults: DEFAULT_FAULTS, ...given });
   const command = `${commandLine('torture', settings, catalog)} --compare-quorums --seeds ${seeds}`;
-  const figures: QuorumFigures[] = [];
+  const statistics: QuorumStatistics[] = [];
   let folder = '';
   await interruptible((signal) =>
     measureQuorums(settings, seeds, catalog, {
       signal,
       // Rewrite the page after each row, in case the command is interrupted.
-      onFigures(row) {
-        if (figures.length === 0) {
+      onResult(row) {
+        if (statistics.length === 0) {
           folder = createUniqueFolder(
             join(createFolderInside(store, 'quorums'), datedName(new Date(), settings.seed)),
           );
           process.stdout.write(`${quorumHeading(printing)}\n`);
         }
-        figures.push(row);
+        statistics.push(row);
         process.stdout.write(`${quorumLine(row)}\n`);
-        writeFileAtomic(join(folder, 'index.html'), renderQuorums({ seeds, command, figures }));
+        writeFileAtomic(join(folder, 'index.html'), renderQuorums({ seeds, command, statistics }));
       },
     }),
   );

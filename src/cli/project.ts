@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import type { Checker } from '../api/checker.js';
+import type { Experiment } from '../api/experiment.js';
 import type { Fault } from '../api/fault.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
@@ -35,6 +36,7 @@ const schema = z.strictObject({
   workloads: definitions<Workload>('defineWorkload'),
   checkers: definitions<Checker>('defineChecker'),
   reporters: definitions<Reporter>('defineReporter'),
+  experiments: definitions<Experiment>('defineExperiment'),
   // In a config file, these may also name modules.
   target: z.string().optional(),
   workload: z.string().optional(),
@@ -102,7 +104,7 @@ export interface GivenNames {
 /** The options of a config file, with definitions replaced by their names. */
 export type ConfigOptions = Omit<
   ConfigFile,
-  'targets' | 'workloads' | 'faults' | 'checkers' | 'reporters'
+  'targets' | 'workloads' | 'faults' | 'checkers' | 'reporters' | 'experiments'
 > & {
   readonly faults?: string[] | undefined;
 };
@@ -134,10 +136,11 @@ export async function loadProject<Given extends GivenNames>(given: Given): Promi
     workloads = [],
     checkers = [],
     reporters = [],
+    experiments = [],
     faults,
     ...options
   } = await loadConfigFile(given.config);
-  const listed = [...targets, ...workloads, ...checkers, ...reporters];
+  const listed = [...targets, ...workloads, ...checkers, ...reporters, ...experiments];
   const isModule = (entry: unknown): entry is string => typeof entry === 'string';
   // The config file is itself the module of the definitions that it contains.
   const hasInlineDefinitions = [...listed, ...(faults ?? [])].some((entry) => !isModule(entry));

@@ -1,9 +1,11 @@
 // The module that the threads of a `WorkerPool` load. Each export can be called through `WorkerPool.call`.
 
 import { workerData } from 'node:worker_threads';
+import { findNamed } from '../base/collections.js';
 import { type Catalog, loadCatalog } from '../run/catalog.js';
 import * as reproduction from '../search/campaign/reproduce.js';
 import * as seeds from '../search/campaign/run-seed.js';
+import { runRandomPlan } from '../search/experiment/run-experiment.js';
 import { builtIn } from './builtins.js';
 
 let loading: Promise<Catalog> | undefined;
@@ -18,3 +20,10 @@ export const runSeed = async (task: seeds.SeedTask) => seeds.runSeed(task, await
 /** Tries to reproduce a failure with a candidate plan. */
 export const reproduce = async (task: reproduction.ReproduceTask) =>
   reproduction.reproduce(task, await catalog());
+
+/** Runs a random plan of an experiment. */
+export async function runExperimentPlan(task: { readonly id: string; readonly seed: string }) {
+  const loaded = await catalog();
+  const experiment = findNamed('experiment', loaded.experiments, task.id, ({ id }) => id);
+  return runRandomPlan(experiment, task.seed, loaded);
+}

@@ -47,7 +47,16 @@ export interface Catalog extends PlugIns, KnownFaults {
 
 /** Creates a catalog. Faults and checkers default to the built-in ones, and the other lists are empty by default. */
 export function catalogOf(given: Partial<PlugIns & Pick<Catalog, 'sources'>>): Catalog {
-  const all = { targets: [], workloads: [], faults, checkers, reporters: [], sources: new Map(), ...given };
+  const all = {
+    targets: [],
+    workloads: [],
+    faults,
+    checkers,
+    reporters: [],
+    experiments: [],
+    sources: new Map(),
+    ...given,
+  };
   return {
     ...all,
     ...knownFaults(all.faults),
@@ -131,7 +140,7 @@ export async function loadCatalog(specifiers: readonly string[], base: Catalog):
     const found = definitionsIn(await importModule(specifier, source.file));
     if (Object.values(found).flat().length === 0) {
       throw new ModuleError(
-        `${specifier} exports no target, workload, fault, checker or reporter. Example: export default defineTarget({ name: 'kv', start(host) { … } }).`,
+        `${specifier} exports no target, workload, fault, checker, reporter or experiment. Example: export default defineTarget({ name: 'kv', start(host) { … } }).`,
       );
     }
     queue.push(...found.modules);

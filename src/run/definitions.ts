@@ -1,6 +1,7 @@
 // Finds the plug-ins among a module's exports. This file is bundled into replicas, so it imports only types.
 
 import type { Checker } from '../api/checker.js';
+import type { Experiment } from '../api/experiment.js';
 import type { Fault } from '../api/fault.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
@@ -14,6 +15,7 @@ export interface PlugIns {
   /** One checker per guarantee, in the order in which verdicts list them. */
   readonly checkers: readonly Checker[];
   readonly reporters: readonly RunReporter[];
+  readonly experiments: readonly Experiment[];
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -48,6 +50,7 @@ export const plugInKinds: readonly PlugInKind[] = [
     nameField: 'name',
     matches: (value) => hasMethod(value, 'onRun') || hasMethod(value, 'onCampaign'),
   },
+  { list: 'experiments', nameField: 'id', matches: (value) => 'design' in value && 'campaign' in value },
 ];
 
 /**

@@ -2,9 +2,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { experimentNamed } from '../../experiments/registry.js';
 import type { Experiment } from '../../src/api/experiment.js';
+import { builtIn } from '../../src/cli/builtins.js';
 import { runExperiments } from '../../src/cli/run-experiments.js';
+import { experimentNamed } from '../experiments/experiment-named.js';
 
 let store: string;
 let printed: string;
@@ -29,6 +30,7 @@ const flat = (): string => printed.replace(/\s+/g, ' ');
 
 const run = (experiments: readonly Experiment[], json = false, seeds = 0) =>
   runExperiments(experiments, {
+    catalog: builtIn,
     cluster: 'simulation',
     tries: 1,
     seeds,

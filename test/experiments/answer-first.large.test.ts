@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerFirst } from '../../experiments/answer-first.js';
+import { answerFirst } from '../../experiments/consistent-prefix.js';
 import type { Traces } from '../../src/api/experiment.js';
 import { type Draft, m, makeHistory, r, w } from '../check/make-history.js';
 

@@ -6,16 +6,15 @@ import { builtIn } from '../../src/cli/builtins.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { SettingsError } from '../../src/run/settings.js';
 import { runCampaign, runExperiment } from '../../src/search/experiment/run-experiment.js';
-import { scriptedPlan, type Stage } from '../../src/search/experiment/scripted-plan.js';
-import { slowMotion } from '../../src/search/experiment/slow-motion.js';
+import { type ScriptCluster, scriptedPlan, slowMotion } from '../../src/search/experiment/script.js';
 
 /** Number of random plans for each experiment; `splitbrain experiment` runs as many as the experiment asks for. */
 const SEEDS = Number(process.env['SEEDS'] ?? 1);
 
 /** Returns whether the experiment has a script that can run on this cluster. */
-function isPossible(experiment: Experiment, stage: Stage): boolean {
+function isPossible(experiment: Experiment, stage: ScriptCluster): boolean {
   try {
-    return scriptedPlan(experiment, stage) !== undefined;
+    return scriptedPlan(experiment, builtIn, stage) !== undefined;
   } catch (error) {
     expect(error).toBeInstanceOf(SettingsError);
     return false;
@@ -28,7 +27,7 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
     const { shows, script } = experiment;
 
     async function isSeenIn(plan: Plan, hint?: string): Promise<void> {
-      const { shown, broken, unproven, verdict } = await runExperiment(experiment, plan);
+      const { shown, broken, unproven, verdict } = await runExperiment(experiment, plan, builtIn);
       expect(broken, hint).toEqual([]);
       expect(unproven, 'let the script give it a chance to break').toEqual([]);
       expect(verdict.valid, 'its report must not say unknown').not.toBe('unknown');
@@ -36,7 +35,7 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
     }
 
     test.runIf(script)('the script shows the expected anomaly, and breaks nothing else', async () => {
-      const plan = scriptedPlan(experiment);
+      const plan = scriptedPlan(experiment, builtIn);
       if (!plan) throw new Error('There is no script.');
       expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(JSON.parse(JSON.stringify(plan)));
       await isSeenIn(plan);
@@ -46,19 +45,22 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
       'the script shows the same in slow motion, as it runs on real clusters',
       async () => {
         await isSeenIn(
-          slowMotion(scriptedPlan(experiment, { cluster: 'docker' }) as Plan, 2),
+          slowMotion(scriptedPlan(experiment, builtIn, { cluster: 'docker' }) as Plan, 2),
           'mend the script, or say why in `onlySimulated`',
         );
       },
     );
 
-    const more: Stage = { nodes: experiment.nodes + 2 };
+    const more: ScriptCluster = { nodes: experiment.nodes + 2 };
     test.runIf(isPossible(experiment, more))('the script shows the same on more nodes', async () => {
-      await isSeenIn(scriptedPlan(experiment, more) as Plan, 'mend the script, or say why in `onlyNodes`');
+      await isSeenIn(
+        scriptedPlan(experiment, builtIn, more) as Plan,
+        'mend the script, or say why in `onlyNodes`',
+      );
     });
 
     test('random plans break nothing that must hold', async () => {
-      const { broken } = await runCampaign(experiment, `test ${experiment.id}`, { seeds: SEEDS });
+      const { broken } = await runCampaign(experiment, `test ${experiment.id}`, builtIn, { seeds: SEEDS });
       expect(broken?.broken ?? [], broken?.plan.seed).toEqual([]);
     });
   },

@@ -22,19 +22,19 @@ test('who needs all replicas waits for faults to end, and who asks too few reads
   const lines: string[] = [];
   const all = await measureQuorums(settings, 4, builtIn, {
     signal,
-    onFigures: ({ w, r }) => lines.push(`${w} ${r}`),
+    onResult: ({ w, r }) => lines.push(`${w} ${r}`),
   });
   const of = (w: number, r: number) => all.find((one) => one.w === w && one.r === r) as (typeof all)[number];
   expect(lines).toHaveLength(9);
-  expect(of(3, 1).writes.answered).toBeLessThan(of(2, 1).writes.answered);
-  expect(of(1, 3).reads.answered).toBeLessThan(of(1, 2).reads.answered);
+  expect(of(3, 1).writes.succeeded).toBeLessThan(of(2, 1).writes.succeeded);
+  expect(of(1, 3).reads.succeeded).toBeLessThan(of(1, 2).reads.succeeded);
   expect(of(1, 1).stale).toBeGreaterThan(0);
   for (const { w, r, stale } of all) if (w + r > 3) expect(stale, `w=${w} r=${r}`).toBe(0);
 });
 
 test('refuses targets without quorums, and names those that have them', async () => {
   const other = { ...settings, target: 'single-leader' };
-  await expect(measureQuorums(other, 1, builtIn, { signal, onFigures: () => {} })).rejects.toThrow(
+  await expect(measureQuorums(other, 1, builtIn, { signal, onResult: () => {} })).rejects.toThrow(
     'Targets whose clients do: leaderless.',
   );
 });

@@ -1,7 +1,6 @@
 import type { Anomaly } from '../../../src/api/anomaly.js';
 import type { Experiment } from '../../../src/api/experiment.js';
-import type { SimulationRecord } from '../../../src/search/experiment/record-simulation.js';
-import type { ExperimentRun } from '../../../src/search/experiment/run-experiment.js';
+import type { ExperimentRun, SimulationRecord } from '../../../src/search/experiment/run-experiment.js';
 import { momentsOf, truthByKey } from '../../diagram/scene.js';
 import { mostTellingAnomaly } from '../../model/experiment.js';
 import { metricsIn } from '../../model/logs.js';

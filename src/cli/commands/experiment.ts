@@ -1,51 +1,51 @@
 import { Command, Option } from '@commander-js/extra-typings';
-import { experimentGroups, experimentNamed, experiments } from '../../../experiments/registry.js';
+import { experiments } from '../../../experiments/registry.js';
 import { listedExperiment } from '../../../reports/model/experiment.js';
 import { experimentList } from '../../../reports/terminal/experiment.js';
 import type { Experiment } from '../../api/experiment.js';
+import { findNamed, groupBy } from '../../base/collections.js';
 import { SettingsError } from '../../run/settings.js';
-import { parseCount, parsePositiveCount } from '../options.js';
+import { parseCount, parseList, parsePositiveCount, storeOption } from '../options.js';
 import { printing } from '../output.js';
+import { loadProject } from '../project.js';
 import { runExperiments } from '../run-experiments.js';
 
-/** Number of random plans of each experiment if all are run, so that it does not take an hour. */
-const ENOUGH = 50;
+/** The number of random plans per experiment with `--all`, which would otherwise take an hour. */
+const SEEDS_FOR_ALL = 50;
 
-/** `splitbrain experiment` lists experiments, or runs some of them. */
+/** `splitbrain experiment` lists or runs experiments. */
 export function experimentCommand() {
   return new Command('experiment')
     .description(
-      'Each experiment is a replication design and a fault. A directed schedule shows the anomaly at once; random plans must find it too, and must never find anomalies that the design excludes. Without a name, lists all experiments.',
+      'Each experiment pairs a replication design with a fault. A scripted schedule demonstrates the anomaly; random plans must then find it too, and must never find one that the design rules out. Without a name, lists all experiments.',
     )
-    .argument('[names...]', 'experiments, such as SL3a, or beginnings of names, such as SL3 or SL')
-    .option('--exact', 'run only experiments with exactly these names, without variants')
+    .argument('[names...]', 'experiment names such as SL3a, or prefixes such as SL3 or SL')
+    .option('--exact', 'match the names exactly, without variants')
     .option(
       '--all',
-      `run every experiment, with ${ENOUGH} random plans each, or more until they have shown its anomaly`,
+      `run every experiment, with ${SEEDS_FOR_ALL} random plans each, or more until its anomaly is found`,
     )
     .addOption(
       new Option(
         '-c, --cluster <kind>',
-        'where the directed schedules run; on real clusters in slow motion, and without random plans',
+        'where to run the scripts; real clusters run them in slow motion and skip the random plans',
       )
         .choices(['simulation', 'processes', 'docker'] as const)
         .default('simulation' as const),
     )
-    .option('-n, --nodes <count>', 'more nodes than the experiment speaks of', parsePositiveCount)
+    .option('-n, --nodes <count>', 'number of nodes, if more than the experiment defines', parsePositiveCount)
     .option(
       '--tries <count>',
-      'on real clusters: maximum number of tries for an anomaly to occur, slower each time',
+      'on real clusters: maximum number of attempts to reproduce the anomaly, each slower than the last',
       parsePositiveCount,
       3,
     )
-    .option(
-      '--seeds <count>',
-      'number of random plans for each experiment; 0: only the directed schedule',
-      parseCount,
-    )
-    .option('-s, --seed <seed>', 'of the random plans', 'experiment')
-    .option('--store <folder>', 'where runs are kept', 'store')
-    .option('--json', 'print a line of JSON for each experiment instead of text')
+    .option('--seeds <count>', 'number of random plans per experiment; 0 runs only the script', parseCount)
+    .option('-s, --seed <seed>', 'seed of the random plans', 'experiment')
+    .addOption(storeOption)
+    .option('--load <modules>', 'modules that export experiments, and the plug-ins that they use', parseList)
+    .option('--config <file>', 'read modules from this file instead of splitbrain.config.ts or .js')
+    .option('--json', 'print one line of JSON per experiment')
     .addHelpText(
       'after',
       `
@@ -59,48 +59,54 @@ Examples:
 
 Exit codes: 0 all results are as expected, 1 some are not, 130 interrupted, 254 bad arguments, 255 crash.`,
     )
-    .action(async (names, { all, exact, json = false, cluster, seeds, ...rest }) => {
+    .action(async (names, { all, exact, json = false, cluster, seeds, load, config, ...rest }) => {
       if (all && names.length > 0) {
-        throw new SettingsError(`Either names or --all, not both: ${names.join(', ')}.`);
+        throw new SettingsError(`Use either --all or experiment names (${names.join(', ')}), not both.`);
       }
       if (cluster !== 'simulation' && seeds) {
         throw new SettingsError(
-          `Random plans of an experiment run in simulation; on ${cluster} only its directed schedule does. Leave out --seeds, or see: npx splitbrain torture --help`,
+          `The random plans of an experiment run only in simulation; on ${cluster}, only its script runs. Omit --seeds, or see: npx splitbrain torture --help`,
         );
       }
-      const whole = new Set(names.map(wholeName));
-      const chosen = all ? experiments : exact ? [...whole].map(experimentNamed) : chosenBy(names);
-      if (chosen.length === 0) {
+      const { catalog } = await loadProject({ load, config });
+      const { experiments } = catalog;
+      const named = new Set(
+        names.map(
+          (name) => experiments.find(({ id }) => id.toLowerCase() === name.toLowerCase())?.id ?? name,
+        ),
+      );
+      const chosen = all
+        ? experiments
+        : [...new Set([...named].flatMap((name) => matching(experiments, name, exact)))];
+      if (chosen.length > 0) {
+        const enough = all && seeds === undefined ? SEEDS_FOR_ALL : undefined;
+        await runExperiments(chosen, { ...rest, catalog, json, cluster, named, seeds, enough });
+      } else if (json) {
+        for (const experiment of experiments)
+          process.stdout.write(`${JSON.stringify(listedExperiment(experiment))}\n`);
+      } else {
+        const topics = [...groupBy(experiments, ({ topic }) => topic)];
         process.stdout.write(
-          json
-            ? experiments.map((experiment) => `${JSON.stringify(listedExperiment(experiment))}\n`).join('')
-            : `${experimentList(experimentGroups, printing)}\n`,
+          `${experimentList(
+            topics.map(([about, group]) => ({ about, experiments: group })),
+            printing,
+          )}\n`,
         );
-        return;
       }
-      const enough = all && seeds === undefined ? ENOUGH : undefined;
-      await runExperiments(chosen, { ...rest, json, cluster, named: whole, seeds, enough });
     });
-}
-
-/** Returns a name as experiments spell it, if there is such an experiment. */
-function wholeName(name: string): string {
-  return experiments.find(({ id }) => id.toLowerCase() === name.toLowerCase())?.id ?? name;
 }
 
 /**
- * Returns the experiments for which names stand. `SL1` includes variants such as `SL1-late`, but not `SL10`; `SL` stands for all
- * that begin with it.
- * @throws UnknownNameError that lists all experiments
+ * Returns the experiments that a name selects. Unless `exact` is set, `SL1` includes variants such as `SL1-late` but not
+ * `SL10`, and `SL` includes every name with that prefix.
+ * @throws UnknownNameError if none matches
  */
-function chosenBy(names: readonly string[]): readonly Experiment[] {
-  const chosen = names.flatMap((name) => {
-    const begun = experiments.filter(({ id }) => {
-      const rest = id.slice(name.length);
-      const goesOn = /\d$/.test(name) && /^\d/.test(rest);
-      return id.toLowerCase().startsWith(name.toLowerCase()) && !goesOn;
-    });
-    return begun.length > 0 ? begun : [experimentNamed(name)];
+function matching(experiments: readonly Experiment[], name: string, exact = false): readonly Experiment[] {
+  const variants = experiments.filter(({ id }) => {
+    const continuesNumber = /\d$/.test(name) && /^\d/.test(id.slice(name.length));
+    return id.toLowerCase().startsWith(name.toLowerCase()) && !continuesNumber;
   });
-  return [...new Set(chosen)];
+  return exact || variants.length === 0
+    ? [findNamed('experiment', experiments, name, ({ id }) => id)]
+    : variants;
 }

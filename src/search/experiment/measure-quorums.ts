@@ -6,64 +6,64 @@ import { simulate } from '../../run/controller/simulate.js';
 import { drawPlan } from '../../run/draw-plan.js';
 import { type RunSettings, SettingsError } from '../../run/settings.js';
 
-/** Availability and latency of one kind of operation. */
+/** The availability and latency of one kind of operation. */
 export interface Service {
-  readonly asked: number;
-  /** Number of operations that succeeded. */
-  readonly answered: number;
-  /** Median duration of those, in milliseconds; absent if there were none. */
+  readonly invoked: number;
+  /** The number of operations that succeeded. */
+  readonly succeeded: number;
+  /** Their median latency in milliseconds; absent if there were none. */
   readonly medianMs?: number;
 }
 
-/** Availability, latency and stale reads with quorums of one size. */
-export interface QuorumFigures {
-  /** Number of replicas that must confirm a write. */
+/** The availability, latency and stale reads for one pair of quorum sizes. */
+export interface QuorumStatistics {
+  /** The write quorum. */
   readonly w: number;
-  /** Number of replicas that must answer a read. */
+  /** The read quorum. */
   readonly r: number;
   readonly writes: Service;
   readonly reads: Service;
-  /** Number of answered reads that missed a newer write which had been acknowledged. */
+  /** The number of successful reads that missed an acknowledged write. */
   readonly stale: number;
 }
 
-/** Returns the sizes of quorums that are compared: one, a majority, and all replicas. */
+/** Returns the quorum sizes to compare: one, a majority, and all replicas. */
 export function comparedSizes(replicas: number): readonly (readonly [w: number, r: number])[] {
   const sizes = [...new Set([1, Math.floor(replicas / 2) + 1, replicas])];
   return sizes.flatMap((w) => sizes.map((r) => [w, r] as const));
 }
 
 /**
- * Runs the same plans with quorums of different sizes, and measures what clients get.
+ * Runs the same plans with different quorum sizes, and measures availability, latency and staleness.
  * @param seeds number of plans
- * @param onFigures called when all plans have run with quorums of a size
- * @throws SettingsError if the target has no quorums to choose
+ * @param onResult called after each pair of quorum sizes
+ * @throws SettingsError if the target has no configurable quorums
  */
 export async function measureQuorums(
   settings: RunSettings,
   seeds: number,
   catalog: Catalog,
-  { signal, onFigures }: { signal: AbortSignal; onFigures: (figures: QuorumFigures) => void },
-): Promise<readonly QuorumFigures[]> {
+  { signal, onResult }: { signal: AbortSignal; onResult: (statistics: QuorumStatistics) => void },
+): Promise<readonly QuorumStatistics[]> {
   const target = catalog.target(settings.target);
   const known = target.quorum?.(drawPlan(settings, catalog).options, settings.nodes);
   if (!known) {
-    const able = catalog.targets.filter((target) => 'quorum' in target).map(({ name }) => name);
+    const supporting = catalog.targets.filter((target) => 'quorum' in target).map(({ name }) => name);
     throw new SettingsError(
-      `Clients of the target ${target.name} do not choose quorums. Targets whose clients do: ${able.join(', ')}.`,
+      `Target ${target.name} has no configurable quorums. Targets that do: ${supporting.join(', ')}.`,
     );
   }
   const chosen = ['w', 'r'].filter((name) => name in settings.options);
   if (chosen.length > 0) {
-    throw new SettingsError(`All sizes of w and r are compared. Leave out -o ${chosen.join(' and -o ')}.`);
+    throw new SettingsError(`--compare-quorums sets w and r itself. Remove -o ${chosen.join(' and -o ')}.`);
   }
   const { name, operations } = catalog.workload(settings.workload);
   if (!operations.includes('read') || !operations.includes('write')) {
     throw new SettingsError(
-      `Quorums are compared by reads and writes, which the workload ${name} does not have. Use --workload register, for example.`,
+      `Comparing quorums requires reads and writes, which workload ${name} does not have. Use --workload register, for example.`,
     );
   }
-  const all: QuorumFigures[] = [];
+  const all: QuorumStatistics[] = [];
   for (const [w, r] of comparedSizes(known.n)) {
     const writes: Operation[] = [];
     const reads: Operation[] = [];
@@ -73,14 +73,14 @@ export async function measureQuorums(
       const plan = drawPlan({ ...settings, options, seed: `${settings.seed}-${seed}` }, catalog);
       const { events } = await simulate(plan, target, { signal, faults: catalog });
       const history = pair(events);
-      const asked = history.operations.filter(({ final }) => !final);
-      writes.push(...asked.filter(({ f }) => f === 'write'));
-      reads.push(...asked.filter(({ f }) => f === 'read'));
+      const invoked = history.operations.filter(({ final }) => !final);
+      writes.push(...invoked.filter(({ f }) => f === 'write'));
+      reads.push(...invoked.filter(({ f }) => f === 'read'));
       stale += measureStaleness(history, { maxKeys: 0 })?.stale ?? 0;
     }
-    const figures = { w, r, writes: serviceOf(writes), reads: serviceOf(reads), stale };
-    all.push(figures);
-    onFigures(figures);
+    const statistics = { w, r, writes: serviceOf(writes), reads: serviceOf(reads), stale };
+    all.push(statistics);
+    onResult(statistics);
   }
   return all;
 }
@@ -92,8 +92,8 @@ function serviceOf(operations: readonly Operation[]): Service {
     .sort((a, b) => a - b);
   const medianMs = durations[Math.floor(durations.length / 2)];
   return {
-    asked: operations.length,
-    answered: durations.length,
+    invoked: operations.length,
+    succeeded: durations.length,
     ...(medianMs !== undefined && { medianMs }),
   };
 }

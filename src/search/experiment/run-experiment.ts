@@ -1,83 +1,100 @@
-import type { Guarantee } from '../../api/checker.js';
+// Runs experiments: simulates a scripted or random plan, and compares its history with what the experiment expects.
+// `script.ts` turns a script into a plan, and `measure-quorums.ts` compares quorum sizes.
+
+import { type Guarantee, unsupportedOperations } from '../../api/checker.js';
 import type { Experiment, Never, Shows, Traces } from '../../api/experiment.js';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
 import { usableGroundTruth } from '../../check/ground-truth/cross-check.js';
-import { builtIn } from '../../cli/builtins.js';
+import { checkClaims } from '../../check/pipeline/pipeline.js';
+import { checkerFor, type PipelineOptions } from '../../check/pipeline/run-checkers.js';
+import { joinVerdicts } from '../../check/pipeline/verdict.js';
+import { registerOperations } from '../../check/register/register-checker.js';
+import type { TracedMessage } from '../../cluster/simulation/message-trace.js';
+import type { Value } from '../../history/event.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
-import type { History } from '../../history/operation.js';
+import type { History, Operation } from '../../history/operation.js';
 import { pair } from '../../history/pair.js';
+import type { Catalog } from '../../run/catalog.js';
 import { simulate } from '../../run/controller/simulate.js';
 import { drawPlan } from '../../run/draw-plan.js';
+import { logLine } from '../../run/node-logs.js';
+import type { TracedMoments } from '../../run/record.js';
 import { defaultSettings, type RunSettings } from '../../run/settings.js';
 import { defaultFaults } from '../../run/supported-faults.js';
+import { traceMessages } from '../../run/trace-messages.js';
 import { drawSwarm } from '../campaign/swarm.js';
-import { checkParts } from './judge-parts.js';
+import { WorkerPool } from '../campaign/worker-pool.js';
 
-/** A run of an experiment, and how it compares with what the experiment expects. */
+/** A run of an experiment, compared with the expectations. */
 export interface ExperimentRun {
   readonly plan: Plan;
   readonly history: History;
   readonly verdict: Verdict;
-  /** True if the run showed the anomaly that the design must show. */
+  /** True if the run showed the expected anomaly. */
   readonly shown: boolean;
-  /** Guarantees and rules that the run broke, although the design must never break them. */
+  /** The guarantees and rules in `never` that the run violated. */
   readonly broken: readonly Never[];
-  /** Guarantees and rules that the run had no chance to break, so it says nothing about them. */
+  /** The guarantees and rules in `never` for which the run provides no evidence. */
   readonly unproven: readonly Never[];
 }
 
-/** The recording of a run. */
+/** The data recorded during a run. */
 export interface Recorded {
   readonly history: History;
-  /** States that the replicas revealed; undefined where the cluster does not reveal them. */
+  /** The writes that the replicas recorded; undefined on a real cluster. */
   readonly groundTruth: readonly GroundTruthEvent[] | undefined;
   readonly logs: Traces['logs'];
 }
 
-/** Maximum number of anomalies for each guarantee: enough for every lost write. */
+/** The maximum number of anomalies per guarantee, which is enough to list every lost write. */
 const MAX_ANOMALIES = 1_000;
 
-/** Simulates a plan of an experiment, and judges the run. */
-export async function runExperiment(experiment: Experiment, plan: Plan): Promise<ExperimentRun> {
+/** Simulates a plan of an experiment and checks the run. */
+export async function runExperiment(
+  experiment: Experiment,
+  plan: Plan,
+  catalog: Catalog,
+): Promise<ExperimentRun> {
   const logs: Traces['logs'][number][] = [];
-  const { events, groundTruth: revealed } = await simulate(plan, builtIn.target(plan.target), {
+  const { events, groundTruth } = await simulate(plan, catalog.target(plan.target), {
     onLog: (node, _, text) => logs.push({ node, text }),
   });
-  return checkExperiment(experiment, plan, { history: pair(events), groundTruth: revealed, logs });
+  return checkExperiment(experiment, plan, { history: pair(events), groundTruth, logs }, catalog);
 }
 
-/** Judges a run by what the experiment must and must never show. */
+/** Checks a run against the expectations of an experiment. */
 export function checkExperiment(
   { shows, never, maxStaleMs }: Experiment,
   plan: Plan,
-  { history, groundTruth: revealed, logs }: Recorded,
+  { history, groundTruth: recorded, logs }: Recorded,
+  catalog: Catalog,
 ): ExperimentRun {
-  const groundTruth = usableGroundTruth(history, revealed);
+  const groundTruth = usableGroundTruth(history, recorded);
   const guarantees = [
     ...new Set([
       ...(shows && 'guarantee' in shows ? [shows.guarantee] : (shows?.guarantees ?? [])),
-      ...never.flatMap((one) => (typeof one === 'string' ? [one] : (one.guarantees ?? []))),
+      ...never.flatMap((rule) => (typeof rule === 'string' ? [rule] : (rule.guarantees ?? []))),
     ]),
   ];
   const verdict = checkParts(history, {
     claims: guarantees.map((guarantee) => ({
       guarantee,
-      because: 'the experiment asks',
+      because: 'the experiment requires it',
       ...(maxStaleMs !== undefined && { maxStaleMs }),
     })),
     requested: true,
     guarantees,
-    model: builtIn.workload(plan.workload).model,
+    model: catalog.workload(plan.workload).model,
     minEvidence: 0,
-    // A script must test each guarantee itself, not another one that implies it.
+    // A script must exercise each guarantee itself, not a stronger one that implies it.
     directEvidenceOnly: true,
     maxAnomalies: MAX_ANOMALIES,
     ...(groundTruth && { groundTruth }),
   });
   const traces: Traces = { verdict, logs };
-  const broken = never.filter((one) =>
-    typeof one === 'string' ? checked(verdict, one)?.holds === false : one.isSeen(history, traces),
+  const broken = never.filter((rule) =>
+    typeof rule === 'string' ? resultOf(verdict, rule)?.holds === false : rule.isSeen(history, traces),
   );
   return {
     plan,
@@ -86,9 +103,11 @@ export function checkExperiment(
     shown: shows !== undefined && isShown(shows, history, traces),
     broken,
     unproven: never.filter(
-      (one) =>
-        !broken.includes(one) &&
-        (typeof one === 'string' ? checked(verdict, one)?.holds !== true : one.checked(history, traces) < 1),
+      (rule) =>
+        !broken.includes(rule) &&
+        (typeof rule === 'string'
+          ? resultOf(verdict, rule)?.holds !== true
+          : rule.checked(history, traces) < 1),
     ),
   };
 }
@@ -96,73 +115,75 @@ export function checkExperiment(
 function isShown(shows: Shows, history: History, traces: Traces): boolean {
   if ('isSeen' in shows) return shows.isSeen(history, traces);
   const { guarantee, kinds } = shows;
-  return checked(traces.verdict, guarantee)?.anomalies.some(({ kind }) => kinds.includes(kind)) ?? false;
+  return resultOf(traces.verdict, guarantee)?.anomalies.some(({ kind }) => kinds.includes(kind)) ?? false;
 }
 
-const checked = ({ results }: Verdict, guarantee: Guarantee) =>
+const resultOf = ({ results }: Verdict, guarantee: Guarantee) =>
   results.find((result) => result.guarantee === guarantee);
 
-/** Results of the random plans. */
+/** The results of the random plans. */
 export interface CampaignOutcome {
   readonly seeds: number;
-  /** Number of plans that showed the anomaly, and the number of the first one, counted from 1. */
+  /** The number of plans that showed the anomaly. */
   readonly shown: number;
+  /** The number of the first such plan, starting at 1. */
   readonly first?: number;
-  /** The first run that broke a rule; no further plans were run. */
+  /** The first run that violated a rule, after which the campaign stopped. */
   readonly broken?: ExperimentRun;
-  /** Guarantees and rules that no run had a chance to break. */
+  /** The guarantees and rules for which no run provided evidence. */
   readonly unproven: readonly Never[];
 }
 
-/** The result of a random plan. Rules are given by their index in the experiment's list `never`. */
-export interface PlanLook {
+/** The result of a random plan in a form that can cross threads: rules are indexes into `never`. */
+export interface PlanResult {
   readonly shown: boolean;
   readonly broken: readonly number[];
   readonly unproven: readonly number[];
 }
 
-/** Runs a random plan of an experiment, and returns what it showed. */
-export async function lookAtPlan(experiment: Experiment, seed: string): Promise<PlanLook> {
-  const { shown, broken, unproven } = await runExperiment(experiment, randomPlan(experiment, seed));
-  const numbersOf = (rules: readonly Never[]): number[] =>
+/** Runs a random plan of an experiment and summarizes the result. */
+export async function runRandomPlan(
+  experiment: Experiment,
+  seed: string,
+  catalog: Catalog,
+): Promise<PlanResult> {
+  const { shown, broken, unproven } = await runExperiment(
+    experiment,
+    randomPlan(experiment, seed, catalog),
+    catalog,
+  );
+  const indexesOf = (rules: readonly Never[]): number[] =>
     rules.map((rule) => experiment.never.indexOf(rule));
-  return { shown, broken: numbersOf(broken), unproven: numbersOf(unproven) };
+  return { shown, broken: indexesOf(broken), unproven: indexesOf(unproven) };
 }
 
-/** Runs random plans somewhere else, several at a time. */
-export interface PlanRunner {
-  /** Number of plans that it can run at a time. */
-  readonly workers: number;
-  look(experiment: string, seed: string): Promise<PlanLook>;
-}
-
-/** Options of `runCampaign`. */
+/** The options of `runCampaign`. */
 export interface CampaignOptions {
-  /** Maximum number of plans; by default the experiment's. */
+  /** The maximum number of plans; by default, the experiment's. */
   readonly seeds?: number;
-  /** Number of plans after which it ends if they have shown the anomaly, or there is none to show; default: no end. */
+  /** Stop after this many plans if the anomaly has been found or none is expected. */
   readonly enough?: number;
   readonly onSeed?: (soFar: CampaignOutcome) => void;
   readonly signal?: AbortSignal;
-  /** Runs the plans; by default each is run here. */
-  readonly pool?: PlanRunner;
+  /** Threads that run the plans; without it, they run on this thread. */
+  readonly pool?: WorkerPool;
 }
 
-/**
- * Runs the random plans of an experiment.
- * @param seed of the whole campaign; each plan has a seed derived from it
- */
+/** Runs the random plans of an experiment. Each plan's seed is derived from `seed`. */
 export async function runCampaign(
   experiment: Experiment,
   seed: string,
+  catalog: Catalog,
   { seeds = experiment.campaign.seeds, enough = Infinity, onSeed, signal, pool }: CampaignOptions = {},
 ): Promise<CampaignOutcome> {
   const seedOf = (number: number): string => `${seed}-${number}`;
-  const look = (number: number): Promise<PlanLook> =>
-    pool ? pool.look(experiment.id, seedOf(number)) : lookAtPlan(experiment, seedOf(number));
+  const start = (number: number): Promise<PlanResult> =>
+    pool
+      ? pool.call('runExperimentPlan', { id: experiment.id, seed: seedOf(number) })
+      : runRandomPlan(experiment, seedOf(number), catalog);
   const ahead = pool ? 2 * pool.workers : 1;
-  /** Plans that are under way, in their order, so that the outcome does not depend on which one ends first. */
-  const started: Promise<PlanLook>[] = [];
+  /** The plans in progress, in order, so that the outcome does not depend on which finishes first. */
+  const started: Promise<PlanResult>[] = [];
   let shown = 0;
   let first: number | undefined;
   let unproven = experiment.never;
@@ -171,32 +192,33 @@ export async function runCampaign(
     if (number >= enough && (shown > 0 || !experiment.shows)) break;
     signal?.throwIfAborted();
     while (started.length < ahead && number + started.length < seeds) {
-      const next = look(number + started.length);
-      // Those that nobody waits for any more may fail.
+      const next = start(number + started.length);
+      // A plan whose result is no longer awaited may reject.
       next.catch(() => {});
       started.push(next);
     }
-    const seen = (await started.shift()) as PlanLook;
-    if (seen.shown) {
+    const result = (await started.shift()) as PlanResult;
+    if (result.shown) {
       shown++;
       first ??= number + 1;
     }
-    unproven = unproven.filter((one) => seen.unproven.includes(experiment.never.indexOf(one)));
+    unproven = unproven.filter((rule) => result.unproven.includes(experiment.never.indexOf(rule)));
     const outcome = { seeds: number + 1, shown, unproven, ...(first !== undefined && { first }) };
-    if (seen.broken.length > 0) {
-      return { ...outcome, broken: await runExperiment(experiment, randomPlan(experiment, seedOf(number))) };
+    if (result.broken.length > 0) {
+      const plan = randomPlan(experiment, seedOf(number), catalog);
+      return { ...outcome, broken: await runExperiment(experiment, plan, catalog) };
     }
     onSeed?.(outcome);
   }
   return { seeds: number, shown, unproven, ...(first !== undefined && { first }) };
 }
 
-/** Draws a random plan of an experiment. */
-export function randomPlan(experiment: Experiment, seed: string): Plan {
+/** Generates a random plan of an experiment. */
+function randomPlan(experiment: Experiment, seed: string, catalog: Catalog): Plan {
   const { target, workload, nodes, regions, options, bugs = [], campaign } = experiment;
   const settings: RunSettings = {
     ...defaultSettings,
-    faults: defaultFaults('simulation', builtIn),
+    faults: defaultFaults('simulation', catalog),
     timeLimitMs: 5_000,
     ...campaign.settings,
     target,
@@ -207,5 +229,72 @@ export function randomPlan(experiment: Experiment, seed: string): Plan {
     bugs,
     seed,
   };
-  return drawPlan(drawSwarm(settings, builtIn), builtIn);
+  return drawPlan(drawSwarm(settings, catalog), catalog);
+}
+
+/**
+ * Checks a history in which some keys are registers and others are changed by statements. Register checkers reject
+ * histories with unknown operations, so they get only the keys that no statement changes.
+ */
+function checkParts(history: History, options: PipelineOptions): Verdict {
+  const registers = registerPart(history);
+  if (!registers) return checkClaims(history, options);
+  const isOfRegisters = (guarantee: PipelineOptions['guarantees'][number]): boolean =>
+    checkerFor(guarantee, options.model).operations === registerOperations;
+  const ofRegisters = options.guarantees.filter(isOfRegisters);
+  const ofAll = options.guarantees.filter((guarantee) => !isOfRegisters(guarantee));
+  const restrictedTo = (guarantees: PipelineOptions['guarantees']): PipelineOptions => ({
+    ...options,
+    guarantees,
+    claims: options.claims.filter(({ guarantee }) => guarantees.includes(guarantee)),
+  });
+  // The ground truth covers all keys, so it does not match this part.
+  const { groundTruth: _, ...withoutTruth } = restrictedTo(ofRegisters);
+  if (ofRegisters.length === 0) return checkClaims(history, options);
+  const registerVerdict = checkClaims(registers, withoutTruth);
+  return ofAll.length === 0
+    ? registerVerdict
+    : joinVerdicts(checkClaims(history, restrictedTo(ofAll)), registerVerdict);
+}
+
+/** Returns the part of a history whose keys were only read and written, or undefined if that is all of it. */
+function registerPart(history: History): History | undefined {
+  const statements = new Set(unsupportedOperations(registerOperations, history));
+  if (statements.size === 0) return undefined;
+  const changed = new Set(history.operations.flatMap(({ f, key }) => (statements.has(f) && key) || []));
+  // The key of a row starts with the name of its table.
+  const isRegister = (key: string): boolean => !changed.has(key) && !changed.has(key.split('/')[0] as string);
+  const operations = history.operations.flatMap((operation): Operation[] => {
+    const { f, key, output } = operation;
+    if (f === 'inspect') return [{ ...operation, output: pick(output, isRegister) }];
+    return !statements.has(f) && key !== undefined && isRegister(key) ? [operation] : [];
+  });
+  return { ...history, operations };
+}
+
+function pick(value: Value, isWanted: (key: string) => boolean): Value {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).filter(([key]) => isWanted(key)));
+}
+
+/** The details of a simulated run that its diagram needs in addition to the history. */
+export interface SimulationRecord {
+  readonly groundTruth: readonly GroundTruthEvent[];
+  /** The log of each node, in the format of a run directory. */
+  readonly logs: readonly { readonly node: string; readonly text: string }[];
+  /** Repeats the run and records the messages around the given times. */
+  readonly trace: (moments: TracedMoments) => Promise<readonly TracedMessage[]>;
+}
+
+/** Simulates a plan and records what its diagram needs. */
+export async function recordSimulation(plan: Plan, catalog: Catalog): Promise<SimulationRecord> {
+  const lines = new Map<string, string[]>(plan.nodes.map((node) => [node, []]));
+  const { groundTruth, checkpoints, hash } = await simulate(plan, catalog.target(plan.target), {
+    onLog: (node, atMs, text) => lines.get(node)?.push(logLine(atMs, text)),
+  });
+  return {
+    groundTruth,
+    logs: [...lines].map(([node, logged]) => ({ node, text: logged.join('\n') })),
+    trace: (moments) => traceMessages(plan, moments, { checkpoints, eventHash: hash }, undefined, catalog),
+  };
 }

@@ -15,7 +15,7 @@ import { defaultSettings, type RunSettings, SettingsError } from '../../../src/r
 import { saveRun } from '../../../src/run/stages.js';
 import { defaultFaults } from '../../../src/run/supported-faults.js';
 import { runExperiment } from '../../../src/search/experiment/run-experiment.js';
-import { scriptedPlan } from '../../../src/search/experiment/scripted-plan.js';
+import { scriptedPlan } from '../../../src/search/experiment/script.js';
 import { targets } from '../../../targets/registry.js';
 import { workloads } from '../../../workloads/registry.js';
 import { makeHistory, r, w } from '../make-history.js';
@@ -84,9 +84,9 @@ describe('verdict.json matches its schema', () => {
 
   test('for experiments, which ask for guarantees', async () => {
     for (const experiment of experiments) {
-      const plan = scriptedPlan(experiment);
+      const plan = scriptedPlan(experiment, builtIn);
       if (!plan) continue;
-      const { verdict } = await runExperiment(experiment, plan);
+      const { verdict } = await runExperiment(experiment, plan, builtIn);
       expectDescribed(JSON.stringify(verdict));
     }
   });

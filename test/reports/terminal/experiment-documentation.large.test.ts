@@ -1,13 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { experimentNamed, experiments } from '../../../experiments/registry.js';
+import { experiments } from '../../../experiments/registry.js';
 import { experimentDiagram } from '../../../reports/html/experiment/diagram.js';
 import { blocksIn, diagramFile, experimentBlock, withBlocks } from '../../../reports/terminal/experiment.js';
 import type { Plan } from '../../../src/api/plan.js';
-import { recordSimulation } from '../../../src/search/experiment/record-simulation.js';
-import { runExperiment } from '../../../src/search/experiment/run-experiment.js';
-import { scriptedPlan } from '../../../src/search/experiment/scripted-plan.js';
+import { builtIn } from '../../../src/cli/builtins.js';
+import { recordSimulation, runExperiment } from '../../../src/search/experiment/run-experiment.js';
+import { scriptedPlan } from '../../../src/search/experiment/script.js';
+import { experimentNamed } from '../../experiments/experiment-named.js';
 
 const folder = join(import.meta.dirname, '..', '..', '..', 'docs', 'replication');
 const blocks = readdirSync(folder)
@@ -23,8 +24,8 @@ describe('the chapter on replication', () => {
 
   test.each(blocks)('the text and the picture of %s are up to date', async (id, text) => {
     const experiment = experimentNamed(id);
-    const run = await runExperiment(experiment, scriptedPlan(experiment) as Plan);
-    const diagram = await experimentDiagram(experiment, run, await recordSimulation(run.plan));
+    const run = await runExperiment(experiment, scriptedPlan(experiment, builtIn) as Plan, builtIn);
+    const diagram = await experimentDiagram(experiment, run, await recordSimulation(run.plan, builtIn));
     expect(text, redraw).toBe(experimentBlock(experiment, run, diagram !== undefined));
     const file = join(folder, 'pictures', diagramFile(id));
     expect(existsSync(file), redraw).toBe(diagram !== undefined);

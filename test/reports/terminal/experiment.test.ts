@@ -1,7 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { experimentGroups, experiments } from '../../../experiments/registry.js';
+import { experiments } from '../../../experiments/registry.js';
 import { experimentList } from '../../../reports/terminal/experiment.js';
 import { widthOf } from '../../../reports/terminal/text.js';
+import { groupBy } from '../../../src/base/collections.js';
+
+const experimentGroups = [...groupBy(experiments, ({ topic }) => topic)].map(([about, group]) => ({
+  about,
+  experiments: group,
+}));
 
 describe('the list of experiments', () => {
   test.each([80, 100, 120])('keeps within %i columns, with each name beside its design', (width) => {

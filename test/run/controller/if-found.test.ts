@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { planOf, read, write } from '../../../src/api/script.js';
+import { read, write } from '../../../src/api/experiment.js';
 import { simulate } from '../../../src/run/controller/simulate.js';
+import { planOf } from '../../../src/search/experiment/script.js';
 import { singleLeader } from '../../../targets/reference/single-leader/target.js';
 
 test('an operation that needs a found value is left out if the one before it found nothing', async () => {

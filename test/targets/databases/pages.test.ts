@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { experimentNamed } from '../../../experiments/registry.js';
+import { experimentNamed } from '../../experiments/experiment-named.js';
 import { builtIn } from '../../../src/cli/builtins.js';
 
 const folder = join(import.meta.dirname, '../../../docs/databases');

@@ -2,9 +2,8 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { experiments } from '../../../../experiments/registry.js';
 import { picturedMoments } from '../../../../reports/diagram/scene.js';
-import type { Experiment } from '../../../../src/api/experiment.js';
+import { type Experiment, partition, read, write } from '../../../../src/api/experiment.js';
 import type { Plan } from '../../../../src/api/plan.js';
-import { apart, read, write } from '../../../../src/api/script.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
 import { readHistory } from '../../../../src/history/formats/jsonl.js';
 import { readGroundTruth } from '../../../../src/history/ground-truth.js';
@@ -15,7 +14,7 @@ import type { RunRecord } from '../../../../src/run/record.js';
 import { RunFolder } from '../../../../src/run/run-folder.js';
 import { detailsLoader, runRecordOf } from '../../../../src/run/stages.js';
 import { checkExperiment, type Recorded } from '../../../../src/search/experiment/run-experiment.js';
-import { scriptedPlan } from '../../../../src/search/experiment/scripted-plan.js';
+import { scriptedPlan } from '../../../../src/search/experiment/script.js';
 
 /** A failure that a person who has never seen the tool should understand from its report alone. */
 export interface PreparedFailure {
@@ -26,6 +25,7 @@ export interface PreparedFailure {
 
 /** Read and write quorums that need not overlap: a write that one node has just acknowledged is missing at another. */
 const staleRead: Experiment = {
+  topic: 'Prepared failures',
   id: 'stale-read',
   design: 'quorums that need not meet: w = 1, r = 1 of 3 replicas',
   description: 'A write is acknowledged by a replica that is cut off; a read asks another.',
@@ -37,7 +37,7 @@ const staleRead: Experiment = {
   never: ['integrity'],
   script: {
     clients: [[write(600, 'n1', 'x', 1), write(1_200, 'n1', 'x', 2)], [read(1_500, 'n2', 'x')]],
-    faults: [apart(1_000, 2_000, ['n1'], ['n2', 'n3'])],
+    faults: [partition(1_000, 2_000, ['n1'], ['n2', 'n3'])],
     untilMs: 2_500,
   },
   campaign: { seeds: 1 },
@@ -45,6 +45,7 @@ const staleRead: Experiment = {
 
 /** A question and its answer reach a replica in the wrong order. */
 const effectWithoutCause: Experiment = {
+  topic: 'Prepared failures',
   id: 'effect-without-cause',
   design: 'replicas that take in writes as they come: w = 1, r = 1 of 3 replicas',
   description: 'Who answers has read the question; who reads the answer does not find it.',
@@ -63,7 +64,7 @@ const effectWithoutCause: Experiment = {
       [read(1_400, 'n2', 'question'), write(1_500, 'n2', 'answer', 'three')],
       [read(1_700, 'n3', 'answer'), read(1_800, 'n3', 'question')],
     ],
-    faults: [apart(1_000, 2_500, ['n1'], ['n3'])],
+    faults: [partition(1_000, 2_500, ['n1'], ['n3'])],
     untilMs: 3_000,
   },
   campaign: { seeds: 1 },
@@ -71,6 +72,7 @@ const effectWithoutCause: Experiment = {
 
 /** A read does not repair outdated replicas, so the next read asks others and returns the old value. */
 const forgottenRepair: Experiment = {
+  topic: 'Prepared failures',
   id: 'forgotten-repair',
   design: 'a read answers without repairing the replicas that are behind',
   description: 'A write reaches one replica and is cut off. One read sees it, the next does not.',
@@ -87,9 +89,9 @@ const forgottenRepair: Experiment = {
     ],
     faults: [
       // The writer has learned the next version number; now only the node that the client asked stores the write.
-      apart(1_003.5, 1_700, ['n1'], ['n2', 'n3']),
-      apart(1_800, 2_200, ['n3'], ['n1', 'n2']),
-      apart(2_300, 2_800, ['n1'], ['n2', 'n3']),
+      partition(1_003.5, 1_700, ['n1'], ['n2', 'n3']),
+      partition(1_800, 2_200, ['n3'], ['n1', 'n2']),
+      partition(2_300, 2_800, ['n1'], ['n2', 'n3']),
     ],
     untilMs: 3_000,
   },
@@ -112,15 +114,19 @@ function experimentNamed(id: string): Experiment {
 }
 
 async function runScript(experiment: Experiment, path: string): Promise<RunRecord> {
-  const plan = scriptedPlan(experiment);
+  const plan = scriptedPlan(experiment, builtIn);
   if (!plan) throw new Error(`${experiment.id} has no script.`);
-  const record = await run(plan, path, (recorded) => checkExperiment(experiment, plan, recorded).verdict);
+  const record = await run(
+    plan,
+    path,
+    (recorded) => checkExperiment(experiment, plan, recorded, builtIn).verdict,
+  );
   return { ...record, title: experiment.design };
 }
 
 /** Runs a planted bug and judges it by what the target promises, not by an experiment. */
 async function plantedBug(path: string): Promise<RunRecord> {
-  const plan = scriptedPlan(forgottenRepair);
+  const plan = scriptedPlan(forgottenRepair, builtIn);
   if (!plan) throw new Error('It has no script.');
   return run(plan, path, ({ history, groundTruth }) =>
     checkRun(history, plan, groundTruth, { catalog: builtIn }),

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { membersAre, planOf, write } from '../../../../src/api/script.js';
+import { setMembers, write } from '../../../../src/api/experiment.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import { bugs } from '../../../../targets/reference/leaderless/bugs.js';
 import { claims } from '../../../../targets/reference/leaderless/claims.js';
 import { mostMembers } from '../../../../targets/reference/leaderless/configuration.js';
@@ -58,7 +59,7 @@ describe('bugs in changes of members are found within the budget of seeds', () =
 test('a new member has copied the data of others, and a removed one stays removed', async () => {
   const script = {
     clients: [[write(600, 'n1', 'x', 1)]],
-    faults: [membersAre(1_000, 2_000, ['n3', 'n4', 'n5'])],
+    faults: [setMembers(1_000, 2_000, ['n3', 'n4', 'n5'])],
     untilMs: 2_500,
   };
   const context = { id: 'x', target: 'leaderless', workload: 'register', nodes: 5 };

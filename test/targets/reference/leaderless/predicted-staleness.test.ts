@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
-import { planOf, read, repeated, write } from '../../../../src/api/script.js';
+import { read, repeated, write } from '../../../../src/api/experiment.js';
 import { stream } from '../../../../src/base/random.js';
 import { missProbability, simulateVisibility } from '../../../../src/check/staleness/prediction.js';
 import { measureStaleness } from '../../../../src/checkers.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import { leaderless } from '../../../../targets/reference/leaderless/target.js';
 
 /** Every message takes between 1 and 21 ms. */

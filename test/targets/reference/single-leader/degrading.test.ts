@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { apart, planOf, type Script, write } from '../../../../src/api/script.js';
+import { partition, type Script, write } from '../../../../src/api/experiment.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
 
 const DEGRADE_MS = 100;
@@ -14,7 +15,7 @@ const shortCut: Script = {
     [write(1_020, 'n1', 'y', 3)],
     [write(1_400, 'n1', 'x', 4)],
   ],
-  faults: [apart(1_000, 1_180, ['n1'], ['n2', 'n3'])],
+  faults: [partition(1_000, 1_180, ['n1'], ['n2', 'n3'])],
   untilMs: 2_000,
 };
 
@@ -67,7 +68,7 @@ test('a leader without degradeMs keeps waiting: writes are acknowledged when the
 test('a leader acknowledges alone only what its own disk has, however slow the disk is', async () => {
   const { types, took } = await run(DEGRADE_MS, {
     clients: [[write(1_010, 'n1', 'x', 2)]],
-    faults: [apart(1_000, 1_280, ['n1'], ['n2', 'n3'])],
+    faults: [partition(1_000, 1_280, ['n1'], ['n2', 'n3'])],
     syncMs: 150,
   });
   expect(types).toEqual(['ok']);

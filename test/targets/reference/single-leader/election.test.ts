@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
-import { apart, planOf, promoted, read, type Script, write } from '../../../../src/api/script.js';
+import { partition, promote, read, type Script, write } from '../../../../src/api/experiment.js';
 import { checkClaims } from '../../../../src/check/pipeline/pipeline.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 
 async function run(script: Script, given: Record<string, string>) {
   const target = builtIn.target('single-leader');
@@ -21,7 +22,7 @@ test('an election ordered by an operator waits for the lease of a leader that is
         [write(1_030, 'n2', 'x', 2), write(1_300, 'n2', 'x', 3)],
         [read(1_100, 'n1', 'x')],
       ],
-      faults: [apart(1_000, 3_000, ['n1'], ['n2', 'n3']), promoted(1_005, 'n2')],
+      faults: [partition(1_000, 3_000, ['n1'], ['n2', 'n3']), promote(1_005, 'n2')],
       untilMs: 4_000,
     },
     { leaderReads: 'lease' },

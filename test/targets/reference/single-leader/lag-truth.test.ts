@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { type Script, write } from '../../../../src/api/experiment.js';
 import type { StartReplica } from '../../../../src/api/host.js';
 import type { Plan } from '../../../../src/api/plan.js';
-import { planOf, type Script, write } from '../../../../src/api/script.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
 import { compareVersions, type GroundTruthEvent } from '../../../../src/history/ground-truth.js';
 import type { Operation } from '../../../../src/history/operation.js';
@@ -10,6 +10,7 @@ import { simulate } from '../../../../src/run/controller/simulate.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
 
 /** The lag that a node reported, and its true lag at that time, in milliseconds. */

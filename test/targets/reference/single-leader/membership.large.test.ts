@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { apart, membersAre, planOf, promoted, type Script, write } from '../../../../src/api/script.js';
+import { partition, promote, type Script, setMembers, write } from '../../../../src/api/experiment.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
 import { checkSimulated } from '../../../../src/run/check-run.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
 import { optionsFor } from '../../../../targets/reference/single-leader/options-schema.js';
 import {
@@ -90,13 +91,13 @@ test('promises are kept while nodes are added and removed, and in the end all ar
 const twoLeadersChangeMembers: Script = {
   clients: [[write(600, 'n1', 'x', 1)], [write(1_250, 'n2', 'x', 2)], [write(1_750, 'n1', 'y', 3)]],
   faults: [
-    apart(1_000, 1_500, ['n1', 'n5'], ['n2', 'n3', 'n4']),
-    membersAre(1_010, 1_100, ['n1', 'n2', 'n3', 'n4', 'n5']),
-    promoted(1_200, 'n2'),
-    apart(1_204.5, 1_500, ['n4'], ['n2', 'n3']),
-    membersAre(1_205, 1_480, ['n2', 'n3', 'n4']),
-    apart(1_500, 3_000, ['n1', 'n4', 'n5'], ['n2', 'n3']),
-    promoted(1_600, 'n1'),
+    partition(1_000, 1_500, ['n1', 'n5'], ['n2', 'n3', 'n4']),
+    setMembers(1_010, 1_100, ['n1', 'n2', 'n3', 'n4', 'n5']),
+    promote(1_200, 'n2'),
+    partition(1_204.5, 1_500, ['n4'], ['n2', 'n3']),
+    setMembers(1_205, 1_480, ['n2', 'n3', 'n4']),
+    partition(1_500, 3_000, ['n1', 'n4', 'n5'], ['n2', 'n3']),
+    promote(1_600, 'n1'),
   ],
   untilMs: 4_000,
 };
@@ -132,7 +133,7 @@ describe('bugs in changes of members are found within the budget of seeds', () =
 test('a run marks that a leader removed itself and that a new node needed a snapshot', async () => {
   const script: Script = {
     clients: [Array.from({ length: 40 }, (_, index) => write(600 + 20 * index, 'n1', 'x', index + 1))],
-    faults: [membersAre(1_500, 2_500, ['n2', 'n3', 'n5'])],
+    faults: [setMembers(1_500, 2_500, ['n2', 'n3', 'n5'])],
     untilMs: 3_000,
   };
   const options = optionsFor(5).parse({ spares: 1, snapshotEvery: 4, retain: 2 });

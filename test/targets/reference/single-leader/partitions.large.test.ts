@@ -2,12 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { leaderTurns } from '../../../../reports/diagram/scene.js';
 import { metricsByPart, metricsIn, rivalLeaders } from '../../../../reports/model/logs.js';
 import { behindByPositions } from '../../../../reports/timeline/lag.js';
-import { apart, planOf, read, readAll, write } from '../../../../src/api/script.js';
+import { partition, read, readAll, write } from '../../../../src/api/experiment.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
 import { checkedSeeds } from '../../../run/judged-seeds.js';
@@ -60,7 +61,7 @@ test('reports show the metrics of each partition separately: its leader, and its
   const script = {
     clients: [[write(500, 'n1', 'k1', 1), write(520, 'n1', 'k2', 2), write(540, 'n1', 'k3', 3)]],
     // A leader that is cut off is deposed, and learns this when it hears from the other.
-    faults: [apart(1_000, 2_500, ['n1'], ['n2', 'n3'])],
+    faults: [partition(1_000, 2_500, ['n1'], ['n2', 'n3'])],
     untilMs: 4_000,
   };
   const context = { id: 'told', target: 'single-leader', workload: 'session', nodes: 3, options };

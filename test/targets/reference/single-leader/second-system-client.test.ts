@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { act, planOf } from '../../../../src/api/script.js';
+import { invoke } from '../../../../src/api/experiment.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
 
 test.each([
@@ -11,9 +12,9 @@ test.each([
   const script = {
     clients: [
       [
-        act(600, 'n1', 'insert', 'users', 'ann'),
-        act(700, 'n1', 'look-up', 'users'),
-        act(800, 'n1', 'look-up', 'users'),
+        invoke(600, 'n1', 'insert', 'users', 'ann'),
+        invoke(700, 'n1', 'look-up', 'users'),
+        invoke(800, 'n1', 'look-up', 'users'),
       ],
     ],
     faults: [],

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { takenBackIn } from '../../../../reports/model/logs.js';
+import { partition, type Script, write } from '../../../../src/api/experiment.js';
 import type { Host } from '../../../../src/api/host.js';
-import { apart, planOf, type Script, write } from '../../../../src/api/script.js';
 import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import type { NodeLog } from '../../../../src/run/record.js';
+import { planOf } from '../../../../src/search/experiment/script.js';
 import type { Payload } from '../../../../targets/reference/single-leader/payload.js';
 import { TakenBack, writesOf } from '../../../../targets/reference/single-leader/taken-back.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
@@ -73,7 +74,7 @@ const cutOff: Script = {
     [write(600, 'n1', 'x', 1), write(1_050, 'n1', 'x', 2), write(1_100, 'n1', 'y', 3)],
     [write(2_300, 'n2', 'z', 4)],
   ],
-  faults: [apart(1_000, 3_000, ['n1'], ['n2', 'n3'])],
+  faults: [partition(1_000, 3_000, ['n1'], ['n2', 'n3'])],
   untilMs: 5_000,
 };
 
