@@ -4,7 +4,7 @@ import { type Part, say, type Sentence, strong, valuePart } from '../../src/base
 import { actorOf, formatOperation } from '../../src/history/describe.js';
 import type { History } from '../../src/history/operation.js';
 import type { Decision, Explanation } from '../../src/run/explanation.js';
-import { likelyShare, shareOf } from '../../src/search/causality/rise.js';
+import { failureRateOf, wilsonInterval } from '../../src/search/causality/bisection.js';
 import { meanwhile } from './faults.js';
 
 type Frequency = Explanation['steps'][number]['before'];
@@ -19,13 +19,13 @@ const MAX_OTHERS = 2;
 export interface ExplanationWords {
   /** Answer to the question when it was too late. */
   readonly answer: Sentence;
-  /** How often futures failed, how sure that is, and what else there is to know. */
+  /** How often forks failed, how sure that is, and what else there is to know. */
   readonly details: readonly Sentence[];
 }
 
-/** Tells at which moment a failure became likely, by what, and how often futures fail before and after. */
+/** Tells at which moment a failure became likely, by what, and how often forks fail before and after. */
 export function explanationWords(explanation: Explanation, history: History): ExplanationWords {
-  const { steps, curve, futures, until, cutOffBy } = explanation;
+  const { steps, curve, forks, until, stoppedBy } = explanation;
   const [main, ...others] = steps;
   const times = timeFormat([...steps, ...curve.slice(-1)].map(({ at }) => at));
   const fail = until === undefined ? 'failed in this way' : `failed in this way by ${times.instant(until)}`;
@@ -34,18 +34,18 @@ export function explanationWords(explanation: Explanation, history: History): Ex
   const also = others
     .slice(0, MAX_OTHERS)
     .map((step) => say`Another step came ${tell(step)}: from ${outOf(step.before)} to ${outOf(step.after)}.`);
-  const why = cutOffBy === 'time' ? 'its time was up' : 'interrupted';
-  const cut = say`The search ended early (${why}), after ${pluralize(futures, 'future')}.`;
+  const why = stoppedBy === 'time' ? 'its time was up' : 'interrupted';
+  const cut = say`The search ended early (${why}), after ${pluralize(forks, 'fork')}.`;
   const words = (answer: Sentence, ...details: readonly Sentence[]): ExplanationWords => ({
     answer,
-    details: [...details, ...also, ...(cutOffBy ? [cut] : [])],
+    details: [...details, ...also, ...(stoppedBy ? [cut] : [])],
   });
 
   const wasLikely = wasLikelyFromStart(explanation);
   const fromStart = say`${outOf(curve[0] as Frequency)} runs of the same operations and faults ${fail}, whatever the network, the disks and the replicas’ random choices did.`;
   if (main) {
-    const counts = say`Until then ${strong(outOf(main.before))} futures ${fail}, from then on ${strong(outOf(main.after))}.`;
-    const sure = say`With 95\u00a0% confidence it is at most ${percent(likelyShare(main.before)[1])} before and at least ${percent(likelyShare(main.after)[0])} after.`;
+    const counts = say`Until then ${strong(outOf(main.before))} forks ${fail}, from then on ${strong(outOf(main.after))}.`;
+    const sure = say`With 95\u00a0% confidence it is at most ${percent(wilsonInterval(main.before)[1])} before and at least ${percent(wilsonInterval(main.after)[0])} after.`;
     const faults = faultsAround(main, history);
     if (!wasLikely) return words(say`It became likely ${tell(main)}.`, counts, sure, ...faults);
     const answer = say`It was likely from the start, and the last way out closed ${tell(main)}.`;
@@ -58,8 +58,8 @@ export function explanationWords(explanation: Explanation, history: History): Ex
     );
 
   const [from, to] = climbOf(explanation);
-  const counts = say`From ${times.instant(from.at)} on ${strong(outOf(from))} futures ${fail}, and from ${times.instant(to.at)} on ${strong(outOf(to))}.`;
-  if (cutOffBy) {
+  const counts = say`From ${times.instant(from.at)} on ${strong(outOf(from))} forks ${fail}, and from ${times.instant(to.at)} on ${strong(outOf(to))}.`;
+  if (stoppedBy) {
     return words(
       say`It became likely between ${times.instant(from.at)} and ${times.instant(to.at)}.`,
       counts,
@@ -160,21 +160,22 @@ function fateOf({ message, operation, lost, arrivedAt, again, to }: Message, sen
 
 type Point = Explanation['curve'][number];
 
-/** Share of failing futures from which on a failure counts as likely. */
+/** Share of failing forks from which on a failure counts as likely. */
 const LIKELY = 0.5;
 
 /** Returns whether most runs of the plan fail, whatever happens at random. */
-export const wasLikelyFromStart = ({ curve }: Explanation): boolean => shareOf(curve[0] as Point) >= LIKELY;
+export const wasLikelyFromStart = ({ curve }: Explanation): boolean =>
+  failureRateOf(curve[0] as Point) >= LIKELY;
 
 /**
  * Returns the last moment at which a failure was still rare, and the first one after it at which it was frequent. They are
  * a quarter of the whole rise above its beginning, and below its end.
  */
 export function climbOf({ curve }: Explanation): readonly [Point, Point] {
-  const start = shareOf(curve[0] as Point);
+  const start = failureRateOf(curve[0] as Point);
   const quarter = (1 - start) / 4;
-  const low = curve.findLastIndex((point) => shareOf(point) <= start + quarter);
-  const high = curve.findIndex((point, index) => index > low && shareOf(point) >= 1 - quarter);
+  const low = curve.findLastIndex((point) => failureRateOf(point) <= start + quarter);
+  const high = curve.findIndex((point, index) => index > low && failureRateOf(point) >= 1 - quarter);
   // A file from somebody else may have a curve that never rises.
   return [curve[low] ?? (curve[0] as Point), curve[high] ?? (curve.at(-1) as Point)];
 }
@@ -184,13 +185,13 @@ export function climbOf({ curve }: Explanation): readonly [Point, Point] {
  * it had none.
  */
 export function turnsOf(explanation: Explanation): readonly number[] {
-  const { steps, cutOffBy } = explanation;
+  const { steps, stoppedBy } = explanation;
   if (steps.length > 0) return steps.map(({ at }) => at);
-  return cutOffBy !== undefined || wasLikelyFromStart(explanation) ? [] : [climbOf(explanation)[1].at];
+  return stoppedBy !== undefined || wasLikelyFromStart(explanation) ? [] : [climbOf(explanation)[1].at];
 }
 
 /**
- * Returns the share of failing futures at a moment, which is interpolated between the moments that were looked at. Where
+ * Returns the share of failing forks at a moment, which is interpolated between the moments that were looked at. Where
  * several of them have the same time, the last one counts.
  */
 export function shareAt(curve: Explanation['curve'], at: number): number {
@@ -199,7 +200,7 @@ export function shareAt(curve: Explanation['curve'], at: number): number {
   const before = curve[
     next === -1 ? curve.length - 1 : Math.max(0, next - 1)
   ] as Explanation['curve'][number];
-  if (after.at === before.at) return shareOf(before);
+  if (after.at === before.at) return failureRateOf(before);
   const way = (at - before.at) / (after.at - before.at);
-  return shareOf(before) + way * (shareOf(after) - shareOf(before));
+  return failureRateOf(before) + way * (failureRateOf(after) - failureRateOf(before));
 }

@@ -5,8 +5,8 @@ import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
 import { formatKeyValue } from '../../src/history/describe.js';
 import { type HistoryEvent, NEMESIS } from '../../src/history/event.js';
 import type { ScheduledStep } from '../../src/run/schedule.js';
-import type { Exhausted } from '../../src/search/model-check/exhaust.js';
-import type { Stopped } from '../../src/search/model-check/search.js';
+import type { ModelCheckResult } from '../../src/search/model-check/model-check.js';
+import type { StopReason } from '../../src/search/model-check/search.js';
 import { titleOf } from './guarantees.js';
 
 /** Numbers from here on are not exact. */
@@ -23,14 +23,14 @@ export function scheduleCount(count: number): string {
 export const roughCount = (count: number): string =>
   count < EXACT ? `about ${formatCount(Number(count.toPrecision(1)))}` : scheduleCount(count);
 
-const reasons: Readonly<Record<Stopped, string>> = {
+const reasons: Readonly<Record<StopReason, string>> = {
   time: 'time was up',
   memory: 'there was no memory for more',
   interrupted: 'it was interrupted',
 };
 
 /** Says what a search without a violation has shown, in a sentence. */
-export function answerOf({ stopped, schedules, steps, valid, claims }: Exhausted): string {
+export function answerOf({ stopped, schedules, steps, valid, claims }: ModelCheckResult): string {
   if (stopped) {
     return `No violation in the first ${pluralize(steps, 'step')} of any schedule. Then ${reasons[stopped]}.`;
   }
@@ -41,7 +41,13 @@ export function answerOf({ stopped, schedules, steps, valid, claims }: Exhausted
 }
 
 /** Says more about a search without a violation: what was looked at, and which promises were put to the test. */
-export function detailsOf({ states, histories, claims, stopped, system }: Exhausted): readonly string[] {
+export function detailsOf({
+  states,
+  histories,
+  claims,
+  stopped,
+  system,
+}: ModelCheckResult): readonly string[] {
   const tested = claims.filter(({ histories: all }) => all > 0);
   const strongest = latticeOf(tested.map(({ guarantee }) => ({ guarantee, holds: true }))).strongestHeld;
   const untested = claims.filter((claim) => claim.histories === 0).map(({ guarantee }) => titleOf(guarantee));

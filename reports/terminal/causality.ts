@@ -26,7 +26,7 @@ export function renderExplanation(
   ].join('\n');
 }
 
-/** Draws the share of failing futures over time, with a mark below the moments that made the failure likely. */
+/** Draws the share of failing forks over time, with a mark below the moments that made the failure likely. */
 export function curveLines(explanation: Explanation, palette: Palette, columns: number): string[] {
   const { curve } = explanation;
   const turns = turnsOf(explanation);

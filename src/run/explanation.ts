@@ -1,38 +1,40 @@
+// The result of a causality analysis (`splitbrain explain`), as it is stored with a run.
+
 import { z } from 'zod';
 import { guaranteeSchema } from '../api/checker.js';
 
 const text = z.string();
 const ns = z.number();
 
-/** Schema of everything that one random draw of a simulation can decide. Times are nanoseconds. */
-export const decisionSchema = z.discriminatedUnion('kind', [
+/** Schema of what one random draw of a simulation can decide. Times are in nanoseconds. */
+const decisionSchema = z.discriminatedUnion('kind', [
   /** Whether and when a message arrived. */
   z.object({
     kind: z.literal('message'),
-    /** `refused` and `reset` tell a client that its connection failed. */
+    /** `refused` and `reset` notify a client that its connection failed. */
     message: z.enum(['message', 'request', 'reply', 'refused', 'reset']),
     from: text,
     to: text,
     /** Type of the message's body. */
     type: text,
-    /** `Operation.index` of the operation that it belongs to; absent if it belongs to none. */
+    /** The `Operation.index` of the operation that it belongs to, if any. */
     operation: z.number().optional(),
     /** Absent if it never arrived. */
     arrivedAt: ns.optional(),
-    /** Reason why it was not received: a cut link, the network's loss, damage, or a receiver that was down. */
+    /** Why it was not received: a partition, random loss, corruption, or a receiver that was down. */
     lost: z.enum(['cut', 'dropped', 'damaged', 'down']).optional(),
-    /** Whether the message was doubled; present if the draw decided that and not the message's own arrival. */
+    /** Whether the message was duplicated. Present only if that is what the draw decided. */
     again: z.boolean().optional(),
   }),
-  /** How long all messages on a link take: a factor of the mean latency, for the whole run. */
+  /** The latency of a link for the whole run, as a multiple of the mean. */
   z.object({ kind: z.literal('pace'), from: text, to: text, factor: z.number() }),
-  /** How long a disk needed to sync. */
+  /** The duration of an fsync. */
   z.object({ kind: z.literal('sync'), node: text, tookNs: ns }),
-  /** How much a crash left of unsynced data, or which bit of a disk was flipped. */
+  /** How much unsynced data survived a crash, or which bit was flipped. */
   z.object({ kind: z.literal('disk'), node: text }),
-  /** How long a timer of a replica would run, such as that for the next election. */
+  /** The duration of a replica's timer, such as an election timeout. */
   z.object({ kind: z.literal('timer'), node: text, tookNs: ns }),
-  /** Another random choice of a replica. */
+  /** Any other random choice of a replica. */
   z.object({ kind: z.literal('choice'), node: text }),
 ]);
 
@@ -42,19 +44,19 @@ export type Decision = z.infer<typeof decisionSchema>;
 const count = z.int().nonnegative();
 const frequencySchema = z.object({ failed: count, of: count.positive() });
 
-/** Schema of `explanation.json` in a run's folder: how likely its failure was from each moment on. Times are nanoseconds. */
+/** Schema of `explanation.json` in a run directory. Times are in nanoseconds. */
 export const explanationSchema = z.object({
   version: z.literal(1),
-  /** The rolling hash over all events of the run that is explained. */
+  /** The rolling hash of all events of the explained run. */
   eventHash: z.string(),
   failure: z.object({ guarantee: guaranteeSchema, kind: z.string() }),
-  /** Time by which futures had to fail to be counted; absent if they ran to the end. */
+  /** The time by which forks had to fail in order to count; absent if they ran to the end. */
   until: z.number().optional(),
-  /** Number of futures that were run. */
-  futures: count,
-  /** How many futures of a moment failed in the same way, in the order of time. The last one is the end of the run. */
+  /** Total number of forks. */
+  forks: count,
+  /** The failure rate at each fork point, in time order. The last point is the end of the run. */
   curve: z.array(frequencySchema.extend({ at: z.number() })).min(1),
-  /** Moments at which the failure became much more frequent, the greatest step first. */
+  /** The moments at which the failure became much more likely, largest step first. */
   steps: z.array(
     z.object({
       at: z.number(),
@@ -63,9 +65,9 @@ export const explanationSchema = z.object({
       decision: decisionSchema,
     }),
   ),
-  /** Reason why the search ended early; absent if it did not. */
-  cutOffBy: z.enum(['time', 'interrupt']).optional(),
+  /** Why the search stopped early, if it did. */
+  stoppedBy: z.enum(['time', 'interrupt']).optional(),
 });
 
-/** How likely the failure of a run was from each moment on, and what made it likely. */
+/** How the probability of a run's failure rose over time, and what caused each rise. */
 export type Explanation = z.infer<typeof explanationSchema>;

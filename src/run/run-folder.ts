@@ -23,7 +23,7 @@ import { type KnownToPlans, parsePlan } from '../plan/parse-plan.js';
 import { type Explanation, explanationSchema } from './explanation.js';
 import type { Figures } from './message-log.js';
 import { summarizeRun } from './run-summary.js';
-import type { KeptSchedule } from './schedule.js';
+import type { SavedSchedule } from './schedule.js';
 import type { Stalls } from './stalls.js';
 import { createFolderInside, createUniqueFolder, datedName } from './store-paths.js';
 
@@ -229,7 +229,7 @@ export class RunFolder {
     return this.#readOptional(this.failureFile, failureSchema, 'failure');
   }
 
-  readSchedule(): KeptSchedule | undefined {
+  readSchedule(): SavedSchedule | undefined {
     return this.#readOptional(this.scheduleFile, scheduleSchema, 'schedule');
   }
 

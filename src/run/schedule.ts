@@ -1,28 +1,28 @@
 import type { Body } from '../api/message.js';
 import type { HistoryEvent } from '../history/event.js';
 
-/** Kinds of steps in a schedule. */
+/** The kinds of steps in a schedule of the model checker. */
 export type StepKind = 'begin' | 'deliver' | 'timer' | 'client-timer' | 'crash' | 'restart' | 'pause';
 
-/** A step of a schedule, with all that it is about. */
+/** A step of a schedule, in a form that can be stored and displayed. */
 export interface ScheduledStep {
   readonly kind: StepKind;
-  /** Name of the node or client to which it happens. */
+  /** The node or client that takes the step. */
   readonly at: string;
-  /** Time that passes before the step or in it, in milliseconds; absent if none does. */
+  /** The time that passes before or during the step, in milliseconds, if any. */
   readonly passedMs?: number;
-  /** Sender and body of the message, if one arrives. */
+  /** The sender and body of the delivered message, if any. */
   readonly from?: string;
   readonly body?: Body;
-  /** Name of the node that crashes before its disk has synced what the step gave it. */
+  /** The node that crashes before the step's writes are fsynced, if any. */
   readonly crashed?: string;
-  /** Events that clients saw, with the times that they have in the history of the schedule. */
+  /** The history events that the step produced. */
   readonly events: readonly HistoryEvent[];
 }
 
-/** A schedule that breaks a promise, as a run's folder has it. */
-export interface KeptSchedule {
-  /** Maximum number of crashes in the schedules among which it was found. */
+/** A counterexample schedule, as it is stored in a run directory. */
+export interface SavedSchedule {
+  /** The bound on crashes with which it was found. */
   readonly crashes: number;
   readonly steps: readonly ScheduledStep[];
 }

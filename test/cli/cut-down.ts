@@ -29,7 +29,7 @@ export function cutDown(words: readonly string[]): string[] {
     case 'corpus':
       return words[1] === 'add' ? [...kept, '--seeds', '10'] : [...words];
     case 'explain':
-      return [...kept, '--futures', '20'];
+      return [...kept, '--forks', '20'];
     case 'replay':
       return kept;
     case 'report':

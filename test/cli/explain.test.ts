@@ -56,7 +56,7 @@ describe('splitbrain explain', () => {
   });
 
   test('explains a failed run of a project’s own store, and adds the answer to its report', async () => {
-    const { out, code, err } = await run('explain', 'store/latest', ...own, '--futures', '10', '--json');
+    const { out, code, err } = await run('explain', 'store/latest', ...own, '--forks', '10', '--json');
     expect(code, err).toBe(0);
     const explanation = JSON.parse(out) as Explanation & { run: string };
     expect(explanation).toMatchObject({
@@ -70,7 +70,7 @@ describe('splitbrain explain', () => {
     // A report that is written again still has it.
     await run('report', 'store/latest');
     expect(page()).toContain('When was it too late?');
-    expect((await run('explain', 'store/latest', ...own, '--futures', '10', '--json')).out).toBe(out);
+    expect((await run('explain', 'store/latest', ...own, '--forks', '10', '--json')).out).toBe(out);
   });
 
   test('runs a seed with the same options as test', async () => {
@@ -81,7 +81,7 @@ describe('splitbrain explain', () => {
       'partition',
       '--seed',
       '1',
-      '--futures',
+      '--forks',
       '5',
       ...small,
     ];

@@ -35,6 +35,6 @@ test('a search that is cut off says how far it came', async () => {
 
 test('operations that do not exist are refused', async () => {
   const { code, err } = await splitbrain(['model-check', '--operations', 'cas x'], { cwd });
-  expect(err).toContain('There is no operation "cas" in this workload. There are: read, write');
+  expect(err).toContain('Unknown operation "cas" in this workload. Available: read, write');
   expect(code).toBe(254);
 });

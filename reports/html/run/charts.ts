@@ -3,7 +3,7 @@ import { formatCount, formatDuration, timeFormat } from '../../../src/base/forma
 import { showKey } from '../../../src/history/describe.js';
 import type { History } from '../../../src/history/operation.js';
 import type { Explanation } from '../../../src/run/explanation.js';
-import { likelyShare, shareOf } from '../../../src/search/causality/rise.js';
+import { failureRateOf, wilsonInterval } from '../../../src/search/causality/bisection.js';
 import { explanationWords, turnsOf } from '../../model/causality.js';
 import {
   boundsText,
@@ -125,7 +125,7 @@ function keyRow({ key = '', k, deltaMs, gammaMs }: KeyStaleness): Markup {
 const CURVE_HEIGHT = 210;
 const CURVE_FRAME = { left: 44, right: 708, top: 24, bottom: 180 };
 
-/** Renders from when on a failure was likely, with the share of futures that failed over time. */
+/** Renders from when on a failure was likely, with the share of forks that failed over time. */
 export function explanationSection(explanation: Explanation, history: History): Markup {
   const { answer, details } = explanationWords(explanation, history);
   const [main] = turnsOf(explanation);
@@ -140,9 +140,9 @@ export function explanationSection(explanation: Explanation, history: History): 
   </section>`;
 }
 
-/** Draws the share of failing futures over the time from which they went on, with the range in which it probably lies. */
+/** Draws the share of failing forks over the time from which they went on, with the range in which it probably lies. */
 function curveChart(explanation: Explanation): Markup {
-  const { curve, futures } = explanation;
+  const { curve, forks } = explanation;
   const turns = turnsOf(explanation);
   const end = Math.max(1, curve.at(-1)?.at ?? 1);
   const x = (at: number): string =>
@@ -150,14 +150,14 @@ function curveChart(explanation: Explanation): Markup {
   const y = (share: number): string =>
     (CURVE_FRAME.bottom - share * (CURVE_FRAME.bottom - CURVE_FRAME.top)).toFixed(1);
   const [most, least] = [1, 0].map((side) =>
-    curve.map((point) => `${x(point.at)},${y(likelyShare(point)[side] as number)}`),
+    curve.map((point) => `${x(point.at)},${y(wilsonInterval(point)[side] as number)}`),
   ) as [string[], string[]];
   const times = timeFormat([end, ...turns]);
-  return html`<figure class="futures">
+  return html`<figure class="forks">
     <svg
       viewBox="0 0 ${WIDTH} ${CURVE_HEIGHT}"
       role="img"
-      aria-label="Share of futures that fail, by the time from which on they differ from the run"
+      aria-label="Share of forks that fail, by the time from which on they differ from the run"
     >
       ${[0, 0.5, 1].map(
         (share) =>
@@ -167,10 +167,10 @@ function curveChart(explanation: Explanation): Markup {
             >`,
       )}
       <polygon class="sure" points="${[...most, ...least.reverse()].join(' ')}" />
-      <polyline points="${curve.map((point) => `${x(point.at)},${y(shareOf(point))}`).join(' ')}" />
+      <polyline points="${curve.map((point) => `${x(point.at)},${y(failureRateOf(point))}`).join(' ')}" />
       ${curve.map(
         (point) =>
-          html`<circle cx="${x(point.at)}" cy="${y(shareOf(point))}" r="2.5">
+          html`<circle cx="${x(point.at)}" cy="${y(failureRateOf(point))}" r="2.5">
             <title>
               from ${times.instant(point.at)} on: ${formatCount(point.failed)} of ${formatCount(point.of)}
             </title>
@@ -189,8 +189,8 @@ function curveChart(explanation: Explanation): Markup {
       </text>
     </svg>
     <figcaption>
-      Share of futures that fail like this run, by the moment at which they part from it; the band is where it
-      lies with 95 % confidence. ${formatCount(futures)} futures were simulated.
+      Share of forks that fail like this run, by the moment at which they part from it; the band is where it
+      lies with 95 % confidence. ${formatCount(forks)} forks were simulated.
     </figcaption>
   </figure>`;
 }

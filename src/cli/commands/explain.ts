@@ -20,8 +20,12 @@ import { commandForRun } from '../../run/trust.js';
 import type { FailureKind } from '../../search/campaign/failure.js';
 import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
 import { WorkerPool } from '../../search/campaign/worker-pool.js';
-import { explainRun, type FailedRun } from '../../search/causality/explain-run.js';
-import { type ShownFailure, shownFailures } from '../../search/causality/failure-to-explain.js';
+import {
+  explainRun,
+  type FailedRun,
+  type ObservedFailure,
+  observedFailures,
+} from '../../search/causality/explain-run.js';
 import { ExitCode } from '../exit-code.js';
 import { interruptible, withPartialResult } from '../interrupt.js';
 import { parseDuration, parsePositiveCount, storeOption } from '../options.js';
@@ -40,7 +44,7 @@ export function explainCommand() {
     )
     .argument('[run]', 'a run directory such as store/latest, a plan, or a regression')
     .option('--failure <kind>', 'kind of anomaly to explain if the run has several (default: the first)')
-    .option('--futures <count>', 'futures on either side of the moment', parsePositiveCount, 100)
+    .option('--forks <count>', 'forks on either side of the moment', parsePositiveCount, 100)
     .addOption(
       new Option('--budget <duration>', 'time limit of the search')
         .argParser(parseDuration)
@@ -55,11 +59,11 @@ export function explainCommand() {
 Examples:
   $ npx splitbrain explain store/latest
   $ npx splitbrain explain --seed 42 --workload session
-  $ npx splitbrain explain corpus/lost-on-restart.json --futures 300
+  $ npx splitbrain explain corpus/lost-on-restart.json --forks 300
 
 Exit codes: 0 explained, 2 out of time, 254 the run did not fail or was not simulated, 255 crash.`,
     )
-    .action(async (run, { failure: kind, futures, budget, workers, store, json, ...given }) => {
+    .action(async (run, { failure: kind, forks, budget, workers, store, json, ...given }) => {
       const input = await readInput(run, given);
       const { plan, catalog } = input;
       const { folder, failure, others } = await failedRun(input, kind, store);
@@ -69,7 +73,7 @@ Exit codes: 0 explained, 2 out of time, 254 the run did not fail or was not simu
       const pool = workerPool(catalog, { workers, timeoutMs: budget });
       const explanation = await searchWithProgress(
         { plan, history, failure },
-        { pool, futures, budget, catalog },
+        { pool, forks, budget, catalog },
       );
       if (!explanation) {
         process.stderr.write('The search timed out without a result. Increase --budget.\n');
@@ -148,10 +152,10 @@ async function failedRun(
   { plan, catalog, run, wanted }: ExplainInput,
   kind: string | undefined,
   store: string,
-): Promise<{ folder: RunFolder; failure: ShownFailure; others: readonly string[] }> {
+): Promise<{ folder: RunFolder; failure: ObservedFailure; others: readonly string[] }> {
   runnablePlan(plan, 'simulation', catalog);
   const rerun = await checkSimulated(plan, { claimedOnly: true, catalog });
-  const failures = shownFailures(rerun.verdict, rerun.history);
+  const failures = observedFailures(rerun.verdict, rerun.history);
   const failure =
     kind === undefined
       ? (failures.find((failure) => failure.kind === wanted?.kind) ?? failures[0])
@@ -173,17 +177,15 @@ async function failedRun(
 /** Searches, with progress on stderr. Ctrl-C stops the search and returns the partial result. */
 async function searchWithProgress(
   failed: FailedRun,
-  { pool, futures, budget, catalog }: { pool: WorkerPool; futures: number; budget: number; catalog: Catalog },
+  { pool, forks, budget, catalog }: { pool: WorkerPool; forks: number; budget: number; catalog: Catalog },
 ): Promise<Explanation | undefined> {
   const line = new StatusLine();
   try {
     return await withPartialResult((signal) =>
       explainRun(failed, {
-        ...{ runner: pool, futures, budgetMs: budget, catalog, signal },
+        ...{ runner: pool, forks, budgetMs: budget, catalog, signal },
         onProgress: (count, timeNs) =>
-          line.show(() =>
-            pc.dim(`${pluralize(count, 'future')}; now those from ${formatDuration(timeNs)} on`),
-          ),
+          line.show(() => pc.dim(`${pluralize(count, 'fork')}; now those from ${formatDuration(timeNs)} on`)),
       }),
     );
   } finally {

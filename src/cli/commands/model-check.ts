@@ -16,8 +16,8 @@ import { drawPlan } from '../../run/draw-plan.js';
 import { RunFolder } from '../../run/run-folder.js';
 import { checkStage, reportStage, runRecordOf } from '../../run/stages.js';
 import { commandForRun } from '../../run/trust.js';
-import { exhaust, type Exhausted } from '../../search/model-check/exhaust.js';
-import { keepSchedule } from '../../search/model-check/keep-schedule.js';
+import { saveCounterexample } from '../../search/model-check/counterexample.js';
+import { modelCheck, type ModelCheckResult } from '../../search/model-check/model-check.js';
 import { parseOperations } from '../../search/model-check/parse-operations.js';
 import { exitCodeOf } from '../exit-code.js';
 import { withPartialResult } from '../interrupt.js';
@@ -106,7 +106,7 @@ export async function modelCheckPlan(
   plan: Plan,
   settings: ModelCheckSettings,
   catalog: Catalog,
-): Promise<Exhausted['valid']> {
+): Promise<ModelCheckResult['valid']> {
   printClaimNotices([{ plan, cluster: 'simulation' }], catalog);
   const found = await searchWithProgress(plan, settings, catalog);
   if (found.violation) await printCounterexample(found, plan, settings, catalog);
@@ -119,14 +119,14 @@ async function searchWithProgress(
   plan: Plan,
   { crashes, budgetMs }: ModelCheckSettings,
   catalog: Catalog,
-): Promise<Exhausted> {
+): Promise<ModelCheckResult> {
   const log = (text: string): void => void process.stderr.write(pc.dim(`${text}\n`));
   const bound = crashes > 0 ? `, at most ${pluralize(crashes, 'crash', 'crashes')}` : '';
   log(`${plan.target} on ${pluralize(plan.nodes.length, 'node')}: ${operationsInWords(plan)}${bound}`);
   const line = new StatusLine();
   try {
     return await withPartialResult((signal) =>
-      exhaust(plan, {
+      modelCheck(plan, {
         ...{ crashes, catalog, signal, timeLimitMs: budgetMs },
         onEstimate: ({ schedules, steps, drawn }) =>
           log(
@@ -141,7 +141,7 @@ async function searchWithProgress(
   }
 }
 
-function printResult(found: Exhausted, { quiet, json }: Detail): void {
+function printResult(found: ModelCheckResult, { quiet, json }: Detail): void {
   const { valid, schedules, states, steps, stopped, claims } = found;
   if (json) {
     const data = { valid, schedules, states, steps, ...(stopped && { stopped }), claims };
@@ -156,13 +156,13 @@ function printResult(found: Exhausted, { quiet, json }: Detail): void {
 
 /** Saves the counterexample as a run, and prints it along with the verdict on its history. */
 async function printCounterexample(
-  { system, violation = [], states }: Exhausted,
+  { system, violation = [], states }: ModelCheckResult,
   plan: Plan,
   { store, crashes, ...detail }: ModelCheckSettings,
   catalog: Catalog,
 ): Promise<void> {
   const folder = RunFolder.create(store, plan, new Date());
-  const environment = keepSchedule(folder, plan, system, violation, crashes);
+  const environment = saveCounterexample(folder, plan, system, violation, crashes);
   const { history, verdict } = await checkStage(folder, plan, catalog);
   const run = runRecordOf(folder, plan, history, verdict, environment, catalog);
   await reportStage(folder, run, undefined, catalog);

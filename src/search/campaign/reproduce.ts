@@ -15,18 +15,18 @@ export interface ReproduceTask {
   readonly failure: FailureKind;
   /** Numbers of the neighbours to run, in this order; 0 is the plan itself. */
   readonly perturbations: readonly number[];
-  /** Present to look among the futures of a moment instead, by their numbers. */
+  /** Present to look among the forks of a moment instead, by their numbers. */
   readonly forkPoint?: ForkPoint;
 }
 
 /**
- * A moment of a plan's run. Its futures are runs that go through the same events up to there, and have other latencies,
+ * A moment of a plan's run. Its forks are runs that go through the same events up to there, and have other latencies,
  * losses and random choices afterwards, but the same operations and faults.
  */
 export interface ForkPoint {
   /** Number of random draws that came before it. */
   readonly shared: number;
-  /** Milliseconds of virtual time after which futures are cut off; absent for whole runs. */
+  /** Milliseconds of virtual time after which forks are cut off; absent for whole runs. */
   readonly untilMs?: number | undefined;
 }
 
@@ -99,7 +99,7 @@ const neighborsOf =
   (plan: Plan): Sample =>
   (number) => ({ plan, perturbations: [number] });
 
-/** Futures of one moment of a plan's run. */
+/** Forks of one moment of a plan's run. */
 export const forksOf =
   (plan: Plan, moment: ForkPoint): Sample =>
   (number) => ({ plan, perturbations: [number], forkPoint: moment });

@@ -1,128 +1,138 @@
+// Breadth-first exploration of the state space, one depth at a time. Schedules that reach the same state at the same
+// depth are merged, and only their number is tracked.
+
 import { realNowMs, realPause } from '../../cluster/real-pace.js';
 import { withForbiddenGlobals } from '../../cluster/simulation/forbidden-globals.js';
-import { keyOf, numbersOf } from './state-key.js';
-import type { Next, Step, System, SystemState } from './system.js';
+import type { Outcome, Step, System, SystemState } from './system.js';
 
-/** One step of a schedule, with what came of it. */
-export interface Taken extends Next {
+/** A step of a schedule, with the states before and after it. */
+export interface Transition extends Outcome {
   readonly before: SystemState;
   readonly step: Step;
 }
 
 /** Progress of a search. */
 export interface SearchProgress {
-  /** Number of steps that all schedules were followed for. */
+  /** The depth reached so far. */
   readonly steps: number;
-  /** Number of different states that were looked at. */
+  /** Number of distinct states explored. */
   readonly states: number;
 }
 
-/** Reason why a search ended before it had seen everything. */
-export type Stopped = 'time' | 'memory' | 'interrupted';
+/** The reason why a search stopped before it had explored the whole state space. */
+export type StopReason = 'time' | 'memory' | 'interrupted';
 
 /** The outcome of a search. */
-export interface Searched extends SearchProgress {
-  /** Number of schedules that were followed to their end. It is exact up to 2^53. */
+export interface SearchResult extends SearchProgress {
+  /** Number of complete schedules. It is exact up to 2^53. */
   readonly schedules: number;
-  /** Numbers of the histories in which they ended. */
+  /** The numbers of their histories. */
   readonly histories: ReadonlySet<number>;
-  /** Shortest schedule that breaks a promise, if one does. */
-  readonly violation?: readonly Taken[];
-  /** Absent if the search has seen everything, or found a violation. */
-  readonly stopped?: Stopped;
+  /** A shortest counterexample, if there is one. */
+  readonly violation?: readonly Transition[];
+  /** Absent if the search completed or found a counterexample. */
+  readonly stopped?: StopReason;
 }
 
+/** Options of `search`. */
 export interface SearchOptions {
-  /** Returns whether a history breaks a promise. It is asked once for each. */
-  readonly breaks: (history: number) => boolean;
-  /** Real time, in milliseconds, after which the search stops. */
+  /** Returns whether a history violates a claim. Called once per history. */
+  readonly violates: (history: number) => boolean;
+  /** Wall-clock time limit, in milliseconds. */
   readonly timeLimitMs?: number;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: SearchProgress) => void;
 }
 
-/** Duration in milliseconds after which the loop lets the rest of the program run, for progress and signals. */
+/** How long the search runs before yielding to the event loop, in milliseconds. */
 const SLICE_MS = 40;
-/** Number of states between two looks at the clock. */
-const STATES_PER_LOOK = 64;
-/** Maximum number of states after the same number of steps. A map cannot hold many more. */
+/** Number of states to explore between clock reads. */
+const STATES_PER_CLOCK_READ = 64;
+/** Maximum number of states at one depth. A `Map` cannot hold many more. */
 const MAX_STATES = 12_000_000;
 
-/** States after the same number of steps, with the number of ways that lead to each, and the last step of one of them. */
+/**
+ * The states at one depth. For each, it stores the number of schedules that reach it, and the last step of one of
+ * them.
+ */
 class Layer {
-  readonly places = new Map<string, number>();
-  readonly ways: number[] = [];
+  readonly indexes = new Map<string, number>();
+  readonly scheduleCounts: number[] = [];
   readonly parents: number[] = [];
-  /** Position of the last step among those that were possible, and of the next state among those to which it can lead. */
+  /** The index of the last step among the enabled ones, combined with the index of its outcome. */
   readonly choices: number[] = [];
 
-  add(key: string, ways: number, parent: number, choice: number): boolean {
-    const place = this.places.get(key);
-    if (place !== undefined) {
-      this.ways[place] = (this.ways[place] as number) + ways;
+  add(key: string, count: number, parent: number, choice: number): boolean {
+    const index = this.indexes.get(key);
+    if (index !== undefined) {
+      this.scheduleCounts[index] = (this.scheduleCounts[index] as number) + count;
       return false;
     }
-    this.places.set(key, this.places.size);
-    this.ways.push(ways);
+    this.indexes.set(key, this.indexes.size);
+    this.scheduleCounts.push(count);
     this.parents.push(parent);
     this.choices.push(choice);
     return true;
   }
 }
 
-/** Number of next states that a step has at most, so that step and next state fit into one number. */
-const MAX_NEXTS = 16;
+/** An upper bound on the outcomes of a step, for packing a step and an outcome into one number. */
+const MAX_OUTCOMES = 16;
 
-/**
- * Follows all schedules of a system at once, one step after the other. Schedules that lead to the same state after the same number
- * of steps go on together, so that each state is looked at once. The first violation is therefore one of a shortest schedule.
- */
-export async function search(system: System, options: SearchOptions): Promise<Searched> {
+/** Explores all schedules of a system, until it finds a counterexample. */
+export async function search(system: System, options: SearchOptions): Promise<SearchResult> {
   for (;;) {
     const searched = await searchOnce(system, options);
-    // A violation is real even if the system took some message to be without effect that was not.
-    if (searched.violation || searched.stopped === 'interrupted' || system.idle.mistakes() === 0)
+    // A counterexample is real even if the partial-order reduction made a false assumption.
+    if (
+      searched.violation ||
+      searched.stopped === 'interrupted' ||
+      system.noOps.discardFalseAssumptions() === 0
+    )
       return searched;
   }
 }
 
-async function searchOnce(system: System, options: SearchOptions): Promise<Searched> {
-  const { breaks, timeLimitMs = Infinity, signal, onProgress } = options;
+async function searchOnce(system: System, options: SearchOptions): Promise<SearchResult> {
+  const { violates, timeLimitMs = Infinity, signal, onProgress } = options;
   const until = realNowMs() + timeLimitMs;
   const checked = new Map<number, boolean>([[0, false]]);
-  const isBroken = (history: number): boolean => {
-    let broken = checked.get(history);
-    if (broken === undefined) checked.set(history, (broken = breaks(history)));
-    return broken;
+  const isViolation = (history: number): boolean => {
+    let isViolating = checked.get(history);
+    if (isViolating === undefined) checked.set(history, (isViolating = violates(history)));
+    return isViolating;
   };
   const histories = new Set<number>();
   const before: Pick<Layer, 'parents' | 'choices'>[] = [];
   let layer = new Layer();
   layer.add(keyOf(system.first), 1, 0, 0);
   let [schedules, states] = [0, 0];
-  const found = (more?: Pick<Searched, 'violation' | 'stopped'>): Searched => ({
-    ...{ schedules, states, histories, steps: before.length },
+  const found = (more?: Pick<SearchResult, 'violation' | 'stopped'>): SearchResult => ({
+    schedules,
+    states,
+    histories,
+    steps: before.length,
     ...more,
   });
 
-  while (layer.places.size > 0) {
+  while (layer.indexes.size > 0) {
     const next = new Layer();
     let violation: readonly [parent: number, choice: number] | undefined;
-    /** Looks at one state. Returns whether the search goes on. */
-    const look = (key: string, place: number): boolean => {
+    /** Expands a state. Returns false if it finds a counterexample. */
+    const expand = (key: string, index: number): boolean => {
       const state = numbersOf(key);
-      const ways = layer.ways[place] as number;
+      const count = layer.scheduleCounts[index] as number;
       states++;
       if (system.hasEnded(state)) {
-        schedules += ways;
+        schedules += count;
         histories.add(system.historyOf(state));
         return true;
       }
       for (const [number, step] of system.steps(state).entries()) {
         for (const [variant, { state: after }] of system.after(state, step).entries()) {
-          const choice = number * MAX_NEXTS + variant;
-          if (next.add(keyOf(after), ways, place, choice) && isBroken(system.historyOf(after))) {
-            violation = [place, choice];
+          const choice = number * MAX_OUTCOMES + variant;
+          if (next.add(keyOf(after), count, index, choice) && isViolation(system.historyOf(after))) {
+            violation = [index, choice];
             return false;
           }
         }
@@ -130,14 +140,14 @@ async function searchOnce(system: System, options: SearchOptions): Promise<Searc
       return true;
     };
 
-    const entries = layer.places.entries();
+    const entries = layer.indexes.entries();
     for (let isDone = false; !isDone;) {
       const sliceEnd = realNowMs() + SLICE_MS;
       withForbiddenGlobals(() => {
         while (!isDone && realNowMs() < sliceEnd) {
-          for (let count = 0; count < STATES_PER_LOOK && !isDone; count++) {
+          for (let count = 0; count < STATES_PER_CLOCK_READ && !isDone; count++) {
             const { value, done } = entries.next();
-            isDone = done === true || !look(value[0], value[1]);
+            isDone = done === true || !expand(value[0], value[1]);
           }
         }
       });
@@ -146,36 +156,59 @@ async function searchOnce(system: System, options: SearchOptions): Promise<Searc
       await realPause();
       if (signal?.aborted) return found({ stopped: 'interrupted' });
       if (realNowMs() > until) return found({ stopped: 'time' });
-      if (next.places.size > MAX_STATES) return found({ stopped: 'memory' });
+      if (next.indexes.size > MAX_STATES) return found({ stopped: 'memory' });
     }
     before.push(layer);
-    if (violation) return found({ violation: wayTo(system, before, ...violation) });
-    // The texts of states take most of the memory.
-    layer.places.clear();
+    if (violation) return found({ violation: scheduleTo(system, before, ...violation) });
+    // The keys take most of the memory.
+    layer.indexes.clear();
     layer = next;
   }
   return found();
 }
 
-/** Returns the steps of the schedule that ends with a choice in a state of the last layer. */
-function wayTo(
+/** Reconstructs the schedule that ends with a choice in a state of the last layer. */
+function scheduleTo(
   system: System,
   layers: readonly Pick<Layer, 'parents' | 'choices'>[],
   parent: number,
   choice: number,
-): readonly Taken[] {
+): readonly Transition[] {
   const choices = [choice];
-  for (let i = layers.length - 1, place = parent; i > 0; i--) {
+  for (let i = layers.length - 1, index = parent; i > 0; i--) {
     const { parents, choices: taken } = layers[i] as Layer;
-    choices.unshift(taken[place] as number);
-    place = parents[place] as number;
+    choices.unshift(taken[index] as number);
+    index = parents[index] as number;
   }
   let state = system.first;
   return choices.map((choice) => {
     const before = state;
-    const step = system.steps(before)[Math.floor(choice / MAX_NEXTS)] as Step;
-    const next = system.after(before, step)[choice % MAX_NEXTS] as Next;
+    const step = system.steps(before)[Math.floor(choice / MAX_OUTCOMES)] as Step;
+    const next = system.after(before, step)[choice % MAX_OUTCOMES] as Outcome;
     ({ state } = next);
     return { before, step, ...next };
   });
+}
+
+/** Numbers from this one upward take two characters. */
+const LONG = 0x8000;
+
+/** Encodes small nonnegative integers as a compact string, for use as a `Map` key. */
+function keyOf(numbers: readonly number[]): string {
+  const codes: number[] = [];
+  for (const number of numbers) {
+    if (number >= LONG) codes.push(LONG | (number >>> 15));
+    codes.push(number & (LONG - 1));
+  }
+  return String.fromCharCode(...codes);
+}
+
+/** Decodes the result of `keyOf`. */
+function numbersOf(key: string): number[] {
+  const numbers: number[] = [];
+  for (let i = 0; i < key.length; i++) {
+    const code = key.charCodeAt(i);
+    numbers.push(code < LONG ? code : ((code & (LONG - 1)) << 15) | key.charCodeAt(++i));
+  }
+  return numbers;
 }

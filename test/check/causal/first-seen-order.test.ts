@@ -21,7 +21,7 @@ const histories = arbitraryHistory({
   outcomes: ['ok', 'ok', 'ok', 'info', 'fail'],
 }).map((drafts) => makeHistory(...drafts));
 
-test('a history that fits the plain order has all causal guarantees by their definitions', () => {
+test('a history that fits the first-seen order satisfies the definitions of all causal guarantees', () => {
   const seen = { fits: 0, refuted: 0 };
   fc.assert(
     fc.property(histories, (history) => {
@@ -37,7 +37,7 @@ test('a history that fits the plain order has all causal guarantees by their def
   expect(Math.min(seen.fits, seen.refuted)).toBeGreaterThan(100);
 });
 
-test('a long history of copies that lag behind one leader fits the plain order', () => {
+test('a long history of followers that lag behind one leader fits the first-seen order', () => {
   const history = laggingHistory({ seed: 'plain', operations: 30_000, keys: 10, sessions: 5, maxLag: 50 });
   expect(passesFastPath(registersOf(history))).toBe(true);
 });

@@ -11,7 +11,7 @@ import { drawSwarm } from '../../../src/search/campaign/swarm.js';
 import { targets } from '../../../targets/registry.js';
 import { workloads } from '../../../workloads/registry.js';
 
-/** Number of seeds, and the first one. */
+/** The number of seeds, and the first seed. */
 const RUNS = Number(process.env['RUNS'] ?? 100);
 const FROM = Number(process.env['FROM'] ?? 0);
 
@@ -23,7 +23,7 @@ interface Draws {
   readonly upTo: (most: number) => number;
 }
 
-/** Random options for each target, sound ones and others; a target that is not listed runs with its defaults. */
+/** Random options for each target, both safe and unsafe. Other targets run with their defaults. */
 const optionsOf: { readonly [target: string]: (nodes: number, draws: Draws) => Options } = {
   leaderless: (nodes, { pick, upTo }) => ({
     w: upTo(nodes),
@@ -81,7 +81,10 @@ const optionsOf: { readonly [target: string]: (nodes: number, draws: Draws) => O
   }),
 };
 
-/** Draws settings that a user might choose: any target and workload, most combinations of options, half with a bug. */
+/**
+ * Generates settings that a user might choose: any target and workload, most option combinations, and a bug in half
+ * of them.
+ */
 function drawSettings(seed: string): RunSettings {
   const { unit } = stream(seed, 'settings');
   const pick = <T>(from: readonly T[]): T => from[Math.floor(unit() * from.length)] as T;
@@ -109,7 +112,7 @@ function drawSettings(seed: string): RunSettings {
 }
 
 test(
-  `${RUNS} runs over all targets: no checker contradicts another or what the simulation knows, and no sound run breaks a promise`,
+  `${RUNS} runs over all targets: no checker contradicts another or the ground truth, and no run without a bug violates a claim`,
   async () => {
     const seen = new Map<string, number>();
     const wrong: string[] = [];
@@ -118,12 +121,12 @@ test(
       try {
         const { verdict } = await checkSimulated(drawPlan(settings, builtIn), { catalog: builtIn });
         if (settings.bugs.length === 0 && verdict.valid === false) {
-          wrong.push(`Seed ${settings.seed} breaks promises without a bug: ${verdict.reasons.join(' ')}`);
+          wrong.push(`Seed ${settings.seed} violates claims without a bug: ${verdict.reasons.join(' ')}`);
         }
         for (const { guarantee, holds, claim } of verdict.results) {
-          const one = `${guarantee} ${holds}`;
-          seen.set(one, (seen.get(one) ?? 0) + 1);
-          if (claim) seen.set(`promised ${one}`, (seen.get(`promised ${one}`) ?? 0) + 1);
+          const outcome = `${guarantee} ${holds}`;
+          seen.set(outcome, (seen.get(outcome) ?? 0) + 1);
+          if (claim) seen.set(`claimed ${outcome}`, (seen.get(`claimed ${outcome}`) ?? 0) + 1);
         }
       } catch (error) {
         wrong.push((error as Error).message);

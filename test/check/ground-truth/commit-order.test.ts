@@ -26,7 +26,7 @@ const historyOf = (
       .map((event, index) => ({ ...event, index })),
   );
 
-/** Returns revelations of the values of keys after each commit. */
+/** Creates ground truth for the values of keys after each commit. */
 const committed = (...commits: readonly Readonly<Record<string, Value>>[]): readonly GroundTruthEvent[] =>
   commits.flatMap((values, index) =>
     Object.entries(values).map(([key, holds]) => {
@@ -47,26 +47,26 @@ const blind: Steps = [
   ['append', 'x', 2],
 ];
 
-describe('the true order of commits proves', () => {
-  test('strict serializability where each transaction has seen all before it', () => {
+describe('the commit order proves', () => {
+  test('strict serializability if each transaction saw all earlier ones', () => {
     const history = historyOf([0, 10, first], [20, 30, second]);
     const proven = new CommitOrder(history, committed({ y: [1] }, { x: [2] })).proven();
     expect(proven).toEqual(['snapshot-isolation', 'serializability', 'strict-serializability']);
   });
 
-  test('only serializability where the order is not that of time', () => {
+  test('only serializability if the order differs from real time', () => {
     const history = historyOf([20, 30, first], [0, 10, second]);
     const proven = new CommitOrder(history, committed({ y: [1] }, { x: [2] })).proven();
     expect(proven).toEqual(['snapshot-isolation', 'serializability']);
   });
 
-  test('only snapshot isolation where two transactions have missed each other', () => {
+  test('only snapshot isolation if two transactions missed each other’s writes', () => {
     const history = historyOf([0, 10, first], [0, 10, blind]);
     const proven = new CommitOrder(history, committed({ y: [1] }, { x: [2] })).proven();
     expect(proven).toEqual(['snapshot-isolation']);
   });
 
-  test('nothing where a row was removed that was not there', () => {
+  test('nothing if a nonexistent row was deleted', () => {
     const history = historyOf([0, 10, [['add', 'x', 1]]], [20, 30, [['remove', 'x', 2]]]);
     expect(new CommitOrder(history, committed({ x: [1] }, { x: [1] })).proven()).toEqual([]);
   });
@@ -81,12 +81,12 @@ describe('the true order of commits proves', () => {
   });
 });
 
-test('what the order proves must not be called violated', () => {
+test('a level that the order proves must not be reported as violated', () => {
   const history = historyOf([0, 10, first], [0, 10, blind]);
   const groundTruth = committed({ y: [1] }, { x: [2] });
-  const said = (guarantee: string) => () =>
+  const reporting = (guarantee: string) => () =>
     crossCheckTransactions(history, [{ guarantee, holds: false }], groundTruth, weakerThan);
-  expect(said('serializability')).not.toThrow();
-  expect(said('snapshot-isolation')).toThrow('proves snapshot-isolation');
-  expect(said('read-committed')).toThrow('read-committed are reported as violated');
+  expect(reporting('serializability')).not.toThrow();
+  expect(reporting('snapshot-isolation')).toThrow('proves snapshot-isolation');
+  expect(reporting('read-committed')).toThrow('read-committed are reported as violated');
 });

@@ -12,7 +12,7 @@ import { inspect, makeHistory, r, w } from '../make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 20 };
 
-/** Returns revelations of values of x, in the replicas' order. */
+/** Creates ground truth for values of x, in version order. */
 const ordered = (...values: number[]): GroundTruthEvent[] =>
   values.map((value, index) => ({
     at: index,
@@ -36,7 +36,7 @@ const saying = (guarantee: Guarantee, holds: boolean): CheckResult => ({
 const fresh = makeHistory(w(1, 'x', 1, 0, 5), w(1, 'x', 2, 10, 15), r(2, 'x', 2, 20, 25));
 const stale = makeHistory(w(1, 'x', 1, 0, 5), w(1, 'x', 2, 10, 15), r(1, 'x', 1, 20, 25));
 
-describe('the verdict must not contradict the facts known from a simulation', () => {
+describe('the verdict must not contradict the ground truth', () => {
   test.each(['linearizability', 'regular-register', 'read-your-writes', 'monotonic-reads', 'pram'] as const)(
     '%s is not violated if the replicas’ order proves it',
     (guarantee) => {
@@ -56,7 +56,7 @@ describe('the verdict must not contradict the facts known from a simulation', ()
     expect(() =>
       crossCheckRegisters(fresh, [saying('linearizability', false)], ordered(1), weakerThan),
     ).not.toThrow();
-    const same = ordered(1, 2).map((one) => ({ ...one, version: [1] }));
+    const same = ordered(1, 2).map((event) => ({ ...event, version: [1] }));
     expect(() =>
       crossCheckRegisters(fresh, [saying('linearizability', false)], same, weakerThan),
     ).not.toThrow();
@@ -78,8 +78,8 @@ describe('the verdict must not contradict the facts known from a simulation', ()
     const result = check(stale, 'read-your-writes');
     const [anomaly] = result.anomalies as [Anomaly];
     for (const [index, relation] of anomaly.relations.entries()) {
-      const turned = { ...relation, from: relation.to, to: relation.from };
-      const relations = anomaly.relations.map((relation, place) => (place === index ? turned : relation));
+      const reversed = { ...relation, from: relation.to, to: relation.from };
+      const relations = anomaly.relations.map((relation, place) => (place === index ? reversed : relation));
       expect(() =>
         crossCheckRegisters(
           stale,
@@ -87,17 +87,21 @@ describe('the verdict must not contradict the facts known from a simulation', ()
           ordered(1, 2),
           weakerThan,
         ),
-      ).toThrow(`claims ${relation.reason} from event ${turned.from} to event ${turned.to}, which is not so`);
+      ).toThrow(
+        `asserts ${relation.reason} from event ${reversed.from} to event ${reversed.to}, which is false`,
+      );
     }
   });
 
-  test('replicas report at the end what they revealed', () => {
-    const said = (value: number) => makeHistory(w(1, 'x', 1, 0, 5), inspect('n1', { x: value }, 10, 11));
-    expect(() => crossCheckRegisters(said(1), [], ordered(1), weakerThan)).not.toThrow();
-    expect(() => crossCheckRegisters(said(7), [], ordered(1), weakerThan)).toThrow('n1 reported 7 for x');
+  test('the final state that replicas report matches what they recorded', () => {
+    const reporting = (value: number) => makeHistory(w(1, 'x', 1, 0, 5), inspect('n1', { x: value }, 10, 11));
+    expect(() => crossCheckRegisters(reporting(1), [], ordered(1), weakerThan)).not.toThrow();
+    expect(() => crossCheckRegisters(reporting(7), [], ordered(1), weakerThan)).toThrow(
+      'n1 reported 7 for x',
+    );
   });
 
-  test('no order of versions contradicts the checkers', () => {
+  test('no version order contradicts the checkers', () => {
     const guarantees = [
       'linearizability',
       'regular-register',
@@ -122,8 +126,8 @@ describe('the verdict must not contradict the facts known from a simulation', ()
         const values = history.operations
           .filter(({ f, type }) => f === 'write' && type !== 'fail')
           .map(({ input }) => ({ value: input as number, rank: random.next().value as number }))
-          // Half of the orders are nearly that of invocation, because only these prove anything.
-          .map((one, index) => (one.rank % 2 ? { ...one, rank: index } : one))
+          // Half of the orders are close to invocation order, because only those certify anything.
+          .map((write, index) => (write.rank % 2 ? { ...write, rank: index } : write))
           .sort((a, b) => a.rank - b.rank)
           .map(({ value }) => value);
         const results = guarantees.map((guarantee) => check(history, guarantee));

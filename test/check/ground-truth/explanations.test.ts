@@ -7,8 +7,8 @@ import type { History } from '../../../src/history/operation.js';
 import { inspect, makeHistory, r, w } from '../make-history.js';
 
 const ms = 1e6;
-const got = (at: number, node: string, key: string, value: number, holds = value): GroundTruthEvent => ({
-  at: at * ms,
+const got = (timeMs: number, node: string, key: string, value: number, holds = value): GroundTruthEvent => ({
+  at: timeMs * ms,
   node,
   life: 1,
   key,
@@ -17,11 +17,11 @@ const got = (at: number, node: string, key: string, value: number, holds = value
   holds,
 });
 
-/** Returns the explanation of the first anomaly, and how its order of versions is known. */
+/** Returns the explanation of the first anomaly, and the source of its version order. */
 function told(guarantee: Guarantee, history: History, ...groundTruth: GroundTruthEvent[]) {
   const { anomalies } = checkerOf(guarantee).check(history, { minEvidence: 1, maxAnomalies: 1, groundTruth });
   const [anomaly] = anomalies;
-  if (!anomaly) throw new Error('There is no anomaly.');
+  if (!anomaly) throw new Error('Expected an anomaly.');
   const { headline, sentence, order } = explainAnomaly(anomaly, history);
   const text = (parts: typeof sentence | undefined): string =>
     (parts ?? []).map((part) => part.text).join('');
@@ -59,7 +59,7 @@ test('explains a replica that has a write without the writes before it', () => {
   );
 });
 
-test('mentions that the order of versions comes from the replicas', () => {
+test('mentions that the version order comes from the replicas', () => {
   const history = makeHistory(
     w(2, 'x', 1, 0, 50 * ms),
     w(3, 'x', 2, 0, 50 * ms),

@@ -5,10 +5,10 @@ import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
 import type { History } from '../../../src/history/operation.js';
 import { makeHistory, r, w } from '../make-history.js';
 
-let at = 0;
-/** Returns a revelation: a node received a value of a key with a version, and then held a value. */
+let time = 0;
+/** Creates a ground-truth event: a node received a version of a key, and then stored a value. */
 const got = (node: string, key: string, value: number, version: number, holds = value): GroundTruthEvent => ({
-  at: at++,
+  at: time++,
   node,
   life: 1,
   key,
@@ -19,17 +19,17 @@ const got = (node: string, key: string, value: number, version: number, holds = 
 const check = (guarantee: Guarantee, history: History, ...groundTruth: GroundTruthEvent[]) =>
   checkerOf(guarantee).check(history, { minEvidence: 1, maxAnomalies: 20, groundTruth });
 
-describe('read your writes by the replicas’ order', () => {
+describe('read your writes in the replicas’ version order', () => {
   // By real time 2 is newer than 1; by the replicas' clocks it need not be.
   const history = makeHistory(w(2, 'x', 1, 0, 5), w(1, 'x', 2, 10, 15), r(1, 'x', 1, 20, 25));
 
-  test('holds if the replicas count the value as newer, although real time does not', () => {
+  test('holds if the replicas consider the value newer, although real time does not', () => {
     const groundTruth = [got('n1', 'x', 1, 9), got('n1', 'x', 2, 4, 1)];
     expect(check('terry-read-your-writes', history, ...groundTruth).holds).toBe(true);
     expect(check('read-your-writes', history).holds).toBe(false);
   });
 
-  test('is violated if they count it as older', () => {
+  test('is violated if they consider it older', () => {
     const { anomalies } = check(
       'terry-read-your-writes',
       history,
@@ -41,13 +41,13 @@ describe('read your writes by the replicas’ order', () => {
     ]);
   });
 
-  test('cannot be judged without a simulation', () => {
+  test('cannot be checked outside a simulation', () => {
     const result = checkerOf('terry-read-your-writes').check(history, { minEvidence: 1, maxAnomalies: 1 });
     expect(result).toMatchObject({ holds: 'unknown', anomalies: [] });
   });
 });
 
-describe('monotonic reads by the replicas’ order', () => {
+describe('monotonic reads in the replicas’ version order', () => {
   // The writes overlap, so real time does not order them.
   const history = makeHistory(
     w(2, 'x', 1, 0, 50),
@@ -93,7 +93,7 @@ describe('monotonic writes at replicas', () => {
     ]);
   });
 
-  test('a replica that recovers is seen only once it has recovered everything', () => {
+  test('a replica’s recovery counts as one atomic step', () => {
     const life = { node: 'n2', life: 2, at: 99 };
     const before = [got('n1', 'x', 1, 1), got('n1', 'y', 2, 1)];
     const recovered = [

@@ -6,9 +6,9 @@ import { checkedSeeds } from '../../run/judged-seeds.js';
 import { makeHistory, w } from '../make-history.js';
 
 const history = makeHistory(w(1, 'x', 1, 0, 5), w(2, 'x', 2, 1, 6));
-let at = 0;
+let time = 0;
 const got = (node: string, value: number, holds: number, life = 1): GroundTruthEvent => ({
-  at: at++,
+  at: time++,
   node,
   life,
   key: 'x',
@@ -46,14 +46,14 @@ describe('strong eventual consistency', () => {
     expect(check(...first, got('n2', 1, 1), got('n2', 2, 2), got('n2', 1, 1, 2)).holds).toBe(true);
   });
 
-  test('cannot be judged if it is unknown what replicas receive', () => {
+  test('cannot be checked without ground truth', () => {
     expect(strongEventualConsistency.check(history, { minEvidence: 1, maxAnomalies: 1 }).why).toBe(
       'The writes that replicas receive are known only in a simulation.',
     );
   });
 });
 
-describe('of the leaderless store', () => {
+describe('in the leaderless store', () => {
   const run = async (bugs: readonly string[], seeds: number) => {
     const settings = {
       ...defaultSettings,

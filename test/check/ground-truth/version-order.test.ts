@@ -20,7 +20,7 @@ function ranks(...given: [value: number, version: GroundTruthEvent['version']][]
   return order && Object.fromEntries([...order].map(([{ value }, rank]) => [value as number, rank]));
 }
 
-test('versions are compared part by part; the initial value is the oldest', () => {
+test('versions are compared lexicographically, and the initial value is the oldest', () => {
   expect(ranks([1, [2, 'a']], [2, [10, 'a']], [3, [2, 'b']])).toEqual({ null: 0, 1: 1, 3: 2, 2: 3 });
 });
 

@@ -384,10 +384,14 @@ describe("splitbrain's notation", () => {
     ],
     ['only empty polls, which are not items of a queue', 'unknown', nothing()],
     ['a tail that final polls did not reach', 'unknown', from(1, 0, '[0 10]', FINAL)],
-    ['a head that nobody requested', 'unknown', [...from(1, 2, '[2 12]', FINAL), ...from(1, 3, '', FINAL)]],
+    [
+      'a head that was never requested',
+      'unknown',
+      [...from(1, 2, '[2 12]', FINAL), ...from(1, 3, '', FINAL)],
+    ],
     ['a lost head', 'lost-message poll-skip', from(1, 0, '[1 11] [2 12]')],
-    ['a log that is empty in the end', 'unseen-message', [...from(1, 0, all), ...from(2, 0, '', FINAL)]],
-    ['a message from nowhere', 'unexpected-message', from(1, 0, `${all} [3 99]`)],
+    ['a log that ends up empty', 'unseen-message', [...from(1, 0, all), ...from(2, 0, '', FINAL)]],
+    ['a message that was never sent', 'unexpected-message', from(1, 0, `${all} [3 99]`)],
     ['a message before the requested offset', 'nonmonotonic-poll', from(1, 1, all)],
     ['a log that is polled again on purpose', 'pass', [...from(1, 0, all), ...from(1, 0, all)]],
   ])('%s: %s', (_, outcome, lines) => {

@@ -28,7 +28,7 @@ export type Notation = 'splitbrain' | 'jepsen';
 export const KEYS = ['x', 'y'];
 const CLIENTS = 5;
 
-/** Returns a function that draws whole numbers below a limit, deterministically. */
+/** Returns a deterministic generator of integers below a limit. */
 export function randomFrom(seed: number): (limit: number) => number {
   const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 1009 });
   let count = 0;

@@ -97,7 +97,7 @@ export function levelsOf(txns: readonly Txn[]): ReadonlySet<string> {
 
 const isEarlierInTxn = (a: Event, b: Event): boolean => a.txn === b.txn && a.index < b.index;
 
-/** Returns the writes whose values a read returned; undefined for a value that nobody wrote. */
+/** Returns the writes whose values a read returned; undefined for a value that was never written. */
 function writesShownBy({ key, value }: Event, writes: readonly Event[]): readonly (Event | undefined)[] {
   const values = value === null ? [] : typeof value === 'number' ? [value] : value;
   const isList = typeof value !== 'number';

@@ -9,7 +9,7 @@ import { histories, rowHistories } from './random-histories.js';
 
 const runs = Number(process.env['RUNS'] ?? 300);
 
-/** Returns whether a history has a level: true, false or why that is unknown. */
+/** Returns whether a history satisfies a level, or the reason why that is unknown. */
 function checked(history: History, level: Level, order: Order): boolean | string {
   const { readAnomalies, check } = checkObjects(transactionsIn(history));
   const { cycles, why } = check(level, order);
@@ -32,7 +32,7 @@ test.each([
       ];
       for (const [index, groundTruth] of truths.entries()) {
         const result = results[index] as boolean | string;
-        expect({ at: index, result }).toEqual({ at: index, result: groundTruth });
+        expect({ index, result }).toEqual({ index, result: groundTruth });
         seen[String(groundTruth)] = (seen[String(groundTruth)] ?? 0) + 1;
       }
     }),

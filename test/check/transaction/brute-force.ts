@@ -4,7 +4,7 @@ import { isReadStep, keyOfStep, stepsOf } from '../../../src/history/steps.js';
 
 type State = ReadonlyMap<string, readonly string[]>;
 
-/** Runs a transaction on a state. Returns the next state, or undefined if a read does not show what is there. */
+/** Runs a transaction on a state. Returns the next state, or undefined if a read does not match the state. */
 function run({ output }: Operation, state: State): State | undefined {
   const next = new Map(state);
   for (const step of stepsOf(output)) {
@@ -15,66 +15,63 @@ function run({ output }: Operation, state: State): State | undefined {
       if (value !== `[${held.join()}]`) return undefined;
     } else if (step[0] === 'append') next.set(key, [...held, value]);
     else if (step[0] === 'add') next.set(key, [...held, value].sort());
-    // A removal that succeeds has found its row.
+    // A successful delete must have found its row.
     else if (!held.includes(value)) return undefined;
     else
       next.set(
         key,
-        held.filter((one) => one !== value),
+        held.filter((row) => row !== value),
       );
   }
   return next;
 }
 
-/** Returns the sets that a transaction changed, as its changes make them from a state. */
+/** Applies a transaction's changes to a state, and returns the sets that it changed. */
 const changesOf = ({ output }: Operation, state: State): State | undefined =>
   run({ output: stepsOf(output).filter((step) => !isReadStep(step)) } as unknown as Operation, state);
 
 const committed = ({ operations }: History): readonly Operation[] =>
   operations.filter(({ type }) => type === 'ok');
 
-/** Returns whether transactions fit into an order, by trying all. With `inTime` the order must follow real time. */
+/** Returns whether some serial order explains the transactions. With `inTime`, the order must respect real time. */
 export function isSerializable(history: History, inTime = false): boolean {
   const search = (left: readonly Operation[], state: State): boolean =>
     left.length === 0 ||
-    left.some((one) => {
-      const others = left.filter((other) => other !== one);
-      if (inTime && others.some(({ completedIndex }) => completedIndex < one.index)) return false;
-      const next = run(one, state);
+    left.some((txn) => {
+      const others = left.filter((other) => other !== txn);
+      if (inTime && others.some(({ completedIndex }) => completedIndex < txn.index)) return false;
+      const next = run(txn, state);
       return next !== undefined && search(others, next);
     });
   return search(committed(history), new Map());
 }
 
-/**
- * Returns whether transactions could each have read a snapshot and committed later, so that of two that changed the same list
- * at the same time only one succeeded. All orders of snapshots and commits are tried.
- */
+/** Returns whether some order of snapshots and commits explains the transactions under first-committer-wins. */
 export function hasSnapshots(history: History): boolean {
   interface Open {
-    readonly one: Operation;
+    readonly txn: Operation;
     readonly after: State;
     readonly from: State;
   }
   const search = (left: readonly Operation[], open: readonly Open[], state: State): boolean => {
     if (left.length === 0 && open.length === 0) return true;
-    const begins = left.some((one) => {
-      const after = run(one, state);
+    const begins = left.some((txn) => {
+      const after = run(txn, state);
       if (!after) return false;
-      const rest = left.filter((other) => other !== one);
-      return search(rest, [...open, { one, after, from: state }], state);
+      const rest = left.filter((other) => other !== txn);
+      return search(rest, [...open, { txn, after, from: state }], state);
     });
     if (begins) return true;
     return open.some((ending) => {
       const changed = [...ending.after.keys()].filter(
         (key) => ending.after.get(key) !== ending.from.get(key),
       );
-      const isOfSets = stepsOf(ending.one.output).some(([name]) => name === 'add' || name === 'remove');
-      // The first to commit wins, except for rows, which differ.
+      const isOfSets = stepsOf(ending.txn.output).some(([name]) => name === 'add' || name === 'remove');
+      // The first committer wins, except that changes to different rows do not conflict.
       if (!isOfSets && changed.some((key) => state.get(key) !== ending.from.get(key))) return false;
       const next = new Map(state);
       for (const key of changed) next.set(key, ending.after.get(key) as readonly string[]);
-      const after = isOfSets ? changesOf(ending.one, state) : next;
+      const after = isOfSets ? changesOf(ending.txn, state) : next;
       if (!after) return false;
       return search(
         left,

@@ -14,10 +14,10 @@ import {
 import type { Value } from '../../../src/history/event.js';
 import { formatJson } from '../../../src/history/json.js';
 
-/** A set of transactions: bit `n` stands for the transaction with the number `n`. */
+/** A set of transactions, as a bit mask. */
 type Some = number;
 
-/** For each transaction those that must come later. */
+/** For each transaction, the set of its successors. */
 type Relation = readonly Some[];
 
 /** A version of a register, or an element of a list. */
@@ -26,27 +26,27 @@ interface Version {
   readonly value: Value;
 }
 
-/** A read of somebody else's writes. */
+/** A read of another transaction's writes. */
 interface Read {
   readonly by: number;
   readonly step: number;
-  /** The version that a register had, if it was not the initial one; all elements of a list. */
+  /** The register's version, unless it was the initial one, or all elements of a list. */
   readonly saw: readonly Version[];
   /** All elements of a list, including the reader's own. */
   readonly elements: readonly Version[];
 }
 
-/** A read in the light of one order of versions. */
+/** A read, interpreted under one version order. */
 interface Sight {
   readonly by: number;
   readonly step: number;
   readonly readsFrom: Some;
   readonly misses: Some;
-  /** True if the reader later wrote the object itself, over a version that it had missed. */
+  /** True if the reader later overwrote a version that it had missed. */
   readonly losesUpdate: boolean;
 }
 
-/** One way in which the writes of some objects may have followed each other. */
+/** One possible version order of some objects. */
 interface World {
   readonly overwrites: Relation;
   readonly sights: readonly Sight[];
@@ -58,9 +58,9 @@ const union = (...relations: readonly Relation[]): Relation =>
   (relations[0] as Relation).map((_, from) =>
     relations.reduce((all, relation) => all | (relation[from] as Some), 0),
   );
-/** Returns what can be reached by a step of one relation and then a step of another one. */
-const then = (one: Relation, other: Relation): Relation =>
-  one.map((set) => other.reduce((all, next, middle) => (has(set, middle) ? all | next : all), 0));
+/** Composes two relations. */
+const then = (first: Relation, second: Relation): Relation =>
+  first.map((set) => second.reduce((all, next, middle) => (has(set, middle) ? all | next : all), 0));
 const orNothing = (relation: Relation): Relation => relation.map((set, from) => set | bit(from));
 const isIrreflexive = (relation: Relation): boolean => !relation.some((set, from) => has(set, from));
 
@@ -75,7 +75,7 @@ function closure(relation: Relation): Relation {
 
 const isAcyclic = (relation: Relation): boolean => isIrreflexive(closure(relation));
 
-/** Returns the relation between transactions for which a condition holds. */
+/** Builds a relation from a predicate. */
 const relate = (size: number, holds: (from: number, to: number) => boolean): Relation =>
   Array.from({ length: size }, (_, from) =>
     Array.from({ length: size }, (_, to) => to).reduce(
@@ -85,12 +85,12 @@ const relate = (size: number, holds: (from: number, to: number) => boolean): Rel
   );
 
 /**
- * Returns whether a small history of registers or lists has a level of isolation: whether the writes can have followed each
- * other in such an order that the level's definition holds (Adya 1999; Cerone and Gotsman, "Analysing snapshot isolation",
- * PODC 2016; Biswas and Enea, "On the complexity of checking transactional consistency", OOPSLA 2019). All orders are tried.
+ * Returns whether a small register or list history satisfies an isolation level, by testing the level's definition
+ * under every version order (Adya 1999; Cerone and Gotsman, "Analysing snapshot isolation", PODC 2016; Biswas and
+ * Enea, "On the complexity of checking transactional consistency", OOPSLA 2019).
  *
- * Only committed transactions count, and those of unknown outcome from which somebody read. Reads of failed transactions, of
- * values that nobody wrote and of own writes say nothing here. A list is read from everybody whose elements it has.
+ * Only committed transactions count, including indeterminate ones that were read from. Aborted reads, garbage reads
+ * and reads of a transaction's own writes are ignored. A list read depends on the writers of all its elements.
  */
 export function holdsByDefinition(transactions: Transactions, level: Level, order: Order): boolean {
   const befores = ordersOf(transactions);
@@ -99,7 +99,7 @@ export function holdsByDefinition(transactions: Transactions, level: Level, orde
   return false;
 }
 
-/** Returns which transactions came before which, by each order. */
+/** Returns the relation of each additional order. */
 function ordersOf(transactions: Transactions): { readonly [order in Order]: Relation } {
   const { operations } = transactions;
   const counts = committed(transactions);
@@ -121,8 +121,8 @@ const missesOf = (sights: readonly Sight[], size: number): Relation =>
   relate(size, (a, b) => sights.some((sight) => sight.by === a && has(sight.misses, b)));
 
 /**
- * Returns whether a small history has a session guarantee: whether the writes can have followed each other in such an order that no
- * transaction misses what the guarantee's routes lead to (Terry and others, PDIS 1994).
+ * Returns whether a small history satisfies a session guarantee: under some version order, no transaction misses a
+ * write that the guarantee's routes lead to (Terry et al., PDIS 1994).
  */
 export function keepsByDefinition(transactions: Transactions, guarantee: SessionGuarantee): boolean {
   const { session } = ordersOf(transactions);
@@ -134,7 +134,7 @@ export function keepsByDefinition(transactions: Transactions, guarantee: Session
     const misses = missesOf(sights, session.length);
     const { routes } = sessionGuarantees[guarantee];
     const seesAll = routes.every((route) => {
-      // Routes lead backwards, and relations forwards.
+      // Routes lead backward, and relations forward.
       const visible = [...route].reverse().map((step) => steps[step]);
       return isIrreflexive(then(visible.reduce(then), misses));
     });
@@ -153,7 +153,7 @@ function isAllowed(
   const reads = readsOf(sights, size);
   const misses = missesOf(sights, size);
   const isReadCommitted = (): boolean => isAcyclic(union(overwrites, reads, before));
-  /** Returns whether nobody misses a write of a transaction that comes before it. */
+  /** Returns whether no transaction misses a write of one of its predecessors. */
   const seesAll = (visible: Relation): boolean => isIrreflexive(then(visible, misses));
   switch (level) {
     case 'read-uncommitted':
@@ -192,7 +192,7 @@ function isAllowed(
   }
 }
 
-/** Returns whether a transaction certainly took effect: it was answered, or somebody read from it. */
+/** Returns whether a transaction definitely committed: it was acknowledged, or another transaction read from it. */
 function committed(transactions: Transactions): (transaction: number) => boolean {
   const { operations, txnOf, action, object, values } = transactions;
   const seen = new Set<string>();
@@ -215,7 +215,7 @@ function committed(transactions: Transactions): (transaction: number) => boolean
 
 const known = new WeakMap<Transactions, readonly World[]>();
 
-/** Returns all orders in which the versions of all objects can have followed each other. */
+/** Returns all version orders of all objects. */
 function worldsOf(transactions: Transactions): readonly World[] {
   let worlds = known.get(transactions);
   if (!worlds) {
@@ -248,7 +248,8 @@ function worldsOfObject(transactions: Transactions, object: number): readonly Wo
     const writer = txnOf[step] as number;
     if (!counts(writer) || (action[step] !== WRITE && action[step] !== APPEND)) continue;
     const value = values[step] as Value;
-    // Transactions write one version of a register: the last one. Somebody who saw another one has read it, too.
+    // A transaction installs one version of a register, its last write. An intermediate read counts as a read of that
+    // version.
     const own = isList ? undefined : [...versions.values()].find((version) => version.by === writer);
     versions.set(identityOf(value), own ?? { by: writer, value });
   }
@@ -265,13 +266,15 @@ function worldsOfObject(transactions: Transactions, object: number): readonly Wo
   return permutations([...new Set(versions.values())]).flatMap((order) => {
     const sights = reads.map((read) => sightOf(read, order, isList));
     const overwrites = relate(operations.length, (a, b) =>
-      order.some((one, index) => one.by === a && order.slice(index + 1).some((later) => later.by === b)),
+      order.some(
+        (version, index) => version.by === a && order.slice(index + 1).some((later) => later.by === b),
+      ),
     );
     return sights.includes(undefined) ? [] : [{ overwrites, sights: sights as readonly Sight[] }];
   });
 }
 
-/** Returns a read in the light of an order of versions, or undefined if the order contradicts it. */
+/** Interprets a read under a version order, or returns undefined if the order contradicts it. */
 function sightOf(
   { by, step, saw, elements }: Read,
   order: readonly Version[],

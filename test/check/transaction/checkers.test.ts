@@ -9,14 +9,14 @@ const settings = { minEvidence: 0, maxAnomalies: 20 };
 const kindsOf = (history: History): readonly string[] => [
   ...new Set(levels.flatMap((level) => level.check(history, settings).anomalies.map(({ kind }) => kind))),
 ];
-/** Returns the weakest levels that a history lacks. */
+/** Returns the weakest levels that a history violates. */
 const brokenIn = (history: History): readonly string[] =>
   latticeOf(levels.map((level) => level.check(history, settings))).weakestBroken;
 
 const a = (key: string, value: number): Step => ['append', key, value];
 const r = (key: string, ...value: readonly number[]): Step => ['r', key, value];
 
-const failed = (one: Draft): Draft => ({ ...one, input: one.value, type: 'fail' });
+const failed = (draft: Draft): Draft => ({ ...draft, input: draft.value, type: 'fail' });
 
 test.each<[kind: string, weakest: string, drafts: readonly Draft[]]>([
   [
@@ -151,7 +151,7 @@ test.each<[kind: string, weakest: string, drafts: readonly Draft[]]>([
     'strong-repeatable-read',
     [txn(0, 0, 1, a('y', 1)), txn(1, 2, 9, r('x')), txn(2, 0, 9, r('y'), a('x', 1))],
   ],
-])('%s: the smallest history breaks %s first', (kind, weakest, drafts) => {
+])('%s: the weakest level that the smallest example violates is %s', (kind, weakest, drafts) => {
   const history = makeHistory(...drafts);
   expect(kindsOf(history)).toContain(kind);
   expect(brokenIn(history)).toContain(weakest);
@@ -161,7 +161,7 @@ const w = (key: string, value: number): Step => ['w', key, value];
 const see = (key: string, value: number): Step => ['r', key, value];
 
 test.each<[kind: string, drafts: readonly Draft[]]>([
-  // Nobody has seen which write came first.
+  // No read reveals which write came first.
   [
     'read-skew',
     [
@@ -177,7 +177,7 @@ test.each<[kind: string, drafts: readonly Draft[]]>([
       ...[txn(0, 2, 3, see('x', 2)), txn(1, 2, 3, see('x', 1))],
     ],
   ],
-])('registers whose writes nobody has seen in order: %s', (kind, drafts) => {
+])('registers whose version order was not observed: %s', (kind, drafts) => {
   const kinds = kindsOf(makeHistory(...drafts));
   expect(kinds).toContain(kind);
   expect(kinds).not.toContain('write-cycle');

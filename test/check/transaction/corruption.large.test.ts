@@ -43,7 +43,7 @@ function serialHistories(write: 'w' | 'append'): readonly (readonly Txn[])[] {
     });
 }
 
-/** A read in a valid history, and the means to corrupt it. */
+/** A read in a valid history, with methods to corrupt it. */
 class Read {
   readonly txns: readonly Txn[];
   readonly txn: Txn;
@@ -283,7 +283,7 @@ describe.each(['append', 'w'] as const)('serial histories (%s)', (write) => {
     expect(finals.length).toBeGreaterThan(HISTORIES);
   });
 
-  test('have no session guarantee if a read is outside the version order', () => {
+  test('leave the session guarantees unknown if a read is outside the version order', () => {
     const outside = corruptions.filter(
       ([name, , , only = write]) => only === write && /^(abort|reorder elements|drop the first)/.test(name),
     );

@@ -10,7 +10,7 @@ import { histories } from './random-histories.js';
 
 const settings = { minEvidence: 0, maxAnomalies: 20 };
 
-/** Returns a history with these transactions alone: reads show only what they appended. */
+/** Restricts a history to these transactions. Reads keep only the elements that they appended. */
 function only(history: History, indexes: readonly number[]): History {
   const kept = history.operations.filter(({ index }) => indexes.includes(index));
   const appended = new Set(
@@ -26,7 +26,9 @@ function only(history: History, indexes: readonly number[]): History {
         ? [
             step[0],
             step[1],
-            (step[2] as Value[]).filter((one) => appended.has(`${keyOfStep(step)} ${formatJson(one)}`)),
+            (step[2] as Value[]).filter((element) =>
+              appended.has(`${keyOfStep(step)} ${formatJson(element)}`),
+            ),
           ]
         : step,
     );
@@ -35,7 +37,7 @@ function only(history: History, indexes: readonly number[]): History {
   return { ...history, operations };
 }
 
-test('the transactions of a cycle prove it alone, and none of them is superfluous', () => {
+test('the transactions of a cycle are sufficient for the violation, and each is necessary', () => {
   let proofs = 0;
   fc.assert(
     fc.property(histories, (history) => {

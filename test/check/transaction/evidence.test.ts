@@ -6,13 +6,13 @@ import { txn } from './random-histories.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 5 };
 
-test('no level holds where nobody has read anything', () => {
+test('no level passes without any reads', () => {
   const history = makeHistory(txn(0, 0, 9, ['append', 'x', 1]), txn(1, 0, 9, ['append', 'x', 2]));
   for (const checker of isolationCheckers)
     expect(checker.check(history, settings).holds, checker.guarantee).toBe('unknown');
 });
 
-test('each read of an object that somebody changes is a chance to fail', () => {
+test('each read of a written key counts as evidence', () => {
   const history = makeHistory(
     txn(0, 0, 9, ['append', 'x', 1], ['r', 'y', []]),
     txn(1, 0, 9, ['append', 'y', 2], ['r', 'x', []]),
@@ -21,7 +21,7 @@ test('each read of an object that somebody changes is a chance to fail', () => {
     expect(checker.check(history, settings).evidence.checked, checker.guarantee).toBe(2);
 });
 
-test('sessions keep their order in histories without real times', () => {
+test('session order applies in untimed histories', () => {
   const events = eventsOf([txn(0, 0, 1, ['append', 'x', 1]), txn(0, 2, 3, ['r', 'x', []])]);
   const history = pair(events.map((event) => ({ ...event, untimed: true })));
   const broken = isolationCheckers

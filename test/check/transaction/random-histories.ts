@@ -5,7 +5,7 @@ import { type Draft, makeHistory } from '../make-history.js';
 /** A step of a transaction on a list. */
 export type Step = readonly [f: 'append' | 'r' | 'w', key: string, value: Value];
 
-/** Returns a transaction of a process, with its times. */
+/** Creates a transaction of a process, with its times. */
 export const txn = (process: number, invoked: number, ended: number, ...value: readonly Step[]): Draft => ({
   process,
   f: 'txn',
@@ -32,14 +32,11 @@ const drafts = fc.array(
   { minLength: 2, maxLength: 5 },
 );
 
-/**
- * Small histories of transactions on lists, from a store that shows old data again and again. Appends of one transaction may be mixed
- * with those of others.
- */
+/** Small list histories from a store that often returns stale data and may interleave the appends of transactions. */
 export const histories = fc.tuple(drafts, fc.boolean()).map(([transactions, isMixed]) => {
   const lists = new Map<string, number[]>();
   let unique = 0;
-  /** Time at which each process is free again. */
+  /** When each process becomes idle. */
   const free = new Map<number, number>();
   const made = transactions.map(({ process, begins, lasts, isAnswered, steps }, number): Draft => {
     const own = new Map<string, number[]>();
@@ -53,21 +50,25 @@ export const histories = fc.tuple(drafts, fc.boolean()).map(([transactions, isMi
     });
     for (const [key, mine] of own) {
       const list = lists.get(key) ?? [];
-      // Another order in each list mixes the writes of transactions.
+      // A different order in each list interleaves the writes of transactions.
       const place = isMixed && key === 'y' ? Math.max(0, list.length - 1) : list.length;
       lists.set(key, list.toSpliced(place, 0, ...mine));
     }
     const from = Math.max(10 * begins + number, free.get(process) ?? 0);
     const to = from + 10 * lasts + number;
     free.set(process, to + 1);
-    const one = txn(isAnswered ? process : 10 + number, from, to, ...done);
-    if (isAnswered) return one;
-    return { ...one, type: 'info', input: done.map(([f, key, value]) => [f, key, f === 'r' ? null : value]) };
+    const draft = txn(isAnswered ? process : 10 + number, from, to, ...done);
+    if (isAnswered) return draft;
+    return {
+      ...draft,
+      type: 'info',
+      input: done.map(([f, key, value]) => [f, key, f === 'r' ? null : value]),
+    };
   });
   return makeHistory(...made);
 });
 
-/** Small histories of transactions that add rows to sets, remove them and read the sets, from a store that forgets some of them. */
+/** Small histories of inserts, deletes and predicate reads, from a store that loses some changes. */
 export const rowHistories = fc
   .array(
     fc.record({
@@ -91,7 +92,7 @@ export const rowHistories = fc
     const free = new Map<number, number>();
     return makeHistory(
       ...transactions.map(({ process, begins, lasts, steps }, number): Draft => {
-        /** Rows that the transaction itself changed: it always sees these as they are. */
+        /** The rows that the transaction changed itself, which it always sees correctly. */
         const own = new Set<number>();
         const done = steps.map(({ action, key, without }): readonly [string, string, Value] => {
           const held = sets.get(key) ?? [];

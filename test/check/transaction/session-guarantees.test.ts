@@ -38,8 +38,8 @@ test.each<[broken: string, drafts: readonly Draft[]]>([
       txn(2, 6, 7, r('y', 1), r('x')),
     ],
   ],
-])('%s is violated, and no other one', (broken, drafts) => {
-  expect(brokenIn(...drafts)).toEqual([broken]);
+])('only %s is violated', (violated, drafts) => {
+  expect(brokenIn(...drafts)).toEqual([violated]);
 });
 
 const w = (key: string, value: number): Step => ['w', key, value];
@@ -64,11 +64,11 @@ test.each<[broken: string, drafts: readonly Draft[]]>([
       ...[txn(3, 2, 3, see('x', 2)), txn(3, 4, 5, see('x', 1))],
     ],
   ],
-])('%s is violated on registers, and no other one', (broken, drafts) => {
-  expect(brokenIn(...drafts)).toEqual([broken]);
+])('only %s is violated on registers', (violated, drafts) => {
+  expect(brokenIn(...drafts)).toEqual([violated]);
 });
 
-test('all are kept where everybody sees everything', () => {
+test('all hold if every transaction sees all earlier writes', () => {
   expect(brokenIn(txn(0, 0, 1, a('x', 1)), txn(0, 2, 3, r('x', 1)), txn(1, 4, 5, r('x', 1)))).toEqual([]);
 });
 
@@ -77,7 +77,7 @@ const guarantees = Object.keys(sessionGuarantees) as SessionGuarantee[];
 test.each([
   ['lists', histories],
   ['registers', registerHistories],
-])('%s are judged as the definitions say', (_, all) => {
+])('%s agree with the definitions', (_, all) => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(all, (history) => {
@@ -98,6 +98,6 @@ test.each([
     }),
     { numRuns: Number(process.env['RUNS'] ?? 1_000) },
   );
-  // Each is kept in some history, and some are violated, though in few.
+  // Each guarantee holds in some histories, and a few histories violate some.
   expect(seen.size).toBeGreaterThan(guarantees.length);
 });

@@ -4,7 +4,7 @@ import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import { type Draft, makeHistory } from '../make-history.js';
 import type { Step } from './random-histories.js';
 
-/** Returns an acknowledged transaction with its request, by which the data type is detected. */
+/** Creates an acknowledged transaction, including the request from which the data type is detected. */
 function txn(process: number, invoked: number, ended: number, ...value: readonly Step[]): Draft {
   const input = value.map(([f, key, written]) => [f, key, f === 'r' ? null : written]);
   return { process, f: 'txn', input, value, invoked, ended };
@@ -31,13 +31,13 @@ test.each<[name: string, guarantee: string, kind: string, drafts: readonly Draft
     ],
   ],
   [
-    'a read of the own later write',
+    'a read of the transaction’s own later write',
     'read-committed',
     'future-read',
     [txn(0, 0, 1, ['r', 'a', 9], ['w', 'b', 4], ['w', 'a', 9])],
   ],
   [
-    'a read of a write that began later',
+    'a read of a write that started later',
     'strong-read-committed',
     'circular-information-in-time',
     [txn(0, 0, 1, ['r', 'a', 9], ['w', 'b', 4]), txn(1, 2, 3, ['w', 'a', 9])],

@@ -384,7 +384,7 @@ describe('explainAnomaly, for violations of causality', () => {
       rw: client 3's read question=null shows a version older than that of client 1's write question="when?"."
     `);
     expect(told(only(of, 'writes-follow-reads', 'write-without-its-reads'), of)).toMatchInlineSnapshot(`
-      "# Write seen without what its client had read of question
+      "# Writes-follow-reads violation on key question
       Client 1 wrote question="when?" at 1.000 s. Client 2 read it. Its next step was write answer="now". Client 3 read it. Yet at 1.080 s, client 3 read question and got question=null. It saw the effect, but not its cause.
       Order: The version order follows from what clients had seen when they wrote, not from clocks.
       wr: client 2's read question="when?" returned what client 1's write question="when?" had written.

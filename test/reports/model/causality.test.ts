@@ -16,7 +16,7 @@ const explained = (decision: Decision): Explanation => ({
   version: 1,
   eventHash: 'a',
   failure: { guarantee: 'linearizability', kind: 'stale-read' },
-  futures: 300,
+  forks: 300,
   curve: [
     { at: 0, failed: 3, of: 100 },
     { at: 1e9, failed: 2, of: 100 },
@@ -49,7 +49,7 @@ test.each<[Decision, string]>([
   const { answer, details } = explanationWords(explanation, history);
   expect(plainText(answer)).toBe(`It became likely at 1.000 s, when ${words}.`);
   expect(plainText(details[0] ?? [])).toBe(
-    'Until then 2 of 100 futures failed in this way, from then on 71 of 100.',
+    'Until then 2 of 100 forks failed in this way, from then on 71 of 100.',
   );
 });
 

@@ -10,14 +10,17 @@ import { drawPlan } from '../../../src/run/draw-plan.js';
 import type { Explanation } from '../../../src/run/explanation.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { reproduce } from '../../../src/search/campaign/reproduce.js';
-import { type ExplainOptions, explainRun } from '../../../src/search/causality/explain-run.js';
-import { shownFailures } from '../../../src/search/causality/failure-to-explain.js';
+import {
+  type ExplainOptions,
+  explainRun,
+  observedFailures,
+} from '../../../src/search/causality/explain-run.js';
 
-/** How a node of the store passes a write on to another one. */
-type PassOn = 'at once' | 'after a random pause' | 'never';
+/** When a node forwards a write. */
+type Forwarding = 'immediately' | 'after a random pause' | 'never';
 
-/** A store that sends each write once to each other node, and answers reads from its own copy. */
-const storeThat = (passes: PassOn) =>
+/** A store that sends each write once to every other node, and serves reads locally. */
+const storeThat = (passes: Forwarding) =>
   defineTarget({
     name: 'notes',
     claims: ['linearizability'],
@@ -27,12 +30,13 @@ const storeThat = (passes: PassOn) =>
         receive(from, { type, key, value, msg_id }) {
           if (type !== 'read') values.set(key, value);
           if (type === 'copy') return;
-          const tell = (): void => {
+          const forward = (): void => {
             for (const node of host.nodes)
               if (node !== host.id) host.send(node, { type: 'copy', key, value });
           };
-          if (type === 'write' && passes === 'at once') tell();
-          if (type === 'write' && passes === 'after a random pause') host.after(host.random() * 1_000, tell);
+          if (type === 'write' && passes === 'immediately') forward();
+          if (type === 'write' && passes === 'after a random pause')
+            host.after(host.random() * 1_000, forward);
           host.send(from, { type: 'ok', in_reply_to: msg_id, value: values.get(key) ?? null });
         },
       };
@@ -58,14 +62,14 @@ function planOf(seed: string, catalog: Catalog): Plan {
 
 /** Explains the first of many seeds whose read of x misses the write. */
 async function explainFirst(
-  passes: PassOn,
+  passes: Forwarding,
   options: Partial<ExplainOptions> = {},
 ): Promise<{ explanation: Explanation; words: string }> {
   const catalog = catalogOf({ ...builtIn, targets: [storeThat(passes)] });
   for (let seed = 0; seed < 500; seed++) {
     const plan = planOf(`${seed}`, catalog);
     const { history, verdict } = await checkSimulated(plan, { claimedOnly: true, catalog });
-    const failure = shownFailures(verdict, history).find(({ anomaly }) => anomaly.key === 'x');
+    const failure = observedFailures(verdict, history).find(({ anomaly }) => anomaly.key === 'x');
     const read = history.operations.find(({ process }) => process === 1);
     if (!failure || read?.output !== null) continue;
     const runner = {
@@ -74,9 +78,9 @@ async function explainFirst(
     };
     const explanation = await explainRun(
       { plan, history, failure },
-      { runner, catalog, futures: 50, budgetMs: 60_000, ...options },
+      { runner, catalog, forks: 50, budgetMs: 60_000, ...options },
     );
-    if (!explanation) throw new Error('The search was ended too early.');
+    if (!explanation) throw new Error('The search was stopped too early.');
     const { answer, details } = explanationWords(explanation, history);
     return { explanation, words: [answer, ...details].map(plainText).join(' ') };
   }
@@ -85,7 +89,7 @@ async function explainFirst(
 
 describe('explainRun', () => {
   test('names the one message whose loss made a read stale', async () => {
-    const { explanation, words } = await explainFirst('at once');
+    const { explanation, words: text } = await explainFirst('immediately');
     const [step, ...others] = explanation.steps;
     expect(others).toEqual([]);
     expect(step?.decision).toMatchObject({
@@ -99,39 +103,41 @@ describe('explainRun', () => {
     expect(step?.at).toBeLessThan(200e6);
     expect(step?.before.failed).toBeLessThan(15);
     expect(step?.after).toEqual({ failed: 50, of: 50 });
-    expect(words).toMatch(
-      /^It became likely at 0\.1\d\d s, when n1 sent copy to n2 \(for client 0’s write x=1\), which was lost\. Until then \d+ of 50 futures failed in this way by \d\.\d+ s, from then on 50 of 50\./,
+    expect(text).toMatch(
+      /^It became likely at 0\.1\d\d s, when n1 sent copy to n2 \(for client 0’s write x=1\), which was lost\. Until then \d+ of 50 forks failed in this way by \d\.\d+ s, from then on 50 of 50\./,
     );
   });
 
-  test('names the random pause of a replica that was too long', async () => {
-    const { explanation, words } = await explainFirst('after a random pause');
+  test('names the random delay that was too long', async () => {
+    const { explanation, words: text } = await explainFirst('after a random pause');
     expect(explanation.steps[0]?.decision).toMatchObject({ kind: 'timer', node: 'n1' });
-    expect(words).toMatch(/when n1 drew at random how long to wait: \d+ ms\./);
+    expect(text).toMatch(/when n1 drew at random how long to wait: \d+ ms\./);
   });
 
-  test('says that a failure was likely from the start where no chance is needed', async () => {
-    const { explanation, words } = await explainFirst('never');
+  test('reports a failure that needs no luck as likely from the start', async () => {
+    const { explanation, words: text } = await explainFirst('never');
     expect(explanation.steps).toEqual([]);
-    expect(words).toMatch(
+    expect(text).toMatch(
       /^It was likely from the start: the plan brings it about, and no moment of it\. 50 of 50 runs of the same operations and faults failed/,
     );
   });
 
-  test('gives the same answer each time', async () => {
-    expect((await explainFirst('at once')).explanation).toEqual((await explainFirst('at once')).explanation);
+  test('is deterministic', async () => {
+    expect((await explainFirst('immediately')).explanation).toEqual(
+      (await explainFirst('immediately')).explanation,
+    );
   });
 
-  test('says what it knows when it is interrupted', async () => {
+  test('returns partial results when it is interrupted', async () => {
     const controller = new AbortController();
-    const { explanation, words } = await explainFirst('at once', {
+    const { explanation, words: text } = await explainFirst('immediately', {
       signal: controller.signal,
-      onProgress: (futures) => futures === 12 && controller.abort(),
+      onProgress: (forks) => forks === 12 && controller.abort(),
     });
-    expect(explanation.cutOffBy).toBe('interrupt');
+    expect(explanation.stoppedBy).toBe('interrupt');
     expect(explanation.curve.length).toBeGreaterThan(1);
-    expect(words).toMatch(
-      /^It became likely between 0\.\d+ s and .* The search ended early \(interrupted\), after 12 futures\.$/,
+    expect(text).toMatch(
+      /^It became likely between 0\.\d+ s and .* The search ended early \(interrupted\), after 12 forks\.$/,
     );
   });
 });

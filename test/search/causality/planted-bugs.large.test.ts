@@ -6,13 +6,12 @@ import { checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
 import { reproduce, type ReproduceTask } from '../../../src/search/campaign/reproduce.js';
-import { explainRun } from '../../../src/search/causality/explain-run.js';
-import { shownFailures } from '../../../src/search/causality/failure-to-explain.js';
+import { explainRun, observedFailures } from '../../../src/search/causality/explain-run.js';
 
 const settings = { ...defaultSettings, workload: 'register', timeLimitMs: 2_000, rate: 30, concurrency: 3 };
 
 test.each([
-  // A leader that answers before its followers have the write.
+  // A leader that acknowledges a write before its followers have it.
   [
     'single-leader',
     'ack-before-replication',
@@ -27,7 +26,7 @@ test.each([
     '20',
     /when n1 sent append to n2 \(.*\), which arrived 55\.2 ms later/,
   ],
-  // A follower that stands for election just after a crash.
+  // A follower that starts an election just after a crash.
   [
     'single-leader',
     'ack-before-replication',
@@ -35,7 +34,7 @@ test.each([
     '404',
     /when n3 drew at random how long to wait: 329 ms/,
   ],
-  // A node that crashes after it has passed a write on, and before its own disk has it.
+  // A node that crashes after forwarding a write and before its own fsync.
   [
     'multi-leader',
     'send-before-fsync',
@@ -43,22 +42,19 @@ test.each([
     '121',
     /write k4=37 was sent to n1, and arrived 3\.32 ms later/,
   ],
-])(
-  'explain finds what brought about a failure: %s, %s, %s, seed %s',
-  async (target, bug, fault, seed, event) => {
-    const plan = drawPlan({ ...settings, target, bugs: [bug], faults: [fault], seed }, builtIn);
-    const { history, verdict } = await checkSimulated(plan, { catalog: builtIn, claimedOnly: true });
-    const [failure] = shownFailures(verdict, history);
-    if (!failure) throw new Error('The run does not fail.');
-    const runner = { workers: 1, reproduce: (task: ReproduceTask) => reproduce(task, builtIn) };
-    const explanation = await explainRun(
-      { plan, history, failure },
-      { runner, catalog: builtIn, futures: 50, budgetMs: 600_000 },
-    );
-    if (!explanation) throw new Error('The search was ended too early.');
-    expect(plainText(explanationWords(explanation, history).answer)).toMatch(event);
-    const [step] = explanation.steps;
-    expect(step?.before.failed).toBeLessThan(15);
-    expect(step?.after.failed).toBeGreaterThan(35);
-  },
-);
+])('explain finds the cause of a failure: %s, %s, %s, seed %s', async (target, bug, fault, seed, event) => {
+  const plan = drawPlan({ ...settings, target, bugs: [bug], faults: [fault], seed }, builtIn);
+  const { history, verdict } = await checkSimulated(plan, { catalog: builtIn, claimedOnly: true });
+  const [failure] = observedFailures(verdict, history);
+  if (!failure) throw new Error('The run does not fail.');
+  const runner = { workers: 1, reproduce: (task: ReproduceTask) => reproduce(task, builtIn) };
+  const explanation = await explainRun(
+    { plan, history, failure },
+    { runner, catalog: builtIn, forks: 50, budgetMs: 600_000 },
+  );
+  if (!explanation) throw new Error('The search was stopped too early.');
+  expect(plainText(explanationWords(explanation, history).answer)).toMatch(event);
+  const [step] = explanation.steps;
+  expect(step?.before.failed).toBeLessThan(15);
+  expect(step?.after.failed).toBeGreaterThan(35);
+});

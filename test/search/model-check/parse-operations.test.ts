@@ -5,22 +5,22 @@ const nodes = ['n1', 'n2'];
 const parse = (text: string) => parseOperations(text, nodes, ['read', 'write', 'multi-read']);
 
 describe('parseOperations', () => {
-  test('reads clients with their operations', () => {
+  test('parses clients and their operations', () => {
     const clients = parse('write x then read x, write y at n1, read x');
-    const told = clients.map(({ operations }) =>
+    const described = clients.map(({ operations }) =>
       operations.map(({ f, key, value, node }) => `${f} ${key} ${JSON.stringify(value)} ${node}`),
     );
-    expect(told).toEqual([['write x 1 n1', 'read x null n1'], ['write y 2 n1'], ['read x null n1']]);
+    expect(described).toEqual([['write x 1 n1', 'read x null n1'], ['write y 2 n1'], ['read x null n1']]);
   });
 
   test.each([
-    ['', '"" is no operation'],
-    ['write', 'names no key'],
-    ['multi-read x', 'is about several keys'],
-    ['cas x', 'There is no operation "cas" in this workload. There are: read, write.'],
-    ['write x at n9', 'There is no node n9. Nodes: n1, n2.'],
-    ['write x read x', 'is no operation'],
-  ])('refuses "%s" and says why', (text, why) => {
-    expect(() => parse(text)).toThrow(why);
+    ['', 'Cannot parse operation ""'],
+    ['write', 'has no key'],
+    ['multi-read x', 'accesses several keys'],
+    ['cas x', 'Unknown operation "cas" in this workload. Available: read, write.'],
+    ['write x at n9', 'Unknown node "n9". Available: n1, n2.'],
+    ['write x read x', 'Cannot parse operation'],
+  ])('rejects "%s" with an explanation', (text, message) => {
+    expect(() => parse(text)).toThrow(message);
   });
 });

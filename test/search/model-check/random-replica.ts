@@ -1,15 +1,15 @@
 import type { Host, Replica } from '../../../src/api/host.js';
 
-/** Something that a random replica does when it receives a message. */
+/** An action that a random replica takes when it receives a message. */
 export type Action =
   | { readonly do: 'set' | 'note' | 'timer'; readonly to: number }
   | { readonly do: 'send'; readonly to: number; readonly type: number }
   | { readonly do: 'sync' | 'answer' };
 
-/** What a random replica does, by the type of the message and by its own state. */
+/** The program of a random replica, by message type and state. */
 export type Program = readonly (readonly (readonly Action[])[])[];
 
-/** A sum in private fields, which depends on who sent the numbers. */
+/** A sum kept in private fields, by sender. */
 class Memory {
   readonly #notes = new Map<string, number>();
   #count = 0;
@@ -20,7 +20,7 @@ class Memory {
   }
 
   get #sum(): number {
-    return [...this.#notes.values()].reduce((sum, one) => sum + one, 0);
+    return [...this.#notes.values()].reduce((sum, value) => sum + value, 0);
   }
 
   get value(): number {
@@ -28,7 +28,7 @@ class Memory {
   }
 }
 
-/** Starts a replica whose program is in its options. It keeps its state in all places where code can have some. */
+/** Starts a replica whose program is given in its options. It keeps state in every place where JavaScript allows it. */
 export function start(host: Host, { program }: { readonly program: Program }): Replica {
   const memory = new Memory();
   const waiting: (() => void)[] = [];

@@ -4,14 +4,17 @@ import { defaultClient } from '../../../src/api/client.js';
 import type { StartReplica } from '../../../src/api/host.js';
 import type { Plan } from '../../../src/api/plan.js';
 import type { Target } from '../../../src/api/target.js';
-import { loadVisible } from '../../../src/search/model-check/load-visible.js';
+import { loadInstrumented } from '../../../src/search/model-check/instrument.js';
 import { search } from '../../../src/search/model-check/search.js';
 import { System, type SystemState } from '../../../src/search/model-check/system.js';
 import type { Action, Program } from './random-replica.js';
 
 let start: StartReplica;
 const load = (module: string): Promise<StartReplica | undefined> =>
-  loadVisible({ name: module, module: new URL(module, import.meta.url) } as unknown as Target, undefined);
+  loadInstrumented(
+    { name: module, module: new URL(module, import.meta.url) } as unknown as Target,
+    undefined,
+  );
 beforeAll(async () => {
   start = (await load('./random-replica.js')) as StartReplica;
 });
@@ -24,24 +27,24 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   },
   fc.record({ do: fc.constantFrom('sync', 'answer', 'answer') }),
 ) as fc.Arbitrary<Action>;
-const exactly = <T>(one: fc.Arbitrary<T>, length: number): fc.Arbitrary<T[]> =>
-  fc.array(one, { minLength: length, maxLength: length });
+const exactly = <T>(item: fc.Arbitrary<T>, length: number): fc.Arbitrary<T[]> =>
+  fc.array(item, { minLength: length, maxLength: length });
 const programs: fc.Arbitrary<Program> = exactly(exactly(fc.array(action, { maxLength: 3 }), 3), 3);
 
-const systemOf = (program: Program, crashes: number, isPlain: boolean, replica = start): System => {
+const systemOf = (program: Program, crashes: number, isUnreduced: boolean, replica = start): System => {
   const nodes = ['n1', 'n2'];
   const plan = {
     ...{ seed: '0', nodes, bugs: [], options: { program }, workload: 'register', keys: ['x'] },
     ...{ operationTimeoutMs: 1000, quiescenceMs: 100 },
     clients: nodes.map((node) => ({ operations: [{ atMs: 0, node, f: 'read', key: 'x', value: null }] })),
   } as unknown as Plan;
-  return new System({ plan, target: { connect: defaultClient }, start: replica, crashes, isPlain });
+  return new System({ plan, target: { connect: defaultClient }, start: replica, crashes, isUnreduced });
 };
 
-/** Maximum number of schedules that are followed one by one. */
+/** Maximum number of schedules to enumerate. */
 const MOST = 2_000;
 
-/** Follows every schedule by itself, without any cleverness. Returns undefined if there are too many. */
+/** Enumerates all schedules without any reduction. Returns undefined if there are too many. */
 function byItself(system: System): { schedules: number; histories: Set<number> } | undefined {
   const histories = new Set<number>();
   let schedules = 0;
@@ -59,7 +62,7 @@ function byItself(system: System): { schedules: number; histories: Set<number> }
   return schedules < MOST ? { schedules, histories } : undefined;
 }
 
-/** Returns histories as texts, in which the order of operations that begin together, or end together, is always the same. */
+/** Serializes histories, with adjacent invocations and adjacent completions in a canonical order. */
 const textsOf = ({ histories }: System, numbers: Iterable<number>): string[] =>
   [...numbers]
     .map((number) => {
@@ -84,11 +87,11 @@ describe('search', () => {
           const expected = byItself(plain);
           if (!expected) return;
           compared++;
-          const breaks = (): boolean => false;
-          const { schedules } = await search(systemOf(program, crashes, true), { breaks });
+          const violates = (): boolean => false;
+          const { schedules } = await search(systemOf(program, crashes, true), { violates });
           expect(schedules).toBe(expected.schedules);
           const system = systemOf(program, crashes, false);
-          const found = await search(system, { breaks });
+          const found = await search(system, { violates });
           expect(textsOf(system, found.histories)).toEqual(textsOf(plain, expected.histories));
           expect(found.schedules).toBeLessThanOrEqual(expected.schedules);
         }),
@@ -98,9 +101,9 @@ describe('search', () => {
     },
   );
 
-  test('refuses replicas that share a variable of their module', async () => {
+  test('rejects replicas that share a module-level variable', async () => {
     const sharing = (await load('./sharing-replica.js')) as StartReplica;
-    const searched = search(systemOf([], 0, false, sharing), { breaks: () => false });
+    const searched = search(systemOf([], 0, false, sharing), { violates: () => false });
     await expect(searched).rejects.toThrow('which all nodes share');
   });
 });

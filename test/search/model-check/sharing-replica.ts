@@ -1,9 +1,9 @@
 import type { Host, Replica } from '../../../src/api/host.js';
 
-/** A variable that all nodes share, which no replica may have. */
+/** A module-level variable that all nodes share, which replicas must not have. */
 let requests = 0;
 
-/** Starts a replica that answers with the number of requests that any node has received. */
+/** Starts a replica that responds with the number of requests that all nodes have received. */
 export function start(host: Host): Replica {
   let last = 0;
   return {

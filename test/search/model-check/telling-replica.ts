@@ -1,6 +1,6 @@
 import type { Host, Replica } from '../../../src/api/host.js';
 
-/** Starts a replica that answers questions without changing, and only listens to answers once it was opened. */
+/** Starts a replica that responds to requests without changing state, and ignores responses until it is opened. */
 export function start(host: Host): Replica {
   let [isOpen, heard] = [false, 0];
   return {

@@ -7,7 +7,7 @@ import { transactionsIn } from '../../../../src/check/transaction/model/transact
 import { holdsByDefinition } from '../by-definition.js';
 import { histories } from '../random-histories.js';
 
-test('lists are judged by each level as its definition says', () => {
+test('list histories agree with the definition of each level', () => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(histories, (history) => {
@@ -31,6 +31,6 @@ test('lists are judged by each level as its definition says', () => {
     }),
     { numRuns: Number(process.env['RUNS'] ?? 300) },
   );
-  // Some levels are rarely kept while others are violated.
+  // Some levels rarely hold while others are violated.
   expect(seen.size).toBeGreaterThan(1.5 * levels.length * orders.length);
 });

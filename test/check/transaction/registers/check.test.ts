@@ -10,24 +10,24 @@ import { holdsByDefinition } from '../by-definition.js';
 import { txn } from '../random-histories.js';
 import { registerHistories } from './random-histories.js';
 
-/** Returns the transactions of a cycle, and of the dependencies from which it follows. */
+/** Returns the transactions of a cycle and of its justifications. */
 function involved(cycle: readonly Dependency[]): ReadonlySet<number> {
   return new Set(cycle.flatMap(({ from, to, because }) => [from, to, ...(because ? involved(because) : [])]));
 }
 
-test('registers are judged by each level as its definition says, with the smallest proof', () => {
+test('register histories agree with the definition of each level, and counterexamples are minimal', () => {
   fc.assert(
     fc.property(registerHistories, (history) => {
       const transactions = transactionsIn(history);
       const parts = new Map<string, Transactions>();
-      /** Returns some of the transactions, the same object each time. */
+      /** Returns a sub-history. Memoized. */
       const part = (some: readonly number[]): Transactions => {
-        const operations = some.map((one) => transactions.operations[one] as Operation);
+        const operations = some.map((txn) => transactions.operations[txn] as Operation);
         const found = parts.get(some.join()) ?? transactionsIn({ ...history, operations });
         parts.set(some.join(), found);
         return found;
       };
-      // This reference has only final versions; adya.test.ts covers read uncommitted, which depends on intermediate ones.
+      // This reference has only final versions; adya.large.test.ts covers read uncommitted, which depends on intermediate ones.
       for (const level of levels.filter((name) => name !== 'read-uncommitted')) {
         for (const order of orders) {
           const { cycles, why } = checkRegisters(transactions, level, order);
@@ -43,7 +43,7 @@ test('registers are judged by each level as its definition says, with the smalle
               expect(to).toBe(cycle[(index + 1) % cycle.length]?.from);
             const some = [...involved(cycle)].sort((a, b) => a - b);
             expect(holdsFor(some)).toBe(false);
-            for (const one of some) expect(holdsFor(some.filter((other) => other !== one))).toBe(true);
+            for (const txn of some) expect(holdsFor(some.filter((other) => other !== txn))).toBe(true);
           }
         }
       }
@@ -52,7 +52,7 @@ test('registers are judged by each level as its definition says, with the smalle
   );
 });
 
-test('a stale read after a long session of updates is proven by three transactions, soon', () => {
+test('a stale read after a long session of updates is quickly reduced to three transactions', () => {
   const last = 800;
   const drafts = Array.from({ length: last }, (_, index) => {
     const seen = index + 1 === last ? 5 : index;

@@ -14,7 +14,7 @@ const drafts = fc.array(
       fc.record({
         isRead: fc.boolean(),
         key: fc.constantFrom('x', 'y', 'z'),
-        /** Number of versions that a read lags behind; -1 for one that is written only later. */
+        /** Number of versions by which a read lags; -1 for a future read. */
         behind: fc.constantFrom(0, 0, 0, 0, 0, 1, 1, 2, -1),
       }),
       { minLength: 1, maxLength: 4 },
@@ -23,9 +23,9 @@ const drafts = fc.array(
   { minLength: 2, maxLength: 5 },
 );
 
-/** Small histories of transactions on registers, from a store that mixes old and new versions. */
+/** Small register histories from a store that mixes old and new versions. */
 export const registerHistories = drafts.map((transactions) => {
-  /** Versions of each register, in the order of the transactions. Each transaction writes one, the last value. */
+  /** The versions of each register, in transaction order. Each transaction installs its last write. */
   const versions = new Map<string, { readonly by: number; readonly value: Value }[]>();
   let unique = 0;
   const written = transactions.map(({ steps }, by) =>
@@ -38,7 +38,7 @@ export const registerHistories = drafts.map((transactions) => {
       return unique;
     }),
   );
-  /** Time at which each process is free again. */
+  /** When each process becomes idle. */
   const free = new Map<number, number>();
   const made = transactions.map(({ process, begins, lasts, outcome, steps }, number): Draft => {
     const own = new Map<string, Value>();

@@ -7,7 +7,7 @@ import { makeHistory } from '../../make-history.js';
 
 type Step = readonly [name: 'r' | 'w', key: string, value: Value];
 
-/** Returns transactions that ran one after the other. Those that begin with `fail` did. */
+/** Creates serial transactions. Those that start with `fail` are aborted. */
 const transactions = (...all: readonly (readonly ('fail' | Step)[])[]): Transactions =>
   transactionsIn(
     makeHistory(
@@ -34,7 +34,7 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
     [{ kind: 'aborted-read', step: 1, other: 0, value: 1 }],
   ],
   [
-    'value that was replaced at once',
+    'value that its writer overwrote',
     transactions(
       [
         ['w', 'x', 1],
@@ -45,7 +45,7 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
     [{ kind: 'intermediate-read', step: 2, other: 0, value: 1 }],
   ],
   [
-    'value that nobody wrote',
+    'value that was never written',
     transactions([['r', 'x', null]], [['w', 'x', 1]], [['r', 'x', 7]]),
     [{ kind: 'garbage-read', step: 2, value: 7 }],
   ],
@@ -58,7 +58,7 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
     [{ kind: 'future-read', step: 0, other: 1, value: 1 }],
   ],
   [
-    'value other than the own one',
+    'value other than the transaction’s own write',
     transactions(
       [['w', 'x', 1]],
       [
@@ -85,7 +85,7 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
     [],
   ],
   [
-    'value that all registers return and nobody wrote',
+    'value that all registers return but that was never written',
     transactions(
       [
         ['r', 'x', 0],
@@ -111,7 +111,7 @@ test.each<[kind: string, history: Transactions, found: readonly object[]]>([
   expect(registerReadAnomalies(history)).toEqual(found);
 });
 
-test('nobody is accused of a read of a value that several transactions wrote', () => {
+test('a read of a value that several transactions wrote is ambiguous, not a violation', () => {
   const history = transactions(
     [['w', 'x', 1]],
     [['w', 'x', 2]],

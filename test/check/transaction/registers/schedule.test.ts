@@ -28,6 +28,6 @@ test.each<[isolation: TransactionShape['isolation'], order: Order, violated: rea
     ['read-atomic', 'cursor-stability', 'causal', 'parallel-snapshot', 'prefix', 'snapshot', ...serializable],
   ],
   ['causal', 'session', ['cursor-stability', 'parallel-snapshot', 'prefix', 'snapshot', ...serializable]],
-])('of a store with isolation `%s`, order `%s`, %j are violated', (isolation, order, expected) => {
+])('a store with isolation `%s` under order `%s` violates %j', (isolation, order, expected) => {
   expect(violated(transactionsIn(transactionHistory({ ...shape, isolation })), order)).toEqual(expected);
 });

@@ -6,15 +6,15 @@ import { timelineOf, versionsIn } from '../../../../src/check/transaction/regist
 import { findCausalMisses } from '../../../../src/check/transaction/registers/visibility.js';
 import { registerHistories } from './random-histories.js';
 
-test('causes are the same whether all sessions are counted at once or one at a time', () => {
+test('the batch size of the vector clocks does not affect the result', () => {
   let count = 0;
   fc.assert(
     fc.property(registerHistories, (history) => {
       const transactions = transactionsIn(history);
       const versions = versionsIn(transactions);
       const causes = new Graph(transactions.operations.length);
-      for (const [one, before] of timelineOf(transactions).previous.entries()) {
-        if (before >= 0) causes.addEdge(before, one);
+      for (const [txn, before] of timelineOf(transactions).previous.entries()) {
+        if (before >= 0) causes.addEdge(before, txn);
       }
       for (const [step, version] of versions.read.entries()) {
         const writer = transactions.txnOf[version];

@@ -4,18 +4,18 @@ import type { Plan } from '../../../src/api/plan.js';
 import { builtIn } from '../../../src/cli/builtins.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
-import { exhaust } from '../../../src/search/model-check/exhaust.js';
+import { describeSchedule } from '../../../src/search/model-check/counterexample.js';
+import { modelCheck } from '../../../src/search/model-check/model-check.js';
 import { parseOperations } from '../../../src/search/model-check/parse-operations.js';
-import { describeSchedule } from '../../../src/search/model-check/schedule.js';
 
-/** Returns the plan of a small case on three nodes of the leaderless store. */
+/** Returns the plan for some operations on three nodes of the leaderless store. */
 function planOf(operations: string, bug?: string, more: Partial<RunSettings> = {}): Plan {
   const settings = { ...defaultSettings, seed: '0', nodes: 3, faults: [], timeLimitMs: 1, minEvidence: 1 };
   const plan = drawPlan({ ...settings, ...(bug !== undefined && { bugs: [bug] }), ...more }, builtIn);
   return { ...plan, keys: ['x'], clients: parseOperations(operations, plan.nodes, ['read', 'write']) };
 }
 
-/** Bugs that only some orders of events reveal, with the smallest case that can. */
+/** Bugs that only some schedules expose, each with the smallest model that does. */
 const planted: readonly (readonly [bug: string, operations: string, crashes: number])[] = [
   ['ack-before-quorum', 'write x, read x', 0],
   ['read-one', 'write x, read x', 0],
@@ -26,19 +26,19 @@ const planted: readonly (readonly [bug: string, operations: string, crashes: num
   ['amnesia', 'write x, read x', 1],
 ];
 
-describe('exhaust', () => {
+describe('modelCheck', () => {
   test.each(planted)('finds the planted bug %s with: %s', async (bug, operations, crashes) => {
-    const { valid, violation } = await exhaust(planOf(operations, bug), { catalog: builtIn, crashes });
+    const { valid, violation } = await modelCheck(planOf(operations, bug), { catalog: builtIn, crashes });
     expect(violation).toBeDefined();
     expect(valid).toBe(false);
   });
 
-  test('proves that the mended store has none of them', async () => {
+  test('proves that the store without planted bugs has no violation', async () => {
     for (const [operations, crashes] of [
       ['write x, read x', 1],
       ['write x, read x then read x', 0],
     ] as const) {
-      const { valid, stopped } = await exhaust(planOf(operations), { catalog: builtIn, crashes });
+      const { valid, stopped } = await modelCheck(planOf(operations), { catalog: builtIn, crashes });
       expect([operations, valid, stopped]).toEqual([operations, true, undefined]);
     }
   });
@@ -46,7 +46,7 @@ describe('exhaust', () => {
   test('finds that a new leader lacks a write that only the old one had', async () => {
     const options = { acks: 1, votes: 'majority' };
     const plan = planOf('write x, read x', undefined, { target: 'single-leader', options });
-    const { system, violation = [] } = await exhaust(
+    const { system, violation = [] } = await modelCheck(
       { ...plan, required: ['linearizability'] },
       { catalog: builtIn, crashes: 1 },
     );
@@ -58,8 +58,8 @@ describe('exhaust', () => {
     ]);
   });
 
-  test('shows the shortest schedule that breaks a promise', async () => {
-    const { system, violation = [] } = await exhaust(planOf('write x, read x', 'ack-before-quorum'), {
+  test('shows a shortest counterexample', async () => {
+    const { system, violation = [] } = await modelCheck(planOf('write x, read x', 'ack-before-quorum'), {
       catalog: builtIn,
       crashes: 0,
     });
@@ -75,14 +75,14 @@ describe('exhaust', () => {
     `);
   });
 
-  test('is unknown if no operation can break a promise', async () => {
-    const { valid, violation } = await exhaust(planOf('write x'), { catalog: builtIn, crashes: 0 });
+  test('is unknown if no operation can violate a claim', async () => {
+    const { valid, violation } = await modelCheck(planOf('write x'), { catalog: builtIn, crashes: 0 });
     expect(violation).toBeUndefined();
     expect(valid).toBe('unknown');
   });
 
-  test('says how far it came if time is up', async () => {
-    const found = await exhaust(planOf('write x, write x, read x'), {
+  test('reports the depth reached when it times out', async () => {
+    const found = await modelCheck(planOf('write x, write x, read x'), {
       catalog: builtIn,
       crashes: 1,
       timeLimitMs: 50,

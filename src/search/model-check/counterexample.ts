@@ -1,34 +1,61 @@
+// Converts a counterexample schedule to an ordinary run, so that it can be reported like any other.
+
 import type { Plan } from '../../api/plan.js';
 import { LineWriter } from '../../base/files.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../../history/event.js';
 import { hashFile, HistoryWriter } from '../../history/formats/jsonl.js';
 import type { RunEnvironment, RunFolder } from '../../run/run-folder.js';
-import type { KeptSchedule, ScheduledStep } from '../../run/schedule.js';
+import type { SavedSchedule, ScheduledStep } from '../../run/schedule.js';
 import { version } from '../../run/version.js';
-import { describeSchedule, STEP_NS } from './schedule.js';
-import type { Taken } from './search.js';
+import type { Transition } from './search.js';
 import type { System } from './system.js';
 
+/** Time between two steps in the history of a schedule, in nanoseconds. */
+const STEP_NS = 1e6;
+
+/** Describes the steps of a schedule. */
+export function describeSchedule(
+  system: System,
+  transitions: readonly Transition[],
+): readonly ScheduledStep[] {
+  let index = 0;
+  return transitions.map(({ before, step: { kind, index: subject }, state, crashed }, number) => {
+    const nodeName = (node: number): string => system.nodes[node]?.node ?? '';
+    const message = kind === 'deliver' ? system.messages.get(subject) : undefined;
+    const isOfClient = kind === 'begin' || kind === 'client-timer';
+    const passedMs = system.timeOf(state) - system.timeOf(before);
+    const events = system.histories.eventsSince(system.historyOf(before), system.historyOf(state));
+    const timeOf = (position: number): number => (number + 1 + position / 10) * STEP_NS;
+    return {
+      kind,
+      at: message?.dest ?? (isOfClient ? `c${subject}` : nodeName(subject)),
+      ...(passedMs > 0 && { passedMs }),
+      ...(message && { from: message.src, body: message.body }),
+      ...(crashed !== undefined && { crashed: nodeName(crashed) }),
+      events: events.map((event, position) => ({ ...event, index: index++, time: timeOf(position) })),
+    };
+  });
+}
+
 /**
- * Writes a schedule as a run, with all files that a report is made from. Its steps are a millisecond apart. Returns the
- * circumstances of the run.
- * @param crashes maximum number of crashes in the schedules among which it was found
+ * Saves a schedule as a run, with all files that a report needs, and returns the run's environment.
+ * @param crashes the bound on crashes with which the schedule was found
  */
-export function keepSchedule(
+export function saveCounterexample(
   folder: RunFolder,
   plan: Plan,
   system: System,
-  taken: readonly Taken[],
+  transitions: readonly Transition[],
   crashes: number,
 ): RunEnvironment {
   const startedAt = new Date();
-  const steps = describeSchedule(system, taken);
+  const steps = describeSchedule(system, transitions);
   folder.writePlan(plan);
   const writer = new HistoryWriter(folder.historyFile, { batch: true });
   for (const event of withCrashes(steps)) writer.append(event);
   writer.close();
-  writeMessages(folder, system, taken);
-  folder.write(folder.scheduleFile, { crashes, steps } satisfies KeptSchedule);
+  writeMessages(folder, system, transitions);
+  folder.write(folder.scheduleFile, { crashes, steps } satisfies SavedSchedule);
   const environment: RunEnvironment = {
     cluster: 'simulation',
     splitbrain: version,
@@ -68,18 +95,18 @@ function withCrashes(steps: readonly ScheduledStep[]): readonly HistoryEvent[] {
   return events.sort((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
 }
 
-/** Writes when each message was sent and received, so that the report can draw it. */
-function writeMessages(folder: RunFolder, system: System, taken: readonly Taken[]): void {
+/** Records when each message was sent and received, for the report's diagram. */
+function writeMessages(folder: RunFolder, system: System, transitions: readonly Transition[]): void {
   const writer = new LineWriter(folder.messagesFile, { batch: true });
   const sent = new Map<number, number[]>();
   const write = (message: number, sentNs: number, arrivedNs?: number): void => {
     const { src: from, dest: to, body } = system.messages.get(message);
     writer.appendLine(JSON.stringify({ from, to, sentNs, arrivedNs, message: { body } }));
   };
-  for (const [number, { before, step, state }] of taken.entries()) {
+  for (const [number, { before, step, state }] of transitions.entries()) {
     const time = (number + 1) * STEP_NS;
     if (step.kind === 'deliver') {
-      const message = system.messages.original(step.at);
+      const message = system.messages.original(step.index);
       write(message, sent.get(message)?.shift() ?? 0, time);
     }
     const old = [...system.messagesIn(before)];

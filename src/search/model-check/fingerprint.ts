@@ -1,19 +1,59 @@
-import { capturedBy, SEEN } from './captured.js';
+// Serializes the state of a replica, including its closures and private fields, so that equal states can be
+// recognized. It relies on the hooks that `instrument.ts` inserts into the replica's code.
 
-/** Numbers of things that are only told apart by what they are: functions of modules, prototypes, symbols. */
+/** Marks instrumented classes, whose instances have no hidden state. */
+export const INSTRUMENTED: unique symbol = Symbol('splitbrain: instrumented');
+
+/** The closure of a function. */
+interface Closure {
+  /** Identifies the source location that created the function. */
+  readonly site: number;
+  /** Number of captured variables, including `this`. */
+  readonly count: number;
+  /** Returns the current value of a captured variable. Throws if it is not initialized yet. */
+  readonly read: (index: number) => unknown;
+}
+
+const closures = new WeakMap<object, Closure>();
+
+/** The site of all functions created by `trackedBind`. */
+const BOUND = -1;
+
+/** Registers the closure of a new function, and returns the function. Instrumented code calls it. */
+export function trackClosure<T extends object>(
+  action: T,
+  site: number,
+  count: number,
+  read: (index: number) => unknown,
+): T {
+  closures.set(action, { site, count, read });
+  return action;
+}
+
+type Bindable = { bind(...args: readonly unknown[]): unknown };
+
+/** Replaces `action.bind(…)` in instrumented code, and registers the bound arguments. */
+export function trackedBind(action: Bindable, ...args: readonly unknown[]): unknown {
+  const bound = action.bind(...args);
+  if (typeof action !== 'function' || typeof bound !== 'function') return bound;
+  const parts = [action, ...args];
+  return trackClosure(bound, BOUND, parts.length, (index) => parts[index]);
+}
+
+/** Numbers for values that are compared by identity: module-level functions, prototypes and symbols. */
 const symbols = new Map<symbol, number>();
 const identities = new WeakMap<object, number>();
 let lastNumber = 0;
 
-function numberOf(thing: object | symbol): number {
-  const known = typeof thing === 'symbol' ? symbols.get(thing) : identities.get(thing);
+function numberOf(value: object | symbol): number {
+  const known = typeof value === 'symbol' ? symbols.get(value) : identities.get(value);
   if (known !== undefined) return known;
-  if (typeof thing === 'symbol') symbols.set(thing, ++lastNumber);
-  else identities.set(thing, ++lastNumber);
+  if (typeof value === 'symbol') symbols.set(value, ++lastNumber);
+  else identities.set(value, ++lastNumber);
   return lastNumber;
 }
 
-/** How an object of a prototype is read: its kind, or undefined if it may hide something. */
+/** Caches the serialization tag of each prototype. */
 const kinds = new WeakMap<object, string>();
 const plain = new Map<object | null, string>([
   [null, 'o'],
@@ -29,25 +69,26 @@ function kindOf(prototype: object | null): string {
   const known = plain.get(prototype) ?? kinds.get(prototype as object);
   if (known !== undefined) return known;
   const { constructor } = prototype as { constructor?: object };
-  const above = kindOf(Object.getPrototypeOf(prototype) as object | null);
-  const isSeen = constructor !== undefined && Object.hasOwn(constructor, SEEN) && /^o|^c/.test(above);
-  const kind = isSeen ? `c${numberOf(prototype as object)}` : HIDDEN;
+  const parentKind = kindOf(Object.getPrototypeOf(prototype) as object | null);
+  const isInstrumented =
+    constructor !== undefined && Object.hasOwn(constructor, INSTRUMENTED) && /^o|^c/.test(parentKind);
+  const kind = isInstrumented ? `c${numberOf(prototype as object)}` : HIDDEN;
   kinds.set(prototype as object, kind);
   return kind;
 }
 
 /**
- * Writes objects and functions as a text, with everything that they refer to. Two states have the same text only if nothing can
- * tell them apart. An object that may hide something gets a text of its own, which no other object has.
+ * Serializes an object graph. Two states have the same text only if they are indistinguishable. An object that may
+ * have hidden state is serialized by identity, so it never equals another one.
  */
-export class StateText {
+export class Fingerprint {
   readonly #constants: ReadonlyMap<object, string>;
-  readonly #met = new Map<object, number>();
+  readonly #visited = new Map<object, number>();
   #text = '';
-  /** Reason why the state will not be recognised, if it holds something hidden. */
+  /** The type of an object with hidden state, if one was found. */
   hidden: string | undefined;
 
-  /** @param constants objects that are not looked into, by a name for each */
+  /** @param constants names for objects that are not traversed */
   constructor(constants: ReadonlyMap<object, string>) {
     this.#constants = constants;
   }
@@ -89,18 +130,18 @@ export class StateText {
       this.#text += `@${constant},`;
       return;
     }
-    const before = this.#met.get(value);
+    const before = this.#visited.get(value);
     if (before !== undefined) {
       this.#text += `#${before},`;
       return;
     }
-    this.#met.set(value, this.#met.size);
+    this.#visited.set(value, this.#visited.size);
     if (typeof value === 'function') this.#addFunction(value);
     else this.#addContent(value, kindOf(Object.getPrototypeOf(value) as object | null));
   }
 
   #addFunction(action: object): void {
-    const captured = capturedBy(action);
+    const captured = closures.get(action);
     if (!captured) {
       this.#text += `F${numberOf(action)},`;
       return;
@@ -111,7 +152,7 @@ export class StateText {
       try {
         this.add(read(i));
       } catch {
-        // The variable is declared later, and has no value yet.
+        // The variable is in its temporal dead zone.
         this.#text += '?';
       }
     }
@@ -132,7 +173,7 @@ export class StateText {
       this.hidden = Object.prototype.toString.call(value);
       this.#text += numberOf(value);
     }
-    // Lists, maps and sets can have fields, too.
+    // Arrays, maps and sets can have properties too.
     const count = Reflect.ownKeys(value).length;
     if (count > (kind === 'a' ? (value as readonly unknown[]).length + 1 : 0)) this.#addFields(value);
     this.#text += '}';

@@ -1,15 +1,53 @@
+// Observes the random draws of a simulation: when each one is made, and what a given one decides.
+
 import type { Body } from '../../api/message.js';
 import type { Plan } from '../../api/plan.js';
+import { lowerBound } from '../../base/binary-search.js';
 import { type DrawsOf, stream } from '../../base/random.js';
 import { type Loss, MessageTrace, type WantedMessages } from '../../cluster/simulation/message-trace.js';
 import { paceOf } from '../../cluster/simulation/network.js';
 import type { SimulatedEvent } from '../../cluster/simulation/simulated-event.js';
+import { Trace } from '../../cluster/simulation/trace.js';
 import type { Decision } from '../../run/explanation.js';
+
+/** A trace that records the time of each random draw. */
+export class DrawLog extends Trace {
+  /** Virtual time of each draw, in nanoseconds. */
+  readonly #times: number[] = [];
+  #now = 0;
+
+  /** Returns the random streams of a run with this seed, instrumented to record each draw. */
+  drawsOf(seed: string): DrawsOf {
+    return (label) => {
+      const { unit } = stream(seed, label);
+      return {
+        unit: () => {
+          this.#times.push(this.#now);
+          return unit();
+        },
+      };
+    };
+  }
+
+  override add({ at }: SimulatedEvent): void {
+    this.#now = at;
+  }
+
+  /** Returns the time of a draw in nanoseconds, or that of the last draw if the number is out of range. */
+  timeOf(draw: number): number {
+    return this.#times[Math.min(draw, this.#times.length - 1)] ?? 0;
+  }
+
+  /** Returns the number of draws made before a time. */
+  drawsBefore(ns: number): number {
+    return lowerBound(this.#times, ns);
+  }
+}
 
 type MessageDecision = Extract<Decision, { kind: 'message' }>;
 
-/** The draw that is watched, from when it is made. */
-interface Seen {
+/** The watched draw. */
+interface Draw {
   /** Name of its stream, such as `network/n1→n2`. */
   readonly label: string;
   readonly decides: string | undefined;
@@ -18,26 +56,26 @@ interface Seen {
 }
 
 /**
- * Watches what one draw of a run decides. It is the run's trace of messages, because what a draw decides shows in the event
- * that is planned next.
+ * Determines what one draw of a run decides. It is a message trace, because the effect of a draw shows in the next
+ * event that is scheduled.
  */
-export class DrawWitness extends MessageTrace {
+export class DrawObserver extends MessageTrace {
   readonly #draw: number;
   readonly #plan: Pick<Plan, 'seed' | 'network'>;
   #drawn = 0;
   #now = 0;
-  #seen: Seen | undefined;
-  /** True from the draw until something was planned because of it. */
+  #watched: Draw | undefined;
+  /** True from the draw until it causes an event to be scheduled. */
   #isWaiting = false;
   #lastPlanned: SimulatedEvent | undefined;
   #event: SimulatedEvent | undefined;
-  #fate: Pick<MessageDecision, 'arrivedAt' | 'lost'> & {
+  #outcome: Pick<MessageDecision, 'arrivedAt' | 'lost'> & {
     readonly lostAtOnce?: readonly [string, string, string];
   } = {};
 
   /**
-   * @param draw number of the draw, from 0
-   * @param wanted operations whose messages can be recognized
+   * @param draw the number of the draw, from 0
+   * @param wanted the operations whose messages should be identified
    */
   constructor(draw: number, plan: Pick<Plan, 'seed' | 'network'>, wanted: WantedMessages) {
     super(wanted);
@@ -45,7 +83,7 @@ export class DrawWitness extends MessageTrace {
     this.#draw = draw;
   }
 
-  /** The draws of the run. */
+  /** The random streams of the run. */
   readonly drawsOf: DrawsOf = (label) => {
     const { unit } = stream(this.#plan.seed, label);
     return {
@@ -57,10 +95,10 @@ export class DrawWitness extends MessageTrace {
     };
   };
 
-  #watch(seen: Seen): void {
-    this.#seen = seen;
-    // Whether a message is doubled is decided after it was sent.
-    if (seen.decides === 'duplication') this.#event = this.#lastPlanned;
+  #watch(draw: Draw): void {
+    this.#watched = draw;
+    // Duplication is decided after the message has been scheduled.
+    if (draw.decides === 'duplication') this.#event = this.#lastPlanned;
     else this.#isWaiting = true;
   }
 
@@ -76,38 +114,38 @@ export class DrawWitness extends MessageTrace {
     super.happened(event);
     this.#now = event.at;
     this.#isWaiting = false;
-    if (event === this.#event) this.#fate = { arrivedAt: event.at };
+    if (event === this.#event) this.#outcome = { arrivedAt: event.at };
   }
 
   override lost(event: SimulatedEvent, why: Loss): void {
     super.lost(event, why);
-    if (event === this.#event) this.#fate = { ...this.#fate, lost: why };
+    if (event === this.#event) this.#outcome = { ...this.#outcome, lost: why };
   }
 
   override lostAtOnce(from: string, to: string, body: Body, now: number, why: Loss): void {
     super.lostAtOnce(from, to, body, now, why);
     if (!this.#isWaiting) return;
     this.#isWaiting = false;
-    this.#fate = { lost: why, lostAtOnce: [from, to, body.type] };
+    this.#outcome = { lost: why, lostAtOnce: [from, to, body.type] };
   }
 
   override held(event: SimulatedEvent): void {
     super.held(event);
-    if (event === this.#event) this.#fate = {};
+    if (event === this.#event) this.#outcome = {};
   }
 
   override moved(event: SimulatedEvent, later: SimulatedEvent): void {
     super.moved(event, later);
-    // A draw may also decide when a message arrives that a link held back.
+    // A draw may also decide when a clogged link delivers a message.
     if (event !== this.#event && !this.#isWaiting) return;
     this.#isWaiting = false;
     this.#event = later;
   }
 
-  /** Returns what the draw decided, once the run has ended; undefined if the run has no such draw. */
+  /** What the draw decided; undefined if the run has no such draw. Valid after the run has finished. */
   get decision(): Decision | undefined {
-    if (!this.#seen) return undefined;
-    const { label, at, decides, value } = this.#seen;
+    if (!this.#watched) return undefined;
+    const { label, at, decides, value } = this.#watched;
     const node = label.split('/')[1] as string;
     const { group, at: plannedFor, type } = this.#event ?? {};
     const tookNs = (plannedFor ?? at) - at;
@@ -116,10 +154,10 @@ export class DrawWitness extends MessageTrace {
     if (label.startsWith('node/'))
       return group?.kind === 'timer' ? { kind: 'timer', node, tookNs } : { kind: 'choice', node };
     if (label.startsWith('pace/')) {
-      const [one = '', other = ''] = node.split('→');
-      return { kind: 'pace', from: one, to: other, factor: paceOf(value) };
+      const [from = '', to = ''] = node.split('→');
+      return { kind: 'pace', from, to, factor: paceOf(value) };
     }
-    const { lostAtOnce, ...fate } = this.#fate;
+    const { lostAtOnce, ...outcome } = this.#outcome;
     if (!group && !lostAtOnce) return undefined;
     const [from = group?.from ?? '', to = group?.place ?? '', sent = type ?? ''] = lostAtOnce ?? [];
     const traced = this.messages.find(
@@ -133,7 +171,7 @@ export class DrawWitness extends MessageTrace {
       to,
       type: sent,
       ...(traced?.operation !== undefined && { operation: traced.operation }),
-      ...fate,
+      ...outcome,
       ...(decides === 'duplication' && { again: value < this.#plan.network.duplication }),
     };
   }

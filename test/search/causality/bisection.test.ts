@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { stream } from '../../../src/base/random.js';
-import { findSteps, type FoundSteps } from '../../../src/search/causality/find-steps.js';
+import { findSteps, type FoundSteps } from '../../../src/search/causality/bisection.js';
 
-/** Searches a run of which the share of failing futures is known at every moment. */
+/** Searches a run whose failure rate is known at every fork point. */
 async function search(
   shareAfter: (shared: number) => number,
-  { draws = 50_000, seed = 'a', futures = 100 } = {},
+  { draws = 50_000, seed = 'a', forks = 100 } = {},
 ): Promise<FoundSteps & { runs: number }> {
   let runs = 0;
   const found = await findSteps({
     draws,
-    futures,
+    forks,
     first: Array.from({ length: 8 }, (_, index) => Math.round(((index + 1) * draws) / 9)),
     async count(shared, from, count) {
       runs += count;
@@ -26,7 +26,7 @@ async function search(
 
 describe('findSteps', () => {
   test.each(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'])(
-    'finds the only step, to the draw (%s)',
+    'finds the exact draw of a single step (%s)',
     async (seed) => {
       const { steps, runs } = await search((shared) => (shared > 31_415 ? 0.71 : 0.03), { seed });
       expect(steps[0]?.draw).toBe(31_415);
@@ -35,7 +35,7 @@ describe('findSteps', () => {
     },
   );
 
-  test('finds both steps where two things had to happen', async () => {
+  test('finds both steps if the failure has two causes', async () => {
     const { steps } = await search((shared) => (shared > 40_000 ? 1 : shared > 7 ? 0.4 : 0.02));
     expect(steps.map(({ draw }) => draw)).toEqual([40_000, 7]);
   });
@@ -47,17 +47,14 @@ describe('findSteps', () => {
     expect(steps[0]?.draw).toBe(30_000);
   });
 
-  test.each(['a', 'b', 'c', 'd'])(
-    'finds no step where the failure becomes likely little by little (%s)',
-    async (seed) => {
-      const { steps, curve } = await search((shared) => shared / 50_000, { seed });
-      expect(steps).toEqual([]);
-      // All first moments, the beginning and the end.
-      expect(curve.length).toBeGreaterThanOrEqual(10);
-    },
-  );
+  test.each(['a', 'b', 'c', 'd'])('finds no step if the failure rate rises gradually (%s)', async (seed) => {
+    const { steps, curve } = await search((shared) => shared / 50_000, { seed });
+    expect(steps).toEqual([]);
+    // The initial points, the start and the end.
+    expect(curve.length).toBeGreaterThanOrEqual(10);
+  });
 
-  test.each(['a', 'b', 'c', 'd'])('finds no step where every future fails', async (seed) => {
+  test.each(['a', 'b', 'c', 'd'])('finds no step if every fork fails', async (seed) => {
     const { steps, runs } = await search(() => 0.97, { seed });
     expect(steps).toEqual([]);
     expect(runs).toBeLessThan(400);
@@ -68,11 +65,11 @@ describe('findSteps', () => {
     expect(steps.map(({ draw }) => draw)).toEqual([499]);
   });
 
-  test('returns what it knows when it is ended early', async () => {
+  test('returns partial results if it is stopped early', async () => {
     let left = 5;
     const found = await findSteps({
       draws: 100,
-      futures: 10,
+      forks: 10,
       first: [20, 40, 60, 80],
       count: async (shared, _, count) =>
         left-- > 0 ? { failed: shared > 50 ? count : 0, of: count } : undefined,
