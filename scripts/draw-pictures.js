@@ -64,7 +64,7 @@ draw('linearizable', {
 });
 
 draw('not-linearizable', {
-  caption: 'Not linearizable: once somebody has read 1, nobody may read 0.',
+  caption: 'Not linearizable: after a read returns 1, no later read may return 0.',
   rows: [
     { name: 'client 1', bars: [{ from: 0, to: 8, words: 'write 1', kind: 'one' }] },
     { name: 'client 2', bars: [{ from: 1, to: 3.4, words: 'read → 1', kind: 'one', at: 2.2 }] },
@@ -73,7 +73,7 @@ draw('not-linearizable', {
 });
 
 draw('zones', {
-  caption: 'Zones 1 and 2 overlap: each value would have to come before the other.',
+  caption: 'Zones 1 and 2 overlap: each value would have to precede the other.',
   rows: [
     {
       name: 'client 1',
@@ -95,7 +95,7 @@ draw('zones', {
 });
 
 draw('backward-zone', {
-  caption: 'A zone that runs backward (call before return) fits anywhere, except inside another.',
+  caption: 'A backward zone (last call before first return) must not lie inside a forward zone.',
   rows: [
     {
       name: 'client 1',
@@ -107,14 +107,14 @@ draw('backward-zone', {
     { name: 'client 2', bars: [{ from: 3.6, to: 6, words: 'write 2', kind: 'bad' }] },
     {
       name: 'zone of 1',
-      bars: [{ from: 2, to: 8, words: 'nothing else may take effect in here', kind: 'one' }],
+      bars: [{ from: 2, to: 8, words: 'no other value may occur here', kind: 'one' }],
     },
     { name: 'zone of 2', bars: [{ from: 3.6, to: 6, words: 'inside', kind: 'bad' }] },
   ],
 });
 
 draw('layers', {
-  caption: 'Cut at the returns. A slot is used again after its operation has returned.',
+  caption: 'Layers end at returns. A slot is reused after its operation returns.',
   cuts: [2.4, 4.2, 6.2, 8.6],
   rows: [
     {
@@ -135,7 +135,7 @@ draw('layers', {
 });
 
 draw('unseen', {
-  caption: 'Nobody read 1 or 2: they may have been overwritten by 3 at once, in any order.',
+  caption: '1 and 2 were never read, so 3 may have overwritten them in any order.',
   rows: [
     { name: 'client 1', bars: [{ from: 0, to: 6, words: 'write 1', at: 2.6 }] },
     { name: 'client 2', bars: [{ from: 0.5, to: 7, words: 'write 2', at: 2.8 }] },
@@ -145,7 +145,7 @@ draw('unseen', {
 });
 
 draw('queue', {
-  caption: 'First in, not first out: 1 was in the queue before 2, and 2 was out before 1 was asked for.',
+  caption: 'Not FIFO: 1 was enqueued before 2, but 2 was dequeued before 1.',
   rows: [
     {
       name: 'client 1',

@@ -72,7 +72,7 @@ describe('check --model', () => {
     writeFileSync(join(cwd, 'many.edn.gz'), gzipSync(text));
     const many = splitbrain('check', 'many.edn.gz', '--model', 'register', '--verbose');
     expect(many.code, out).toBe(1);
-    expect(many.out).toMatch(/decided by only-order 19, zones 1\n/);
+    expect(many.out).toMatch(/decided by sequential 19, zones 1\n/);
     expect(many.out).toContain('✗ No single order explains 13');
   });
 

@@ -1,59 +1,64 @@
-import { type Attempt, longestAttempts } from './attempts.js';
-import { checkPartition, encode, IMPOSSIBLE_ANSWER, type PartitionResult, refute } from './partition.js';
-import type { Model, Scalar } from './model.js';
-import { answerOf, type TimedOperation } from './operation.js';
-import { deltaDebug } from './delta-debug.js';
-import { search } from './search.js';
-import { Transitions } from './transitions.js';
+// Shrinks a history that is not linearizable to a small counterexample.
+//
+// Removing operations can make a linearizable history illegal, so an operation is only dropped if the remaining ones
+// are illegal whether or not it took effect.
+
+import { appendTo, deltaDebug } from './core/arrays.js';
+import {
+  type Model,
+  type Operations,
+  outputOf,
+  returnTime,
+  type Scalar,
+  type TimedOperation,
+} from './core/model.js';
+import { longestPartialLinearizations, type PartialLinearization } from './partial-linearizations.js';
+import { checkPartition, encode, IMPOSSIBLE_OUTPUT, type PartitionResult, refute } from './partition.js';
+import type { SearchOperation } from './search/layers.js';
+import { search, type SearchLimits } from './search/search.js';
+import { Transitions } from './search/transitions.js';
 
 /** An explanation of why a partition is not linearizable. */
 export interface Explanation<Input, Output> {
-  /** A few operations that no order explains, whatever other operations took effect, in order of call. */
-  readonly operations: readonly TimedOperation<Input, Output>[];
-  /**
-   * Other operations on the same values. Whether these took effect makes no difference, but they show the sources of
-   * the values.
-   */
-  readonly context: readonly TimedOperation<Input, Output>[];
-  /** True if the operations are illegal in whatever state the object was before them. */
+  /** A few operations that cannot be linearized regardless of all others, in call order. */
+  readonly operations: Operations<Input, Output>;
+  /** Other operations on the same values. They do not affect the verdict, but show where the values came from. */
+  readonly context: Operations<Input, Output>;
+  /** True if the operations are illegal from every state, not just from the initial one. */
   readonly fromAnyState: boolean;
-  /** True if none of the operations can be left out; false if time ran out before that was known. */
+  /** True if no operation can be removed, and false if the time limit was reached first. */
   readonly isMinimal: boolean;
-  /** The longest beginnings of an order of operations and context, with the reason why each ends. */
-  readonly attempts: readonly Attempt<Input, Output>[];
+  /** The longest partial linearizations of the operations and their context. */
+  readonly partialLinearizations: readonly PartialLinearization<Input, Output>[];
 }
 
+/** Options of `explain`. */
 export interface ExplainOptions {
-  /** Maximum real time for reducing the number of operations, in milliseconds. */
+  /** Time limit for shrinking, in milliseconds. */
   readonly timeoutMs?: number;
 }
 
 const DEFAULT_TIMEOUT_MS = 10_000;
 
-/** Maximum memory for one check of fewer operations: a search that grows is not worth its time. */
+/** Memory limit for checking one candidate. A search that needs more is not worth its time. */
 const BYTES_PER_CHECK = 64 * 2 ** 20;
-/** Maximum number of states for `fromAnyState`; an object with more is always judged from its initial state. */
+/** Maximum number of states for `fromAnyState`. A model with more is always checked from its initial state. */
 const MAX_STATES = 1_000;
 const MAX_CONTEXT = 12;
-/**
- * Maximum number of operations that make an answer impossible; if there are more, the search may give a shorter
- * explanation.
- */
-const MAX_IMPOSSIBLE = 4;
+/** Maximum size of a conflict from `refute` that is used without shrinking. */
+const MAX_UNSHRUNK_CONFLICT = 4;
 
-/** The remaining part of a history from which others have been left out. */
-interface Remainder<Input, Output> {
-  readonly needed: readonly TimedOperation<Input, Output>[];
-  readonly others: readonly TimedOperation<Input, Output>[];
+/** A shrunk history. */
+interface Counterexample<Input, Output> {
+  readonly needed: Operations<Input, Output>;
+  readonly others: Operations<Input, Output>;
   readonly fromAnyState: boolean;
 }
 
 /**
- * Explains why a partition is not linearizable, with as few of its operations as possible. An operation is only left
- * out if it could not have made the rest legal: the remaining ones are illegal whether or not the others took effect.
- *
- * @param result result of `checkOperations` with the same model
- * @throws Error when the verdict of the partition is not false
+ * Explains why a partition is not linearizable, using as few of its operations as possible.
+ * @param result a partition from `checkOperations` with the same model
+ * @throws Error if the verdict of the partition is not false
  */
 export function explain<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -63,231 +68,209 @@ export function explain<State, Input, Output>(
   if (result.verdict !== false) {
     throw new Error(`Only a verdict of false can be explained; this one is ${result.verdict}.`);
   }
-  const until = performance.now() + timeoutMs;
-  const isOver = () => performance.now() > until;
-  // An impossible answer is a shorter explanation than the point at which a search ended.
-  const shorter = result.conflict ? undefined : refute(model, result.partition, result.operations);
-  const { needed, others, fromAnyState } = fewest(model, shorter ?? result, isOver);
-  const operations = inOrder(needed);
-  const context = inOrder(contextOf(model, operations, others));
-  const attempts = longestAttempts(model, operations, context, fromAnyState);
-  return { operations, context, fromAnyState, isMinimal: !isOver(), attempts };
+  const deadline = performance.now() + timeoutMs;
+  const shouldStop = () => performance.now() > deadline;
+  // An impossible output is a shorter explanation than the point at which a search got stuck.
+  const refuted = result.conflict ? undefined : refute(model, result.partition, result.operations);
+  const shrinker = new Shrinker(model, refuted ?? result, shouldStop);
+  const { needed, others, fromAnyState } = shrinker.shrink();
+  const operations = needed.toSorted((a, b) => a.call - b.call);
+  const context = shrinker.contextOf(operations, others).sort((a, b) => a.call - b.call);
+  const partialLinearizations = longestPartialLinearizations(model, operations, context, fromAnyState);
+  return { operations, context, fromAnyState, isMinimal: !shouldStop(), partialLinearizations };
 }
 
-function fewest<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  result: PartitionResult<Input, Output>,
-  isOver: () => boolean,
-): Remainder<Input, Output> {
-  const { method, operations, conflict = [] } = result;
-  const isImpossible = method === IMPOSSIBLE_ANSWER;
-  if (isImpossible && conflict.length <= MAX_IMPOSSIBLE) {
-    const needed = new Set(conflict);
-    const others = operations.filter((operation) => !needed.has(operation));
-    return { needed: conflict, others, fromAnyState: false };
+class Shrinker<State, Input, Output> {
+  readonly #model: Model<State, Input, Output>;
+  readonly #result: PartitionResult<Input, Output>;
+  readonly #limits: SearchLimits;
+
+  constructor(
+    model: Model<State, Input, Output>,
+    result: PartitionResult<Input, Output>,
+    shouldStop: () => boolean,
+  ) {
+    this.#model = model;
+    this.#result = result;
+    this.#limits = { maxBytes: BYTES_PER_CHECK, shouldStop };
   }
-  const past = upTo(model, result);
-  const fewer = withoutValues(model, { ...result, operations: past }, isOver);
-  return result.stuckAt ? lessBySearch(model, fewer, isOver) : lessByDecision(model, fewer, result, isOver);
-}
 
-/**
- * Returns the history up to the return at which the search ended. Operations that return later are still under way
- * there.
- */
-function upTo<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  { operations, stuckAt }: PartitionResult<Input, Output>,
-): TimedOperation<Input, Output>[] {
-  if (!stuckAt) return [...operations];
-  const end = stuckAt.return ?? Infinity;
-  const past: TimedOperation<Input, Output>[] = [];
-  for (const operation of operations) {
-    if (operation.call > end) continue;
-    const isDone = operation.outcome !== 'ok' || (operation.return ?? Infinity) <= end;
-    if (isDone) past.push(operation);
-    else if (!model.readOnly?.(operation.input, answerOf(operation)))
-      past.push({ ...operation, outcome: 'info' });
+  shrink(): Counterexample<Input, Output> {
+    const { method, operations, conflict = [], stuckAt } = this.#result;
+    if (method === IMPOSSIBLE_OUTPUT && conflict.length <= MAX_UNSHRUNK_CONFLICT)
+      return split(operations, conflict);
+    const remaining = this.#dropValues(stuckAt ? this.#prefix(stuckAt.return ?? Infinity) : operations);
+    return stuckAt ? this.#shrinkBySearch(remaining) : this.#shrinkByDecision(remaining);
   }
-  return past;
+
+  /** Returns the last few writers among `others` that involve the same values as `needed`. */
+  contextOf(
+    needed: Operations<Input, Output>,
+    others: Operations<Input, Output>,
+  ): TimedOperation<Input, Output>[] {
+    const values = new Set(needed.flatMap((operation) => this.#valuesOf(operation)));
+    return others
+      .filter(
+        (operation) =>
+          !this.#isReadOnly(operation) && this.#valuesOf(operation).some((value) => values.has(value)),
+      )
+      .slice(-MAX_CONTEXT);
+  }
+
+  /** Returns the history up to a time. Writers that are still pending then get an unknown outcome. */
+  #prefix(end: number): Operations<Input, Output> {
+    return this.#result.operations.flatMap((operation) => {
+      if (operation.call > end) return [];
+      if (operation.outcome !== 'ok' || returnTime(operation) <= end) return operation;
+      return this.#relax(operation);
+    });
+  }
+
+  /** Drops values together with all operations on them, if the model allows it. */
+  #dropValues(operations: Operations<Input, Output>): Operations<Input, Output> {
+    const { optional, fixed } = this.#clustersOf(operations);
+    if (optional.length < 2) return operations;
+    const { conflict, stuckAt } = this.#result;
+    const conflictSet = new Set(stuckAt ? [stuckAt] : conflict);
+    const clusters = deltaDebug(
+      optional,
+      optional.filter((cluster) => cluster.some((operation) => conflictSet.has(operation))),
+      (rest) => this.#isIllegal([...fixed, ...rest.flat()]),
+      this.#limits.shouldStop,
+    );
+    return [...fixed, ...clusters.flat()];
+  }
+
+  /** Groups operations by the connected components of their values, using union-find. */
+  #clustersOf(operations: Operations<Input, Output>): {
+    optional: Operations<Input, Output>[];
+    fixed: Operations<Input, Output>;
+  } {
+    const parent = new Map<Scalar, Scalar>();
+    const rootOf = (value: Scalar): Scalar => {
+      let root = value;
+      for (let next = parent.get(root); next !== undefined && next !== root; next = parent.get(root))
+        root = next;
+      parent.set(value, root);
+      return root;
+    };
+    const firstValues = operations.map((operation) => {
+      const values = this.#valuesOf(operation);
+      for (const value of values) parent.set(rootOf(value), rootOf(values[0] as Scalar));
+      return values[0];
+    });
+    const clusters = new Map<Scalar, TimedOperation<Input, Output>[]>();
+    const fixed: TimedOperation<Input, Output>[] = [];
+    for (const [index, operation] of operations.entries()) {
+      const value = firstValues[index];
+      if (value === undefined) fixed.push(operation);
+      else appendTo(clusters, rootOf(value), operation);
+    }
+    return { optional: [...clusters.values()], fixed };
+  }
+
+  /** Shrinks a history that a specialized procedure decided, by relaxing as many operations as possible. */
+  #shrinkByDecision(operations: Operations<Input, Output>): Counterexample<Input, Output> {
+    const conflictSet = new Set(this.#result.conflict);
+    const needed = deltaDebug(
+      operations.filter(({ outcome }) => outcome === 'ok'),
+      operations.filter((operation) => conflictSet.has(operation)),
+      (rest) => {
+        const kept = new Set(rest);
+        return this.#isIllegal(
+          operations.flatMap((operation) => (kept.has(operation) ? operation : this.#relax(operation))),
+        );
+      },
+      this.#limits.shouldStop,
+    );
+    return split(operations, needed);
+  }
+
+  /**
+   * Shrinks a history that the search decided. It keeps only a suffix if that is illegal from every state, and then
+   * drops readers and makes writers optional.
+   */
+  #shrinkBySearch(operations: Operations<Input, Output>): Counterexample<Input, Output> {
+    const transitions = new Transitions(this.#model);
+    const all = operations.map((operation) => ({
+      ...encode(this.#model, transitions, operation),
+      operation,
+    }));
+    const states = transitions.closure(MAX_STATES);
+    const isIllegal = (rest: readonly SearchOperation[], initial: readonly number[] = [0]): boolean =>
+      search(rest, transitions, { ...this.#limits, states: initial }).verdict === false;
+
+    const suffix = states && illegalSuffix(all, (window) => isIllegal(window, states));
+    const window = suffix ?? all;
+    const relaxed = (rest: readonly SearchOperation[]): SearchOperation[] => {
+      const kept = new Set(rest);
+      return window
+        .filter((encoded) => kept.has(encoded) || encoded.role !== 'reader')
+        .map((encoded) => (kept.has(encoded) ? encoded : asOptional(encoded)));
+    };
+    const certain = window.filter((encoded) => encoded.return < Infinity && !encoded.isOptional);
+    const needed = deltaDebug(
+      certain,
+      [],
+      (rest) => isIllegal(relaxed(rest), suffix && states),
+      this.#limits.shouldStop,
+    );
+    return {
+      needed: needed.map(({ operation }) => operation),
+      others: window.filter((encoded) => !needed.includes(encoded)).map(({ operation }) => operation),
+      fromAnyState: suffix !== undefined,
+    };
+  }
+
+  /** Drops a reader, and gives a writer an unknown outcome. */
+  #relax(operation: TimedOperation<Input, Output>): TimedOperation<Input, Output>[] {
+    return this.#isReadOnly(operation) ? [] : [{ ...operation, outcome: 'info' }];
+  }
+
+  #isIllegal(operations: Operations<Input, Output>): boolean {
+    return checkPartition(this.#model, this.#result.partition, operations, this.#limits).verdict === false;
+  }
+
+  #isReadOnly(operation: TimedOperation<Input, Output>): boolean {
+    return this.#model.readOnly?.(operation.input, outputOf(operation)) ?? false;
+  }
+
+  #valuesOf(operation: TimedOperation<Input, Output>): readonly Scalar[] {
+    return this.#model.values?.(operation.input, outputOf(operation)) ?? [];
+  }
 }
 
-/** Leaves out values with all operations on them, if the model allows that. */
-function withoutValues<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  { partition, operations, conflict = [], stuckAt }: PartitionResult<Input, Output>,
-  isOver: () => boolean,
-): readonly TimedOperation<Input, Output>[] {
-  const { optional, fixed } = clustersOf(model, operations);
-  if (optional.length < 2) return operations;
-  const suspects = new Set(stuckAt ? [stuckAt] : conflict);
-  const limits = { maxBytes: BYTES_PER_CHECK, isOver };
-  const clusters = deltaDebug(
-    optional,
-    optional.filter((cluster) => cluster.some((operation) => suspects.has(operation))),
-    (rest) => checkPartition(model, partition, [...fixed, ...rest.flat()], limits).verdict === false,
-    isOver,
-  );
-  return [...fixed, ...clusters.flat()];
+function split<Input, Output>(
+  all: Operations<Input, Output>,
+  needed: Operations<Input, Output>,
+): Counterexample<Input, Output> {
+  const kept = new Set(needed);
+  return { needed, others: all.filter((operation) => !kept.has(operation)), fromAnyState: false };
 }
 
-/**
- * Reduces a history that a faster method decided. It leaves out reads, and gives other operations an unknown outcome,
- * which the method can judge.
- */
-function lessByDecision<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly TimedOperation<Input, Output>[],
-  { partition, conflict = [] }: PartitionResult<Input, Output>,
-  isOver: () => boolean,
-): Remainder<Input, Output> {
-  const limits = { maxBytes: BYTES_PER_CHECK, isOver };
-  const suspects = new Set(conflict);
-  const needed = deltaDebug(
-    operations.filter(({ outcome }) => outcome === 'ok'),
-    operations.filter((operation) => suspects.has(operation)),
-    (rest) =>
-      checkPartition(model, partition, relaxAllBut(new Set(rest), operations, model), limits).verdict ===
-      false,
-    isOver,
-  );
-  const certain = new Set(needed);
-  return { needed, others: operations.filter((operation) => !certain.has(operation)), fromAnyState: false };
-}
-
-/**
- * Reduces a history that the search decided. It keeps only the last operations before the search ended, if these are
- * illegal in any earlier state. Of these it leaves out reads, and makes others optional.
- */
-function lessBySearch<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly TimedOperation<Input, Output>[],
-  isOver: () => boolean,
-): Remainder<Input, Output> {
-  const transitions = new Transitions(model);
-  const past = operations.map((operation) => ({ operation, encoded: encode(model, transitions, operation) }));
-  const states = transitions.closure(MAX_STATES);
-  const limits = { maxBytes: BYTES_PER_CHECK, isOver };
-  const isIllegal = (rest: readonly Encoded<Input, Output>[], first?: readonly number[]): boolean =>
-    search(
-      rest.map(({ encoded }) => encoded),
-      transitions,
-      first ? { ...limits, states: first } : limits,
-    ).verdict === false;
-
-  const recent = states && lastIllegal(past, (window) => isIllegal(window, states));
-  const window = recent ?? past;
-  const certain = window.filter(({ encoded }) => encoded.return < Infinity && !encoded.isOptional);
-  const relaxed = (kept: readonly Encoded<Input, Output>[]): Encoded<Input, Output>[] => {
-    const stay = new Set(kept);
-    return window
-      .filter((operation) => stay.has(operation) || operation.encoded.role !== 'reader')
-      .map((operation) => (stay.has(operation) ? operation : asOptional(operation)));
-  };
-  const needed = deltaDebug(certain, [], (rest) => isIllegal(relaxed(rest), recent && states), isOver);
-  return {
-    needed: needed.map(({ operation }) => operation),
-    others: window.filter((operation) => !needed.includes(operation)).map(({ operation }) => operation),
-    fromAnyState: recent !== undefined,
-  };
-}
-
-interface Encoded<Input, Output> {
-  readonly operation: TimedOperation<Input, Output>;
-  readonly encoded: ReturnType<typeof encode>;
-}
-
-const asOptional = <Input, Output>({
-  operation,
-  encoded,
-}: Encoded<Input, Output>): Encoded<Input, Output> => ({
-  operation,
-  encoded: { ...encoded, isOptional: encoded.return < Infinity },
+const asOptional = <Encoded extends SearchOperation>(operation: Encoded): Encoded => ({
+  ...operation,
+  isOptional: operation.return < Infinity,
 });
 
 /**
- * Returns the fewest last operations, doubling their number, that are illegal from any state. Operations that were
- * under way when these began may have taken effect before.
+ * Returns a short illegal suffix of a history, found by doubling its length. Writers that are pending at its start are
+ * optional, because they may have taken effect earlier.
  */
-function lastIllegal<Input, Output>(
-  past: readonly Encoded<Input, Output>[],
-  isIllegal: (window: readonly Encoded<Input, Output>[]) => boolean,
-): readonly Encoded<Input, Output>[] | undefined {
-  const returns = past
-    .map(({ encoded }) => encoded.return)
+function illegalSuffix<Encoded extends SearchOperation>(
+  operations: readonly Encoded[],
+  isIllegal: (window: readonly Encoded[]) => boolean,
+): readonly Encoded[] | undefined {
+  const returns = operations
+    .map((operation) => operation.return)
     .filter((end) => end < Infinity)
     .sort((a, b) => b - a);
   for (let size = 8; size < returns.length; size *= 2) {
     const start = returns[size] as number;
-    const window = past
-      .filter(({ encoded }) => encoded.return > start && (encoded.call > start || encoded.role !== 'reader'))
-      .map((operation) => (operation.encoded.call > start ? operation : asOptional(operation)));
+    const window = operations
+      .filter(({ call, return: end, role }) => end > start && (call > start || role !== 'reader'))
+      .map((operation) => (operation.call > start ? operation : asOptional(operation)));
     if (isIllegal(window)) return window;
   }
   return undefined;
 }
-
-/** Groups operations that can only be left out together, because some operation connects their values. */
-function clustersOf<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  operations: readonly TimedOperation<Input, Output>[],
-): { optional: TimedOperation<Input, Output>[][]; fixed: TimedOperation<Input, Output>[] } {
-  const tied = new Map<Scalar, Scalar>();
-  const rootOf = (value: Scalar): Scalar => {
-    let root = value;
-    for (let next = tied.get(root); next !== undefined && next !== root; next = tied.get(root)) root = next;
-    tied.set(value, root);
-    return root;
-  };
-  const about = operations.map((operation) => {
-    const values = valuesOf(model, operation);
-    for (const value of values) tied.set(rootOf(value), rootOf(values[0] as Scalar));
-    return values[0];
-  });
-  const clusters = new Map<Scalar, TimedOperation<Input, Output>[]>();
-  const fixed: TimedOperation<Input, Output>[] = [];
-  for (const [index, operation] of operations.entries()) {
-    const value = about[index];
-    const cluster = value === undefined ? fixed : clusters.get(rootOf(value));
-    if (cluster) cluster.push(operation);
-    else clusters.set(rootOf(value as Scalar), [operation]);
-  }
-  return { optional: [...clusters.values()], fixed };
-}
-
-/**
- * Gives all operations except these an unknown outcome, and leaves out reads among them, because they have no effect.
- */
-function relaxAllBut<State, Input, Output>(
-  certain: ReadonlySet<TimedOperation<Input, Output>>,
-  operations: readonly TimedOperation<Input, Output>[],
-  model: Model<State, Input, Output>,
-): TimedOperation<Input, Output>[] {
-  return operations
-    .filter((operation) => certain.has(operation) || !model.readOnly?.(operation.input, answerOf(operation)))
-    .map((operation) => (certain.has(operation) ? operation : { ...operation, outcome: 'info' }));
-}
-
-function contextOf<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  needed: readonly TimedOperation<Input, Output>[],
-  others: readonly TimedOperation<Input, Output>[],
-): TimedOperation<Input, Output>[] {
-  const about = new Set(needed.flatMap((operation) => valuesOf(model, operation)));
-  return others
-    .filter(
-      (operation) =>
-        !model.readOnly?.(operation.input, answerOf(operation)) &&
-        valuesOf(model, operation).some((value) => about.has(value)),
-    )
-    .slice(-MAX_CONTEXT);
-}
-
-const valuesOf = <State, Input, Output>(
-  model: Model<State, Input, Output>,
-  operation: TimedOperation<Input, Output>,
-): readonly Scalar[] => model.values?.(operation.input, answerOf(operation)) ?? [];
-
-const inOrder = <Input, Output>(
-  operations: readonly TimedOperation<Input, Output>[],
-): TimedOperation<Input, Output>[] => [...operations].sort((a, b) => a.call - b.call);

@@ -1,3 +1,5 @@
+// Searches the partitions of a history in worker threads.
+
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import {
@@ -5,180 +7,146 @@ import {
   type CheckResult,
   DEFAULT_MEMORY_MB,
   DEFAULT_TIMEOUT_MS,
-  partitionsOf,
-  verdictOf,
+  Scheduler,
+  type Turn,
 } from './check.js';
+import { pick } from './core/arrays.js';
+import type { Model, Operations } from './core/model.js';
 import type { SearchedPartition } from './partition.js';
-import type { Model } from './model.js';
-import type { TimedOperation } from './operation.js';
-import { type Turn, Turns } from './turns.js';
 
-/** The location of a model. Workers load it from there, because functions cannot be sent to them. */
+/** Where workers load a model from, since functions cannot be sent to them. */
 export interface ModelReference {
   /** URL of a module. Default: `porcupine-ts` itself. */
   readonly module?: string | URL;
-  /** Name of the module's export: a model, or a function that makes one. */
+  /** Name of the export: a model, or a function that returns one. */
   readonly name: string;
-  /** Arguments of the function; anything that can be cloned. Without them, the export is the model itself. */
+  /** Arguments of the function, which must be cloneable. Without them, the export is the model itself. */
   readonly arguments?: readonly unknown[];
 }
 
+/** Options of `checkInParallel`. */
 export interface ParallelOptions extends Omit<CheckOptions, 'maxConfigurations'> {
-  /** Number of threads. Default: as many as the machine can run at the same time. */
+  /** Number of threads. Default: `os.availableParallelism()`. */
   readonly workers?: number;
-  /** Stops the check: the promise is rejected with the signal's reason. */
+  /** Aborts the check, rejecting the promise with the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
-/** The data with which a worker starts. */
-export interface WorkerStart {
-  readonly reference: Required<Pick<ModelReference, 'module' | 'name'>> & ModelReference;
+/** The `workerData` of a worker. */
+export interface WorkerData {
+  readonly reference: ModelReference;
   readonly maxBytes: number;
-  /** Time limit, in milliseconds since the epoch. */
-  readonly until: number;
+  /** Deadline in milliseconds since the epoch. */
+  readonly deadline: number;
 }
 
-/** A worker's answer: a result with positions instead of operations. */
-export interface Found {
-  readonly verdict: boolean | 'unknown';
-  readonly method: string;
+/** Maximum number of operations that get a first turn in the calling thread. A worker takes about 50 ms to start. */
+const MAX_LOCAL_OPERATIONS = 20_000;
+
+/** The response of a worker, with indexes instead of operations. */
+export interface WorkerResult extends Omit<
+  SearchedPartition<never, never>,
+  'operations' | 'linearization' | 'conflict' | 'stuckAt'
+> {
   readonly linearization: readonly number[];
+  readonly conflict: readonly number[] | undefined;
+  /** -1 if there is none. */
   readonly stuckAt: number;
-  readonly conflict?: readonly number[];
-  readonly configurations: number;
-  readonly isPaused?: true;
-}
-
-/** A search that is sent to a worker. */
-export interface Search {
-  readonly operations: readonly TimedOperation<unknown, unknown>[];
-  readonly maxConfigurations: number;
 }
 
 /**
- * Maximum number of operations that are first searched in this thread. Longer histories are searched in other threads
- * at once; these take about 50 ms to start.
- */
-const MAX_OPERATIONS_HERE = 20_000;
-
-/**
- * Decides like `checkOperations`, but searches several partitions at the same time, each in its own thread. Partitions
- * that need no search, or only a short one, are decided in this thread, because that takes less time than starting
- * another.
- *
- * @throws Error when the module has no such model, or when the model throws
+ * Like `checkOperations`, but searches several partitions concurrently in worker threads. Partitions that need no
+ * search, or only a short one, are decided in the calling thread.
+ * @throws Error if the module does not export the model, or if the model throws
  */
 export async function checkInParallel<Input, Output>(
   reference: ModelReference,
-  operations: readonly TimedOperation<Input, Output>[],
-  {
+  operations: Operations<Input, Output>,
+  options: ParallelOptions = {},
+): Promise<CheckResult<Input, Output>> {
+  const {
     timeoutMs = DEFAULT_TIMEOUT_MS,
     maxMemoryMb = DEFAULT_MEMORY_MB,
     workers = availableParallelism(),
     signal,
-  }: ParallelOptions = {},
-): Promise<CheckResult<Input, Output>> {
+  } = options;
   signal?.throwIfAborted();
   const module = String(reference.module ?? new URL('index.js', import.meta.url));
-  const start: WorkerStart = {
+  const workerData: WorkerData = {
     reference: { ...reference, module },
     maxBytes: maxMemoryMb * 2 ** 20,
-    until: Date.now() + timeoutMs,
+    deadline: Date.now() + timeoutMs,
   };
-  const model = await loadModel<Input, Output>(start.reference);
-  const parts = partitionsOf(model, operations);
-  const turns = new Turns(model, parts);
-  if (turns.operations <= MAX_OPERATIONS_HERE) {
-    turns.searchOnce(model, { maxBytes: start.maxBytes, isOver: () => Date.now() > start.until });
-  }
-  const count = Math.min(Math.max(1, workers), turns.waiting);
-  const threads = Array.from({ length: count }, () => new Thread(start));
-  try {
-    await searchInThreads(threads, turns, signal);
-  } finally {
-    await Promise.all(threads.map((thread) => thread.end()));
-  }
-  const partitions = turns.results(parts);
-  return { verdict: verdictOf(partitions), partitions };
-}
-
-/** Searches the waiting partitions in threads. Ends when none is left, or at the first one that is not linearizable. */
-function searchInThreads<Input, Output>(
-  threads: readonly Thread[],
-  turns: Turns<unknown, Input, Output>,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    // The signal may have been aborted while this thread was searching.
-    signal?.throwIfAborted();
-    const searches = threads.map(async (thread) => {
-      for (let turn = turns.next(); turn; turn = turns.next()) turns.found(turn, await thread.search(turn));
-      if (turns.isIllegal) resolve();
+  const scheduler = new Scheduler(await loadModel<Input, Output>(workerData.reference), operations);
+  if (scheduler.queue.reduce((sum, turn) => sum + turn.operations.length, 0) <= MAX_LOCAL_OPERATIONS) {
+    scheduler.searchOnce({
+      maxBytes: workerData.maxBytes,
+      shouldStop: () => Date.now() > workerData.deadline,
     });
-    Promise.all(searches).then(() => resolve(), reject);
-    signal?.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-  });
+  }
+  const length = scheduler.isIllegal ? 0 : Math.min(Math.max(1, workers), scheduler.queue.length);
+  const threads = Array.from(
+    { length },
+    () => new Worker(new URL('worker.js', import.meta.url), { workerData }),
+  );
+  try {
+    await new Promise<void>((resolve, reject) => {
+      // The signal may have been aborted while this thread was searching.
+      signal?.throwIfAborted();
+      const searches = threads.map(async (thread) => {
+        for (let turn = scheduler.next(); turn; turn = scheduler.next())
+          scheduler.record(turn, await searchIn(thread, turn));
+        if (scheduler.isIllegal) resolve();
+      });
+      Promise.all(searches).then(() => resolve(), reject);
+      signal?.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+    });
+  } finally {
+    await Promise.all(threads.map((thread) => thread.removeAllListeners().terminate()));
+  }
+  return scheduler.result();
 }
 
 /**
  * Imports a model.
- * @throws Error when the module exports no model of that name
+ * @throws Error if the module exports no model of that name
  */
-export async function loadModel<Input, Output>({
-  module,
-  name,
-  arguments: given,
-}: WorkerStart['reference']): Promise<Model<unknown, Input, Output>> {
+export async function loadModel<Input, Output>(
+  reference: ModelReference,
+): Promise<Model<unknown, Input, Output>> {
+  const { module, name, arguments: args } = reference;
   const exported = (await import(String(module))) as Readonly<Record<string, unknown>>;
   const found = exported[name];
   const model =
-    given && typeof found === 'function'
-      ? (found as (...of: readonly unknown[]) => unknown)(...given)
-      : found;
+    args && typeof found === 'function' ? (found as (...of: readonly unknown[]) => unknown)(...args) : found;
   if (typeof model === 'object' && model !== null && 'init' in model && 'step' in model) {
     return model as Model<unknown, Input, Output>;
   }
   throw new Error(
-    `${String(module)} exports no model "${name}"${given ? ' that can be made with arguments' : ''}. It exports ${Object.keys(exported).join(', ')}. A function that makes a model needs \`arguments\`, if only an empty list.`,
+    `${String(module)} exports no model "${name}"${args ? ' that takes arguments' : ''}. Available exports: ${Object.keys(exported).join(', ')}. A function that returns a model needs \`arguments\`, even if the list is empty.`,
   );
 }
 
-/** A worker that searches one partition after the other. */
-class Thread {
-  readonly #worker: Worker;
-
-  constructor(start: WorkerStart) {
-    this.#worker = new Worker(new URL('worker.js', import.meta.url), { workerData: start });
-  }
-
-  search<Input, Output>({
-    partition,
-    operations,
-    maxConfigurations,
-  }: Turn<Input, Output>): Promise<SearchedPartition<Input, Output>> {
-    const at = (position: number) => operations[position] as TimedOperation<Input, Output>;
-    return new Promise((resolve, reject) => {
-      this.#worker.removeAllListeners();
-      this.#worker.once('error', reject);
-      this.#worker.once('exit', (code) => {
-        reject(new Error(`The worker that searched partition "${partition}" ended with code ${code}.`));
+function searchIn<Input, Output>(
+  thread: Worker,
+  turn: Turn<Input, Output>,
+): Promise<SearchedPartition<Input, Output>> {
+  const { partition, operations } = turn;
+  return new Promise((resolve, reject) => {
+    thread.removeAllListeners();
+    thread.once('error', reject);
+    thread.once('exit', (code) =>
+      reject(new Error(`The worker for partition "${partition}" exited with code ${code}.`)),
+    );
+    thread.once('message', ({ linearization, stuckAt, conflict, ...result }: WorkerResult) => {
+      resolve({
+        ...result,
+        operations,
+        linearization: pick(operations, linearization),
+        ...(conflict && { conflict: pick(operations, conflict) }),
+        ...(stuckAt >= 0 && { stuckAt: operations[stuckAt] }),
       });
-      this.#worker.once('message', ({ linearization, stuckAt, conflict, ...found }: Found) => {
-        resolve({
-          partition,
-          ...found,
-          operations,
-          linearization: linearization.map(at),
-          ...(conflict && { conflict: conflict.map(at) }),
-          ...(stuckAt >= 0 && { stuckAt: at(stuckAt) }),
-        });
-      });
-      this.#worker.postMessage({ operations, maxConfigurations } satisfies Search);
     });
-  }
-
-  async end(): Promise<void> {
-    this.#worker.removeAllListeners();
-    await this.#worker.terminate();
-  }
+    thread.postMessage(turn);
+  });
 }

@@ -1,61 +1,60 @@
-import type { SearchOperation } from './layers.js';
-import type { Model } from './model.js';
-import { isOnlyOrderLegal } from './only-order.js';
-import { answerOf, type TimedOperation } from './operation.js';
-import { search, type SearchLimits } from './search.js';
-import { Transitions } from './transitions.js';
+// Decides one partition with the cheapest exact method that applies.
 
-/** The result for one independent part of the object. */
+import { pick } from './core/arrays.js';
+import {
+  type Decision,
+  type Model,
+  type Operations,
+  outputOf,
+  returnTime,
+  type TimedOperation,
+} from './core/model.js';
+import type { Role, SearchOperation } from './search/layers.js';
+import { search, type SearchLimits } from './search/search.js';
+import { Transitions } from './search/transitions.js';
+
+/** The result for one partition. */
 export interface PartitionResult<Input, Output> {
-  /** Name of the partition; empty if the model has none. */
+  /** Name of the partition, or empty if the model does not partition. */
   readonly partition: string;
   readonly verdict: boolean | 'unknown';
-  /**
-   * The method that decided it: `only-order`, `depth-first` or `breadth-first` search, or the name of a faster method.
-   */
+  /** The deciding method: `sequential`, `impossible-output`, `depth-first`, `breadth-first`, or one of the model's. */
   readonly method: string;
-  /** The operations that were judged: those of this partition that may have had an effect or returned a result. */
-  readonly operations: readonly TimedOperation<Input, Output>[];
-  /**
-   * An order that explains the operations, or the longest beginning of one; empty if a faster method of the model
-   * decided.
-   */
-  readonly linearization: readonly TimedOperation<Input, Output>[];
-  /** A few operations that contradict each other; only from a faster method. */
-  readonly conflict?: readonly TimedOperation<Input, Output>[];
-  /**
-   * The operation before whose return every order ended. Present after a search and for an impossible answer, unless
-   * the verdict is true.
-   */
+  /** The operations that were checked, which excludes failed operations and reads with an unknown outcome. */
+  readonly operations: Operations<Input, Output>;
+  /** A linearization, or the longest partial one. Empty if a specialized procedure decided. */
+  readonly linearization: Operations<Input, Output>;
+  /** A few operations that contradict each other. Only specialized procedures provide them. */
+  readonly conflict?: Operations<Input, Output>;
+  /** The first operation whose return no partial linearization gets past. Set by the search and by `refute`. */
   readonly stuckAt?: TimedOperation<Input, Output>;
   /** Number of configurations that the search visited. */
   readonly configurations: number;
-  /** True if the search was stopped, because another partition is known not to be linearizable. */
-  readonly isCutShort?: true;
+  /** True if the search was canceled because another partition is not linearizable. */
+  readonly isCanceled?: true;
 }
 
-/** The result of one turn of a partition. */
+/** The result of one turn of the search. */
 export interface SearchedPartition<Input, Output> extends PartitionResult<Input, Output> {
-  /** True if the turn was too short to decide. */
+  /** True if the budget ran out. */
   readonly isPaused?: true;
 }
 
-/** The method for a partition with an answer that is impossible, whatever other operations took effect. */
-export const IMPOSSIBLE_ANSWER = 'impossible-answer';
+/** The method reported if the model's `refute` found a conflict. */
+export const IMPOSSIBLE_OUTPUT = 'impossible-output';
 
 /**
- * Maximum number of operations in a small partition, for which the order of methods is different. The cheapest method
- * for most of these comes first. Small partitions are first tried for their only order, which for many operations would
- * make many large states. And they are searched before they are examined for an impossible answer, which is unnecessary
- * if the search ends soon.
+ * Maximum number of operations in a small partition. Small partitions are first tested for being sequential, which
+ * would create too many large states for big ones. They are also searched before `refute` is tried, because most of
+ * their searches end immediately.
  */
-const MAX_OF_SMALL = 200;
+const MAX_SMALL_PARTITION = 200;
 
-/** Decides one partition that `partitionsOf` returned. */
+/** Decides one partition. */
 export function checkPartition<State, Input, Output>(
   model: Model<State, Input, Output>,
   partition: string,
-  operations: readonly TimedOperation<Input, Output>[],
+  operations: Operations<Input, Output>,
   limits: SearchLimits,
 ): PartitionResult<Input, Output> {
   return (
@@ -63,106 +62,97 @@ export function checkPartition<State, Input, Output>(
   );
 }
 
-/**
- * Decides one partition without a search: by its only order, by the model's own fast method, or, unless it is small, by
- * an answer that is impossible whatever the other operations did. Returns undefined if none of these applies.
- */
+/** Decides one partition without a search, or returns undefined if that is not possible. */
 export function decidePartition<State, Input, Output>(
   model: Model<State, Input, Output>,
   partition: string,
-  operations: readonly TimedOperation<Input, Output>[],
+  operations: Operations<Input, Output>,
 ): PartitionResult<Input, Output> | undefined {
-  const isSmall = operations.length <= MAX_OF_SMALL;
-  if (isSmall && isOnlyOrderLegal(model, operations)) {
-    const [verdict, method, linearization] = [true, 'only-order', operations] as const;
-    return { partition, verdict, method, operations, linearization, configurations: 0 };
+  const isSmall = operations.length <= MAX_SMALL_PARTITION;
+  if (isSmall && isSequentiallyLegal(model, operations)) {
+    return {
+      partition,
+      verdict: true,
+      method: 'sequential',
+      operations,
+      linearization: operations,
+      configurations: 0,
+    };
   }
   const decision = model.decide?.(operations);
-  if (!decision) return isSmall ? undefined : refute(model, partition, operations);
-  const { linearizable, method, conflict } = decision;
-  return {
-    partition,
-    verdict: linearizable,
-    method,
-    operations,
-    linearization: [],
-    ...(conflict && {
-      conflict: conflict.map((index) => operations[index] as TimedOperation<Input, Output>),
-    }),
-    configurations: 0,
-  };
+  if (decision) return resultOf(decision, partition, operations);
+  return isSmall ? undefined : refute(model, partition, operations);
 }
 
-/**
- * Returns the result for a partition with an answer that is impossible whatever the other operations did; undefined if
- * none is found.
- */
+/** Returns a negative result if the model's `refute` finds a conflict. */
 export function refute<State, Input, Output>(
   model: Model<State, Input, Output>,
   partition: string,
-  operations: readonly TimedOperation<Input, Output>[],
+  operations: Operations<Input, Output>,
 ): PartitionResult<Input, Output> | undefined {
-  const conflict = model
-    .impossible?.(operations)
-    ?.map((index) => operations[index] as TimedOperation<Input, Output>);
-  return (
-    conflict && {
-      partition,
-      verdict: false,
-      method: IMPOSSIBLE_ANSWER,
-      operations,
-      linearization: [],
-      conflict,
-      // No order gets beyond this operation.
-      stuckAt: conflict.at(-1) as TimedOperation<Input, Output>,
-      configurations: 0,
-    }
+  const conflict = model.refute?.(operations);
+  if (!conflict) return undefined;
+  const result = resultOf(
+    { linearizable: false, method: IMPOSSIBLE_OUTPUT, conflict },
+    partition,
+    operations,
   );
+  return { ...result, stuckAt: result.conflict?.at(-1) as TimedOperation<Input, Output> };
+}
+
+function resultOf<Input, Output>(
+  { linearizable: verdict, method, conflict }: Decision,
+  partition: string,
+  operations: Operations<Input, Output>,
+): PartitionResult<Input, Output> {
+  const result = { partition, verdict, method, operations, linearization: [], configurations: 0 };
+  return conflict ? { ...result, conflict: pick(operations, conflict) } : result;
 }
 
 /**
- * Decides one partition by searching for an order. A small partition is examined for an impossible answer when the
- * search first checks its limits, because most searches end before.
+ * Decides one partition by searching for a linearization. For a small partition, `refute` runs the first time that
+ * the search checks its limits.
  */
 export function searchPartition<State, Input, Output>(
   model: Model<State, Input, Output>,
   partition: string,
-  operations: readonly TimedOperation<Input, Output>[],
+  operations: Operations<Input, Output>,
   limits: SearchLimits,
 ): SearchedPartition<Input, Output> {
-  if (operations.length > MAX_OF_SMALL) return findOrder(model, partition, operations, limits);
-  let hasLooked = false;
+  if (operations.length > MAX_SMALL_PARTITION) return findLinearization(model, partition, operations, limits);
+  let hasTriedRefuting = false;
   let refuted: PartitionResult<Input, Output> | undefined;
-  const isOver = (): boolean => {
-    if (!hasLooked) refuted = refute(model, partition, operations);
-    hasLooked = true;
-    return refuted !== undefined || limits.isOver();
+  const shouldStop = (): boolean => {
+    if (!hasTriedRefuting) refuted = refute(model, partition, operations);
+    hasTriedRefuting = true;
+    return refuted !== undefined || limits.shouldStop();
   };
-  const found = findOrder(model, partition, operations, { ...limits, isOver });
+  const found = findLinearization(model, partition, operations, { ...limits, shouldStop });
   return refuted ?? found;
 }
 
-function findOrder<State, Input, Output>(
+function findLinearization<State, Input, Output>(
   model: Model<State, Input, Output>,
   partition: string,
-  operations: readonly TimedOperation<Input, Output>[],
+  operations: Operations<Input, Output>,
   limits: SearchLimits,
 ): SearchedPartition<Input, Output> {
-  const unseen = new Set(model.unseen?.(operations));
-  const seen = unseen.size === 0 ? operations : operations.filter((_, index) => !unseen.has(index));
+  const unobserved = new Set(model.unobserved?.(operations));
+  const observed =
+    unobserved.size === 0 ? operations : operations.filter((_, index) => !unobserved.has(index));
   const transitions = new Transitions(model);
   const { linearization, stuckAt, ...found } = search(
-    seen.map((operation) => encode(model, transitions, operation)),
+    observed.map((operation) => encode(model, transitions, operation)),
     transitions,
     limits,
   );
-  const at = (position: number) => seen[position] as TimedOperation<Input, Output>;
+  const stuck = stuckAt === undefined ? undefined : observed[stuckAt];
   return {
     partition,
     ...found,
     operations,
-    linearization: linearization.map(at),
-    ...(stuckAt !== undefined && { stuckAt: at(stuckAt) }),
+    linearization: pick(observed, linearization),
+    ...(stuck && { stuckAt: stuck }),
   };
 }
 
@@ -172,16 +162,30 @@ export function encode<State, Input, Output>(
   transitions: Transitions<State, Input, Output>,
   operation: TimedOperation<Input, Output>,
 ): SearchOperation {
-  const { input, call, return: end, outcome } = operation;
-  const answer = answerOf(operation);
-  return {
-    call,
-    return: outcome === 'ok' ? (end as number) : Infinity,
-    step: transitions.operation(input, answer),
-    role: model.readOnly?.(input, answer)
-      ? 'reader'
-      : model.overwrites?.(input, answer)
-        ? 'overwriter'
-        : 'updater',
-  };
+  const { input, call } = operation;
+  const output = outputOf(operation);
+  let role: Role = 'updater';
+  if (model.readOnly?.(input, output)) role = 'reader';
+  else if (model.overwrites?.(input, output)) role = 'overwriter';
+  return { call, return: returnTime(operation), step: transitions.operation(input, output), role };
+}
+
+/**
+ * Returns whether the operations are sequential and legal in that order. A result of false proves nothing, because
+ * operations may overlap, have an unknown outcome, or lead to several states.
+ */
+export function isSequentiallyLegal<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  operations: Operations<Input, Output>,
+): boolean {
+  let state = model.init();
+  let end = -Infinity;
+  for (const { input, output, outcome, call, return: returned } of operations) {
+    if (outcome !== 'ok' || call < end) return false;
+    const after = model.step(state, input, output as Output);
+    if (after.length !== 1) return false;
+    state = after[0] as State;
+    end = returned as number;
+  }
+  return true;
 }

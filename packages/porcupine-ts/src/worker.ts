@@ -1,30 +1,28 @@
-// A thread of `checkInParallel`: searches the partitions that it is sent.
+// The worker thread of `checkInParallel`, which searches the partitions that it receives.
 import { parentPort, workerData } from 'node:worker_threads';
+import type { Turn } from './check.js';
+import type { TimedOperation } from './core/model.js';
+import { loadModel, type WorkerData, type WorkerResult } from './parallel.js';
 import { searchPartition } from './partition.js';
-import type { TimedOperation } from './operation.js';
-import { type Found, loadModel, type Search, type WorkerStart } from './parallel.js';
 
-const { reference, maxBytes, until } = workerData as WorkerStart;
-const model = await loadModel<unknown, unknown>(reference);
-const limits = { maxBytes, isOver: () => Date.now() > until };
+const { reference, maxBytes, deadline } = workerData as WorkerData;
+const model = await loadModel(reference);
 
-parentPort?.on('message', ({ operations, maxConfigurations }: Search) => {
-  const position = new Map(operations.map((operation, index) => [operation, index]));
-  const positionOf = (operation: TimedOperation<unknown, unknown>): number => position.get(operation) ?? -1;
-  const { verdict, method, linearization, stuckAt, conflict, configurations, isPaused } = searchPartition(
-    model,
-    '',
-    operations,
-    { ...limits, maxConfigurations },
-  );
-  const found: Found = {
-    verdict,
-    method,
-    linearization: linearization.map(positionOf),
-    stuckAt: stuckAt ? positionOf(stuckAt) : -1,
-    ...(conflict && { conflict: conflict.map(positionOf) }),
-    configurations,
-    ...(isPaused && { isPaused }),
-  };
-  parentPort?.postMessage(found);
+parentPort?.on('message', ({ partition, operations, maxConfigurations }: Turn) => {
+  const indexes = new Map(operations.map((operation, index) => [operation, index]));
+  const indexOf = (operation: TimedOperation<unknown, unknown>): number => indexes.get(operation) ?? -1;
+  const limits = { maxBytes, maxConfigurations, shouldStop: () => Date.now() > deadline };
+  const {
+    operations: _,
+    linearization,
+    stuckAt,
+    conflict,
+    ...result
+  } = searchPartition(model, partition, operations, limits);
+  parentPort?.postMessage({
+    ...result,
+    linearization: linearization.map(indexOf),
+    stuckAt: stuckAt ? indexOf(stuckAt) : -1,
+    conflict: conflict?.map(indexOf),
+  } satisfies WorkerResult);
 });

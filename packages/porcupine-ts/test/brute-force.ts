@@ -1,10 +1,8 @@
-import type { Model } from '../src/model.js';
-import { UNKNOWN } from '../src/operation.js';
-import type { TimedOperation } from '../src/operation.js';
+import { type Model, type TimedOperation, UNKNOWN } from '../src/core/model.js';
 
 /**
- * Returns whether a history is linearizable, directly by the definition: tries every order of the operations, and every
- * choice of those of unknown outcome.
+ * Returns whether a history is linearizable, directly by the definition: tries every order of the operations and every
+ * subset of those with an unknown outcome.
  */
 export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -25,7 +25,7 @@ const registerInput: fc.Arbitrary<RegisterInput<number>> = fc.oneof(
 const registerOutput = (input: RegisterInput<number>): fc.Arbitrary<RegisterOutput<number>> =>
   input.f === 'read' ? value : input.f === 'cas' ? fc.boolean() : fc.constant(null);
 
-/** A model of a coin that may come up either way: a nondeterministic specification. */
+/** A nondeterministic model of a coin flip. */
 const coin: Model<boolean, 'flip' | 'look', boolean | null> = {
   name: 'coin',
   init: () => false,
@@ -98,7 +98,7 @@ describe('agrees with brute force on random histories of', () => {
 });
 
 describe('a result', () => {
-  const searched = { ...register<number>(0), decide: () => undefined, impossible: () => undefined };
+  const searched = { ...register<number>(0), decide: () => undefined, refute: () => undefined };
   const ok = <I, O>(input: I, output: O, call: number, end: number): TimedOperation<I, O> => ({
     input,
     output,
@@ -110,13 +110,13 @@ describe('a result', () => {
   const write = (given: number, call: number, end: number) =>
     ok({ f: 'write' as const, value: given }, null, call, end);
 
-  test('holds an order that explains the history', () => {
+  test('contains a linearization', () => {
     const history = [write(1, 0, 10), read(0, 1, 2), read(1, 3, 4)];
     const [partition] = checkOperations(searched, history).partitions;
     expect(partition?.linearization).toEqual([history[1], history[0], history[2]]);
   });
 
-  test('names the operation at which every order ends', () => {
+  test('identifies the operation at which the search got stuck', () => {
     const history = [write(1, 0, 1), read(0, 2, 3), read(1, 4, 5)];
     expect(checkOperations(register<number>(0), history).partitions[0]).toMatchObject({
       method: 'zones',
@@ -128,7 +128,7 @@ describe('a result', () => {
     expect(result.partitions[0]?.linearization).toEqual([history[0]]);
   });
 
-  test('does not depend on the number of unknown operations that no other saw', () => {
+  test('does not depend on the number of unobserved operations with an unknown outcome', () => {
     const unknown = Array.from({ length: 2_000 }, (_, index) => ({
       input: { f: 'read' as const },
       call: index,
@@ -140,18 +140,18 @@ describe('a result', () => {
   });
 });
 
-test('operations without proper times are refused', () => {
+test('operations with invalid times are rejected', () => {
   const read = { input: { f: 'read' as const }, output: 0, outcome: 'ok' as const };
   const check = (call: number, end?: number) =>
     checkOperations(register<number>(0), [{ ...read, call, return: end }]);
-  expect(() => check(3, 2)).toThrow('Operation 0 (counted from 0) has outcome ok, call 3 and return 2');
-  expect(() => check(3)).toThrow('has outcome info');
-  expect(() => check(NaN, 2)).toThrow('as numbers');
+  expect(() => check(3, 2)).toThrow('Operation 0 has outcome ok, call 3 and return 2');
+  expect(() => check(3)).toThrow('Use outcome info');
+  expect(() => check(NaN, 2)).toThrow('expected numbers');
   expect(check(3, 3).verdict).toBe(true);
 });
 
 describe('events', () => {
-  test('become operations; a call without a return is of unknown outcome', () => {
+  test('become operations, and a call without a return has an unknown outcome', () => {
     expect(
       operationsOf<string, number>([
         { kind: 'call', id: 1, input: 'a' },
@@ -167,8 +167,8 @@ describe('events', () => {
     ]);
   });
 
-  test('that do not fit are refused', () => {
-    expect(() => operationsOf([{ kind: 'return', id: 1, output: 0 }])).toThrow('not under way');
+  test('that cannot be paired are rejected', () => {
+    expect(() => operationsOf([{ kind: 'return', id: 1, output: 0 }])).toThrow('not pending');
     expect(() =>
       operationsOf([
         { kind: 'call', id: 1, input: 0 },

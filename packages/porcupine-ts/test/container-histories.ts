@@ -7,15 +7,15 @@ interface Draft {
   readonly isPut: boolean;
   readonly client: number;
   readonly idle: number;
-  readonly lasts: number;
-  /** Time at which it takes effect, as a share of its duration. */
-  readonly moment: number;
-  readonly fate: 'ok' | 'info' | 'never';
-  /** Wrong answer of a take: the value of the n-th put, or nothing for 0. */
-  readonly lie: number | undefined;
+  readonly duration: number;
+  /** The linearization point, as a fraction of the duration. */
+  readonly fraction: number;
+  readonly outcomeKind: 'ok' | 'info' | 'never';
+  /** An incorrect output for a take: the value of the nth put, or null for 0. */
+  readonly wrongOutput: number | undefined;
 }
 
-/** A kind of container: its operations, and how a real one takes a value. */
+/** A kind of container: its inputs, and a reference implementation of a take. */
 export interface ContainerKind<Input> {
   readonly put: (value: number) => Input;
   readonly take: Input;
@@ -23,7 +23,7 @@ export interface ContainerKind<Input> {
 }
 
 /**
- * Generates clients that put unique values into a real container and take them out; some answers are wrong.
+ * Generates clients that put unique values into a real container and take them out; some outputs are incorrect.
  * @param known number of known outcomes for each unknown one
  */
 export function containerHistories<Input>(
@@ -35,13 +35,13 @@ export function containerHistories<Input>(
     isPut: fc.boolean(),
     client: fc.nat({ max: 3 }),
     idle: fc.nat({ max: 2 }),
-    lasts: fc.nat({ max: 7 }),
-    moment: fc.double({ min: 0, max: 1, noNaN: true }),
-    fate: fc.oneof(
+    duration: fc.nat({ max: 7 }),
+    fraction: fc.double({ min: 0, max: 1, noNaN: true }),
+    outcomeKind: fc.oneof(
       { weight: known, arbitrary: fc.constant('ok' as const) },
       { weight: 1, arbitrary: fc.constantFrom('info' as const, 'never' as const) },
     ),
-    lie: fc.option(fc.nat({ max: maxLength >> 1 }), { freq: 6, nil: undefined }),
+    wrongOutput: fc.option(fc.nat({ max: maxLength >> 1 }), { freq: 6, nil: undefined }),
   });
   return fc.array(draft, { maxLength }).map((drafts) => perform(kind, drafts));
 }
@@ -51,21 +51,27 @@ function perform<Input>(kind: ContainerKind<Input>, drafts: readonly Draft[]): O
   let puts = 0;
   const timed = drafts.map((draft) => {
     const call = (free[draft.client] as number) + draft.idle;
-    free[draft.client] = call + draft.lasts;
+    free[draft.client] = call + draft.duration;
     const value = draft.isPut ? ++puts : 0;
-    return { ...draft, call, value, at: call + draft.moment * draft.lasts, output: null as number | null };
+    return {
+      ...draft,
+      call,
+      value,
+      at: call + draft.fraction * draft.duration,
+      output: null as number | null,
+    };
   });
   const content: number[] = [];
   for (const operation of [...timed].sort((a, b) => a.at - b.at)) {
-    if (operation.fate === 'never') continue;
+    if (operation.outcomeKind === 'never') continue;
     if (operation.isPut) content.push(operation.value);
     else operation.output = kind.takeFrom(content) ?? null;
   }
-  return timed.map(({ isPut, value, output, lie, call, lasts, fate }) => {
+  return timed.map(({ isPut, value, output, wrongOutput, call, duration, outcomeKind }) => {
     const input = isPut ? kind.put(value) : kind.take;
-    if (fate !== 'ok') return { input, call, outcome: 'info' };
-    const answer = isPut || lie === undefined ? output : lie || null;
-    return { input, output: answer, call, return: call + lasts, outcome: 'ok' };
+    if (outcomeKind !== 'ok') return { input, call, outcome: 'info' };
+    const answer = isPut || wrongOutput === undefined ? output : wrongOutput || null;
+    return { input, output: answer, call, return: call + duration, outcome: 'ok' };
   });
 }
 

@@ -29,7 +29,7 @@ const write = (value: number, call: number, end: number): Operation =>
 const searched: Model<number, RegisterInput<number>, RegisterOutput<number>> = {
   ...register<number>(0),
   decide: () => undefined,
-  impossible: () => undefined,
+  refute: () => undefined,
 };
 
 const histories = (maxValue: number): fc.Arbitrary<Operation[]> =>
@@ -40,14 +40,14 @@ const histories = (maxValue: number): fc.Arbitrary<Operation[]> =>
         value: fc.nat({ max: maxValue }),
         expected: fc.nat({ max: maxValue }),
         call: fc.nat({ max: 12 }),
-        lasts: fc.integer({ min: 1, max: 4 }),
+        duration: fc.integer({ min: 1, max: 4 }),
         isKnown: fc.boolean(),
       })
-      .map(({ f, value, expected, call, lasts, isKnown }): Operation => {
-        if (f === 'read') return read(value, call, call + lasts);
+      .map(({ f, value, expected, call, duration, isKnown }): Operation => {
+        if (f === 'read') return read(value, call, call + duration);
         const input = f === 'write' ? { f, value } : { f, expected, value };
         return isKnown || f === 'cas'
-          ? ok(input, f === 'write' ? null : true, call, call + lasts)
+          ? ok(input, f === 'write' ? null : true, call, call + duration)
           : { input, call, outcome: 'info' };
       }),
     { minLength: 2, maxLength: 6 },
@@ -66,7 +66,7 @@ describe('an explanation', () => {
   test.each([
     ['search', searched, 2],
     ['zones', register<number>(0), 40],
-  ] as const)('is illegal whatever else took effect: found by %s', (_, model, maxValue) => {
+  ] as const)('is illegal regardless of other operations, when found by %s', (_, model, maxValue) => {
     let illegal = 0;
     fc.assert(
       fc.property(histories(maxValue), (history) => {
@@ -106,7 +106,7 @@ describe('an explanation', () => {
     );
   });
 
-  test('finds the few operations among thousands, by values', () => {
+  test('shrinks thousands of operations by dropping values', () => {
     const history = Array.from({ length: 5_000 }, (_, index) => [
       write(index + 1, index * 10, index * 10 + 15),
       read(index + 1, index * 10 + 16, index * 10 + 19),
@@ -114,7 +114,7 @@ describe('an explanation', () => {
     const stale = read(4_000, 49_000, 49_005);
     const model = register<number>(0);
     const [partition] = checkOperations(model, [...history, stale]).partitions;
-    const { operations, context, attempts, isMinimal } = explain(model, partition as never);
+    const { operations, context, partialLinearizations, isMinimal } = explain(model, partition as never);
     expect(isMinimal).toBe(true);
     expect(operations).toContain(stale);
     expect(operations.length).toBeLessThanOrEqual(3);
@@ -122,20 +122,23 @@ describe('an explanation', () => {
       f: 'write',
       value: 4_000,
     });
-    expect(attempts[0]?.blocked).toEqual([stale]);
+    expect(partialLinearizations[0]?.blocked).toEqual([stale]);
   });
 
-  test('finds the few operations among thousands, in any earlier state', () => {
+  test('shrinks thousands of operations to a suffix that is illegal from any state', () => {
     const history = Array.from({ length: 3_000 }, (_, index) => [
       write(index % 5, index * 10, index * 10 + 15),
       read(index % 5, index * 10 + 16, index * 10 + 19),
     ]).flat();
     const wrong = read(1, 30_030, 30_040);
     const [partition] = checkOperations(searched, [...history, wrong]).partitions;
-    const { operations, fromAnyState, isMinimal, attempts } = explain(searched, partition as never);
+    const { operations, fromAnyState, isMinimal, partialLinearizations } = explain(
+      searched,
+      partition as never,
+    );
     expect({ fromAnyState, isMinimal }).toEqual({ fromAnyState: true, isMinimal: true });
     expect(operations).toEqual([read(4, 29_990 + 16, 29_990 + 19), wrong]);
-    expect(attempts[0]).toMatchObject({ states: ['4', '4'], blocked: [wrong] });
+    expect(partialLinearizations[0]).toMatchObject({ states: ['4', '4'], blocked: [wrong] });
   });
 
   test('keeps the items of a queue that are out of order', () => {
@@ -156,7 +159,7 @@ describe('an explanation', () => {
     expect([...operations, ...context].sort((a, b) => a.call - b.call)).toEqual(wrong);
   });
 
-  test('concerns one key of many', () => {
+  test('is limited to one key', () => {
     const model = keyed(register<number>(0));
     const at = (key: string, { input, ...rest }: Operation) => ({ ...rest, input: { key, input } });
     const history = [
@@ -169,7 +172,7 @@ describe('an explanation', () => {
     expect(explain(model, partition as never).operations).toEqual([history[0], history[2]]);
   });
 
-  test('is refused for a linearizable history', () => {
+  test('throws for a linearizable history', () => {
     const [partition] = checkOperations(searched, [write(1, 0, 1)]).partitions;
     expect(() => explain(searched, partition as never)).toThrow('this one is true');
   });

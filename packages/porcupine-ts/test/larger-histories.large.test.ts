@@ -23,7 +23,7 @@ import {
   unorderedQueue,
 } from '../src/index.js';
 import { isLinearizable } from './brute-force.js';
-import { isLinearizableByConfigurations } from './every-configuration.js';
+import { isLinearizableByConfigurations } from './naive-search.js';
 import { histories } from './random-histories.js';
 
 /** Seeds of the histories; `SEEDS=2000` for a thorough run. */
@@ -36,14 +36,14 @@ type AnyOperation = TimedOperation<unknown, unknown>;
  * Returns the result of the search alone, even if the model has a faster method. A search that takes long is stopped.
  */
 const searched = (model: AnyModel, history: readonly AnyOperation[]): boolean | 'unknown' =>
-  checkOperations({ ...model, decide: () => undefined, impossible: () => undefined }, history, {
+  checkOperations({ ...model, decide: () => undefined, refute: () => undefined }, history, {
     timeoutMs: Infinity,
     maxMemoryMb: 64,
     maxConfigurations: 50_000,
   }).verdict;
 
-/** Returns the history with another answer to one late operation, which may be legal. */
-function withOtherAnswer<Operation extends AnyOperation>(
+/** Changes the output of one late operation. The result may still be legal. */
+function withOtherOutput<Operation extends AnyOperation>(
   history: readonly Operation[],
   seed: string,
   isEligible: (operation: Operation) => boolean,
@@ -92,7 +92,7 @@ describe('registers with few values, which only the search can decide', () => {
       const valid = withoutKeys(registerHistory({ seed, ...given }));
       expect(checkOperations(model, valid).verdict, seed).toBe(true);
       const isRead = ({ input }: (typeof valid)[number]): boolean => input.f === 'read';
-      const changed = withOtherAnswer(valid, seed, isRead, [0, 1, 2, 3, 4]);
+      const changed = withOtherOutput(valid, seed, isRead, [0, 1, 2, 3, 4]);
       const expected = isLinearizableByConfigurations(model, changed);
       seen[expected ? 'true' : 'false']++;
       expect(checkOperations(model, changed).verdict, `${seed}, changed`).toBe(expected);
@@ -120,7 +120,7 @@ describe('registers with unique values: zones agree with the search', () => {
       const written = valid.flatMap(({ input }) => (input.f === 'read' ? [] : [input.value])).slice(-20);
       const isRead = ({ input }: (typeof valid)[number]): boolean => input.f === 'read';
       const stale = withoutKeys(withStaleRead(history));
-      for (const one of [valid, stale, withOtherAnswer(valid, seed, isRead, written)]) {
+      for (const one of [valid, stale, withOtherOutput(valid, seed, isRead, written)]) {
         const { verdict, partitions } = checkOperations(model, one);
         expect(partitions[0]?.method, seed).toBe('zones');
         expect(searched(model, one), seed).toBe(verdict);
@@ -143,7 +143,7 @@ describe('containers with unique values: orders agree with the search', () => {
       const valid: ContainerOperation[] = containerHistory({ seed, operations: 60, clients: 3 }, kind);
       const put = valid.flatMap(({ input }) => input.value ?? []).slice(-12);
       const isTake = ({ input }: ContainerOperation): boolean => input.f === kind.take;
-      const changed = withOtherAnswer(valid, seed, isTake, [null, ...put]);
+      const changed = withOtherOutput(valid, seed, isTake, [null, ...put]);
       for (const one of [valid, changed]) {
         const { verdict, partitions } = checkOperations(model, one);
         if (method !== '') expect(partitions[0]?.method, seed).toBe(method);

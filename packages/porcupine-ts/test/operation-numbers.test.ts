@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OperationNumbers } from '../src/operation-numbers.js';
+import { OperationNumbers } from '../src/search/transitions.js';
 
 test('operations with different inputs or outputs never share a number', () => {
   const scalars = [0, 1, 11, -1, 1n, '1', '1,', '', 'n', 't', 'f', null, true, false, undefined, NaN, 1.5];

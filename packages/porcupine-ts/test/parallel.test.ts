@@ -48,7 +48,7 @@ const history = Array.from({ length: 12 }, (_, index) => `key ${index}`).flatMap
   read(key, index === 7 ? 4 : 3, 13, 14),
 ]);
 
-test('finds what one thread finds, in the same order', async () => {
+test('returns the same results as a single thread, in the same order', async () => {
   const module = await moduleOf(counters);
   const result = await checkInParallel({ module, name: 'counters' }, history, { workers: 3 });
   expect(result).toEqual(checkOperations(keyed(counter), history));
@@ -58,25 +58,25 @@ test('finds what one thread finds, in the same order', async () => {
   expect(wrong?.stuckAt).toBe(history[7 * 3 + 2]);
 });
 
-test('an impossible answer that is found in a thread names its operation', async () => {
+test('an impossible output found in a worker identifies its operation', async () => {
   const module = await moduleOf(counters);
   // There are too many operations for a first search without threads.
   const long = Array.from({ length: 202 }, (_, key) =>
     Array.from({ length: 100 }, (_, index) => add(`key ${key}`, 1, index, index + 1)),
   ).flat();
-  // Concurrent adds have so many sums that the search looks for an impossible answer before it ends.
+  // Concurrent adds have so many sums that the search looks for an impossible output before it finishes.
   const adds = Array.from({ length: 20 }, (_, index) => add('hard', 3 ** index, 0, 10));
   const wrong = read('hard', -1, 0, 10);
   const { partitions } = await checkInParallel({ module, name: 'counters' }, [...long, ...adds, wrong], {
     workers: 1,
   });
   const found = partitions.filter(({ verdict }) => verdict === false);
-  expect(found).toMatchObject([{ method: 'impossible-answer', partition: 'hard' }]);
+  expect(found).toMatchObject([{ method: 'impossible-output', partition: 'hard' }]);
   expect(found[0]?.conflict).toEqual([wrong]);
   expect(found[0]?.stuckAt).toEqual(wrong);
 });
 
-test('starts no thread for what a faster method decides', async () => {
+test('starts no thread if a specialized procedure decides', async () => {
   const write: TimedOperation<unknown, null> = {
     input: { f: 'write', value: 1 },
     output: null,
@@ -85,10 +85,10 @@ test('starts no thread for what a faster method decides', async () => {
     outcome: 'ok',
   };
   const { partitions } = await checkInParallel({ name: 'register', arguments: [0] }, [write], { workers: 0 });
-  expect(partitions).toMatchObject([{ method: 'only-order', verdict: true }]);
+  expect(partitions).toMatchObject([{ method: 'sequential', verdict: true }]);
 });
 
-test('keeps its time limit in every thread', async () => {
+test('respects its time limit in every thread', async () => {
   const module = await moduleOf(counters);
   const hard = ['a', 'b', 'c'].flatMap((key) => [
     ...Array.from({ length: 24 }, (_, index) => add(key, 3 ** index, 0, 10)),
@@ -113,11 +113,11 @@ test('stops when its signal is aborted', async () => {
   await expect(checkInParallel({ module, name: 'counters' }, hard, { signal })).rejects.toThrow('timeout');
 });
 
-test('lists the models of the module if there is none of this name', async () => {
+test('lists the exports of the module if the model is missing', async () => {
   await expect(checkInParallel({ name: 'registre' }, [])).rejects.toThrow(/no model "registre".*register/);
 });
 
-test('passes on what a model throws', async () => {
+test('propagates errors of the model', async () => {
   const module = await moduleOf(
     `export const broken = { name: 'broken', init: () => 0, step() { throw new Error('out of order'); } };\n`,
   );

@@ -78,7 +78,7 @@ describe('a planted violation is always found, and none is found in a correct hi
   });
 });
 
-test('the same seed makes the same history', () => {
+test('the same seed generates the same history', () => {
   const shape = { ...withCas, seed: 'same', operations: 200, clients: 5, unknown: 5 };
   const history = registerHistory(shape);
   expect(history).toEqual(registerHistory(shape));

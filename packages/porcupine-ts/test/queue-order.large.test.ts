@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations, explain, queue, type QueueInput, type TimedOperation } from '../src/index.js';
-import { decideQueueOrder } from '../src/queue-order.js';
+import { decideQueueOrder } from '../src/models/queue.js';
 import { isLinearizable } from './brute-force.js';
-import { type ContainerKind, containerHistories, longHistory } from './container-histories.js';
+import { containerHistories, type ContainerKind, longHistory } from './container-histories.js';
 
 /** Number of random histories that are compared with brute force; `RUNS=100000` for a thorough run. */
 const RUNS = Number(process.env['RUNS'] ?? 5_000);
@@ -11,7 +11,7 @@ const RUNS = Number(process.env['RUNS'] ?? 5_000);
 type Operation = TimedOperation<QueueInput<number>, number | null>;
 
 const model = queue<number>();
-const searched = { ...model, decide: () => undefined, impossible: () => undefined };
+const searched = { ...model, decide: () => undefined, refute: () => undefined };
 const kind: ContainerKind<QueueInput<number>> = {
   put: (value) => ({ f: 'enqueue', value }),
   take: { f: 'dequeue' },
@@ -36,34 +36,34 @@ const unknown = ({ input, call }: Operation): Operation => ({ input, call, outco
 
 describe('a queue is decided by order', () => {
   test.each<[string, boolean, Operation[]]>([
-    ['what nobody put in', false, [take(1, 0, 1)]],
+    ['a value that was never put', false, [take(1, 0, 1)]],
     ['one value taken twice', false, [put(1, 0, 1), take(1, 2, 3), take(1, 4, 5)]],
-    ['taken before it was put in', false, [take(1, 0, 1), put(1, 2, 3)]],
-    ['taken while it is put in', true, [put(1, 0, 9), take(1, 1, 2)]],
-    ['empty at first', true, [take(null, 0, 1), put(1, 2, 3), take(1, 4, 5)]],
-    ['empty although filled', false, [put(1, 0, 1), take(null, 2, 3), take(1, 4, 5)]],
+    ['taken before it was put', false, [take(1, 0, 1), put(1, 2, 3)]],
+    ['taken during its put', true, [put(1, 0, 9), take(1, 1, 2)]],
+    ['initially empty', true, [take(null, 0, 1), put(1, 2, 3), take(1, 4, 5)]],
+    ['empty although an item is present', false, [put(1, 0, 1), take(null, 2, 3), take(1, 4, 5)]],
     [
-      'empty although filled by one after the other',
+      'empty although overlapping items keep it nonempty',
       false,
       [put(1, 0, 1), put(2, 3, 4), take(1, 5, 6), take(null, 2, 8), take(2, 9, 10)],
     ],
     [
-      'empty between two',
+      'empty between two items',
       true,
       [put(1, 0, 1), take(1, 3, 6), take(null, 2, 8), put(2, 5, 7), take(2, 9, 10)],
     ],
     ['unknown put that was taken', true, [unknown(put(1, 0, 1)), take(1, 5, 6)]],
-    ['unknown put that was not', true, [unknown(put(1, 0, 1)), take(null, 5, 6)]],
+    ['unknown put that was not taken', true, [unknown(put(1, 0, 1)), take(null, 5, 6)]],
     ['first in, first out', true, [put(1, 0, 1), put(2, 2, 3), take(1, 4, 5), take(2, 6, 7)]],
     ['overtaken', false, [put(1, 0, 1), put(2, 2, 3), take(2, 4, 5), take(1, 6, 7)]],
-    ['overtaken for ever', false, [put(1, 0, 1), put(2, 2, 3), take(2, 4, 5)]],
+    ['overtaken and never taken', false, [put(1, 0, 1), put(2, 2, 3), take(2, 4, 5)]],
     [
       'overtaken, if the takes did not overlap',
       true,
       [put(1, 0, 1), put(2, 2, 3), take(2, 4, 7), take(1, 6, 8)],
     ],
     [
-      'missing, and an unknown take that had it',
+      'missing, and an unknown take that removed it',
       true,
       [put(1, 0, 1), put(2, 2, 3), unknown(take(0, 3, 4)), take(2, 5, 6)],
     ],
@@ -84,7 +84,7 @@ describe('a queue is decided by order', () => {
       [put(1, 0, 1), take(null, 4, 5), unknown(take(0, 6, 7))],
     ],
     [
-      'empty at the one moment for which unknown takes suffice',
+      'empty at the only instant for which unknown takes suffice',
       true,
       [put(1, 0, 1), put(2, 2, 4), unknown(take(0, 3, 4)), take(null, 2, 9), unknown(take(0, 10, 11))],
     ],
@@ -105,7 +105,7 @@ describe('a queue is decided by order', () => {
   test.each([
     ['most outcomes known', 12],
     ['many outcomes unknown', 2],
-  ])('like brute force: %s', (_, known) => {
+  ])('in agreement with brute force: %s', (_, known) => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(containerHistories(kind, 7, known), (history) => {
@@ -123,7 +123,7 @@ describe('a queue is decided by order', () => {
     ['most outcomes known', 24, 12],
     ['many outcomes unknown', 18, 4],
   ])(
-    'like the search, for longer histories: %s',
+    'in agreement with the search, for longer histories: %s',
     (_, maxLength, known) => {
       const seen = { true: 0, false: 0, undecided: 0 };
       fc.assert(
@@ -145,7 +145,7 @@ describe('a queue is decided by order', () => {
     60_000,
   );
 
-  test('also for ten thousand operations, and explained by a few', () => {
+  test('for ten thousand operations, with a small counterexample', () => {
     const history = longHistory(kind, 50);
     expect(checkOperations(model, history)).toMatchObject({
       verdict: true,

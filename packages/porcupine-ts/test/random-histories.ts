@@ -27,37 +27,37 @@ export function histories<Input, Output>(
       input: fc.constant(given),
       output: output(given),
       call: fc.nat({ max: 10 }),
-      lasts: fc.integer({ min: 1, max: 5 }),
+      duration: fc.integer({ min: 1, max: 5 }),
       outcome,
     }),
   );
   return fc
     .array(operation, { maxLength: 6 })
-    .map((drafts) => drafts.map(({ lasts, ...rest }) => ({ ...rest, return: rest.call + lasts })));
+    .map((drafts) => drafts.map(({ duration, ...rest }) => ({ ...rest, return: rest.call + duration })));
 }
 
 interface Draft<Input, Output> {
   readonly input: Input;
   readonly client: number;
   readonly idle: number;
-  readonly lasts: number;
-  /** Time at which it takes effect, as a share of its duration. */
-  readonly moment: number;
+  readonly duration: number;
+  /** The linearization point, as a fraction of the duration. */
+  readonly fraction: number;
   readonly outcome: 'ok' | 'info' | 'fail';
   /** True if an operation of unknown outcome takes effect. */
   readonly happens: boolean;
-  /** Its wrong answer, if it has one. */
-  readonly lie: Output | undefined;
+  /** Its incorrect output, if it has one. */
+  readonly wrongOutput: Output | undefined;
 }
 
-/** Returns a real object's answer in a state, and its next state; undefined if it refuses. */
+/** Returns the output and the next state of a reference implementation, or undefined if it rejects the input. */
 export type Perform<State, Input, Output> = (
   state: State,
   input: Input,
 ) => readonly [output: Output, after: State] | undefined;
 
 /**
- * Generates clients that call one operation after the other on a real object; a few answers are wrong.
+ * Generates sequential clients of a real object; a few outputs are incorrect.
  * @param options.unknown maximum number of unknown outcomes
  */
 export function runs<State, Input, Output>(
@@ -76,14 +76,14 @@ export function runs<State, Input, Output>(
       input: fc.constant(given),
       client: fc.nat({ max: 3 }),
       idle: fc.nat({ max: 2 }),
-      lasts: fc.nat({ max: 6 }),
-      moment: fc.double({ min: 0, max: 1, noNaN: true }),
+      duration: fc.nat({ max: 6 }),
+      fraction: fc.double({ min: 0, max: 1, noNaN: true }),
       outcome: fc.oneof(
         { weight: 3, arbitrary: fc.constant('ok' as const) },
         { weight: 1, arbitrary: outcome },
       ),
       happens: fc.boolean(),
-      lie: lies ? fc.option(output(given), { freq: 8, nil: undefined }) : fc.constant(undefined),
+      wrongOutput: lies ? fc.option(output(given), { freq: 8, nil: undefined }) : fc.constant(undefined),
     }),
   );
   const minLength = lies ? 0 : maxLength;
@@ -100,34 +100,34 @@ function play<State, Input, Output>(
   let left = unknown;
   const timed = drafts.map((draft) => {
     const call = (free[draft.client] as number) + draft.idle;
-    free[draft.client] = call + draft.lasts;
-    const fate = draft.outcome === 'info' && left-- <= 0 ? 'fail' : draft.outcome;
+    free[draft.client] = call + draft.duration;
+    const outcomeKind = draft.outcome === 'info' && left-- <= 0 ? 'fail' : draft.outcome;
     return {
       ...draft,
-      outcome: fate,
+      outcome: outcomeKind,
       call,
-      at: call + draft.moment * draft.lasts,
+      at: call + draft.fraction * draft.duration,
       answer: undefined as Output | undefined,
     };
   });
   let state = first;
   for (const operation of [...timed].sort((a, b) => a.at - b.at)) {
-    const { outcome: fate, happens, input } = operation;
-    if (fate === 'fail' || (fate === 'info' && !happens)) continue;
+    const { outcome: outcomeKind, happens, input } = operation;
+    if (outcomeKind === 'fail' || (outcomeKind === 'info' && !happens)) continue;
     const done = perform(state, input);
     if (done) [operation.answer, state] = done;
     else operation.outcome = 'fail';
   }
-  return timed.map(({ input, call, lasts, outcome: fate, answer, lie }) => ({
+  return timed.map(({ input, call, duration, outcome: outcomeKind, answer, wrongOutput }) => ({
     input,
     call,
-    return: call + lasts,
-    outcome: fate,
-    ...(fate === 'ok' && { output: lie ?? (answer as Output) }),
+    return: call + duration,
+    outcome: outcomeKind,
+    ...(outcomeKind === 'ok' && { output: wrongOutput ?? (answer as Output) }),
   }));
 }
 
-/** Changes the argument or answer of one answered operation in each history; the result may be legal. */
+/** Changes the input or output of one completed operation in each history; the result may be legal. */
 export function withOneChange<Input, Output>(
   arbitrary: fc.Arbitrary<TimedOperation<Input, Output>[]>,
   input: fc.Arbitrary<Input>,
@@ -148,7 +148,7 @@ export function withOneChange<Input, Output>(
 }
 
 /**
- * Returns a model of all parts of an object together. References judge it, while the engine judges each part
+ * Returns a model of all parts of an object together. References check it, while the engine checks each partition
  * separately.
  */
 export function whole<State, Input, Output>(
@@ -182,7 +182,7 @@ export function agrees<State, Input, Output>(
   const searched: Model<State, Input, Output> = {
     ...model,
     decide: () => undefined,
-    impossible: () => undefined,
+    refute: () => undefined,
   };
   const product = whole(model);
   fc.assert(
@@ -198,7 +198,7 @@ export function agrees<State, Input, Output>(
   return seen;
 }
 
-/** Fails if a real run is found not to be linearizable. The search may take too long for an answer, but not often. */
+/** Fails if a real run is found not to be linearizable. The search may time out, but not often. */
 export function accepts<State, Input, Output>(
   model: Model<State, Input, Output>,
   arbitrary: fc.Arbitrary<TimedOperation<Input, Output>[]>,

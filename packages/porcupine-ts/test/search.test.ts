@@ -11,9 +11,9 @@ import {
   type TimedOperation,
   UNKNOWN,
 } from '../src/index.js';
-import { breadthFirst } from '../src/search.js';
-import { Transitions } from '../src/transitions.js';
-import { Walk } from '../src/walk.js';
+import { breadthFirst } from '../src/search/search.js';
+import { Successors } from '../src/search/successors.js';
+import { Transitions } from '../src/search/transitions.js';
 
 type Input = RegisterInput<number>;
 type Output = RegisterOutput<number>;
@@ -23,23 +23,23 @@ const VALUES = 4;
 const model: Model<number, Input, Output> = {
   ...register<number>(0),
   decide: () => undefined,
-  impossible: () => undefined,
+  refute: () => undefined,
 };
-const unlimited = { maxBytes: 2 ** 30, isOver: () => false };
+const unlimited = { maxBytes: 2 ** 30, shouldStop: () => false };
 
 interface Draft {
   readonly input: Input;
   readonly client: number;
   readonly idle: number;
-  readonly lasts: number;
-  /** Time at which it takes effect, as a share of its duration. */
-  readonly moment: number;
-  readonly fate: 'ok' | 'info' | 'never';
-  /** Its wrong answer, if it has one. */
-  readonly lie: number | undefined;
+  readonly duration: number;
+  /** The linearization point, as a fraction of the duration. */
+  readonly fraction: number;
+  readonly outcomeKind: 'ok' | 'info' | 'never';
+  /** Its incorrect output, if it has one. */
+  readonly wrongOutput: number | undefined;
 }
 
-/** Generates clients that call one operation after the other on a real register; some answers are wrong. */
+/** Generates sequential clients of a real register; some outputs are incorrect. */
 function histories(maxLength: number): fc.Arbitrary<Operation[]> {
   const value = fc.nat({ max: VALUES - 1 });
   const draft: fc.Arbitrary<Draft> = fc.record({
@@ -50,13 +50,13 @@ function histories(maxLength: number): fc.Arbitrary<Operation[]> {
     ),
     client: fc.nat({ max: 4 }),
     idle: fc.nat({ max: 3 }),
-    lasts: fc.integer({ min: 1, max: 8 }),
-    moment: fc.double({ min: 0, max: 1, noNaN: true }),
-    fate: fc.oneof(
+    duration: fc.integer({ min: 1, max: 8 }),
+    fraction: fc.double({ min: 0, max: 1, noNaN: true }),
+    outcomeKind: fc.oneof(
       { weight: 8, arbitrary: fc.constant('ok' as const) },
       { weight: 1, arbitrary: fc.constantFrom('info' as const, 'never' as const) },
     ),
-    lie: fc.option(value, { freq: 12, nil: undefined }),
+    wrongOutput: fc.option(value, { freq: 12, nil: undefined }),
   });
   return fc.array(draft, { maxLength }).map(perform);
 }
@@ -65,25 +65,25 @@ function perform(drafts: readonly Draft[]): Operation[] {
   const free = [0, 0, 0, 0, 0];
   const timed = drafts.map((draft) => {
     const call = (free[draft.client] as number) + draft.idle;
-    free[draft.client] = call + draft.lasts;
-    return { ...draft, call, at: call + draft.moment * draft.lasts, output: null as Output };
+    free[draft.client] = call + draft.duration;
+    return { ...draft, call, at: call + draft.fraction * draft.duration, output: null as Output };
   });
   let state = 0;
   for (const operation of [...timed].sort((a, b) => a.at - b.at)) {
-    const { input, lie, fate } = operation;
+    const { input, wrongOutput, outcomeKind } = operation;
     const hit = input.f === 'cas' && state === input.expected;
-    if (input.f === 'read') operation.output = lie ?? state;
-    if (input.f === 'cas') operation.output = lie === undefined ? hit : lie > 1;
-    if (fate !== 'never' && (input.f === 'write' || hit)) state = (input as { value: number }).value;
+    if (input.f === 'read') operation.output = wrongOutput ?? state;
+    if (input.f === 'cas') operation.output = wrongOutput === undefined ? hit : wrongOutput > 1;
+    if (outcomeKind !== 'never' && (input.f === 'write' || hit)) state = (input as { value: number }).value;
   }
-  return timed.map(({ input, output, call, lasts, fate }) =>
-    fate === 'ok'
-      ? { input, output, call, return: call + lasts, outcome: 'ok' }
+  return timed.map(({ input, output, call, duration, outcomeKind }) =>
+    outcomeKind === 'ok'
+      ? { input, output, call, return: call + duration, outcome: 'ok' }
       : { input, call, outcome: 'info' },
   );
 }
 
-/** Fails unless the register allows these operations one after the other, in an order that respects time. */
+/** Fails unless the register allows this sequence of operations, and it respects real time. */
 function expectOrder(order: readonly Operation[]): void {
   let state = model.init();
   for (const [index, { input, output, outcome, call }] of order.entries()) {
@@ -97,7 +97,7 @@ function expectOrder(order: readonly Operation[]): void {
 }
 
 describe('the search', () => {
-  test('finds the same with and without its simplifications, and proves it by an order', () => {
+  test('has the same verdict with and without its reductions, and returns a linearization', () => {
     const plain: typeof model = {
       name: 'plain',
       init: () => model.init(),
@@ -121,7 +121,7 @@ describe('the search', () => {
     expect(seen).toEqual(new Set([true, false]));
   });
 
-  test('finds the same breadth first', () => {
+  test('has the same verdict breadth-first', () => {
     fc.assert(
       fc.property(histories(30), (history) => {
         const transitions = new Transitions(model);
@@ -134,14 +134,14 @@ describe('the search', () => {
               role: input.f === 'read' ? 'reader' : input.f === 'write' ? 'overwriter' : 'updater',
             }) as const,
         );
-        const found = breadthFirst(new Walk(operations, transitions), unlimited);
+        const found = breadthFirst(new Successors(operations, transitions), unlimited);
         expect(found.verdict).toBe(checkOperations(model, history).verdict);
       }),
       { numRuns: 1_000 },
     );
   });
 
-  test('needs no more configurations for many equal operations of unknown outcome', () => {
+  test('needs no more configurations for many identical operations with an unknown outcome', () => {
     const unknown = Array.from({ length: 3_000 }, (_, index): Operation => ({
       input: { f: 'write', value: index % VALUES },
       call: index,
@@ -159,7 +159,7 @@ describe('the search', () => {
     expect(partition?.configurations).toBeLessThan(20_000);
   });
 
-  test('needs few configurations for concurrent writes that were never seen', () => {
+  test('needs few configurations for unobserved concurrent writes', () => {
     const write = (value: number): Operation => ({
       input: { f: 'write', value },
       output: null,
@@ -175,7 +175,7 @@ describe('the search', () => {
   });
 });
 
-describe('a limit of the search', () => {
+describe('search limits', () => {
   /** Twenty concurrent additions of different amounts, and a sum that none of their million subsets has. */
   const additions = [
     ...Array.from({ length: 20 }, (_, index) => ({
@@ -188,7 +188,7 @@ describe('a limit of the search', () => {
     { input: { f: 'read' as const }, output: 2, call: 0, return: 10, outcome: 'ok' as const },
   ];
 
-  test('of time makes the verdict unknown soon after it', () => {
+  test('a timeout promptly yields an unknown verdict', () => {
     const began = performance.now();
     const { verdict, partitions } = checkOperations(counter, additions, { timeoutMs: 100 });
     expect(verdict).toBe('unknown');
@@ -196,16 +196,16 @@ describe('a limit of the search', () => {
     expect(performance.now() - began).toBeLessThan(20_000);
   });
 
-  test('of memory leads to a breadth-first search, and then to an unknown verdict', () => {
+  test('the memory limit leads to a breadth-first search, and then to an unknown verdict', () => {
     const { partitions } = checkOperations(counter, additions, { maxMemoryMb: 1 });
     expect(partitions[0]).toMatchObject({ verdict: 'unknown', method: 'breadth-first' });
     expect(partitions[0]?.configurations).toBeLessThan(100_000);
   });
 
-  test('of memory can be kept breadth first where it cannot depth first', () => {
+  test('breadth-first search succeeds within a memory limit that depth-first search exceeds', () => {
     const clock: typeof counter = {
       ...counter,
-      impossible: () => undefined,
+      refute: () => undefined,
       step: (...of) => counter.step(...of).map((sum) => Number(sum) % 12),
     };
     const rounds = Array.from({ length: 2_000 }, (_, round) =>
@@ -228,7 +228,7 @@ describe('a limit of the search', () => {
     expect(partition).toMatchObject({ verdict: false, method: 'breadth-first', stuckAt: last });
   });
 
-  test('holds for large states', () => {
+  test('the memory limit applies to large states', () => {
     const enqueues = Array.from({ length: 14 }, (_, index) => ({
       input: { f: 'enqueue' as const, value: 'x'.repeat(1_000) + index },
       output: null,
@@ -243,13 +243,13 @@ describe('a limit of the search', () => {
       return: 10,
       outcome: 'ok' as const,
     };
-    const model = { ...queue<string>(), decide: () => undefined, impossible: () => undefined };
+    const model = { ...queue<string>(), decide: () => undefined, refute: () => undefined };
     const { verdict, partitions } = checkOperations(model, [...enqueues, dequeue], { maxMemoryMb: 20 });
     expect(verdict).toBe('unknown');
     expect(partitions[0]?.configurations).toBeLessThan(20_000);
   });
 
-  test('holds where all operations overlap, so that their layers would need more', () => {
+  test('the memory limit applies to the layers of fully concurrent histories', () => {
     const writes = Array.from({ length: 20_000 }, (_, index) => ({
       input: { f: 'write' as const, value: index },
       output: null,

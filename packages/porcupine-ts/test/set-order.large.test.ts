@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations, growOnlySet, type GrowOnlySetInput, type TimedOperation } from '../src/index.js';
-import { decideSetOrder } from '../src/set-order.js';
+import { decideSetOrder } from '../src/models/grow-only.js';
 import { isLinearizable } from './brute-force.js';
 
 type Operation = TimedOperation<GrowOnlySetInput<number>, readonly number[] | null>;
@@ -10,7 +10,7 @@ type Operation = TimedOperation<GrowOnlySetInput<number>, readonly number[] | nu
 const RUNS = Number(process.env['RUNS'] ?? 5_000);
 
 const model = growOnlySet<number>();
-const searched = { ...model, decide: () => undefined, impossible: () => undefined };
+const searched = { ...model, decide: () => undefined, refute: () => undefined };
 
 const add = (value: number, call: number, end: number): Operation => ({
   input: { f: 'add', value },
@@ -31,23 +31,29 @@ const unknown = ({ input, call }: Operation): Operation => ({ input, call, outco
 interface Draft {
   readonly isAdd: boolean;
   readonly call: number;
-  readonly lasts: number;
-  /** Time at which it takes effect, as a share of its duration. */
-  readonly moment: number;
-  readonly fate: 'ok' | 'info' | 'never';
-  /** A value that a read wrongly shows or lacks. */
-  readonly lie: number | undefined;
+  readonly duration: number;
+  /** The linearization point, as a fraction of the duration. */
+  readonly fraction: number;
+  readonly outcomeKind: 'ok' | 'info' | 'never';
+  /** A value that a read incorrectly includes or omits. */
+  readonly wrongOutput: number | undefined;
 }
 
-/** Generates adds of unique values to a real set, and reads of it; some answers are wrong. */
+/** Generates adds of unique values to a real set, and reads of it; some outputs are incorrect. */
 function setHistories(maxLength: number): fc.Arbitrary<Operation[]> {
   const draft: fc.Arbitrary<Draft> = fc.record({
     isAdd: fc.boolean(),
     call: fc.nat({ max: maxLength * 2 }),
-    lasts: fc.nat({ max: 8 }),
-    moment: fc.double({ min: 0, max: 1, noNaN: true }),
-    fate: fc.constantFrom('ok' as const, 'ok' as const, 'ok' as const, 'info' as const, 'never' as const),
-    lie: fc.option(fc.integer({ min: 1, max: maxLength >> 1 }), { freq: 6, nil: undefined }),
+    duration: fc.nat({ max: 8 }),
+    fraction: fc.double({ min: 0, max: 1, noNaN: true }),
+    outcomeKind: fc.constantFrom(
+      'ok' as const,
+      'ok' as const,
+      'ok' as const,
+      'info' as const,
+      'never' as const,
+    ),
+    wrongOutput: fc.option(fc.integer({ min: 1, max: maxLength >> 1 }), { freq: 6, nil: undefined }),
   });
   return fc.array(draft, { maxLength }).map(perform);
 }
@@ -56,40 +62,40 @@ function perform(drafts: readonly Draft[]): Operation[] {
   const timed = drafts.map((draft, index) => ({
     ...draft,
     value: index + 1,
-    at: draft.call + draft.moment * draft.lasts,
+    at: draft.call + draft.fraction * draft.duration,
     output: new Set<number>(),
   }));
   const content = new Set<number>();
   for (const operation of [...timed].sort((a, b) => a.at - b.at)) {
     if (!operation.isAdd) operation.output = new Set(content);
-    else if (operation.fate !== 'never') content.add(operation.value);
+    else if (operation.outcomeKind !== 'never') content.add(operation.value);
   }
-  return timed.map(({ isAdd, value, output, lie, call, lasts, fate }) => {
-    if (!isAdd && lie !== undefined && !output.delete(lie)) output.add(lie);
+  return timed.map(({ isAdd, value, output, wrongOutput, call, duration, outcomeKind }) => {
+    if (!isAdd && wrongOutput !== undefined && !output.delete(wrongOutput)) output.add(wrongOutput);
     const operation = isAdd
-      ? add(value, call, call + lasts)
-      : read([...output].reverse(), call, call + lasts);
-    return fate === 'ok' ? operation : unknown(operation);
+      ? add(value, call, call + duration)
+      : read([...output].reverse(), call, call + duration);
+    return outcomeKind === 'ok' ? operation : unknown(operation);
   });
 }
 
 describe('a grow-only set is decided by the order of its reads', () => {
   test.each<[string, boolean, Operation[]]>([
     ['nothing', true, []],
-    ['what nobody added', false, [read([1], 0, 1)]],
+    ['a value that was never added', false, [read([1], 0, 1)]],
     ['read before it was added', false, [read([1], 0, 1), add(1, 2, 3)]],
-    ['read while it is added', true, [add(1, 0, 9), read([1], 1, 2), read([1], 3, 4)]],
-    ['not read although added', false, [add(1, 0, 1), read([], 2, 3)]],
-    ['not read while it is added', true, [add(1, 0, 9), read([], 1, 2)]],
+    ['read during its add', true, [add(1, 0, 9), read([1], 1, 2), read([1], 3, 4)]],
+    ['missing after its add', false, [add(1, 0, 1), read([], 2, 3)]],
+    ['not read during its add', true, [add(1, 0, 9), read([], 1, 2)]],
     ['read, and then gone', false, [add(1, 0, 9), read([1], 1, 2), read([], 3, 4)]],
     ['read, and gone at the same time', true, [add(1, 0, 9), read([1], 1, 4), read([], 3, 5)]],
     [
-      'reads of which neither has all of the other',
+      'two reads, neither of which contains the other',
       false,
       [add(1, 0, 9), add(2, 0, 9), read([1], 0, 9), read([2], 0, 9)],
     ],
     [
-      'added one after the other, and read the other way round',
+      'added sequentially, but read in the opposite order',
       false,
       [add(1, 0, 1), add(2, 2, 3), read([2], 0, 9)],
     ],
@@ -111,7 +117,7 @@ describe('a grow-only set is decided by the order of its reads', () => {
     expect(decideSetOrder([add(1, 0, 1), add(1, 2, 3)])).toBeUndefined();
   });
 
-  test('like brute force', () => {
+  test('in agreement with brute force', () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(setHistories(6), (history) => {
@@ -124,7 +130,7 @@ describe('a grow-only set is decided by the order of its reads', () => {
     expect(Math.min(seen.true, seen.false)).toBeGreaterThan(RUNS / 20);
   });
 
-  test('like the search, for longer histories', () => {
+  test('in agreement with the search, for longer histories', () => {
     const seen = { true: 0, false: 0, unknown: 0 };
     fc.assert(
       fc.property(setHistories(24), (history) => {
@@ -138,7 +144,7 @@ describe('a grow-only set is decided by the order of its reads', () => {
     expect(seen.unknown).toBeLessThan(50);
   });
 
-  test('by operations that contradict each other', () => {
+  test('with a conflict as proof', () => {
     fc.assert(
       fc.property(setHistories(12), (history) => {
         const { linearizable, conflict = [] } = decideSetOrder(history) ?? {};
@@ -155,7 +161,7 @@ describe('a grow-only set is decided by the order of its reads', () => {
     );
   });
 
-  test('also for ten thousand operations', () => {
+  test('for ten thousand operations', () => {
     const history: Operation[] = [];
     const content: number[] = [];
     for (let i = 0; i < 10_000; i++) {

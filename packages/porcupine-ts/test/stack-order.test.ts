@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations, explain, stack, type StackInput, type TimedOperation } from '../src/index.js';
-import { decideStackOrder } from '../src/stack-order.js';
+import { decideStackOrder } from '../src/models/stack.js';
 import { isLinearizable } from './brute-force.js';
-import { type ContainerKind, containerHistories, longHistory } from './container-histories.js';
+import { containerHistories, type ContainerKind, longHistory } from './container-histories.js';
 
 /** Number of random histories that are compared with brute force; `RUNS=100000` for a thorough run. */
 const RUNS = Number(process.env['RUNS'] ?? 5_000);
@@ -11,7 +11,7 @@ const RUNS = Number(process.env['RUNS'] ?? 5_000);
 type Operation = TimedOperation<StackInput<number>, number | null>;
 
 const model = stack<number>();
-const searched = { ...model, decide: () => undefined, impossible: () => undefined };
+const searched = { ...model, decide: () => undefined, refute: () => undefined };
 const kind: ContainerKind<StackInput<number>> = {
   put: (value) => ({ f: 'push', value }),
   take: { f: 'pop' },
@@ -36,24 +36,24 @@ const unknown = ({ input, call }: Operation): Operation => ({ input, call, outco
 
 describe('a stack is decided by order', () => {
   test.each<[string, boolean, Operation[]]>([
-    ['what nobody put in', false, [take(1, 0, 1)]],
+    ['a value that was never put', false, [take(1, 0, 1)]],
     ['one value taken twice', false, [put(1, 0, 1), take(1, 2, 3), take(1, 4, 5)]],
-    ['taken before it was put in', false, [take(1, 0, 1), put(1, 2, 3)]],
-    ['taken while it is put in', true, [put(1, 0, 9), take(1, 1, 2)]],
-    ['empty at first', true, [take(null, 0, 1), put(1, 2, 3), take(1, 4, 5)]],
-    ['empty although filled', false, [put(1, 0, 1), take(null, 2, 3), take(1, 4, 5)]],
+    ['taken before it was put', false, [take(1, 0, 1), put(1, 2, 3)]],
+    ['taken during its put', true, [put(1, 0, 9), take(1, 1, 2)]],
+    ['initially empty', true, [take(null, 0, 1), put(1, 2, 3), take(1, 4, 5)]],
+    ['empty although an item is present', false, [put(1, 0, 1), take(null, 2, 3), take(1, 4, 5)]],
     [
-      'empty although filled by one after the other',
+      'empty although overlapping items keep it nonempty',
       false,
       [put(1, 0, 1), put(2, 3, 4), take(1, 5, 6), take(null, 2, 8), take(2, 9, 10)],
     ],
     [
-      'empty between two',
+      'empty between two items',
       true,
       [put(1, 0, 1), take(1, 3, 6), take(null, 2, 8), put(2, 5, 7), take(2, 9, 10)],
     ],
     ['unknown put that was taken', true, [unknown(put(1, 0, 1)), take(1, 5, 6)]],
-    ['unknown put that was not', true, [unknown(put(1, 0, 1)), take(null, 5, 6)]],
+    ['unknown put that was not taken', true, [unknown(put(1, 0, 1)), take(null, 5, 6)]],
     ['last in, first out', true, [put(1, 0, 1), put(2, 2, 3), take(2, 4, 5), take(1, 6, 7)]],
     ['out of order', false, [put(1, 0, 1), put(2, 2, 3), take(1, 4, 5), take(2, 6, 7)]],
     [
@@ -61,19 +61,19 @@ describe('a stack is decided by order', () => {
       true,
       [put(1, 0, 3), put(2, 2, 4), take(1, 5, 6), take(2, 7, 8)],
     ],
-    ['one that lies on another for ever', false, [put(1, 0, 1), put(2, 2, 3), take(1, 4, 5)]],
+    ['an item below one that is never popped', false, [put(1, 0, 1), put(2, 2, 3), take(1, 4, 5)]],
     [
-      'one that is pushed and popped while another lies there',
+      'an item that is pushed and popped on top of another',
       true,
       [put(1, 0, 1), put(2, 2, 3), take(2, 4, 5), put(3, 6, 7), take(3, 8, 9), take(1, 10, 11)],
     ],
     [
-      'three that would each have to lie below another',
+      'three items that would each have to be below another',
       false,
       [put(1, 0, 1), put(2, 2, 3), put(3, 4, 5), take(2, 6, 7), take(3, 8, 9), take(1, 10, 11)],
     ],
     [
-      'out of order, but for an unknown pop of what lay above',
+      'out of order, except for an unknown pop of the item above',
       true,
       [put(1, 0, 1), put(2, 2, 3), unknown(take(0, 2, 3)), take(1, 4, 5)],
     ],
@@ -83,7 +83,7 @@ describe('a stack is decided by order', () => {
       [put(1, 0, 1), put(2, 2, 3), take(1, 4, 5), unknown(take(0, 6, 7))],
     ],
     [
-      'two that lay above, and one unknown pop in time',
+      'two items above, and one unknown pop in time',
       false,
       [
         put(1, 0, 1),
@@ -95,7 +95,7 @@ describe('a stack is decided by order', () => {
       ],
     ],
     [
-      'two that lay above, and two unknown pops in time',
+      'two items above, and two unknown pops in time',
       true,
       [
         put(1, 0, 1),
@@ -108,7 +108,7 @@ describe('a stack is decided by order', () => {
     ],
     ['empty, and an unknown pop in time', true, [put(1, 0, 1), unknown(take(0, 2, 3)), take(null, 4, 5)]],
     [
-      'empty at the one moment for which unknown pops suffice',
+      'empty at the only instant for which unknown pops suffice',
       true,
       [
         put(2, 3, 4),
@@ -150,7 +150,7 @@ describe('a stack is decided by order', () => {
     expect(checkOperations(model, history).verdict).toBe(isLinearizable(model, history));
   });
 
-  test('also when pops of unknown outcome are among a thousand operations', () => {
+  test('for a thousand operations with indeterminate pops', () => {
     const history = longHistory(kind, 5).map((operation, index) =>
       index % 97 === 50 ? unknown(operation) : operation,
     );
@@ -168,7 +168,7 @@ describe('a stack is decided by order', () => {
   test.each([
     ['most outcomes known', 12],
     ['many outcomes unknown', 2],
-  ])('like brute force: %s', (_, known) => {
+  ])('in agreement with brute force: %s', (_, known) => {
     const seen = { true: 0, false: 0, undecided: 0 };
     fc.assert(
       fc.property(containerHistories(kind, 7, known), (history) => {
@@ -186,7 +186,7 @@ describe('a stack is decided by order', () => {
     ['most outcomes known', 24, 12],
     ['many outcomes unknown', 18, 4],
   ])(
-    'like the search, for longer histories: %s',
+    'in agreement with the search, for longer histories: %s',
     (_, maxLength, known) => {
       const seen = { true: 0, false: 0, undecided: 0 };
       fc.assert(
@@ -208,7 +208,7 @@ describe('a stack is decided by order', () => {
     60_000,
   );
 
-  test('also for ten thousand operations, and explained by a few', () => {
+  test('for ten thousand operations, with a small counterexample', () => {
     const history = longHistory(kind, 50);
     expect(checkOperations(model, history)).toMatchObject({
       verdict: true,

@@ -1,4 +1,4 @@
-import { isWhole, plus, type Whole } from 'porcupine-ts';
+import { isInteger, addExact, type Integer } from 'porcupine-ts';
 import { z } from 'zod';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
@@ -96,7 +96,7 @@ export const bankTotals = defineChecker({
 /** The operation that determines the total. */
 interface Source {
   readonly operation: Operation;
-  readonly total: Whole;
+  readonly total: Integer;
 }
 
 function sourcesOf(operations: readonly Operation[]): Map<string | undefined, Source> {
@@ -117,7 +117,7 @@ function comesBefore(a: Operation, b: Operation): boolean {
   return a.completedIndex < b.completedIndex;
 }
 
-function wrongTotal({ operation, total: expected }: Source, read: Operation, total: Whole): Anomaly {
+function wrongTotal({ operation, total: expected }: Source, read: Operation, total: Integer): Anomaly {
   return new Witness()
     .add(operation, read)
     .inRealTime(operation, read)
@@ -129,7 +129,7 @@ function wrongTotal({ operation, total: expected }: Source, read: Operation, tot
     });
 }
 
-function negativeBalance(read: Operation, account: string, balance: Whole): Anomaly {
+function negativeBalance(read: Operation, account: string, balance: Integer): Anomaly {
   return new Witness().add(read).anomaly({
     kind: 'negative-balance',
     guarantee: 'bank-totals',
@@ -142,7 +142,7 @@ const keyOf = ({ key }: Operation): { key?: string } => (key === undefined ? {} 
 
 const readsAll = ({ f, type }: Operation): boolean => type === 'ok' && reading.includes(f);
 
-type Balances = Readonly<Record<string, Whole | null>>;
+type Balances = Readonly<Record<string, Integer | null>>;
 
 /**
  * Returns the balances in an operation's answer.
@@ -152,7 +152,7 @@ function balancesOf(operation: Operation): Balances {
   const { f, input, output } = operation;
   // An operation that sets the balances may be acknowledged without repeating them.
   const balances = f === 'initial' && !isFields(output) ? input : output;
-  const fits = isFields(balances) && Object.values(balances).every((one) => one === null || isWhole(one));
+  const fits = isFields(balances) && Object.values(balances).every((one) => one === null || isInteger(one));
   if (fits) return balances as Balances;
   throw new HistoryError(
     completionPositionOf(operation),
@@ -160,8 +160,8 @@ function balancesOf(operation: Operation): Balances {
   );
 }
 
-function totalOf(balances: Balances): Whole {
-  let total: Whole = 0;
-  for (const account in balances) total = plus(total, balances[account] ?? 0);
+function totalOf(balances: Balances): Integer {
+  let total: Integer = 0;
+  for (const account in balances) total = addExact(total, balances[account] ?? 0);
   return total;
 }

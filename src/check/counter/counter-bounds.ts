@@ -1,4 +1,4 @@
-import { isWhole, plus, type Whole } from 'porcupine-ts';
+import { isInteger, addExact, type Integer } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { type Explainer, theActor } from '../../api/explainer.js';
@@ -89,28 +89,28 @@ export function readsOutOfBounds(operations: readonly Operation[], limit: number
 
 /** The sums of the amounts of some operations, separate for those above and below 0. */
 class Sums {
-  up: Whole = 0;
-  down: Whole = 0;
+  up: Integer = 0;
+  down: Integer = 0;
 
-  add(amount: Whole): void {
-    if (amount > 0) this.up = plus(this.up, amount);
-    else this.down = plus(this.down, amount);
+  add(amount: Integer): void {
+    if (amount > 0) this.up = addExact(this.up, amount);
+    else this.down = addExact(this.down, amount);
   }
 }
 
 /** A read that is out of bounds. For an `add-and-get`, the value is that before its own amount. */
 interface Outside {
   readonly read: Operation;
-  readonly value: Whole;
-  readonly least: Whole;
-  readonly most: Whole;
+  readonly value: Integer;
+  readonly least: Integer;
+  readonly most: Integer;
   /** Sum of all changes that may be included and whose sign could explain the read's value. */
-  readonly allowance: Whole;
+  readonly allowance: Integer;
 }
 
 interface Change {
   readonly operation: Operation;
-  readonly amount: Whole;
+  readonly amount: Integer;
 }
 
 class Counter {
@@ -120,7 +120,7 @@ class Counter {
   readonly #done = new Sums();
   readonly #changes: Change[] = [];
   /** For each read that is under way, the sums that were certainly included when it began. */
-  readonly #before = new Map<Operation, { readonly up: Whole; readonly down: Whole }>();
+  readonly #before = new Map<Operation, { readonly up: Integer; readonly down: Integer }>();
 
   began(operation: Operation): void {
     if (changing.includes(operation.f)) {
@@ -142,12 +142,12 @@ class Counter {
     if (own !== 0) this.#done.add(own);
   }
 
-  #check(read: Operation, own: Whole, before: { readonly up: Whole; readonly down: Whole }): void {
+  #check(read: Operation, own: Integer, before: { readonly up: Integer; readonly down: Integer }): void {
     this.reads++;
-    const value = plus(answerOf(read), -own);
-    const up = own > 0 ? plus(this.#begun.up, -own) : this.#begun.up;
-    const down = own < 0 ? plus(this.#begun.down, -own) : this.#begun.down;
-    const [least, most] = [plus(before.up, down), plus(before.down, up)];
+    const value = addExact(answerOf(read), -own);
+    const up = own > 0 ? addExact(this.#begun.up, -own) : this.#begun.up;
+    const down = own < 0 ? addExact(this.#begun.down, -own) : this.#begun.down;
+    const [least, most] = [addExact(before.up, down), addExact(before.down, up)];
     if (value < least) this.outside.push({ read, value, least, most, allowance: down });
     if (value > most) this.outside.push({ read, value, least, most, allowance: up });
   }
@@ -175,19 +175,19 @@ function outOfBounds({ read, value, least, most, allowance }: Outside, changes: 
     if (isLow ? sum > value : sum < value) break;
     if (amount < 0 === isLow || operation.completedIndex >= read.index) continue;
     needed.push(operation);
-    sum = plus(sum, amount);
+    sum = addExact(sum, amount);
   }
   const witness = new Witness();
   for (const operation of needed.sort((a, b) => a.index - b.index)) {
     witness.add(operation).inRealTime(operation, read);
   }
   witness.add(read);
-  const own = plus(answerOf(read), -value);
+  const own = addExact(answerOf(read), -value);
   return witness.anomaly({
     kind: 'counter-out-of-bounds',
     guarantee: 'counter-bounds',
     ...(read.key !== undefined && { key: read.key }),
-    facts: { value: plus(value, own), least: plus(least, own), most: plus(most, own) },
+    facts: { value: addExact(value, own), least: addExact(least, own), most: addExact(most, own) },
   });
 }
 
@@ -197,18 +197,18 @@ const readsIt = ({ f }: Operation): boolean => reading.includes(f) || answering.
  * Returns the amount of an operation.
  * @throws HistoryError when it is not a whole number
  */
-function amountOf(operation: Operation): Whole {
+function amountOf(operation: Operation): Integer {
   const { f, input } = operation;
   const amount = wholeNumber(input === null ? 1 : input, 'the amount', operation, positionOf(operation));
   return subtracting.includes(f) ? -amount : amount;
 }
 
-function answerOf(operation: Operation): Whole {
+function answerOf(operation: Operation): Integer {
   return wholeNumber(operation.output ?? 0, 'the answer', operation, completionPositionOf(operation));
 }
 
-function wholeNumber(value: unknown, what: string, { f }: Operation, place: SourcePosition): Whole {
-  if (isWhole(value)) return value;
+function wholeNumber(value: unknown, what: string, { f }: Operation, place: SourcePosition): Integer {
+  if (isInteger(value)) return value;
   throw new HistoryError(
     place,
     `expected ${what} of this ${f} to be a whole number, but it is ${formatJson(value)}. Count fractions in their smallest unit, such as cents.`,

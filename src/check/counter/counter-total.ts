@@ -1,4 +1,4 @@
-import type { Whole } from 'porcupine-ts';
+import type { Integer } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { type Explainer, type Narrative, theActor } from '../../api/explainer.js';
@@ -73,7 +73,7 @@ function named({ operations, relations, ...anomaly }: Anomaly): Anomaly {
   const shown = operations.slice(-SHOWN_CHANGES - 1);
   return {
     ...anomaly,
-    kind: (value as Whole) < (least as Whole) ? 'lost-increment' : 'surplus-increment',
+    kind: (value as Integer) < (least as Integer) ? 'lost-increment' : 'surplus-increment',
     guarantee: 'counter-total',
     operations: shown,
     relations: relations.filter(({ from }) => shown.includes(from)),

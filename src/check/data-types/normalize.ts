@@ -1,4 +1,4 @@
-import { isWhole, plus, type Whole } from 'porcupine-ts';
+import { isInteger, addExact, type Integer } from 'porcupine-ts';
 import type { Value } from '../../history/event.js';
 import { isKeyedValue, keyedResult } from '../../history/formats/translate.js';
 import { formatJson } from '../../history/json.js';
@@ -154,7 +154,7 @@ export function showsTotals({ operations }: History): boolean {
   for (const { f, type, output } of operations) {
     if (f === INSPECT || type !== 'ok') continue;
     const answered = stepsOf(output);
-    const steps = answered.every(([, , amount = null]) => amount === null || isWhole(amount))
+    const steps = answered.every(([, , amount = null]) => amount === null || isInteger(amount))
       ? withTotals(answered)
       : undefined;
     if (!steps) return false;
@@ -209,29 +209,29 @@ export function asWritesOfTotals(history: History): History {
 }
 
 /** Counters are zero at first, and registers null. */
-const totalOf = (amount: Whole): Value => (amount === 0 ? null : amount);
+const totalOf = (amount: Integer): Value => (amount === 0 ? null : amount);
 
 /** Returns a name for the counter of a step. The keys `1` and `"1"` name two counters. */
 const counterOf = ([, key]: Step): string => formatJson(key);
 
 /** Returns the total that a step read, or the amount that it added: one, unless it says another one. */
-const amountOf = (step: Step): Whole => (step[2] ?? (isReadStep(step) ? 0 : 1)) as Whole;
+const amountOf = (step: Step): Integer => (step[2] ?? (isReadStep(step) ? 0 : 1)) as Integer;
 
 /** Returns the steps of a transaction with each change as a read and a write; undefined if it did not read the total later. */
 function withTotals(steps: readonly Step[]): readonly Step[] | undefined {
   const done: Step[] = [];
-  const changes = new Map<string, Whole>();
+  const changes = new Map<string, Integer>();
   for (const step of steps) {
     const [, key] = step;
     const amount = amountOf(step);
     const counter = counterOf(step);
     const change = changes.get(counter);
     if (!isReadStep(step)) {
-      changes.set(counter, plus(change ?? 0, amount));
+      changes.set(counter, addExact(change ?? 0, amount));
       continue;
     }
     if (change !== undefined)
-      done.push(['r', key, totalOf(plus(amount, -change))], ['w', key, totalOf(amount)]);
+      done.push(['r', key, totalOf(addExact(amount, -change))], ['w', key, totalOf(amount)]);
     changes.delete(counter);
     done.push(['r', key, totalOf(amount)]);
   }

@@ -1,4 +1,4 @@
-import type { Whole } from 'porcupine-ts';
+import type { Integer } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { openingActor, theActor } from '../../api/explainer.js';
@@ -97,7 +97,7 @@ function tokenNotGrowing({ hold, other }: HoldPair): Anomaly {
 class Resource {
   checked = 0;
   /** The write with the greatest token that has been accepted so far. */
-  #greatest: { readonly write: Operation; readonly token: Whole } | undefined;
+  #greatest: { readonly write: Operation; readonly token: Integer } | undefined;
   readonly stale: Anomaly[] = [];
 
   began(write: Operation): void {
@@ -125,7 +125,7 @@ function resourcesOf(operations: readonly Operation[]): readonly Resource[] {
   return [...resources.values()];
 }
 
-function staleToken(newer: Operation, before: Whole, write: Operation, token: Whole): Anomaly {
+function staleToken(newer: Operation, before: Integer, write: Operation, token: Integer): Anomaly {
   return new Witness()
     .add(newer, write)
     .inRealTime(newer, write)
@@ -141,7 +141,7 @@ function staleToken(newer: Operation, before: Whole, write: Operation, token: Wh
  * Returns the token with which a resource was written, from the answer or else from the argument.
  * @throws HistoryError when the write has no token
  */
-function tokenWritten(operation: Operation): Whole {
+function tokenWritten(operation: Operation): Integer {
   const { input, output } = operation;
   for (const value of [output, input]) {
     const token = isFields(value) ? (value['token'] ?? value['fence']) : value === input ? value : undefined;

@@ -1,4 +1,4 @@
-import type { Whole } from 'porcupine-ts';
+import type { Integer } from 'porcupine-ts';
 import type { Operation } from '../../history/operation.js';
 import { inEventOrder } from '../core/event-order.js';
 import { isFields } from '../core/values.js';
@@ -12,7 +12,7 @@ export const lockOperations = [...acquiring, ...releasing, 'fenced-write', 'read
 /** The time from an acknowledged acquire until the beginning of its release. */
 export interface Hold {
   readonly acquire: Operation;
-  readonly token: Whole | undefined;
+  readonly token: Integer | undefined;
   release?: Operation;
 }
 
@@ -124,14 +124,14 @@ export function doubtAbout(locks: readonly Lock[]): { readonly why?: string } {
 }
 
 /** Returns whether a value can be a fencing token. */
-export const isToken = (value: unknown): value is Whole =>
+export const isToken = (value: unknown): value is Integer =>
   typeof value === 'number' || typeof value === 'bigint';
 
 /**
  * Returns the fencing token in an acquire's answer, if there is one. An answer that repeats the argument is only an
  * acknowledgement.
  */
-function tokenOf({ input, output }: Operation): Whole | undefined {
+function tokenOf({ input, output }: Operation): Integer | undefined {
   const token = isFields(output) ? (output['fence'] ?? output['token']) : output;
   return isToken(token) && output !== input ? token : undefined;
 }

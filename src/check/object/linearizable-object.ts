@@ -49,7 +49,7 @@ export function linearizableObject(
     find(history, settings): Findings {
       const { object, result, checked, advice, deadline } =
         searched ?? search(history, name, options, settings.deadline);
-      const parts = result.partitions.filter(({ isCutShort }) => !isCutShort);
+      const parts = result.partitions.filter(({ isCanceled }) => !isCanceled);
       const illegal = parts.filter(({ verdict }) => verdict === false);
       const unknown = parts.filter(({ verdict }) => verdict === 'unknown').length;
       return {
@@ -94,7 +94,7 @@ function contradiction(
   deadline?: Deadline,
 ): Anomaly {
   const timeoutMs = Math.min(EXPLAIN_MS, deadline?.remainingMs() ?? Infinity);
-  const { operations, context, attempts } = explain(object.model, part, { timeoutMs });
+  const { operations, context, partialLinearizations } = explain(object.model, part, { timeoutMs });
   const sources = (some: typeof operations): readonly Operation[] =>
     some
       .map((one) => object.sourceOf(one))
@@ -103,7 +103,7 @@ function contradiction(
   const indexes = (some: typeof operations): readonly number[] => sources(some).map(({ index }) => index);
   const all = sources([...operations, ...context]).toSorted((a, b) => a.index - b.index);
   const key = all[0]?.key;
-  const [longest] = [...attempts].sort((a, b) => b.order.length - a.order.length);
+  const [longest] = [...partialLinearizations].sort((a, b) => b.order.length - a.order.length);
   return {
     kind: 'non-linearizable',
     guarantee: 'linearizability',

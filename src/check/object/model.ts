@@ -1,4 +1,4 @@
-import type { Scalar, Whole } from 'porcupine-ts';
+import type { Scalar, Integer } from 'porcupine-ts';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { isList, scalarOf } from '../core/values.js';
@@ -75,7 +75,7 @@ export function itemOf(value: Value): string | number | bigint {
 export const takenOf = (value: Value): string | number | bigint | null =>
   value === null ? null : itemOf(value);
 
-export function numberOf(value: Value): Whole {
+export function numberOf(value: Value): Integer {
   if (typeof value !== 'number' && typeof value !== 'bigint') throw new UnexpectedValueError('a number');
   return value;
 }

@@ -1,4 +1,4 @@
-import type { Whole } from 'porcupine-ts';
+import type { Integer } from 'porcupine-ts';
 import { findNamed } from '../../base/collections.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
@@ -450,7 +450,7 @@ export const bank: ObjectModel = {
 const accountOf = (account: Value): string => (typeof account === 'string' ? account : formatJson(account));
 
 /** An account without a balance holds nothing. */
-const balancesOf = (balances: Value): Readonly<Record<string, Whole>> | null =>
+const balancesOf = (balances: Value): Readonly<Record<string, Integer>> | null =>
   balances === null
     ? null
     : Object.fromEntries(

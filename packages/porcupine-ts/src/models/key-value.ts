@@ -1,90 +1,119 @@
-import { jsonText } from '../json-text.js';
-import { impossibleText } from '../impossible-text.js';
-import type { Model } from '../model.js';
-import { UNKNOWN } from '../operation.js';
-import type { TimedOperation } from '../operation.js';
-import { decideAppends } from '../appended-text.js';
+// The model of a key-value store, as in Porcupine's tests.
+
+import { jsonText, outputText } from '../core/format.js';
+import type { Model, Operations, TimedOperation } from '../core/model.js';
+import type { KeyValueInput, KeyValueOutput, RegisterInput } from './inputs.js';
+import { decideAppends } from './key-value-appends.js';
 import { register } from './register.js';
-import type { RegisterInput } from '../inputs.js';
-import type { KeyValueInput, KeyValueOutput } from '../inputs.js';
 
 /**
- * Makes a model of a store of strings by key.
- * @param missing value of a missing key, which a `get` answers and a `cas` finds
+ * Returns a model of a key-value store of strings.
+ * @param missing the value of a missing key
  */
 export function keyValue(missing: string | null = null): Model<string | null, KeyValueInput, KeyValueOutput> {
-  const one = register<string | null>(missing);
+  const single = register<string | null>(missing);
   return {
     name: 'key-value',
     init: () => missing,
-    step(state, input, output) {
-      switch (input.f) {
-        case 'get':
-          return output === UNKNOWN || output === state ? [state] : [];
-        case 'put':
-          return [input.value];
-        case 'append':
-          return [(state ?? '') + input.value];
-        case 'delete':
-          return [missing];
-        case 'cas': {
-          const written = state === input.expected;
-          if (output !== UNKNOWN && output !== written) return [];
-          return [written ? input.value : state];
-        }
-      }
-    },
+    step: (state, input, output) =>
+      input.f === 'append'
+        ? [(state ?? '') + input.value]
+        : single.step(state, registerInput(input, missing), output),
     partition: ({ key }) => key,
     readOnly: ({ f }, output) => f === 'get' || (f === 'cas' && output === false),
     overwrites: ({ f }) => f === 'put' || f === 'delete',
     decide(operations) {
       const onRegister = asRegister(operations, missing);
-      return onRegister ? one.decide?.(onRegister) : decideAppends(operations, missing);
+      return onRegister ? single.decide?.(onRegister) : decideAppends(operations, missing);
     },
-    impossible(operations) {
+    refute(operations) {
       const onRegister = asRegister(operations, missing);
-      return onRegister ? one.impossible?.(onRegister) : impossibleText(operations, missing);
+      return onRegister ? single.refute?.(onRegister) : impossibleText(operations, missing);
     },
-    unseen(operations) {
+    unobserved(operations) {
       const onRegister = asRegister(operations, missing);
-      return (onRegister && one.unseen?.(onRegister)) ?? [];
+      return (onRegister && single.unobserved?.(onRegister)) ?? [];
     },
     describeOperation(input, output) {
-      const answer = output === UNKNOWN ? '?' : jsonText(output);
+      const result = outputText(output, jsonText);
       switch (input.f) {
         case 'get':
-          return `${input.key}: get → ${answer}`;
+          return `${input.key}: get → ${result}`;
         case 'put':
         case 'append':
           return `${input.key}: ${input.f} ${jsonText(input.value)}`;
         case 'delete':
           return `${input.key}: delete`;
         case 'cas':
-          return `${input.key}: cas ${jsonText(input.expected)} → ${jsonText(input.value)}: ${answer}`;
+          return `${input.key}: cas ${jsonText(input.expected)} → ${jsonText(input.value)}: ${result}`;
       }
     },
     describeState: (state) => jsonText(state),
   };
 }
 
-/**
- * Converts operations to those of a register, in which a delete writes the value of a missing key; returns undefined if
- * there are appends.
- */
+/** Converts an input to that of a register. A delete writes the value of a missing key. */
+function registerInput(input: KeyValueInput, missing: string | null): RegisterInput<string | null> {
+  if (input.f === 'cas') return { f: 'cas', expected: input.expected, value: input.value };
+  return input.f === 'get' ? { f: 'read' } : { f: 'write', value: input.f === 'put' ? input.value : missing };
+}
+
+/** Converts operations to those of a register, or returns undefined if there are appends. */
 function asRegister(
+  operations: Operations<KeyValueInput, KeyValueOutput>,
+  missing: string | null,
+): Operations<RegisterInput<string | null>, KeyValueOutput> | undefined {
+  if (operations.some(({ input }) => input.f === 'append')) return undefined;
+  return operations.map(({ input, output, call, return: end, outcome }) => {
+    return { input: registerInput(input, missing), output, call, return: end, outcome };
+  });
+}
+
+/** Maximum number of string positions to examine. Anything beyond is left to the search. */
+const MAX_POSITIONS = 200_000;
+
+/**
+ * Finds an operation that observed a string which is not a put value (or nothing) followed by values that could have
+ * been appended by then. Finding none proves nothing.
+ */
+export function impossibleText(
   operations: readonly TimedOperation<KeyValueInput, KeyValueOutput>[],
   missing: string | null,
-): TimedOperation<RegisterInput<string | null>, KeyValueOutput>[] | undefined {
-  const onRegister: TimedOperation<RegisterInput<string | null>, KeyValueOutput>[] = [];
-  for (const { input, output, call, return: end, outcome } of operations) {
-    if (input.f === 'append') return undefined;
-    const same: RegisterInput<string | null> =
-      input.f === 'cas'
-        ? { f: 'cas', expected: input.expected, value: input.value }
-        : input.f === 'get'
-          ? { f: 'read' }
-          : { f: 'write', value: input.f === 'put' ? input.value : missing };
-    onRegister.push({ input: same, output, call, return: end, outcome });
+): readonly number[] | undefined {
+  const puts = new Map<KeyValueOutput, number>([[missing, -Infinity]]);
+  const appends = new Map<KeyValueOutput, number>();
+  const note = (into: Map<KeyValueOutput, number>, value: KeyValueOutput, call: number): void => {
+    into.set(value, Math.min(into.get(value) ?? Infinity, call));
+  };
+  for (const { input, output, outcome, call } of operations) {
+    if (input.f === 'append') note(appends, String(input.value), call);
+    else if (input.f === 'put' || (input.f === 'cas' && !(outcome === 'ok' && output === false)))
+      note(puts, input.value, call);
   }
-  return onRegister;
+  const lengths = [...new Set(Array.from(appends.keys(), (part) => String(part).length))];
+  let positions = 0;
+  const isPossible = (text: string, deadline: number): boolean => {
+    const reached = new Uint8Array(text.length + 1);
+    for (const [put, since] of puts) {
+      const prefix = String(put ?? '');
+      if (since <= deadline && text.startsWith(prefix)) reached[prefix.length] = 1;
+    }
+    for (let i = 0; i < text.length; i++) {
+      if (!reached[i]) continue;
+      for (const length of lengths) {
+        if ((appends.get(text.slice(i, i + length)) ?? Infinity) <= deadline) reached[i + length] = 1;
+      }
+    }
+    positions += text.length * (1 + lengths.length);
+    return reached[text.length] === 1;
+  };
+  for (const [index, { input, output, outcome, return: end }] of operations.entries()) {
+    if (outcome !== 'ok') continue;
+    const observed =
+      input.f === 'get' ? output : input.f === 'cas' && output === true ? input.expected : undefined;
+    if (observed === undefined || (puts.get(observed) ?? Infinity) <= (end as number)) continue;
+    if (typeof observed !== 'string' || !isPossible(observed, end as number)) return [index];
+    if (positions > MAX_POSITIONS) return undefined;
+  }
+  return undefined;
 }

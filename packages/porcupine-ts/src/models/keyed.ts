@@ -1,16 +1,15 @@
-import { jsonText } from '../json-text.js';
-import type { Model } from '../model.js';
-import type { TimedOperation } from '../operation.js';
+import { jsonText } from '../core/format.js';
+import type { Model, TimedOperation } from '../core/model.js';
 
-/** An input for one of many objects. */
+/** An input for one of many independent objects. */
 export interface Keyed<Input> {
   readonly key: string;
   readonly input: Input;
 }
 
 /**
- * Makes a model of many independent objects of one kind, each checked separately. A store of registers is
- * `keyed(register(null))`.
+ * Returns a model of many independent objects, each of which is checked separately. For example,
+ * `keyed(register(null))` is a store of registers.
  */
 export function keyed<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -23,28 +22,21 @@ export function keyed<State, Input, Output>(
     readOnly: ({ input }, output) => model.readOnly?.(input, output) ?? false,
     overwrites: ({ input }, output) => model.overwrites?.(input, output) ?? false,
     decide: (operations) => model.decide?.(operations.map(withoutKey)),
-    impossible: (operations) => model.impossible?.(operations.map(withoutKey)),
-    unseen: (operations) => model.unseen?.(operations.map(withoutKey)) ?? [],
+    refute: (operations) => model.refute?.(operations.map(withoutKey)),
+    unobserved: (operations) => model.unobserved?.(operations.map(withoutKey)) ?? [],
     values: ({ input }, output) => model.values?.(input, output) ?? [],
     describeOperation: ({ key, input }, output) =>
       `${key}: ${model.describeOperation?.(input, output) ?? jsonText(input)}`,
-    ...(model.hash && { hash: (state: State) => model.hash?.(state) ?? '' }),
-    ...(model.equal && { equal: (a: State, b: State) => model.equal?.(a, b) ?? false }),
-    ...(model.describeState && { describeState: (state: State) => model.describeState?.(state) ?? '' }),
+    ...(model.hash && { hash: model.hash.bind(model) }),
+    ...(model.equal && { equal: model.equal.bind(model) }),
+    ...(model.describeState && { describeState: model.describeState.bind(model) }),
   };
 }
 
-// Each field is named, because a hundred thousand of these objects are made, and a spread would take ten times as long.
-const withoutKey = <Input, Output>({
-  input: { input },
-  output,
-  call,
-  return: end,
-  outcome,
-}: TimedOperation<Keyed<Input>, Output>): TimedOperation<Input, Output> => ({
-  input,
-  output,
-  call,
-  return: end,
-  outcome,
-});
+function withoutKey<Input, Output>(
+  operation: TimedOperation<Keyed<Input>, Output>,
+): TimedOperation<Input, Output> {
+  // An object spread would be ten times slower.
+  const { input, output, call, return: end, outcome } = operation;
+  return { input: input.input, output, call, return: end, outcome };
+}

@@ -1,18 +1,16 @@
-import type { Whole } from '../whole.js';
-import type { Model } from '../model.js';
-import { UNKNOWN } from '../operation.js';
+// Models of locks.
 
-/** An operation on a lock, and its client. An operation that did not get the lock has failed, and had no effect. */
+import type { Integer } from '../core/integer.js';
+import { type Model, UNKNOWN } from '../core/model.js';
+
+/** An operation on a lock. Record an unsuccessful `acquire` with the outcome `fail`. */
 export interface MutexInput {
   readonly f: 'acquire' | 'release';
-  /** The client that asks; a plain mutex ignores it. */
+  /** The calling client, which a plain mutex ignores. */
   readonly client?: string | number;
 }
 
-/**
- * A model of a lock that one client may hold at a time. Any client may release it while it is held. The state says
- * whether it is held.
- */
+/** A model of a lock that any client may release. The state is whether it is held. */
 export const mutex: Model<boolean, MutexInput, null> = {
   name: 'mutex',
   init: () => false,
@@ -22,14 +20,14 @@ export const mutex: Model<boolean, MutexInput, null> = {
   describeState: (isHeld) => (isHeld ? 'held' : 'free'),
 };
 
-/** The holder of a lock, and the number of times that it has acquired the lock. */
-export interface Hold {
+/** The state of a reentrant lock. */
+export interface ReentrantLockState {
   readonly holder: string | number | null;
   readonly times: number;
 }
 
-/** A model of a lock that its holder may acquire again, and must release as many times. */
-export const reentrantMutex: Model<Hold, MutexInput, null> = {
+/** A model of a lock that its holder may acquire repeatedly, and must release as many times. */
+export const reentrantMutex: Model<ReentrantLockState, MutexInput, null> = {
   name: 'reentrant mutex',
   init: () => ({ holder: null, times: 0 }),
   step({ holder, times }, { f, client = null }) {
@@ -42,19 +40,18 @@ export const reentrantMutex: Model<Hold, MutexInput, null> = {
   describeState: ({ holder, times }) => (times === 0 ? 'free' : `held by ${holder} ${times} times`),
 };
 
-/** The holder of a lock, and the greatest token given so far. */
-export interface FencedHold {
+/** The state of a fenced lock, with the highest token issued so far. */
+export interface FencedLockState {
   readonly holder: string | number | null;
   readonly isHeld: boolean;
-  readonly token: Whole;
+  readonly token: Integer;
 }
 
 /**
- * A model of a lock whose `acquire` answers a fencing token, greater than any before; only the holder may release it
- * (Kleppmann, "How to do distributed locking", 2016). An unknown token could have any greater value, so it does not
- * raise the greatest one.
+ * A model of a lock whose `acquire` returns a strictly increasing fencing token, and that only its holder may release
+ * (Kleppmann, "How to do distributed locking", 2016). An unknown token leaves the highest token unchanged.
  */
-export const fencedMutex: Model<FencedHold, MutexInput, number | null> = {
+export const fencedMutex: Model<FencedLockState, MutexInput, number | null> = {
   name: 'fenced mutex',
   init: () => ({ holder: null, isHeld: false, token: -Infinity }),
   step({ holder, isHeld, token }, { f, client = null }, output) {

@@ -1,11 +1,10 @@
-import { jsonText } from '../json-text.js';
-import { impossibleValue } from '../impossible-value.js';
-import type { Model, Scalar } from '../model.js';
-import { UNKNOWN } from '../operation.js';
+import { jsonText, outputText } from '../core/format.js';
+import { type Model, type Scalar, UNKNOWN } from '../core/model.js';
+import { impossibleValue } from './register-refutation.js';
 
 /**
- * Operations of a set. `contains` answers whether the value is in the set; `add` and `remove` answer whether they
- * changed it, or `null` if the system does not say.
+ * Operations of a set. `contains` returns whether the value is a member. `add` and `remove` return whether they
+ * changed the set, or `null` if the system does not report that.
  */
 export interface SetInput<Value> {
   readonly f: 'add' | 'remove' | 'contains';
@@ -13,20 +12,20 @@ export interface SetInput<Value> {
 }
 
 /**
- * Makes a model of a set whose operations concern one element each. Elements are judged separately. The state says
- * whether the element is in the set.
+ * Returns a model of a set with single-element operations. Each element is a partition, whose state is its
+ * membership.
  */
 export function set<Value extends Scalar>(): Model<boolean, SetInput<Value>, boolean | null> {
   return {
     name: 'set',
     init: () => false,
-    step(isIn, { f }, output) {
-      const after = f === 'contains' ? isIn : f === 'add';
-      const answer = f === 'contains' ? isIn : after !== isIn;
-      return output === UNKNOWN || output === null || output === answer ? [after] : [];
+    step(isMember, { f }, output) {
+      const after = f === 'contains' ? isMember : f === 'add';
+      const expected = f === 'contains' ? isMember : after !== isMember;
+      return output === UNKNOWN || output === null || output === expected ? [after] : [];
     },
     partition: ({ value }) => jsonText(value),
-    impossible: (operations) =>
+    refute: (operations) =>
       impossibleValue(
         false,
         operations,
@@ -40,7 +39,7 @@ export function set<Value extends Scalar>(): Model<boolean, SetInput<Value>, boo
     overwrites: ({ f }, output) => f !== 'contains' && (output === null || output === UNKNOWN),
     hash: Number,
     describeOperation: ({ f, value }, output) =>
-      `${f} ${String(value)}${output === null ? '' : ` → ${output === UNKNOWN ? '?' : output}`}`,
-    describeState: (isIn) => (isIn ? 'in' : 'not in'),
+      `${f} ${String(value)}${output === null ? '' : ` → ${outputText(output)}`}`,
+    describeState: (isMember) => (isMember ? 'in' : 'not in'),
   };
 }

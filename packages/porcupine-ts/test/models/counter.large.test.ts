@@ -1,20 +1,20 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
+import { addExact, type Integer } from '../../src/core/integer.js';
 import { counter, type CounterInput } from '../../src/index.js';
-import { plus, type Whole } from '../../src/whole.js';
-import { type DataType, fail, info, ok, testRandom, testWords, testWritten } from './subject.js';
+import { type DataType, fail, info, ok, testRandom, testDescriptions, testWritten } from './model-tests.js';
 
-const dataType: DataType<Whole, Whole, CounterInput, Whole | null> = {
+const dataType: DataType<Integer, Integer, CounterInput, Integer | null> = {
   model: counter,
   first: 0,
   perform: (state, input) =>
     input.f === 'read'
       ? [state, state]
-      : [input.f === 'add' ? null : plus(state, input.amount), plus(state, input.amount)],
+      : [input.f === 'add' ? null : addExact(state, input.amount), addExact(state, input.amount)],
   input: fc.oneof(
     fc.record({
       f: fc.constantFrom('add' as const, 'add-and-get' as const),
-      amount: fc.constantFrom<Whole>(-1, 1, 2),
+      amount: fc.constantFrom<Integer>(-1, 1, 2),
     }),
     fc.constant({ f: 'read' as const }),
   ),
@@ -29,30 +29,30 @@ describe('a counter', () => {
   testWritten(counter, {
     accepted: {
       'a sum': [ok(add(2), null, 0, 1), ok(add(-1), null, 2, 3), ok(read, 1, 4, 5)],
-      'some of the adds under way': [
+      'a subset of the pending adds': [
         ok(add(1), null, 0, 9),
         ok(add(2), null, 0, 9),
         ok(add(4), null, 0, 9),
         ok(read, 5, 1, 2),
         ok(read, 7, 3, 4),
       ],
-      'an unknown add that counts later': [info(add(1), 0), ok(read, 0, 1, 2), ok(read, 1, 3, 4)],
-      'different sums answered': [ok(addAndGet(1), 2, 0, 9), ok(addAndGet(1), 1, 0, 9)],
+      'an unknown add that takes effect later': [info(add(1), 0), ok(read, 0, 1, 2), ok(read, 1, 3, 4)],
+      'distinct results of add-and-get': [ok(addAndGet(1), 2, 0, 9), ok(addAndGet(1), 1, 0, 9)],
     },
     rejected: {
-      'an add that is lost': [ok(add(1), null, 0, 1), ok(add(1), null, 2, 3), ok(read, 1, 4, 5)],
-      'an add that counts twice': [info(add(1), 0), ok(read, 2, 2, 3)],
-      'a sum that goes back': [ok(add(1), null, 0, 9), ok(read, 1, 1, 2), ok(read, 0, 3, 4)],
-      'two reads that disagree on what came first': [
+      'a lost add': [ok(add(1), null, 0, 1), ok(add(1), null, 2, 3), ok(read, 1, 4, 5)],
+      'an add that is applied twice': [info(add(1), 0), ok(read, 2, 2, 3)],
+      'a sum that decreases': [ok(add(1), null, 0, 9), ok(read, 1, 1, 2), ok(read, 0, 3, 4)],
+      'two reads that disagree on the order': [
         ok(add(1), null, 0, 9),
         ok(add(2), null, 0, 9),
         ok(read, 1, 1, 2),
         ok(read, 2, 3, 4),
       ],
-      'the same sum answered twice': [ok(addAndGet(1), 1, 0, 9), ok(addAndGet(1), 1, 0, 9)],
+      'the same sum returned twice': [ok(addAndGet(1), 1, 0, 9), ok(addAndGet(1), 1, 0, 9)],
       'an add that failed': [fail(add(1), 0, 1), ok(read, 1, 2, 3)],
     },
   });
   testRandom(dataType);
-  testWords(counter, { 'add 2 → 5': ok(addAndGet(2), 5, 0, 1), 'add -1': ok(add(-1), null, 0, 1) });
+  testDescriptions(counter, { 'add 2 → 5': ok(addAndGet(2), 5, 0, 1), 'add -1': ok(add(-1), null, 0, 1) });
 });

@@ -1,7 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations, growOnlySet, type GrowOnlySetInput } from '../../src/index.js';
-import { type DataType, fail, info, ok, testRandom, testUnique, testWords, testWritten } from './subject.js';
+import {
+  type DataType,
+  fail,
+  info,
+  ok,
+  testRandom,
+  testUnique,
+  testDescriptions,
+  testWritten,
+} from './model-tests.js';
 
 const dataType: DataType<
   ReadonlySet<number>,
@@ -27,7 +36,7 @@ describe('a grow-only set', () => {
   testWritten(dataType.model, {
     accepted: {
       'elements in any order': [ok(add(1), null, 0, 1), ok(add(2), null, 2, 3), ok(read, [2, 1], 4, 5)],
-      'some of the adds under way': [
+      'a subset of the pending adds': [
         ok(add(1), null, 0, 9),
         ok(add(2), null, 0, 9),
         ok(read, [2], 1, 2),
@@ -37,15 +46,15 @@ describe('a grow-only set', () => {
       'an element that was added twice': [ok(add(1), null, 0, 1), info(add(1), 2), ok(read, [1], 3, 4)],
     },
     rejected: {
-      'an element that is lost': [ok(add(1), null, 0, 1), ok(read, [], 2, 3)],
-      'an element that goes again': [info(add(1), 0), ok(read, [1], 1, 2), ok(read, [], 3, 4)],
-      'reads that disagree on what came first': [
+      'a lost element': [ok(add(1), null, 0, 1), ok(read, [], 2, 3)],
+      'an element that disappears': [info(add(1), 0), ok(read, [1], 1, 2), ok(read, [], 3, 4)],
+      'reads that disagree on the order': [
         ok(add(1), null, 0, 9),
         ok(add(2), null, 0, 9),
         ok(read, [1], 0, 9),
         ok(read, [2], 0, 9),
       ],
-      'an element without one that was added before': [
+      'an element without an earlier one': [
         ok(add(1), null, 0, 1),
         ok(add(2), null, 2, 9),
         ok(read, [2], 3, 4),
@@ -55,9 +64,9 @@ describe('a grow-only set', () => {
   });
   testRandom(dataType);
   testUnique(dataType, 'set-order');
-  testWords(dataType.model, { 'read → {1, 2}': ok(read, [2, 1], 0, 1), 'add 3': info(add(3), 0) });
+  testDescriptions(dataType.model, { 'read → {1, 2}': ok(read, [2, 1], 0, 1), 'add 3': info(add(3), 0) });
 
-  test('takes no time for adds that were never seen', () => {
+  test('ignores unobserved adds', () => {
     const unknown = Array.from({ length: 1_000 }, (_, index) => info(add(index + 10), index));
     // Added twice, so that the search is necessary.
     const history = [...unknown, ok(add(1), null, 5, 6), ok(add(1), null, 7, 8), ok(read, [1], 9, 10)];

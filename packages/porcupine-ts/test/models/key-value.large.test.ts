@@ -2,7 +2,16 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations, keyValue, type KeyValueInput, type KeyValueOutput } from '../../src/index.js';
 import { agrees, histories, RUNS, runs } from '../random-histories.js';
-import { type DataType, fail, info, ok, testRandom, testUnique, testWords, testWritten } from './subject.js';
+import {
+  type DataType,
+  fail,
+  info,
+  ok,
+  testRandom,
+  testUnique,
+  testDescriptions,
+  testWritten,
+} from './model-tests.js';
 
 const key = fc.constantFrom('x', 'y');
 const text = fc.constantFrom('a', 'b', 'c');
@@ -65,8 +74,8 @@ const cas = (of: string, expected: string | null, value: string) =>
 describe('a key-value store', () => {
   testWritten(dataType.model, {
     accepted: {
-      'a key that is not': [ok(get('x'), null, 0, 1)],
-      'an append to nothing': [ok(append('x', 'a'), null, 0, 1), ok(get('x'), 'a', 2, 3)],
+      'a missing key': [ok(get('x'), null, 0, 1)],
+      'an append to a missing key': [ok(append('x', 'a'), null, 0, 1), ok(get('x'), 'a', 2, 3)],
       'two appends in either order': [
         ok(append('x', 'a'), null, 0, 9),
         ok(append('x', 'b'), null, 0, 9),
@@ -77,7 +86,7 @@ describe('a key-value store', () => {
         ok(remove('x'), null, 2, 3),
         ok(get('x'), null, 4, 5),
       ],
-      'a compare-and-set of nothing': [ok(cas('x', null, 'a'), true, 0, 1), ok(get('x'), 'a', 2, 3)],
+      'a compare-and-set of a missing key': [ok(cas('x', null, 'a'), true, 0, 1), ok(get('x'), 'a', 2, 3)],
       'an unknown delete': [ok(put('x', 'a'), null, 0, 1), info(remove('x'), 2), ok(get('x'), null, 9, 10)],
       'keys that change independently': [
         ok(put('x', 'a'), null, 0, 1),
@@ -88,18 +97,21 @@ describe('a key-value store', () => {
     rejected: {
       'a stale get': [ok(put('x', 'a'), null, 0, 1), ok(get('x'), null, 2, 3)],
       'a value of another key': [ok(put('x', 'a'), null, 0, 1), ok(get('y'), 'a', 2, 3)],
-      'an append that is lost': [
+      'a lost append': [
         ok(append('x', 'a'), null, 0, 1),
         ok(append('x', 'b'), null, 2, 3),
         ok(get('x'), 'b', 4, 5),
       ],
-      'an append that comes twice': [info(append('x', 'a'), 0), ok(get('x'), 'aa', 2, 3)],
+      'a duplicate append': [info(append('x', 'a'), 0), ok(get('x'), 'aa', 2, 3)],
       'a deleted value': [
         ok(put('x', 'a'), null, 0, 1),
         ok(remove('x'), null, 2, 3),
         ok(get('x'), 'a', 4, 5),
       ],
-      'two that create a key': [ok(cas('x', null, 'a'), true, 0, 9), ok(cas('x', null, 'b'), true, 0, 9)],
+      'two compare-and-sets that both create a key': [
+        ok(cas('x', null, 'a'), true, 0, 9),
+        ok(cas('x', null, 'b'), true, 0, 9),
+      ],
       'a put that failed': [fail(put('x', 'a'), 0, 1), ok(get('x'), 'a', 2, 3)],
     },
   });
@@ -107,7 +119,7 @@ describe('a key-value store', () => {
   testUnique(registers, 'zones');
   testUnique(appends, 'zones');
 
-  test('agrees with brute force if the same text is appended again, often without a search', () => {
+  test('agrees with brute force if the same string is appended repeatedly, often without a search', () => {
     const ran = runs(appends.first, appends.perform, appends.input, appends.output, { maxLength: 8 });
     const seen = agrees(appends.model, ran);
     expect(Math.min(seen.true, seen.false)).toBeGreaterThan(RUNS / 100);
@@ -122,13 +134,13 @@ describe('a key-value store', () => {
       { method: 'zones', verdict: true },
     ]);
   });
-  testWords(dataType.model, {
+  testDescriptions(dataType.model, {
     'x: cas null → "a": true': ok(cas('x', null, 'a'), true, 0, 1),
     'x: get → null': ok(get('x'), null, 0, 1),
     'y: delete': info(remove('y'), 0),
   });
 
-  test('may have another value than null for a missing key', () => {
+  test('supports a custom value for missing keys', () => {
     const verdict = (answer: string | null) =>
       checkOperations(keyValue(''), [ok(get('x'), answer, 0, 1)]).verdict;
     expect(verdict('')).toBe(true);

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
+import type { Integer } from '../../src/core/integer.js';
 import { type CounterStep, multiCounter, type MultiCounterInput } from '../../src/index.js';
-import type { Whole } from '../../src/whole.js';
-import { type DataType, info, ok, testRandom, testWords, testWritten } from './subject.js';
+import { type DataType, info, ok, testRandom, testDescriptions, testWritten } from './model-tests.js';
 
 const key = fc.constantFrom('x', 'y');
 
 const dataType: DataType<
-  ReadonlyMap<string, Whole>,
+  ReadonlyMap<string, Integer>,
   Readonly<Record<string, number>>,
   MultiCounterInput,
-  readonly (Whole | null)[]
+  readonly (Integer | null)[]
 > = {
   model: multiCounter,
   first: { x: 0, y: 0 },
@@ -52,9 +52,12 @@ describe('several counters', () => {
         ok(txn(['inc', 'x', 1], ['inc', 'y', 1]), [null, null], 0, 9),
         ok(txn(['r', 'x'], ['r', 'y']), [1, 0], 0, 9),
       ],
-      'a sum that nobody made': [ok(txn(['inc', 'x', 1]), [null], 0, 1), ok(txn(['r', 'x']), [2], 2, 3)],
+      'a sum that no increments produce': [
+        ok(txn(['inc', 'x', 1]), [null], 0, 1),
+        ok(txn(['r', 'x']), [2], 2, 3),
+      ],
     },
   });
   testRandom(dataType);
-  testWords(multiCounter, { 'txn r x, inc y 1 → ?': info(txn(['r', 'x'], ['inc', 'y', 1]), 0) });
+  testDescriptions(multiCounter, { 'txn r x, inc y 1 → ?': info(txn(['r', 'x'], ['inc', 'y', 1]), 0) });
 });

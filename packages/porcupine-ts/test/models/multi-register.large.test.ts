@@ -7,11 +7,11 @@ import {
   type MultiRegisterInput,
   type MultiRegisterOutput,
 } from '../../src/index.js';
-import { type DataType, fail, info, ok, testRandom, testWords, testWritten } from './subject.js';
+import { type DataType, fail, info, ok, testRandom, testDescriptions, testWritten } from './model-tests.js';
 
 type Value = number | null;
 
-// null is a value like others.
+// null is an ordinary value.
 const value = fc.constantFrom<Value[]>(0, 1, 2, null);
 const key = fc.constantFrom('x', 'y');
 
@@ -65,7 +65,7 @@ describe('several registers', () => {
         ok(read('x', 'y'), { x: 1, y: 2 }, 2, 3),
       ],
       'null where null was written': [ok(write({ x: null }), null, 0, 1), ok(read('x'), { x: null }, 2, 3)],
-      'a transaction that reads what it wrote': [
+      'a transaction that reads its own write': [
         ok(txn(['r', 'x'], ['w', 'x', 1], ['r', 'x']), [0, null, 1], 0, 1),
       ],
       'an unknown write that is read in full': [
@@ -79,12 +79,12 @@ describe('several registers', () => {
         info(write({ x: 1, y: 1 }), 0),
         ok(read('x', 'y'), { x: 1, y: 0 }, 5, 6),
       ],
-      'half a write, read one by one': [
+      'half a write, observed by separate reads': [
         ok(write({ x: 1, y: 1 }), null, 0, 9),
         ok(read('x'), { x: 1 }, 1, 2),
         ok(read('y'), { y: 0 }, 3, 4),
       ],
-      'the first value where null was written': [
+      'the initial value after a write of null': [
         ok(write({ x: null }), null, 0, 1),
         ok(read('x'), { x: 0 }, 2, 3),
       ],
@@ -92,17 +92,17 @@ describe('several registers', () => {
         ok(txn(['r', 'x'], ['w', 'y', 1]), [0, null], 0, 9),
         ok(txn(['r', 'y'], ['w', 'x', 1]), [0, null], 0, 9),
       ],
-      'a transaction that does not read what it wrote': [ok(txn(['w', 'x', 1], ['r', 'x']), [null, 0], 0, 1)],
+      'a transaction that misses its own write': [ok(txn(['w', 'x', 1], ['r', 'x']), [null, 0], 0, 1)],
       'a write that failed': [fail(write({ x: 1 }), 0, 1), ok(read('x'), { x: 1 }, 2, 3)],
     },
   });
   testRandom(dataType);
-  testWords(dataType.model, {
+  testDescriptions(dataType.model, {
     'read x,y → {"x":1,"y":null}': ok(read('x', 'y'), { x: 1, y: null }, 0, 1),
     'txn r x, w x 1 → ?': info(txn(['r', 'x'], ['w', 'x', 1]), 0),
   });
 
-  test('takes no time for writes that were never seen', () => {
+  test('ignores unobserved writes', () => {
     const unknown = Array.from({ length: 2_000 }, (_, index) => info(write({ x: index + 10 }), index));
     const history = [...unknown, ok(write({ x: 1 }), null, 5, 6), ok(read('x', 'y'), { x: 1, y: 0 }, 7, 8)];
     const { verdict, partitions } = checkOperations(dataType.model, history);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
 import { fencedMutex, mutex, type MutexInput, reentrantMutex } from '../../src/index.js';
-import { type DataType, fail, info, ok, testRandom, testWords, testWritten } from './subject.js';
+import { type DataType, fail, info, ok, testRandom, testDescriptions, testWritten } from './model-tests.js';
 
 const input: fc.Arbitrary<MutexInput> = fc.record({
   f: fc.constantFrom('acquire' as const, 'release' as const),
@@ -50,24 +50,24 @@ const release = (client: number) => ({ f: 'release', client }) as const;
 describe('a mutex', () => {
   testWritten(mutex, {
     accepted: {
-      'one after the other': [
+      'sequential holders': [
         ok(acquire(1), null, 0, 1),
         ok(release(1), null, 2, 5),
         ok(acquire(2), null, 3, 6),
       ],
-      'a release by another': [ok(acquire(1), null, 0, 1), ok(release(2), null, 2, 3)],
+      'a release by another client': [ok(acquire(1), null, 0, 1), ok(release(2), null, 2, 3)],
       'an unknown release': [ok(acquire(1), null, 0, 1), info(release(1), 2), ok(acquire(2), null, 8, 9)],
       'an acquire that failed': [
         ok(acquire(1), null, 0, 1),
         fail(acquire(2), 2, 3),
         ok(release(1), null, 4, 5),
       ],
-      'an unknown acquire that never got it': [info(acquire(1), 0), ok(acquire(2), null, 1, 2)],
+      'an unknown acquire that never took effect': [info(acquire(1), 0), ok(acquire(2), null, 1, 2)],
     },
     rejected: {
-      'two at a time': [ok(acquire(1), null, 0, 9), ok(acquire(2), null, 0, 9)],
-      'a release of what nobody holds': [ok(release(1), null, 0, 1)],
-      'two after one release': [
+      'two concurrent holders': [ok(acquire(1), null, 0, 9), ok(acquire(2), null, 0, 9)],
+      'a release of a free lock': [ok(release(1), null, 0, 1)],
+      'two acquires after one release': [
         ok(acquire(1), null, 0, 1),
         info(release(1), 2),
         ok(acquire(2), null, 3, 9),
@@ -81,7 +81,7 @@ describe('a mutex', () => {
     },
   });
   testRandom(plain);
-  testWords(mutex, {
+  testDescriptions(mutex, {
     'acquire by 3': ok(acquire(3), null, 0, 1),
     release: ok({ f: 'release' }, null, 0, 1),
   });
@@ -105,19 +105,19 @@ describe('a reentrant mutex', () => {
       ],
     },
     rejected: {
-      'another after too few releases': [
+      'another holder after too few releases': [
         ok(acquire(1), null, 0, 1),
         ok(acquire(1), null, 2, 3),
         ok(release(1), null, 4, 5),
         ok(acquire(2), null, 6, 7),
       ],
-      'a release by another': [ok(acquire(1), null, 0, 1), ok(release(2), null, 2, 3)],
-      'a release too many': [
+      'a release by another client': [ok(acquire(1), null, 0, 1), ok(release(2), null, 2, 3)],
+      'one release too many': [
         ok(acquire(1), null, 0, 1),
         ok(release(1), null, 2, 3),
         ok(release(1), null, 4, 5),
       ],
-      'clients whose names only look alike': [
+      'clients whose names differ only in type': [
         ok(acquire(1), null, 0, 1),
         ok({ f: 'acquire', client: '1' }, null, 2, 3),
       ],
@@ -129,8 +129,8 @@ describe('a reentrant mutex', () => {
 describe('a fenced mutex', () => {
   testWritten(fencedMutex, {
     accepted: {
-      'tokens that grow': [ok(acquire(1), 3, 0, 1), ok(release(1), null, 2, 3), ok(acquire(2), 7, 4, 5)],
-      'an unknown holder between': [
+      'increasing tokens': [ok(acquire(1), 3, 0, 1), ok(release(1), null, 2, 3), ok(acquire(2), 7, 4, 5)],
+      'an unknown holder in between': [
         ok(acquire(1), 3, 0, 1),
         ok(release(1), null, 2, 3),
         info(acquire(2), 4),
@@ -139,16 +139,12 @@ describe('a fenced mutex', () => {
       ],
     },
     rejected: {
-      'a token that comes again': [
-        ok(acquire(1), 3, 0, 1),
-        ok(release(1), null, 2, 3),
-        ok(acquire(2), 3, 4, 5),
-      ],
-      'a token that shrinks': [ok(acquire(1), 3, 0, 1), ok(release(1), null, 2, 3), ok(acquire(2), 2, 4, 5)],
-      'two at a time, whatever their tokens': [ok(acquire(1), 1, 0, 9), ok(acquire(2), 2, 0, 9)],
-      'a release by another': [ok(acquire(1), 1, 0, 1), ok(release(2), null, 2, 3)],
+      'a repeated token': [ok(acquire(1), 3, 0, 1), ok(release(1), null, 2, 3), ok(acquire(2), 3, 4, 5)],
+      'a decreasing token': [ok(acquire(1), 3, 0, 1), ok(release(1), null, 2, 3), ok(acquire(2), 2, 4, 5)],
+      'two concurrent holders with different tokens': [ok(acquire(1), 1, 0, 9), ok(acquire(2), 2, 0, 9)],
+      'a release by another client': [ok(acquire(1), 1, 0, 1), ok(release(2), null, 2, 3)],
     },
   });
   testRandom(fenced);
-  testWords(fencedMutex, { 'acquire by 3 → token 7': ok(acquire(3), 7, 0, 1) });
+  testDescriptions(fencedMutex, { 'acquire by 3 → token 7': ok(acquire(3), 7, 0, 1) });
 });

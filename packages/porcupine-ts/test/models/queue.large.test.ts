@@ -1,7 +1,16 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
 import { queue, type QueueInput } from '../../src/index.js';
-import { type DataType, fail, info, ok, testRandom, testUnique, testWords, testWritten } from './subject.js';
+import {
+  type DataType,
+  fail,
+  info,
+  ok,
+  testRandom,
+  testUnique,
+  testDescriptions,
+  testWritten,
+} from './model-tests.js';
 
 const inputs = (max: number, { takes = 1 } = {}) =>
   fc.oneof(fc.record({ f: fc.constant('enqueue' as const), value: fc.nat({ max }) }), {
@@ -27,26 +36,26 @@ const enqueue = (item: number) => ({ f: 'enqueue', value: item }) as const;
 describe('a queue', () => {
   testWritten(dataType.model, {
     accepted: {
-      'items in their order': [
+      'items in FIFO order': [
         ok(enqueue(1), null, 0, 1),
         ok(enqueue(2), null, 2, 3),
         ok(dequeue, 1, 4, 5),
         ok(dequeue, 2, 6, 7),
       ],
-      'items enqueued at once, in either order': [
+      'items enqueued concurrently, in either order': [
         ok(enqueue(1), null, 0, 9),
         ok(enqueue(2), null, 0, 9),
         ok(dequeue, 2, 10, 11),
         ok(dequeue, 1, 12, 13),
       ],
-      'emptiness while an enqueue is under way': [ok(enqueue(1), null, 0, 9), ok(dequeue, null, 1, 2)],
+      'an empty result while an enqueue is pending': [ok(enqueue(1), null, 0, 9), ok(dequeue, null, 1, 2)],
       'an unknown dequeue that took the first': [
         ok(enqueue(1), null, 0, 1),
         ok(enqueue(2), null, 2, 3),
         info(dequeue, 4),
         ok(dequeue, 2, 5, 6),
       ],
-      'an unknown enqueue between': [
+      'an unknown enqueue in between': [
         ok(enqueue(1), null, 0, 1),
         info(enqueue(2), 2),
         ok(enqueue(3), null, 3, 4),
@@ -61,8 +70,8 @@ describe('a queue', () => {
         ok(dequeue, 2, 4, 5),
         ok(dequeue, 1, 6, 7),
       ],
-      'an item that comes twice': [ok(enqueue(1), null, 0, 1), ok(dequeue, 1, 2, 3), ok(dequeue, 1, 2, 3)],
-      'emptiness while an item is in': [ok(enqueue(1), null, 0, 1), ok(dequeue, null, 2, 3)],
+      'a duplicate item': [ok(enqueue(1), null, 0, 1), ok(dequeue, 1, 2, 3), ok(dequeue, 1, 2, 3)],
+      'an empty result while an item is present': [ok(enqueue(1), null, 0, 1), ok(dequeue, null, 2, 3)],
       'an item before it is enqueued': [ok(dequeue, 1, 0, 1), ok(enqueue(1), null, 2, 3)],
       'an item that is skipped': [
         ok(enqueue(1), null, 0, 1),
@@ -74,5 +83,8 @@ describe('a queue', () => {
   });
   testRandom(dataType);
   testUnique(dataType, 'queue-order');
-  testWords(dataType.model, { 'enqueue 1': info(enqueue(1), 0), 'dequeue → null': ok(dequeue, null, 0, 1) });
+  testDescriptions(dataType.model, {
+    'enqueue 1': info(enqueue(1), 0),
+    'dequeue → null': ok(dequeue, null, 0, 1),
+  });
 });

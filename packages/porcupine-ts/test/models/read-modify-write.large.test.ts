@@ -1,7 +1,15 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
 import { readModifyWrite, type ReadModifyWriteInput } from '../../src/index.js';
-import { type DataType, info, ok, testRandom, testUnique, testWords, testWritten } from './subject.js';
+import {
+  type DataType,
+  info,
+  ok,
+  testRandom,
+  testUnique,
+  testDescriptions,
+  testWritten,
+} from './model-tests.js';
 
 const dataType: DataType<number, number, ReadModifyWriteInput<number>, number> = {
   model: readModifyWrite<number>(0),
@@ -20,19 +28,19 @@ const swap = (value: number) => ({ f: 'swap', value }) as const;
 describe('a read-modify-write register', () => {
   testWritten(dataType.model, {
     accepted: {
-      'a chain of swaps at once': [ok(swap(1), 2, 0, 9), ok(swap(2), 0, 0, 9), ok(read, 1, 10, 11)],
-      'an unknown swap that another one saw': [info(swap(1), 0), ok(swap(2), 1, 5, 6)],
+      'a chain of concurrent swaps': [ok(swap(1), 2, 0, 9), ok(swap(2), 0, 0, 9), ok(read, 1, 10, 11)],
+      'an unknown swap that another swap observed': [info(swap(1), 0), ok(swap(2), 1, 5, 6)],
       'an unknown swap that never happened': [info(swap(1), 0), ok(swap(2), 0, 5, 6)],
       'an unknown swap within a chain': [ok(swap(1), 0, 0, 1), info(swap(2), 2), ok(swap(3), 2, 4, 5)],
     },
     rejected: {
       'a lost update': [ok(swap(1), 0, 0, 9), ok(swap(2), 0, 0, 9)],
-      'a chain against time': [ok(swap(1), 2, 0, 1), ok(swap(2), 0, 2, 3)],
-      'a value that nobody wrote': [ok(swap(1), 7, 0, 1)],
+      'a chain that contradicts real time': [ok(swap(1), 2, 0, 1), ok(swap(2), 0, 2, 3)],
+      'a value that was never written': [ok(swap(1), 7, 0, 1)],
       'a circle': [ok(swap(1), 2, 0, 9), ok(swap(2), 1, 0, 9)],
     },
   });
   testRandom(dataType);
   testUnique(dataType, 'zones');
-  testWords(dataType.model, { 'swap 3 → 1': ok(swap(3), 1, 0, 1), 'swap 3 → ?': info(swap(3), 0) });
+  testDescriptions(dataType.model, { 'swap 3 → 1': ok(swap(3), 1, 0, 1), 'swap 3 → ?': info(swap(3), 0) });
 });

@@ -1,7 +1,16 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
 import { stack, type StackInput } from '../../src/index.js';
-import { type DataType, fail, info, ok, testRandom, testUnique, testWords, testWritten } from './subject.js';
+import {
+  type DataType,
+  fail,
+  info,
+  ok,
+  testRandom,
+  testUnique,
+  testDescriptions,
+  testWritten,
+} from './model-tests.js';
 
 const value = fc.nat({ max: 3 });
 
@@ -27,7 +36,7 @@ describe('a stack', () => {
         ok(pop, 1, 6, 7),
         ok(pop, null, 8, 9),
       ],
-      'the first item first, where the other is pushed late': [
+      'the first item first, if the other is pushed late': [
         ok(push(1), null, 0, 1),
         ok(push(2), null, 2, 9),
         ok(pop, 1, 3, 4),
@@ -47,13 +56,13 @@ describe('a stack', () => {
         ok(pop, 1, 4, 5),
         ok(pop, 2, 6, 7),
       ],
-      'an item that comes twice': [ok(push(1), null, 0, 1), ok(pop, 1, 2, 3), ok(pop, 1, 2, 3)],
-      'emptiness while an item is in': [ok(push(1), null, 0, 1), ok(pop, null, 2, 3)],
+      'a duplicate item': [ok(push(1), null, 0, 1), ok(pop, 1, 2, 3), ok(pop, 1, 2, 3)],
+      'an empty result while an item is present': [ok(push(1), null, 0, 1), ok(pop, null, 2, 3)],
       'an item below another': [ok(push(1), null, 0, 1), ok(push(2), null, 2, 3), ok(pop, 1, 4, 5)],
       'a push that failed': [fail(push(1), 0, 1), ok(pop, 1, 2, 3)],
     },
   });
   testRandom(dataType);
   testUnique(dataType, 'stack-order');
-  testWords(dataType.model, { 'push 1': info(push(1), 0), 'pop → null': ok(pop, null, 0, 1) });
+  testDescriptions(dataType.model, { 'push 1': info(push(1), 0), 'pop → null': ok(pop, null, 0, 1) });
 });

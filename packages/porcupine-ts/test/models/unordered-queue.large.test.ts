@@ -1,7 +1,16 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
 import { type QueueInput, unorderedQueue } from '../../src/index.js';
-import { type DataType, fail, info, ok, testRandom, testUnique, testWords, testWritten } from './subject.js';
+import {
+  type DataType,
+  fail,
+  info,
+  ok,
+  testRandom,
+  testUnique,
+  testDescriptions,
+  testWritten,
+} from './model-tests.js';
 
 const inputs = (max: number) =>
   fc.oneof(
@@ -41,12 +50,12 @@ describe('an unordered queue', () => {
         ok(dequeue, 1, 4, 5),
         ok(dequeue, 1, 6, 7),
       ],
-      'emptiness after an unknown dequeue': [
+      'an empty result after an unknown dequeue': [
         ok(enqueue(1), null, 0, 1),
         info(dequeue, 2),
         ok(dequeue, null, 5, 6),
       ],
-      'emptiness between two items': [
+      'an empty result between two items': [
         ok(enqueue(1), null, 0, 1),
         ok(dequeue, 1, 2, 9),
         ok(dequeue, null, 2, 9),
@@ -54,15 +63,15 @@ describe('an unordered queue', () => {
       ],
     },
     rejected: {
-      'an item that comes twice': [ok(enqueue(1), null, 0, 1), ok(dequeue, 1, 2, 3), ok(dequeue, 1, 2, 3)],
-      'emptiness while an item is in': [ok(enqueue(1), null, 0, 1), ok(dequeue, null, 2, 3)],
-      'emptiness while always some item is in': [
+      'a duplicate item': [ok(enqueue(1), null, 0, 1), ok(dequeue, 1, 2, 3), ok(dequeue, 1, 2, 3)],
+      'an empty result while an item is present': [ok(enqueue(1), null, 0, 1), ok(dequeue, null, 2, 3)],
+      'an empty result while the queue is never empty': [
         ok(enqueue(1), null, 0, 1),
         ok(dequeue, null, 2, 9),
         ok(enqueue(2), null, 3, 4),
         ok(dequeue, 1, 5, 6),
       ],
-      'emptiness of two items after one unknown dequeue': [
+      'an empty result after two enqueues and one unknown dequeue': [
         ok(enqueue(1), null, 0, 1),
         ok(enqueue(2), null, 0, 1),
         info(dequeue, 2),
@@ -74,5 +83,5 @@ describe('an unordered queue', () => {
   });
   testRandom(dataType);
   testUnique(dataType, 'bag');
-  testWords(dataType.model, { 'enqueue 1': info(enqueue(1), 0), 'dequeue → ?': info(dequeue, 0) });
+  testDescriptions(dataType.model, { 'enqueue 1': info(enqueue(1), 0), 'dequeue → ?': info(dequeue, 0) });
 });
