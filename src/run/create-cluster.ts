@@ -59,7 +59,6 @@ async function clusterOf({
 }: ClusterRequest): Promise<Cluster> {
   if (kind === 'simulation') return new Simulation(plan, target.start, { onLog, onGroundTruth });
   if (target.nodes?.form === 'maelstrom') {
-    const { maelstromCluster } = await import('./create-cluster.js');
     return maelstromCluster(plan, dir, onMessage);
   }
   const inContainers = { memoryMb: plan.containerMemoryMb, hasFaultyDisks, note: onNote };
@@ -86,7 +85,6 @@ async function clusterOf({
     const { createServerCluster } = await import('../cluster/servers/server-cluster.js');
     return createServerCluster(servers);
   }
-  const { replicaModule } = await import('./create-cluster.js');
   const { module, remove } = await replicaModule(target, source);
   const replicas = {
     target: { name: target.name, module },

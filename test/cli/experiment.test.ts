@@ -66,12 +66,12 @@ describe('splitbrain experiment', () => {
 
   test.each([
     [['SL99'], 'Unknown experiment "SL99". Closest matches among'],
-    [['SL5', '--cluster', 'docker'], 'SL5 can be seen in simulation only: after kill -9'],
+    [['SL5', '--cluster', 'docker'], 'SL5 runs only in simulation because the operating system'],
     [['SL10c', '--cluster', 'processes'], 'The processes cluster cannot do the fault "clock"'],
-    [['SL3d', '--nodes', '3'], 'SL3d needs 5 nodes; 3 were asked for'],
-    [['CR1', '--nodes', '5'], 'CR1 is for 3 nodes'],
-    [['SL1', '--cluster', 'docker', '--seeds', '5'], 'Random plans of an experiment run in simulation'],
-    [['SL1', '--all'], 'Either names or --all, not both'],
+    [['SL3d', '--nodes', '3'], 'SL3d needs 5 nodes, but --nodes is 3'],
+    [['CR1', '--nodes', '5'], 'CR1 needs exactly 3 nodes'],
+    [['SL1', '--cluster', 'docker', '--seeds', '5'], 'random plans of an experiment run only in simulation'],
+    [['SL1', '--all'], 'Use either --all or experiment names'],
     [['SL1', '--tries', '0'], 'positive integer'],
   ])('%j is refused with what would do', async (args, words) => {
     const { code, out, err } = await run(...args);
