@@ -26,7 +26,7 @@ const shortRealTime = [
   'test/bundle/*.test.ts',
   'test/cli/{coverage-sample,guard-output,nested-values}.test.ts',
   'test/cluster/{replica,simulation,tcp}/**/*.test.ts',
-  'test/targets/databases/{,*/}{client,connection,pages,claims,retrying}.test.ts',
+  'test/targets/databases/{,*/}{client,connection,pages,options}.test.ts',
 ];
 
 /** CPU-bound tests that take more than a few seconds: campaigns, large histories, thousands of random ones. */

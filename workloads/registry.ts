@@ -1,29 +1,20 @@
-import type { Workload } from 'splitbrain';
-import { appendLog } from './append-log.js';
-import { autoIncrement } from './auto-increment.js';
-import { bank } from './bank.js';
-import { bookings } from './bookings.js';
-import { cache } from './cache.js';
-import { cart } from './cart.js';
-import { counter } from './counter.js';
-import { devices } from './devices.js';
-import { lock } from './lock.js';
-import { longFork } from './long-fork.js';
-import { maelstromWorkloads } from './maelstrom/registry.js';
-import { pairs } from './pairs.js';
-import { predicate } from './predicate.js';
-import { questionAnswer } from './question-answer.js';
-import { queue } from './queue.js';
-import { records } from './records.js';
-import { register } from './register.js';
-import { session } from './session.js';
-import { statements } from './statements.js';
-import { text } from './text.js';
-import { wiki } from './wiki.js';
-import { writeSkew } from './write-skew.js';
+// The built-in workloads. Each is written with `defineWorkload`, like a user's: a fast-check arbitrary that generates the
+// steps of one client, and the guarantees that the resulting histories can test.
+//
+// Invariant: a seed must keep its plan, so the number and order of random draws in a workload never change. That includes
+// the order of the fields in an `fc.record`.
+//
+// Reading order: building-blocks.ts, then any of the other files.
 
-/** The workloads that come with splitbrain. */
-export const workloads: readonly Workload[] = [
+import type { Workload } from 'splitbrain';
+import { autoIncrement, bookings, lock, statements, text, wiki } from './applications.js';
+import { appendLog, cart, counter, queue } from './collections.js';
+import { broadcast, echo, gCounter, gSet, kafka, linKv, pnCounter, uniqueIds } from './maelstrom.js';
+import { cache, devices, pairs, questionAnswer, records, register, session } from './registers.js';
+import { bank, longFork, predicate, txnListAppend, txnRwRegister, writeSkew } from './transactions.js';
+
+/** The built-in workloads. Maelstrom's come last, in the order of its tutorial. */
+export const workloads = [
   register,
   session,
   devices,
@@ -45,5 +36,14 @@ export const workloads: readonly Workload[] = [
   longFork,
   writeSkew,
   predicate,
-  ...maelstromWorkloads,
-] as readonly Workload[];
+  echo,
+  uniqueIds,
+  broadcast,
+  gSet,
+  gCounter,
+  pnCounter,
+  kafka,
+  linKv,
+  txnListAppend,
+  txnRwRegister,
+] as unknown as readonly Workload[];

@@ -82,7 +82,7 @@ export type WorkloadDefinition<Options extends object = KeysOption> = Omit<
 const defaultOptions = z.strictObject({ keys: z.int().min(1).default(3).describe('number of keys') });
 
 /** Defines a workload: `export default defineWorkload({ name, operations, guarantees, step })`. */
-export function defineWorkload<Options extends KeysOption = KeysOption>(
+export function defineWorkload<Options extends object = KeysOption>(
   definition: WorkloadDefinition<Options>,
 ): Workload<Options> {
   return { summary: '', options: defaultOptions as unknown as ZodType<Options>, ...definition };

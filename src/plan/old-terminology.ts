@@ -55,15 +55,29 @@ export const renamedFields = {
 export const renamedWorkloads: Renames = {};
 
 /** Renamed workload options, by the new name of the workload. */
-export const renamedWorkloadOptions: Readonly<Record<string, Renames>> = {};
+export const renamedWorkloadOptions: Readonly<Record<string, Renames>> = {
+  'auto-increment': { lookUps: 'lookups' },
+  bank: { most: 'maxTransfer' },
+  cache: { renewals: 'refreshes' },
+  devices: { own: 'affinity' },
+  'question-answer': { asks: 'questions', together: 'snapshots' },
+  text: { erasures: 'deletions' },
+};
 
 /** Renamed target options, by target. */
 export const renamedOptions: Readonly<Record<string, Renames>> = {
-  cassandra: { dataCentres: 'dataCenters' },
+  cassandra: { dataCentres: 'dataCenters', sync: 'commitlogSync' },
+  etherpad: { afterCut: 'onDisconnect' },
+  kafka: { minInSync: 'minInsyncReplicas', replicas: 'replicationFactor' },
+  'redis-sentinel': { sync: 'appendfsync' },
 };
 
 /** Renamed values of target options, by target and new option name, such as `'leaderless.repair'`. */
-export const renamedOptionValues: Readonly<Record<string, Renames>> = {};
+export const renamedOptionValues: Readonly<Record<string, Renames>> = {
+  'cassandra.commitlogSync': { later: 'periodic', always: 'batch' },
+  'nats.sync': { later: 'periodic' },
+  'redis-sentinel.appendfsync': { second: 'everysec' },
+};
 
 /** Renamed planted bugs, by target. */
 export const renamedBugs: Readonly<Record<string, Renames>> = {};

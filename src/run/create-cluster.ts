@@ -10,6 +10,7 @@ import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
 import { compiledFile, dist } from '../base/compiled-file.js';
 import { atDistance } from '../cluster/at-distance.js';
+import type { MaelstromOptions } from '../cluster/maelstrom/definition.js';
 import { findProgram } from '../cluster/maelstrom/find-program.js';
 import { createMaelstromCluster } from '../cluster/maelstrom/maelstrom-cluster.js';
 import type { Carried } from '../cluster/maelstrom/message-network.js';
@@ -109,13 +110,6 @@ async function clusterOf({
       }
     },
   };
-}
-
-/** The target options that configure a Maelstrom cluster. */
-interface MaelstromOptions extends Pick<NetworkPlan, 'loss' | 'duplication'> {
-  readonly bin: string;
-  readonly topology: Parameters<typeof topologyOf>[0];
-  readonly latency: number | null;
 }
 
 /** Workload whose nodes receive a list of their neighbours. */

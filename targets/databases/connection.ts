@@ -1,73 +1,129 @@
-import { Refused } from 'splitbrain';
+// Connection handling for database clients. A client must know whether a request may have reached the server: if it
+// cannot have, the operation definitely failed (`Refused`); otherwise its outcome is indeterminate. Connecting is therefore
+// a separate step, and drivers neither reconnect nor retry on their own.
 
-/**
- * Maximum milliseconds until a connection is open. It is less than clients wait for an answer, so that they hear that
- * nothing was begun.
- */
-export const OPEN_WITHIN_MS = 500;
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type NodeAddress, Refused } from 'splitbrain';
 
-/** Opening and closing of a driver's connections. */
-export interface Dialling<Driver> {
+/** The address at which a node accepts clients. */
+export type Address = Pick<NodeAddress, 'host' | 'port'>;
+
+/** Connect timeout. It is shorter than the operation timeout, so that an unreachable node causes a definite failure. */
+export const CONNECT_TIMEOUT_MS = 500;
+
+const RETRY_DELAY_MS = 100;
+
+/** Opens and closes the connections of one driver. */
+export interface Connector<Driver> {
   /**
-   * Opens a connection, within `OPEN_WITHIN_MS`.
-   * @param lost to be called when the connection has ended, whatever the reason
+   * Opens a connection within `CONNECT_TIMEOUT_MS`.
+   * @param onLost must be called when the connection closes for any reason
    */
-  readonly open: (lost: () => void) => Promise<Driver>;
+  readonly open: (onLost: () => void) => Promise<Driver>;
   readonly close: (driver: Driver) => unknown;
 }
 
-/** A client's connection to a node, which is opened when it is needed, and again after it was lost. */
+/** A connection to a node that opens on first use, and reopens on the first use after it was lost. */
 export class Connection<Driver> {
-  readonly #dialling: Dialling<Driver>;
+  readonly #connector: Connector<Driver>;
   #driver: Driver | undefined;
   #opening: Promise<Driver> | undefined;
   #hasEnded = false;
 
-  constructor(dialling: Dialling<Driver>) {
-    this.#dialling = dialling;
+  constructor(connector: Connector<Driver>) {
+    this.#connector = connector;
   }
 
   /**
-   * Returns the driver's connection.
-   * @throws Refused if it cannot be opened: nothing has begun then
+   * Returns the connected driver.
+   * @throws Refused if the connection cannot be opened
    */
   async open(): Promise<Driver> {
     if (this.#driver !== undefined) return this.#driver;
     if (this.#hasEnded) throw new Refused('The client was closed');
-    this.#opening ??= this.#dial().finally(() => (this.#opening = undefined));
+    this.#opening ??= this.#connect().finally(() => (this.#opening = undefined));
     return this.#opening;
   }
 
-  async #dial(): Promise<Driver> {
+  async #connect(): Promise<Driver> {
     let driver: Driver | undefined;
     let isLost = false;
-    const lost = (): void => {
+    const onLost = (): void => {
       isLost = true;
       if (this.#driver === driver) this.#driver = undefined;
     };
-    try {
-      driver = await this.#dialling.open(lost);
-    } catch (error) {
-      throw new Refused('No connection', { cause: error });
-    }
+    driver = await this.#connector.open(onLost).catch(refuse('No connection'));
     if (!isLost) this.#driver = driver;
     if (this.#hasEnded) await this.close();
     return driver;
   }
 
-  /** Closes the connection until it is needed again. */
+  /** Closes the connection until its next use. */
   async close(): Promise<void> {
     const driver = this.#driver;
     this.#driver = undefined;
-    if (driver !== undefined) await this.#dialling.close(driver);
+    if (driver !== undefined) await this.#connector.close(driver);
   }
 
   /**
-   * Closes the connection for good, even if it is just being opened. An operation whose time was over may still want to open one, which
-   * would keep this process alive where a driver never gives up.
+   * Closes the connection permanently, even if it is still opening. Otherwise a timed-out operation could reopen it and
+   * keep this process alive.
    */
   async end(): Promise<void> {
     this.#hasEnded = true;
     await this.close();
+  }
+
+  /** Opens the connection, runs `action`, and closes the connection. */
+  async use<Result>(action: (driver: Driver) => Result | Promise<Result>): Promise<Result> {
+    try {
+      return await action(await this.open());
+    } finally {
+      await this.close();
+    }
+  }
+}
+
+/** Returns a rejection handler that rethrows an error as a definite failure: any error, or those that `isDefinite` accepts. */
+export function refuse(
+  message: string,
+  isDefinite: (error: unknown) => boolean = () => true,
+): (error: unknown) => never {
+  return (error) => {
+    throw isDefinite(error) ? new Refused(message, { cause: error }) : error;
+  };
+}
+
+/** Resolves to true if the promise fulfills, and to false if it rejects. */
+export const succeeds = (promise: Promise<unknown>): Promise<boolean> =>
+  promise.then(
+    () => true,
+    () => false,
+  );
+
+/** Settles like `promise`, or rejects after the timeout with a message such as `No response within 0.5 s`. */
+export function withTimeout<Result>(
+  timeoutMs: number,
+  promise: Promise<Result>,
+  failure: string,
+): Promise<Result> {
+  const timeout = sleep(timeoutMs, undefined, { ref: false }).then(() => {
+    throw new Error(`${failure} within ${timeoutMs / 1000} s`);
+  });
+  return Promise.race([promise, timeout]);
+}
+
+/**
+ * Retries an attempt until it succeeds or the signal is aborted, like a driver with retries enabled.
+ * @throws Refused only if the first attempt is refused, because a later refusal says nothing about earlier attempts
+ */
+export async function retrying<Result>(attempt: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (isFirst && error instanceof Refused) throw error;
+    }
+    await sleep(RETRY_DELAY_MS, undefined, { signal });
   }
 }

@@ -2,27 +2,30 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { type NodeAddress, Refused } from 'splitbrain';
-import { OPEN_WITHIN_MS } from './connection.js';
+import { Refused } from 'splitbrain';
+import { type Address, CONNECT_TIMEOUT_MS } from './connection.js';
 
-/** Address at which a node serves clients. */
-export type Place = Pick<NodeAddress, 'host' | 'port'>;
-
-/** A request over HTTP. */
-export interface Question {
+/** An HTTP request. */
+export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
   readonly path: string;
-  /** Content, which is sent as JSON. */
-  readonly body?: object;
-  /** User name and password, with a colon between them. */
+  /** Request body, sent as JSON. */
+  readonly body?: unknown;
+  /** Credentials for basic authentication, as `user:password`. */
   readonly auth?: string;
   readonly signal: AbortSignal;
 }
 
-async function dial({ host, port }: Place): Promise<Socket> {
+/** An HTTP response with its parsed JSON body. */
+export interface HttpResponse {
+  readonly status: number;
+  readonly body: unknown;
+}
+
+async function openSocket({ host, port }: Address): Promise<Socket> {
   const socket = connect({ host, port });
   try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(OPEN_WITHIN_MS) });
+    await once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS) });
     return socket;
   } catch (error) {
     socket.destroy();
@@ -31,23 +34,29 @@ async function dial({ host, port }: Place): Promise<Socket> {
 }
 
 /**
- * Asks a node over HTTP, and returns the status and the content of its answer, which is JSON. Each request has a connection of its own, so
- * that it is certain whether anything was sent.
+ * Sends an HTTP request. Each request uses a new connection, so that it is clear whether anything was sent.
  * @throws Refused if nothing was sent
  */
-export async function ask(
-  place: Place,
-  { body, ...question }: Question,
-): Promise<{ readonly status: number; readonly answer: unknown }> {
-  // Each command loads all targets, and few of them need this module.
+export async function sendHttp(address: Address, { body, ...options }: HttpRequest): Promise<HttpResponse> {
+  // Imported lazily: every command loads all targets, and few of them need it.
   const { request } = await import('node:http');
-  const socket = await dial(place);
+  const socket = await openSocket(address);
   const type = 'application/json';
-  const headers = { accept: type, ...(body && { 'content-type': type }) };
-  const outgoing = request({ ...question, headers, createConnection: () => socket });
-  outgoing.end(body && JSON.stringify(body));
+  const headers = { accept: type, ...(body !== undefined && { 'content-type': type }) };
+  const outgoing = request({ ...options, headers, createConnection: () => socket });
+  outgoing.end(JSON.stringify(body));
   const [incoming] = (await once(outgoing, 'response')) as [IncomingMessage];
-  // A connection that breaks from now on is noticed by whoever reads the answer.
+  // From here on, reading the body reports a broken connection.
   outgoing.on('error', () => {});
-  return { status: incoming.statusCode as number, answer: await json(incoming) };
+  return { status: incoming.statusCode as number, body: await json(incoming) };
 }
+
+/** Sends an HTTP request to one of our own adapters and returns the body. Throws the body if the status is not 200. */
+export async function callAdapter<Body>(address: Address, request: HttpRequest): Promise<Body> {
+  const { status, body } = await sendHttp(address, request);
+  if (status !== 200) throw new Error(String(body));
+  return body as Body;
+}
+
+/** Returns the URL path of a key. */
+export const pathOf = (key: string): string => `/${encodeURIComponent(key)}`;

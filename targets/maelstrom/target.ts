@@ -1,39 +1,33 @@
-import { type ClusterKind, findProgram, type Target, type UnsupportedCapabilities } from 'splitbrain';
-import { claimsOf } from './claims.js';
-import { connect } from './client.js';
-import { type MaelstromOptions, optionsSchema } from './options-schema.js';
-import { operationNames } from './requests.js';
+import { defineTarget, type Guarantee, maelstromNodes, maelstromOptions } from 'splitbrain';
+import { connect, operations } from './client.js';
 
-const unable: UnsupportedCapabilities = {
-  corrupt: 'the protocol has no checksums, so a damaged message would not be known for one',
-  clock: 'local processes share the clock of this machine, which must not be changed',
-  power: 'this machine still writes what a killed process had not synced',
-  diskFull: 'local processes share this machine’s disk',
-  fsync: 'local processes share this machine’s disk',
-  hardware: 'nodes use real CPUs and disks',
+/** The guarantees that Maelstrom checks for each workload (its doc/workloads.md). */
+const guaranteesByWorkload: Readonly<Record<string, readonly Guarantee[]>> = {
+  'unique-ids': ['unique-ids'],
+  echo: ['echo'],
+  broadcast: ['eventual-visibility', 'set-full'],
+  'g-set': ['eventual-visibility', 'set-full'],
+  'g-counter': ['eventual-visibility'],
+  'pn-counter': ['eventual-visibility'],
+  kafka: ['offset-log'],
+  'txn-list-append': ['strict-serializability'],
+  'lin-kv': ['linearizability'],
+  register: ['linearizability'],
 };
 
-/**
- * Nodes in any language that speak Maelstrom's protocol on standard input and output (github.com/jepsen-io/maelstrom).
- * Their programs run unchanged: `--bin "python3 node.py"`.
- */
-export const maelstrom: Target<MaelstromOptions> = {
+/** Unmodified programs that speak Maelstrom's protocol (github.com/jepsen-io/maelstrom) on standard input and output. */
+export const maelstrom = defineTarget({
   name: 'maelstrom',
   summary: 'nodes in any language that speak Maelstrom’s protocol: --bin "python3 node.py"',
-  options: () => optionsSchema,
-  operations: operationNames,
-  bugs: [],
-  // The fault of Maelstrom's own nemesis. A node that keeps all data in memory may lose them when it is killed.
-  // Its clients wait for 5 s, so nodes may take their time.
+  options: maelstromOptions,
+  operations,
+  // Maelstrom's own fault and timeout. Its nodes keep their state in memory, so a kill may legitimately lose data.
   defaults: { workload: 'lin-kv', faults: ['partition'], operationTimeoutMs: 5_000 },
-  claims: (_options, _nodeCount, workload) => claimsOf(workload),
-  nodes: {
-    form: 'maelstrom',
-    clusters: ['processes'],
-    clusterRestriction: 'Its nodes are programs of their own, which are started on this machine.',
-    nameOf: (at) => `n${at}`,
-    checkPrerequisites: ({ bin }) => void findProgram(String(bin)),
-    unsupported: (_cluster: ClusterKind) => unable,
-  },
+  claims: (_options, _nodeCount, workload = '') =>
+    (guaranteesByWorkload[workload] ?? []).map((guarantee) => ({
+      guarantee,
+      because: `Maelstrom’s ${workload} workload requires it`,
+    })),
+  nodes: maelstromNodes,
   connect,
-};
+});

@@ -58,7 +58,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     nodes: 3,
     faults: [],
     timeLimitMs: 500,
-    workloadOptions: { erasures: 1 },
+    workloadOptions: { deletions: 1 },
   },
   'reads at the home leader need every leader': {
     target: 'multi-leader',

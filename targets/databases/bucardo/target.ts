@@ -1,28 +1,77 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { claims } from './claims.js';
-import { areTogether, openClient } from './client.js';
-import { type BucardoOptions, options } from './options.js';
+import {
+  type Claim,
+  defineTarget,
+  type NodeAddress,
+  type OpenClient,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
+import { withImplied } from 'splitbrain/checkers';
+import { claim, dockerImage } from '../database.js';
+import { connect, firstRow, postgresDialect } from '../postgres/client.js';
+import { sqlOperations, staticClient } from '../sql.js';
 
-/** PostgreSQL from Debian's packages on each node, and on the first one Bucardo, which copies changed rows among them. */
-export const bucardo = defineTarget<BucardoOptions>({
+const options = z.strictObject({
+  transactions: z
+    .enum(['anywhere', 'first'])
+    .default('anywhere')
+    .describe("where transactions run: on the client's own node, or all on the first node"),
+  conflict: z
+    .enum(['latest', 'ranked'])
+    .default('latest')
+    .describe(
+      'conflict strategy for a row that changed on several nodes. latest: the node with the latest change wins (bucardo_latest); ranked: the first of those nodes wins',
+    ),
+});
+
+function claims({ transactions }: z.output<typeof options>): readonly Claim[] {
+  const claimed = [claim('convergence', 'the winning version of each row is copied to all nodes')];
+  if (transactions === 'first')
+    claimed.push(
+      claim('strong-read-committed', 'on one node, each statement sees everything committed before it began'),
+    );
+  return withImplied(claimed);
+}
+
+/** Returns all rows as one string, or no row until Bucardo has installed its triggers. */
+const CONTENTS = `SELECT coalesce(string_agg(objects::text, ',' ORDER BY key), '') AS contents FROM objects
+  HAVING EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'objects'::regclass AND tgname LIKE 'bucardo%')`;
+
+const contentsOf = (node: NodeAddress): Promise<string | undefined> =>
+  connect(node).use(async (driver) => (await firstRow<{ contents: string }>(driver, CONTENTS))?.contents);
+
+/** Returns true if all nodes are in the sync and have the same rows. The first node checks on behalf of all. */
+async function hasJoined({ id, nodes }: ServerContext): Promise<boolean> {
+  if (id !== nodes[0]?.id) return true;
+  const [first, ...others] = await Promise.all(nodes.map(contentsOf));
+  return first !== undefined && others.every((contents) => contents === first);
+}
+
+/** Opens a client of a Bucardo cluster. */
+export const openClient: OpenClient = (context) => {
+  const routing = context.options['transactions'] === 'first' ? 'primary' : 'local';
+  return staticClient(context, routing, postgresDialect('read-committed'));
+};
+
+/** PostgreSQL on every node, with the Bucardo daemon on the first. */
+export const bucardo = defineTarget({
   name: 'bucardo',
-  summary:
-    'PostgreSQL 17 with Bucardo 5.6: all nodes take writes, and changed rows are copied a little later',
+  summary: 'PostgreSQL 17 with Bucardo 5.6: asynchronous, trigger-based multi-master replication',
   options,
-  operations: ['txn', 'read', 'write', 'append', 'inspect'],
+  operations: sqlOperations,
   claims: whereCheckable(claims),
   defaults: { workload: 'register', nodes: 3, faults: [] },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/bucardo/image'),
-    dockerfile: 'Dockerfile',
+    ...dockerImage('bucardo'),
     command({ id, dir, port, nodes, options: { conflict } }) {
-      const ids = nodes.map((node) => node.id).join(' ');
-      const copied = id === nodes[0]?.id ? nodes.map((node) => `${node.id}:${node.host}:${node.port}`) : [];
-      const rule = conflict === 'ranked' ? ids : 'bucardo_latest';
-      return ['tini', '-s', '--', 'sh', 'start-node', dir, port, rule, ...copied];
+      const databases =
+        id === nodes[0]?.id ? nodes.map((node) => `${node.id}:${node.host}:${node.port}`) : [];
+      const strategy = conflict === 'ranked' ? nodes.map((node) => node.id).join(' ') : 'bucardo_latest';
+      return ['tini', '-s', '--', 'sh', 'start-node', dir, port, strategy, ...databases];
     },
-    joined: areTogether,
+    joined: hasJoined,
     startTimeoutMs: 60_000,
     joinTimeoutMs: 120_000,
     driver: 'pg',

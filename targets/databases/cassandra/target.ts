@@ -1,49 +1,74 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { slowStart } from '../slow-start.js';
-import { claims } from './claims.js';
-import { isJoined, openClient } from './client.js';
-import { dataCenterName, dataCenterSizes } from './data-centres.js';
-import { type CassandraOptions, options } from './options.js';
+import type { Client as Driver } from 'cassandra-driver';
+import { defineTarget, server, type ServerContext, whereCheckable } from 'splitbrain';
+import { dockerImage, nodeIndex, slowStart } from '../database.js';
+import { connect, openClient, select } from './client.js';
+import { type CassandraOptions, claims, dataCenterSizes, options } from './options.js';
 
-/** Number of tokens in the ring, which begins with the least one. */
-const RING = 2n ** 64n;
+/** Number of Murmur3 tokens, which range from -2^63 to 2^63 - 1. */
+const TOKEN_COUNT = 2n ** 64n;
+/** A node that has just started accepts connections slowly. */
+const JOIN_CONNECT_TIMEOUT_MS = 5_000;
 
-/** Cassandra as Apache publishes it, with each node in a container. */
+/** Creates the keyspace and the table, with a replica on every node. */
+async function createTable(driver: Driver, sizes: readonly number[]): Promise<void> {
+  const factors = sizes.map((size, index) => `'dc${index + 1}': ${size}`);
+  await driver.execute(
+    `CREATE KEYSPACE IF NOT EXISTS splitbrain WITH replication = {'class': 'NetworkTopologyStrategy', ${factors.join()}}`,
+  );
+  await driver.execute(
+    'CREATE TABLE IF NOT EXISTS splitbrain.objects (key text PRIMARY KEY, value text, items set<text>)',
+  );
+}
+
+/** Reads all rows at consistency level ALL, which also repairs stale replicas. The first node creates the table. */
+const hasJoined = (node: ServerContext): Promise<boolean> =>
+  connect(node, JOIN_CONNECT_TIMEOUT_MS).use(async (driver) => {
+    const options = node.options as CassandraOptions;
+    const isFirst = nodeIndex(node) === 0;
+    const setReadRepair = async (mode: 'BLOCKING' | 'NONE'): Promise<void> => {
+      if (isFirst && !options.readRepair)
+        await driver.execute(`ALTER TABLE splitbrain.objects WITH read_repair = '${mode}'`);
+    };
+    if (isFirst) await createTable(driver, dataCenterSizes(node.nodes.length, options));
+    await setReadRepair('BLOCKING');
+    // The read may fail during a rolling restart, while clients are running.
+    await select(driver, 'all').finally(() => setReadRepair('NONE'));
+    return true;
+  });
+
+/** Apache Cassandra. */
 export const cassandra = defineTarget<CassandraOptions>({
   name: 'cassandra',
-  summary:
-    'Cassandra 5 at its consistency levels, with the latest timestamp winning or lightweight transactions',
+  summary: 'Cassandra 5 at each consistency level, with last-write-wins or lightweight transactions',
   options,
   claims: whereCheckable(claims),
   defaults: slowStart,
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/cassandra/image'),
-    dockerfile: 'Dockerfile',
+    ...dockerImage('cassandra'),
     ports: ['client', 'peer'],
-    command: ({ id, dir, host, ports, nodes, options }) => {
-      const { sync, hints } = options as CassandraOptions;
-      const place = nodes.findIndex((node) => node.id === id);
-      const [inFirst = 0] = dataCenterSizes(nodes.length, options as CassandraOptions);
+    command({ id, dir, host, ports, nodes, options }) {
+      const { commitlogSync, hints } = options as CassandraOptions;
+      const index = nodeIndex({ id, nodes });
+      const [firstSize = 0] = dataCenterSizes(nodes.length, options as CassandraOptions);
       return [
         ...['sh', 'start-node', dir, nodes.map((node) => `${node.host}:${node.ports['peer']}`).join()],
-        dataCenterName(place < inFirst ? 0 : 1),
-        `initial_token: ${(RING * BigInt(place)) / BigInt(nodes.length) - RING / 2n}`,
+        index < firstSize ? 'dc1' : 'dc2',
+        `initial_token: ${(TOKEN_COUNT * BigInt(index)) / BigInt(nodes.length) - TOKEN_COUNT / 2n}`,
         `listen_address: ${host}`,
         `storage_port: ${ports['peer']}`,
         `rpc_address: ${host}`,
         `native_transport_port: ${ports['client']}`,
-        `commitlog_sync: ${sync === 'always' ? 'batch' : 'periodic'}`,
-        ...(sync === 'always' ? [] : ['commitlog_sync_period: 10s']),
-        // Where one replica is enough, a node asks itself, and not the one that was the fastest lately.
+        `commitlog_sync: ${commitlogSync}`,
+        ...(commitlogSync === 'periodic' ? ['commitlog_sync_period: 10s'] : []),
+        // At level ONE, read from the coordinator itself rather than from the fastest replica.
         'dynamic_snitch: false',
-        // A node whose clock is wrong would otherwise take the messages of others for old, and others its own.
+        // Otherwise nodes with skewed clocks would drop each other's messages as expired.
         'internode_timeout: false',
         `hinted_handoff_enabled: ${hints}`,
       ];
     },
     startTimeoutMs: 300_000,
-    joined: isJoined,
+    joined: hasJoined,
     joinTimeoutMs: 120_000,
     driver: 'cassandra-driver',
   }),

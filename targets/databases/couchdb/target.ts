@@ -1,23 +1,82 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { claims } from './claims.js';
-import { openClient } from './client.js';
-import { type CouchOptions, options } from './options.js';
-import { hasJoined, serves } from './replication.js';
+import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
+import { succeeds } from '../connection.js';
+import { claim, dockerImage } from '../database.js';
+import { sendHttp } from '../http.js';
+import { bodyOf, DATABASE, openClient } from './client.js';
 
-/** CouchDB from conda-forge. Each node in a container takes writes, and copies those of all others. */
-export const couchdb = defineTarget<CouchOptions>({
+const options = z.strictObject({
+  conflicts: z
+    .enum(['ignored', 'merged'])
+    .default('ignored')
+    .describe(
+      'how clients handle conflicts. ignored: they see only the winning revision; merged: they read all leaf revisions and replace them when they save',
+    ),
+});
+
+/** Follows "Replication and conflict model" in the documentation of CouchDB 3.3. */
+function claims({ conflicts }: z.output<typeof options>, nodeCount: number): readonly Claim[] {
+  const claimed: Claim[] = [];
+  if (nodeCount > 1)
+    claimed.push(
+      claim('convergence', 'all nodes receive all revisions and pick the winner deterministically'),
+    );
+  if (nodeCount === 1 || conflicts === 'merged')
+    claimed.push(
+      claim('informed-overwrites', 'a conflicting revision stays readable until a client replaces it'),
+    );
+  return claimed;
+}
+
+const REPLICATOR = '/_replicator';
+/** Statuses that mean that a document or database already exists. */
+const ALREADY_EXISTS = [409, 412];
+const ADMIN_TIMEOUT_MS = 10_000;
+
+async function sendAsAdmin(
+  node: ServerContext,
+  method: 'PUT' | 'POST',
+  path: string,
+  body = {},
+): Promise<void> {
+  const signal = AbortSignal.timeout(ADMIN_TIMEOUT_MS);
+  const response = await sendHttp(node, { method, path, body, signal, auth: 'admin:admin' });
+  if (!ALREADY_EXISTS.includes(response.status)) bodyOf(response);
+}
+
+/** Each node is a standalone server, so a database has one replica and one shard. */
+async function createDatabases(node: ServerContext): Promise<void> {
+  for (const database of [DATABASE, REPLICATOR]) await sendAsAdmin(node, 'PUT', `${database}?n=1&q=1`);
+}
+
+/**
+ * Sets up continuous replication from every other node. CouchDB restarts a failed replication only after a backoff, so this
+ * also runs a one-shot replication.
+ */
+async function hasJoined(node: ServerContext): Promise<boolean> {
+  const urls = new Map(node.nodes.map(({ id, address }) => [id, `http://${address}${DATABASE}`]));
+  const target = urls.get(node.id);
+  urls.delete(node.id);
+  await Promise.all(
+    [...urls].map(async ([peer, source]) => {
+      await sendAsAdmin(node, 'PUT', `${REPLICATOR}/${peer}`, { source, target, continuous: true });
+      await sendAsAdmin(node, 'POST', '/_replicate', { source, target });
+    }),
+  );
+  return true;
+}
+
+/** Standalone CouchDB servers from conda-forge that replicate from each other. */
+export const couchdb = defineTarget({
   name: 'couchdb',
   summary:
-    'CouchDB 3.3: every node takes writes and copies those of the others; conflicts stay until a client merges them',
+    'CouchDB 3.3: multi-master replication that keeps conflicting revisions until a client merges them',
   options,
   claims: whereCheckable(claims),
   defaults: { workload: 'wiki', nodes: 3 },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/conda-forge/image'),
-    dockerfile: 'couchdb.Dockerfile',
+    ...dockerImage('conda-forge', 'couchdb.Dockerfile'),
     command: ({ dir, host, port }) => ['sh', 'start-couchdb-node', dir, host, port],
-    ready: serves,
+    ready: (node) => succeeds(createDatabases(node)),
     joined: hasJoined,
     startTimeoutMs: 120_000,
   }),

@@ -1,54 +1,130 @@
-import type { OpenClient, ServerContext, Value } from 'splitbrain';
-import { call } from './call.js';
-import { Locks } from './locks.js';
-import { putting, read } from './objects.js';
-import type { EtcdOptions } from './options.js';
+import { type ClientFunctions, type OpenClient, Refused, type Value } from 'splitbrain';
+import type { Address } from '../connection.js';
+import { inspection, parseValue } from '../database.js';
+import { sendHttp } from '../http.js';
 
-/** Maximum milliseconds until a node that is asked whether it serves must have answered. */
-const ANSWERS_WITHIN_MS = 1_000;
+const PREFIX = 'objects/';
+/** The exclusive end of the range of keys with `PREFIX`: "0" follows "/". */
+const PREFIX_END = 'objects0';
+/** Time to live of a lock's lease. Clients never renew it, as if they were paused. */
+const LEASE_TTL_S = 1;
 
-/** Returns whether a node answers reads of this kind. */
-async function answers(place: ServerContext, serializable: boolean): Promise<boolean> {
-  try {
-    await read(place, '', serializable, AbortSignal.timeout(ANSWERS_WITHIN_MS));
-    return true;
-  } catch {
-    return false;
-  }
+/** gRPC status codes. */
+const INVALID_ARGUMENT = 3;
+const NOT_FOUND = 5;
+
+/**
+ * Calls a method, such as `kv/put`, through etcd's gRPC gateway.
+ * @throws Refused if the call definitely had no effect. Most errors are indeterminate, including "database space
+ * exceeded", which etcd may return for a write that it applied.
+ */
+export async function call<Response>(
+  node: Address,
+  method: string,
+  body: object,
+  signal: AbortSignal,
+): Promise<Response> {
+  const response = await sendHttp(node, { method: 'POST', path: `/v3/${method}`, body, signal });
+  if (response.status === 200) return response.body as Response;
+  const { code, message } = response.body as { readonly code: number; readonly message: string };
+  const isDefinite =
+    message.startsWith('etcdserver: ') &&
+    (code === INVALID_ARGUMENT || code === NOT_FOUND || message === 'etcdserver: too many requests');
+  throw isDefinite ? new Refused(message) : new Error(message);
 }
 
-/** Returns whether a node serves. Alone it answers only serializable reads. */
-export const serves = (place: ServerContext): Promise<boolean> => answers(place, true);
+const encode = (text: string): string => Buffer.from(text).toString('base64');
+const decode = (base64: string): string => Buffer.from(base64, 'base64').toString();
 
-/** Returns whether a node has all that was written, which only a majority can tell it. */
-export const isJoined = (place: ServerContext): Promise<boolean> => answers(place, false);
+const putRequest = (key: string, value: Value): object => ({
+  key: encode(PREFIX + key),
+  value: encode(JSON.stringify(value)),
+});
 
-/** Opens the client of a process. It calls only its own node, and repeats nothing. */
-export const openClient: OpenClient = ({ host, port, options }) => {
-  const { reads, fencing } = options as EtcdOptions;
-  const place = { host, port };
-  const isSerializable = reads === 'serializable';
-  const locks = new Locks(place);
+/**
+ * Reads one key, or all keys if it is undefined.
+ * @param serializable true to read the member's local state without consulting a quorum
+ */
+export async function range(
+  node: Address,
+  key: string | undefined,
+  serializable: boolean,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Value>> {
+  const keys =
+    key === undefined
+      ? { key: encode(PREFIX), range_end: encode(PREFIX_END) }
+      : { key: encode(PREFIX + key) };
+  type RangeResponse = { kvs?: { key: string; value: string }[] };
+  const { kvs = [] } = await call<RangeResponse>(node, 'kv/range', { ...keys, serializable }, signal);
+  return new Map(kvs.map((kv) => [decode(kv.key).slice(PREFIX.length), parseValue(decode(kv.value))]));
+}
+
+/** Returns the lock operations. A lock is a key with a lease, and its create revision is the fencing token. */
+function lockOperations(node: Address, isFenced: boolean): ClientFunctions {
+  const tokens = new Map<string, number>();
+  const keyOf = (lock: string): string => encode(`locks/${lock}`);
+  const txn = (compare: object, request: object, signal: AbortSignal) =>
+    call<{ succeeded?: true; header: { revision: string } }>(
+      node,
+      'kv/txn',
+      { compare: [compare], success: [request] },
+      signal,
+    );
+  const ifHeld = (lock: string, token: number) => ({
+    key: keyOf(lock),
+    target: 'CREATE',
+    create_revision: token,
+  });
+
+  function tokenOf(lock: string): number {
+    const token = tokens.get(lock);
+    if (token === undefined) throw new Refused('The client does not hold the lock');
+    return token;
+  }
+
   return {
-    async read(key, _, { signal }) {
-      const found = await read(place, key, isSerializable, signal);
-      return found.get(key) ?? null;
+    async acquire(lock, _, { signal }) {
+      const { ID: lease } = await call<{ ID: string }>(node, 'lease/grant', { TTL: LEASE_TTL_S }, signal);
+      const key = keyOf(lock);
+      const ifAbsent = { key, target: 'VERSION', version: 0 };
+      const { succeeded, header } = await txn(ifAbsent, { request_put: { key, lease } }, signal);
+      if (!succeeded) throw new Refused('Another client holds the lock');
+      tokens.set(lock, Number(header.revision));
+      return tokenOf(lock);
     },
-    async write(key, value, { signal }) {
-      await call(place, 'kv/put', putting(key, value), signal);
+    async release(lock, _, { signal }) {
+      const token = tokenOf(lock);
+      tokens.delete(lock);
+      await txn(ifHeld(lock, token), { request_delete_range: { key: keyOf(lock) } }, signal);
+      return null;
     },
+    async 'fenced-write'(lock, value, { signal }) {
+      const token = tokenOf(lock);
+      const put = putRequest(lock, value);
+      if (isFenced) {
+        const { succeeded } = await txn(ifHeld(lock, token), { request_put: put }, signal);
+        if (!succeeded) throw new Refused("The lock's lease has expired");
+      } else {
+        await call(node, 'kv/put', put, signal);
+      }
+      return { token, value };
+    },
+  };
+}
+
+/** Opens an etcd client, which talks only to its own node. */
+export const openClient: OpenClient = (node) => {
+  const serializable = node.options['reads'] === 'serializable';
+  return {
+    read: async (key, _, { signal }) => (await range(node, key, serializable, signal)).get(key) ?? null,
+    write: async (key, value, { signal }) =>
+      void (await call(node, 'kv/put', putRequest(key, value), signal)),
     async 'multi-read'(_, value, { signal }) {
-      const found = await read(place, undefined, isSerializable, signal);
-      return Object.fromEntries(
-        Object.keys(value as object).map((key): [string, Value] => [key, found.get(key) ?? null]),
-      );
+      const values = await range(node, undefined, serializable, signal);
+      return Object.fromEntries(Object.keys(value as object).map((key) => [key, values.get(key) ?? null]));
     },
-    async inspect(_, __, { signal }) {
-      const found = await read(place, undefined, true, signal);
-      return Object.fromEntries([...found].map(([key, value]) => [key, { value }]));
-    },
-    acquire: (lock, _, { signal }) => locks.acquire(lock, signal),
-    release: (lock, _, { signal }) => locks.release(lock, signal),
-    'fenced-write': (lock, value, { signal }) => locks.write(lock, value, fencing === 'transactions', signal),
+    inspect: async (_, __, { signal }) => inspection(await range(node, undefined, true, signal)),
+    ...lockOperations(node, node.options['fencing'] === 'transactions'),
   };
 };

@@ -1,36 +1,90 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { claims } from './claims.js';
-import { isConnected, openClient } from './client.js';
-import { type EtherpadOptions, options } from './options.js';
+import {
+  type Claim,
+  defineTarget,
+  type OpenClient,
+  type OperationFunction,
+  Refused,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
+import { claim, dockerImage } from '../database.js';
+import { callAdapter, pathOf } from '../http.js';
 
-/** Etherpad from the npm registry: its server on the first node, and a browser with pads on each. */
-export const etherpad = defineTarget<EtherpadOptions>({
+const options = z.strictObject({
+  database: z
+    .enum(['sqlite', 'dirty'])
+    .default('sqlite')
+    .describe("storage backend: SQLite, or DirtyDB (Etherpad's default), a file that is never fsynced"),
+  onDisconnect: z
+    .enum(['reload', 'reconnect'])
+    .default('reload')
+    .describe(
+      'what happens when a page loses its connection: the user reloads it, or it reconnects automatically',
+    ),
+});
+
+/** Follows the "Etherpad and EasySync Technical Manual". */
+function claims({ database, onDisconnect }: z.output<typeof options>, nodeCount: number): readonly Claim[] {
+  const claimed: Claim[] = [];
+  // A reconnected page may not submit its pending edits until the next keystroke (Etherpad issue 5108).
+  if (nodeCount > 1 && onDisconnect === 'reload')
+    claimed.push(claim('convergence', 'concurrent changesets produce the same text in either order'));
+  // According to Etherpad's settings file, DirtyDB is for testing and development only.
+  if (database === 'sqlite')
+    claimed.push(
+      claim(
+        'intention-preservation',
+        'merging preserves the intent of every change, and the server saves each one',
+      ),
+    );
+  return claimed;
+}
+
+const JOIN_TIMEOUT_MS = 5_000;
+
+/** Returns true if all pages in a node's browser are connected to the server. */
+export const isConnected = (node: ServerContext): Promise<boolean> =>
+  callAdapter(node, { method: 'POST', path: '/', body: {}, signal: AbortSignal.timeout(JOIN_TIMEOUT_MS) });
+
+/** Opens a client that acts as the user of its node's browser. */
+export const openClient: OpenClient = (node) => {
+  const edit: OperationFunction = async (key, body, { signal }) => {
+    type EditResult = { readonly done: string } | { readonly refused: string };
+    const result = await callAdapter<EditResult>(node, { method: 'POST', path: pathOf(key), body, signal });
+    if ('refused' in result) throw new Refused(result.refused);
+    return result.done;
+  };
+  return {
+    read: (key, _, { signal }) => callAdapter(node, { method: 'GET', path: pathOf(key), signal }),
+    type: edit,
+    erase: edit,
+    inspect: (_, __, { signal }) => callAdapter(node, { method: 'GET', path: '/', signal }),
+  };
+};
+
+/** Etherpad from npm. The first node runs the server, and every node runs an emulated browser. */
+export const etherpad = defineTarget({
   name: 'etherpad',
-  summary:
-    'Etherpad 1.8: pads that several users edit in their browsers at once, with a server that puts edits in order',
+  summary: 'Etherpad 1.8: collaborative editing by operational transformation, with a central server',
   options,
   claims: whereCheckable(claims),
-  // Kills would mostly show how long the server takes to start.
+  // Kills would mostly measure the server's startup time.
   defaults: {
     workload: 'text',
     nodes: 3,
     operationTimeoutMs: 5_000,
     faults: ['partition', 'pause', 'slow-link'],
   },
-  convergenceBound: () => ({
-    withinMs: 5_000,
-    because: 'pages look every 3 s whether there is something to send',
-  }),
+  convergenceBound: () => ({ withinMs: 5_000, because: 'pages check for unsent edits every 3 s' }),
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/etherpad/image'),
-    dockerfile: 'Dockerfile',
+    ...dockerImage('etherpad'),
     ports: ['browser', 'server'],
-    command({ dir, host, port, ports, nodes: [first], keys, options: { afterCut } }) {
-      const server = `${first?.host}:${first?.ports['server']}`;
-      const place = [dir, host, port, ports['server'] as number];
-      return ['node', 'node.mjs', ...place, server, afterCut as string, ...keys];
-    },
+    command: ({ dir, host, port, ports, nodes: [first], keys, options: { onDisconnect } }) => [
+      ...['node', 'node.mjs', dir, host, port, ports['server'] as number],
+      ...[`${first?.host}:${first?.ports['server']}`, onDisconnect as string, ...keys],
+    ],
     env: ({ id, nodes: [first], options: { database } }): Record<string, string> =>
       id === first?.id ? { DATABASE: database as string } : {},
     joined: isConnected,

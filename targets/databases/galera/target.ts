@@ -1,35 +1,82 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { serves } from '../mariadb/ask.js';
-import { claims } from './claims.js';
-import { isJoined, openClient } from './client.js';
-import { type GaleraOptions, options } from './options.js';
+import {
+  type Claim,
+  defineTarget,
+  type OpenClient,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
+import { withImplied } from 'splitbrain/checkers';
+import { claim, dockerImage, nodeIndex } from '../database.js';
+import { isReady, mariadbDialect, query } from '../mariadb/client.js';
+import { flushOption } from '../mariadb/options.js';
+import { sqlOperations, staticClient } from '../sql.js';
 
-/** MariaDB with Galera, from Debian's packages: each node in a container, and each takes all transactions. */
-export const galera = defineTarget<GaleraOptions>({
+const options = z.strictObject({
+  isolation: z
+    .enum(['read-committed', 'repeatable-read', 'serializable'])
+    .default('repeatable-read')
+    .describe('isolation level between transactions on the same node'),
+  syncWait: z
+    .boolean()
+    .default(false)
+    .describe(
+      'wsrep_sync_wait: whether reads wait until their node has applied all earlier commits in the cluster',
+    ),
+  flush: flushOption,
+});
+
+type GaleraOptions = z.output<typeof options>;
+
+/** MariaDB's documentation lists lost updates and stale reads as known limitations at every isolation level. */
+function claims({ flush }: GaleraOptions): readonly Claim[] {
+  // Nodes that lose the last second of commits may lose different ones.
+  if (flush !== 'commit') return [];
+  return withImplied([
+    claim('read-committed', 'a node exposes only transactions that passed certification'),
+    claim('convergence', 'all nodes apply the same write sets in the same order'),
+  ]);
+}
+
+/** Returns true if a node is in the Synced state and connected to all others. */
+async function hasJoined(node: ServerContext): Promise<boolean> {
+  const status = await query(
+    node,
+    `SELECT SUM(variable_name = 'wsrep_cluster_size' AND variable_value = ?) AS complete,
+            SUM(variable_name = 'wsrep_local_state_comment' AND variable_value = 'Synced') AS synced
+     FROM information_schema.global_status`,
+    String(node.nodes.length),
+  );
+  return Number(status?.['complete']) === 1 && Number(status?.['synced']) === 1;
+}
+
+/** Opens a Galera client, which runs all transactions on its own node. */
+export const openClient: OpenClient = (context) => staticClient(context, 'local', mariadbDialect());
+
+/** MariaDB Galera Cluster from Debian. */
+export const galera = defineTarget({
   name: 'galera',
-  summary: 'MariaDB 11.8 with Galera: all nodes take transactions, and agree on each at its commit',
+  summary: 'MariaDB 11.8 with Galera: multi-primary replication, with certification at commit time',
   options,
-  operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  // Nodes that forget the commits of the last second may forget different ones.
-  claims: whereCheckable(({ flush }) => (flush === 'commit' ? claims : [])),
+  operations: sqlOperations,
+  claims: whereCheckable(claims),
   defaults: { workload: 'txn-list-append', nodes: 3, faults: [] },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/mariadb/image'),
-    dockerfile: 'Dockerfile',
+    ...dockerImage('mariadb'),
     command({ id, dir, port, nodes, options }) {
       const { isolation, syncWait, flush } = options as GaleraOptions;
       return [
-        ...['sh', 'start-galera-node', dir, port, nodes.findIndex((node) => node.id === id) + 1],
+        ...['sh', 'start-galera-node', dir, port, nodeIndex({ id, nodes }) + 1],
         nodes.map(({ host }) => host).join(','),
         `--transaction-isolation=${isolation.toUpperCase()}`,
         `--wsrep-sync-wait=${syncWait ? 1 : 0}`,
         `--innodb-flush-log-at-trx-commit=${flush === 'commit' ? 1 : 0}`,
       ];
     },
-    ready: serves,
-    joined: isJoined,
-    // A node serves when it has got what it had missed, and gives that to others one after the other.
+    ready: isReady,
+    joined: hasJoined,
+    // A node is ready after its state transfer, and a donor serves one joiner at a time.
     startTimeoutMs: 60_000,
     driver: 'mysql2',
   }),

@@ -1,80 +1,119 @@
-import { type OpenClient, Refused, type ServerContext, type Value } from 'splitbrain';
-import { Brokers, connect } from './brokers.js';
+// Polls with the Fetch request of @platformatic/kafka rather than with its Consumer. The workload reads by offset, without
+// a consumer group, and `Consumer.fetch` (1.35) tracks only one aborted transaction per producer, so it would return
+// aborted records that Kafka is not to blame for.
+
+import type { Connection as Broker, fetchV12, Producer } from '@platformatic/kafka';
+import type { OpenClient, Value } from 'splitbrain';
+import { refuse } from '../connection.js';
+import { parseValue } from '../database.js';
 import type { KafkaOptions } from './options.js';
-import { createProducer } from './producers.js';
-import { findCoordinator, initProducer } from './protocol/producer-requests.js';
-import type { Message } from './protocol/records.js';
-import { fetch, metadata } from './protocol/requests.js';
+import { connect, connectProducer, createSender, withLeader } from './producer.js';
 
-/** The messages of a topic from an offset on, as a history has them. */
-interface Polled {
-  readonly from: number;
-  readonly messages: readonly (readonly [offset: number, message: Value])[];
+const MAX_FETCH_BYTES = 10_000_000;
+/** The bit in a batch's attributes that marks a control batch, which ends a transaction. */
+const CONTROL_BATCH = 0b10_0000;
+
+type Partition = fetchV12.FetchResponsePartition;
+type Message = readonly [offset: number, value: Value];
+
+/** Fetches a topic's only partition from an offset, without waiting for new records. */
+async function fetchPartition(
+  leader: Broker,
+  topic: string,
+  offset: number,
+  isolationLevel: 0 | 1,
+): Promise<Partition> {
+  const { fetchV12 } = await import('@platformatic/kafka');
+  const partition = {
+    ...{ partition: 0, fetchOffset: BigInt(offset), partitionMaxBytes: MAX_FETCH_BYTES },
+    ...{ currentLeaderEpoch: -1, lastFetchedEpoch: -1 },
+  };
+  const topics = [{ topicId: topic, partitions: [partition] }];
+  // maxWaitMs 0, minBytes 0; session ID 0 with epoch -1 means no fetch session.
+  const { responses } = await fetchV12.api.async(
+    leader,
+    0,
+    0,
+    MAX_FETCH_BYTES,
+    isolationLevel,
+    0,
+    -1,
+    topics,
+    [],
+    '',
+  );
+  const result = responses[0]?.partitions[0];
+  if (!result) throw new Error(`The fetch response does not contain ${topic}.`);
+  return result;
 }
 
-/** Returns whether a node knows that all nodes are alive, and that all topics have a leader. It creates those that are missing. */
-export async function isJoined({ nodes, keys, options, ...at }: ServerContext): Promise<boolean> {
-  const connection = connect(at);
-  try {
-    const broker = await connection.open();
-    const { alive } = await metadata(broker);
-    // A topic gets no more replicas than there are nodes at that time.
-    if (alive.length < nodes.length) return false;
-    for (const key of keys) if ((await metadata(broker, key)).leader === undefined) return false;
-    // A node gets ready for such producers when the first one asks.
-    const { producer } = options as KafkaOptions;
-    if (producer === 'idempotent' || producer === 'transactional') await initProducer(broker, null);
-    if (producer === 'transactional') await findCoordinator(broker, at.id);
-    return true;
-  } finally {
-    await connection.close();
-  }
+/** Returns the records of a fetch response, without control batches and aborted transactions (KIP-98). */
+export function visibleMessages({
+  records = [],
+  abortedTransactions,
+}: Pick<Partition, 'records' | 'abortedTransactions'>): readonly Message[] {
+  const pendingAborts = new Set(abortedTransactions);
+  return records.flatMap(({ producerId, firstOffset, attributes, records }) => {
+    const aborted = [...pendingAborts].find(
+      (txn) => txn.producerId === producerId && txn.firstOffset <= firstOffset,
+    );
+    const isControl = (attributes & CONTROL_BATCH) !== 0;
+    if (aborted && isControl) pendingAborts.delete(aborted);
+    if (aborted || isControl) return [];
+    return records.map(({ offsetDelta, value }): Message => [
+      Number(firstOffset) + offsetDelta,
+      parseValue(String(value)),
+    ]);
+  });
 }
 
-/** Opens the client of a process, which speaks to the leader of each topic. */
-export const openClient: OpenClient = (place) => {
-  const options = place.options as KafkaOptions;
-  const brokers = new Brokers(place, place.nodes);
-  const send = createProducer(brokers, options, `${place.process}-at-${place.node}`);
-  const onlyCommitted = options.isolation === 'read-committed';
-  /** Offsets from which topics are polled next. */
-  const next = new Map<string, number>();
+/** Opens a Kafka client, which asks its own node for the leader of each topic. */
+export const openClient: OpenClient = (context) => {
+  const options = context.options as KafkaOptions;
+  const isolationLevel = options.isolation === 'read-committed' ? 1 : 0;
+  const consumer = connect(context, context.nodes);
+  const producer = connectProducer(context, `${context.process}-at-${context.node}`);
+  const send = createSender(producer, options);
+  /** The next offset to poll, by topic. */
+  const positions = new Map<string, number>();
 
   /**
-   * Returns all messages of a topic from an offset on.
-   * @throws Error if a final poll is held up by an open transaction, because an empty result would mean the end of the log
+   * Reads a topic from the client's position to the high watermark.
+   * @throws Error if an open transaction blocks a final poll, because an empty result would mean the end of the log
    */
-  async function readFrom(topic: string, from: number, isFinal: boolean): Promise<Polled> {
+  async function read(client: Producer, topic: string, isFinal: boolean) {
+    const from = positions.get(topic) ?? 0;
     const messages: Message[] = [];
-    for (let at = from, end = Infinity; at < end;) {
-      const fetched = await brokers.atLeader(topic, (leader) => fetch(leader, topic, at, onlyCommitted));
-      if (fetched.next === undefined && isFinal && at < fetched.end)
-        throw new Error(`Offsets ${at} to ${fetched.end - 1} of ${topic} are not readable yet.`);
-      if (fetched.next === undefined) break;
-      messages.push(...fetched.messages);
-      [at, end] = [fetched.next, fetched.end];
+    for (let offset = from, end = Infinity; offset < end;) {
+      const partition = await withLeader(client, topic, (leader) =>
+        fetchPartition(leader, topic, offset, isolationLevel),
+      );
+      end = Number(partition.highWatermark);
+      const lastBatch = partition.records?.at(-1);
+      if (!lastBatch && isFinal && offset < end)
+        throw new Error(`Offsets ${offset} to ${end - 1} of ${topic} are not readable yet.`);
+      if (!lastBatch) break;
+      // The first batch may start before the requested offset.
+      messages.push(...visibleMessages(partition).filter((message) => message[0] >= offset));
+      offset = Number(lastBatch.firstOffset) + lastBatch.lastOffsetDelta + 1;
     }
-    return { from, messages: messages.map(([offset, text]) => [offset, JSON.parse(text) as Value]) };
+    return [topic, { from, messages }] as const;
   }
 
   return {
     send: (topic, value, { signal }) => send(topic, JSON.stringify(value), signal),
-    /** Polls several topics, or one in the final phase, from where this client stopped. */
-    async poll(topic, value) {
-      const wanted = topic === undefined ? (value as readonly string[]) : [topic];
-      try {
-        const polled = await Promise.all(
-          wanted.map(
-            async (one) => [one, await readFrom(one, next.get(one) ?? 0, topic !== undefined)] as const,
-          ),
-        );
-        for (const [one, { from, messages }] of polled) next.set(one, (messages.at(-1)?.[0] ?? from - 1) + 1);
-        return Object.fromEntries(polled);
-      } catch (error) {
-        // Polls change nothing.
-        throw new Refused('Not polled', { cause: error });
-      }
+    /** Polls a list of topics or, in the final phase, the topic that is the operation's key. */
+    async poll(key, value) {
+      const isFinal = key !== undefined;
+      const client = await consumer.open();
+      const reads = (isFinal ? [key] : (value as readonly string[])).map((topic) =>
+        read(client, topic, isFinal),
+      );
+      const results = await Promise.all(reads).catch(refuse('Poll failed'));
+      for (const [topic, { from, messages }] of results)
+        positions.set(topic, (messages.at(-1)?.[0] ?? from - 1) + 1);
+      return Object.fromEntries(results);
     },
-    close: () => brokers.close(),
+    close: () => Promise.all([consumer.end(), producer.end()]),
   };
 };

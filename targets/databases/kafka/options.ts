@@ -1,38 +1,48 @@
-import { z } from 'zod';
+import { type Claim, z } from 'splitbrain';
+import { claim } from '../database.js';
 
-/** Schema of the options of Kafka. */
+const replicaCount = z.int().min(1).max(3);
+
+/** The options schema of the kafka target. */
 export const options = z.strictObject({
   acks: z
     .enum(['leader', 'all'])
     .default('all')
-    .describe('who must have a message before it is acknowledged: its leader, or all replicas in sync'),
-  minInSync: z
-    .int()
-    .min(1)
-    .max(3)
+    .describe(
+      'replicas that must have a record before it is acknowledged: the leader, or all in-sync replicas',
+    ),
+  minInsyncReplicas: replicaCount
     .default(2)
-    .describe('number of replicas that must be in sync, or messages for all are refused'),
-  replicas: z
-    .int()
-    .min(1)
-    .max(3)
-    .default(3)
-    .describe('number of replicas of each topic, if there are as many nodes'),
+    .describe('min.insync.replicas: with fewer in-sync replicas, the leader rejects records with acks=all'),
+  replicationFactor: replicaCount.default(3).describe('replicas per topic, limited by the number of nodes'),
   uncleanElection: z
     .boolean()
     .default(false)
-    .describe('whether a replica that is not in sync becomes the leader when no other one is left'),
+    .describe('unclean.leader.election.enable: whether an out-of-sync replica can become the leader'),
   producer: z
     .enum(['once', 'retrying', 'idempotent', 'transactional'])
     .default('once')
     .describe(
-      'how a message is sent: once, again until it is acknowledged, again under the same number, or in a transaction, of which some are aborted',
+      'once: no retries; retrying: retry until acknowledged; idempotent: retry with the same sequence number; transactional: one transaction per record, some of which are aborted',
     ),
   isolation: z
     .enum(['read-committed', 'read-uncommitted'])
     .default('read-committed')
-    .describe('whether polls leave out the messages of transactions that are open or were aborted'),
+    .describe('isolation.level: whether polls omit the records of open and aborted transactions'),
 });
 
-/** Options of Kafka. */
+/** Parsed options of the kafka target. */
 export type KafkaOptions = z.output<typeof options>;
+
+/** Returns the guarantees that "Message Delivery Semantics" in Kafka's documentation claims for these options. */
+export function claims(
+  { acks, minInsyncReplicas, uncleanElection, producer, isolation }: KafkaOptions,
+  nodeCount: number,
+): readonly Claim[] {
+  // Uncommitted reads return aborted records.
+  if (producer === 'transactional' && isolation === 'read-uncommitted') return [];
+  const mayLose = nodeCount > 1 && (acks === 'leader' || minInsyncReplicas === 1 || uncleanElection);
+  if (mayLose) return producer === 'once' ? [claim('at-most-once', 'the producer never retries')] : [];
+  const because = 'an acknowledged record is on all in-sync replicas, one of which becomes the next leader';
+  return [claim(producer === 'retrying' ? 'at-least-once' : 'offset-log', because)];
+}

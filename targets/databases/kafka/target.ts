@@ -1,18 +1,34 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { slowStart } from '../slow-start.js';
-import { claims } from './claims.js';
-import { isJoined, openClient } from './client.js';
-import { type KafkaOptions, options } from './options.js';
+import { defineTarget, server, type ServerContext, whereCheckable } from 'splitbrain';
+import { dockerImage, nodeIndex, slowStart } from '../database.js';
+import { openClient } from './client.js';
+import { claims, type KafkaOptions, options } from './options.js';
+import { beginTransaction, connect, connectProducer } from './producer.js';
 
-/** Kafka as Apache publishes it, without ZooKeeper, with each node in a container. */
+/** Returns true if a node sees all brokers, and a leader for every topic. It creates missing topics. */
+async function hasJoined(node: ServerContext): Promise<boolean> {
+  const { brokers } = await connect(node, []).use((client) => client.metadata({ topics: [] }));
+  // A topic cannot be created with more replicas than there are live brokers.
+  if (brokers.size < node.nodes.length) return false;
+  return connectProducer(node, node.id).use(async (client) => {
+    const { topics } = await client.metadata({ topics: [...node.keys] });
+    if (node.keys.some((key) => (topics.get(key)?.partitions[0]?.leader ?? -1) < 0)) return false;
+    // A broker allocates producer IDs and creates the transaction log on first use.
+    const { producer } = node.options as KafkaOptions;
+    if (producer === 'idempotent' || producer === 'transactional') await client.initIdempotentProducer({});
+    if (producer === 'transactional') await beginTransaction(client);
+    return true;
+  });
+}
+
+/** Apache Kafka in KRaft mode. Every node is both a broker and a controller. */
 export const kafka = defineTarget<KafkaOptions>({
   name: 'kafka',
-  summary: 'Kafka 4: logs of messages, acknowledged by their leader or by all replicas in sync',
+  summary: 'Kafka 4: replicated logs, acknowledged by the leader or by all in-sync replicas',
   options,
   operations: ['send', 'poll'],
-  validate({ acks, producer, minInSync, replicas }) {
-    if (minInSync > replicas)
-      return `No more replicas can be in sync than there are: use -o minInSync=${replicas}.`;
+  validate({ acks, producer, minInsyncReplicas, replicationFactor }) {
+    if (minInsyncReplicas > replicationFactor)
+      return `minInsyncReplicas cannot exceed replicationFactor: use -o minInsyncReplicas=${replicationFactor}.`;
     if (acks === 'leader' && (producer === 'idempotent' || producer === 'transactional'))
       return `Kafka allows producer=${producer} only with acks=all.`;
     return undefined;
@@ -20,27 +36,27 @@ export const kafka = defineTarget<KafkaOptions>({
   claims: whereCheckable(claims),
   defaults: { workload: 'kafka', ...slowStart },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/kafka/image'),
-    dockerfile: 'Dockerfile',
+    ...dockerImage('kafka'),
     versions: ['4.4.0', '3.9.1'],
     ports: ['client', 'controller'],
     command({ id, dir, host, ports, nodes, options }) {
-      const { replicas, minInSync, uncleanElection } = options as KafkaOptions;
-      const [copies, inSync] = [Math.min(replicas, nodes.length), Math.min(minInSync, nodes.length)];
+      const { replicationFactor, minInsyncReplicas, uncleanElection } = options as KafkaOptions;
+      const replicas = Math.min(replicationFactor, nodes.length);
+      const minIsr = Math.min(minInsyncReplicas, nodes.length);
       return [
-        ...['sh', 'start-node', dir, nodes.findIndex((node) => node.id === id) + 1],
+        ...['sh', 'start-node', dir, nodeIndex({ id, nodes }) + 1],
         nodes.map((node, index) => `${index + 1}@${node.host}:${node.ports['controller']}`).join(','),
         `listeners=CLIENT://${host}:${ports['client']},CONTROLLER://${host}:${ports['controller']}`,
-        `default.replication.factor=${copies}`,
-        `min.insync.replicas=${inSync}`,
-        `transaction.state.log.replication.factor=${copies}`,
-        `transaction.state.log.min.isr=${inSync}`,
+        `default.replication.factor=${replicas}`,
+        `min.insync.replicas=${minIsr}`,
+        `transaction.state.log.replication.factor=${replicas}`,
+        `transaction.state.log.min.isr=${minIsr}`,
         `unclean.leader.election.enable=${uncleanElection}`,
       ];
     },
     startTimeoutMs: 300_000,
-    joined: isJoined,
+    joined: hasJoined,
+    driver: '@platformatic/kafka',
   }),
   client: openClient,
 });

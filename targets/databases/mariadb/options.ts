@@ -1,25 +1,25 @@
-import { z } from 'zod';
-import { failover } from '../sql/failover.js';
+import { type Claim, z } from 'splitbrain';
+import { withImplied } from 'splitbrain/checkers';
+import { claim } from '../database.js';
+import { failoverOption, readsOption } from '../sql.js';
 
-/** Schema of the option that says when InnoDB writes its log. */
-export const flush = z
+/** The `flush` option of MariaDB and Galera. */
+export const flushOption = z
   .enum(['commit', 'second'])
   .default('commit')
-  .describe(
-    'innodb_flush_log_at_trx_commit: when transactions are written to the disk, at their commit or once a second',
-  );
+  .describe('innodb_flush_log_at_trx_commit: flush the redo log at every commit, or once per second');
 
-/** Schema of the options of MariaDB. */
+/** The options schema of the mariadb target. */
 export const options = z.strictObject({
   isolation: z
     .enum(['read-uncommitted', 'read-committed', 'repeatable-read', 'serializable'])
     .default('repeatable-read')
-    .describe('isolation level of all transactions'),
+    .describe('transaction isolation level'),
   snapshotIsolation: z
     .boolean()
     .default(true)
     .describe(
-      'innodb_snapshot_isolation: whether a transaction under repeatable read fails if a row that it changes has changed since it began to read. MySQL, and MariaDB before 11.6, do without',
+      'innodb_snapshot_isolation: whether a Repeatable Read transaction aborts if it updates a row that changed after its snapshot. false behaves like MySQL and like MariaDB before 11.6',
     ),
   replication: z
     .enum(['asynchronous', 'semi-synchronous'])
@@ -29,22 +29,55 @@ export const options = z.strictObject({
     .int()
     .min(1)
     .default(10_000)
-    .describe(
-      'rpl_semi_sync_master_timeout: after waiting this long for a replica, the primary goes on without',
-    ),
+    .describe('rpl_semi_sync_master_timeout: time until the primary falls back to asynchronous replication'),
   binlog: z
     .enum(['row', 'statement', 'mixed'])
     .default('row')
-    .describe(
-      'binlog_format: replicas get changed rows, statements, or rows only for statements that are unsafe',
-    ),
-  reads: z
-    .enum(['primary', 'anywhere'])
-    .default('primary')
-    .describe('where transactions run that only read: on the first node, or each on that of its client'),
-  flush,
-  failover,
+    .describe('binlog_format: replicate rows, statements, or statements unless they are unsafe'),
+  reads: readsOption,
+  flush: flushOption,
+  failover: failoverOption,
 });
 
-/** Options of MariaDB. */
+/** Parsed options of the mariadb target. */
 export type MariadbOptions = z.output<typeof options>;
+
+/** Claims per isolation level ("SET TRANSACTION" and "innodb_snapshot_isolation" in MariaDB's documentation). */
+const onPrimary = {
+  'read-uncommitted': claim('strong-read-uncommitted', 'an updated row stays locked until the commit'),
+  'read-committed': claim('strong-read-committed', 'each read uses a fresh snapshot'),
+  // A transaction sees the latest version of the rows that it updated, and its snapshot of all other rows.
+  'repeatable-read': claim(
+    'strong-read-committed',
+    'reads use one snapshot, but updates apply to the latest rows',
+  ),
+  snapshot: claim('strong-snapshot-isolation', 'reads use one snapshot, and updating a newer row aborts'),
+  serializable: claim('strict-serializability', 'rows that were read stay locked until the commit'),
+};
+
+/** Claims if replicas serve reads. */
+const onReplicas: typeof onPrimary = {
+  'read-uncommitted': claim('read-uncommitted', 'replicas apply changes with some lag'),
+  'read-committed': claim('read-committed', 'replicas apply committed transactions with some lag'),
+  'repeatable-read': claim('read-committed', 'replicas apply committed transactions with some lag'),
+  snapshot: claim('snapshot-isolation', 'replicas serve lagging snapshots'),
+  serializable: claim('serializability', 'replicas apply transactions in commit order, with some lag'),
+};
+
+/** Returns the guarantees that MariaDB's documentation claims for these options. */
+export function claims(
+  { isolation, snapshotIsolation, reads, binlog, flush, failover }: MariadbOptions,
+  nodeCount: number,
+  workload?: string,
+): readonly Claim[] {
+  // A crash may lose the last second of commits.
+  if (flush === 'second') return [];
+  // See "Unsafe Statements for Statement-based Replication".
+  if (binlog === 'statement' && workload === 'statements') return [];
+  const level = isolation === 'repeatable-read' && snapshotIsolation ? 'snapshot' : isolation;
+  if (nodeCount === 1) return withImplied([onPrimary[level]]);
+  const convergence = claim('convergence', 'replicas apply every committed transaction');
+  // No isolation level survives a split brain or the loss of committed transactions.
+  if (failover !== 'none') return [convergence];
+  return withImplied([(reads === 'primary' ? onPrimary : onReplicas)[level], convergence]);
+}

@@ -1,77 +1,121 @@
-import type { MongoClient } from 'mongodb';
+import type { ClientSession, Collection, MongoClient, MongoError } from 'mongodb';
 import { type OpenClient, Refused, type Value } from 'splitbrain';
-import type { Connection } from '../connection.js';
-import { type Step, transact } from '../sql/transaction.js';
-import { connect } from './connect.js';
-import { objectsOf } from './objects.js';
+import { type Address, CONNECT_TIMEOUT_MS, Connection, refuse } from '../connection.js';
+import { inspection, parseValue } from '../database.js';
+import { type MicroOp, type Statements, transact } from '../sql.js';
 import type { MongoOptions } from './options.js';
-import { errorFor } from './outcome.js';
-import { statements } from './statements.js';
+
+/** The collection that stores all documents. */
+export const COLLECTION = 'objects';
+
+/** Without a socket timeout, an operation on a dead node would keep this process alive. */
+const SOCKET_TIMEOUT_MS = 10_000;
 
 /**
- * Opens the client of a process. Before each operation it asks its own node which one is the primary, so it follows a
- * failover as soon as that node knows of it. Operations are never repeated.
+ * NotWritablePrimary, NotPrimaryOrSecondary and DuplicateKey, which a server returns before it writes. A primary that steps
+ * down during a write returns other codes, and that write may already have replicated.
+ */
+const definiteCodes: ReadonlySet<unknown> = new Set([10107, 13436, 11000]);
+
+type Documents = Collection<{ readonly _id: string; readonly value?: Value }>;
+
+/** Creates a direct connection to one member. The driver reconnects on its own, but retries only `commitTransaction`. */
+export const connect = ({ host, port }: Address): Connection<MongoClient> =>
+  new Connection<MongoClient>({
+    async open() {
+      const { MongoClient } = await import('mongodb');
+      return new MongoClient(`mongodb://${host}:${port}`, {
+        ...{ directConnection: true, retryWrites: false, retryReads: false },
+        ...{ serverSelectionTimeoutMS: CONNECT_TIMEOUT_MS, connectTimeoutMS: CONNECT_TIMEOUT_MS },
+        // Streaming mode would open another connection to measure round-trip times.
+        serverMonitoringMode: 'poll',
+        socketTimeoutMS: SOCKET_TIMEOUT_MS,
+      }).connect();
+    },
+    close: (driver) => driver.close(),
+  });
+
+function isDefinite(error: unknown): boolean {
+  const { name, code } = error as MongoError;
+  // A MongoWriteConcernError can have the same codes, but occurs after the write.
+  return name === 'MongoServerSelectionError' || (name === 'MongoServerError' && definiteCodes.has(code));
+}
+
+/** The label means that the transaction has not committed and never will. */
+const isAborted = (error: unknown): boolean =>
+  (error as Partial<MongoError>).hasErrorLabel?.('TransientTransactionError') === true;
+
+function statements(session: ClientSession, documents: Documents, locksReads: boolean): Statements {
+  const update = (_id: string, operator: string, field: string, value: Value) =>
+    documents.findOneAndUpdate({ _id }, { [operator]: { [field]: value } }, { session, upsert: true });
+  return {
+    begin: () => Promise.resolve(session.startTransaction({ readConcern: { level: 'snapshot' } })),
+    async r(key) {
+      const document = await (locksReads
+        ? update(key, '$inc', 'reads', 1)
+        : documents.findOne({ _id: key }, { session }));
+      return document?.value ?? null;
+    },
+    w: (key, json) => update(key, '$set', 'value', parseValue(json)),
+    append: (key, json) => update(key, '$push', 'value', parseValue(json)),
+    commit: () => session.commitTransaction().catch(refuse('Not committed', isAborted)),
+    rollback: () => session.abortTransaction(),
+  };
+}
+
+/**
+ * Opens a MongoDB client. It asks its own node for the primary before each operation, so it follows a failover as soon as
+ * that node learns of it.
  */
 export const openClient: OpenClient = ({ node, nodes, options }) => {
-  const concerns = options as MongoOptions;
+  const { writeConcern, readConcern, readPreference, transactionReads } = options as MongoOptions;
   const connections = nodes.map(connect);
-  const own = connections[nodes.findIndex(({ id }) => id === node)] as Connection<MongoClient>;
+  const local = connections[nodes.findIndex(({ id }) => id === node)] as Connection<MongoClient>;
+  const documentsOf = (driver: MongoClient, level = readConcern): Documents =>
+    driver.db().collection(COLLECTION, { writeConcern: { w: writeConcern }, readConcern: { level } });
 
   async function primary(): Promise<MongoClient> {
-    const driver = await own.open();
-    let hello: { readonly hosts?: readonly string[]; readonly primary?: string };
-    try {
-      hello = await driver.db().command({ hello: 1 });
-    } catch (cause) {
-      throw new Refused('The node did not say which one is the primary', { cause });
-    }
-    // Nodes know each other by other addresses than clients do, but in the same order.
+    const driver = await local.open();
+    const hello: { hosts?: string[]; primary?: string } = await driver
+      .db()
+      .command({ hello: 1 })
+      .catch(refuse('The hello command failed'));
+    // Members know each other by other addresses than clients do, but list them in the same order.
     const connection = connections[hello.hosts?.indexOf(hello.primary ?? '') ?? -1];
     if (!connection) throw new Refused('There is no primary');
     return connection.open();
   }
 
-  const changing =
-    (operator: string) =>
-    async (key: string, value: Value): Promise<void> => {
-      const objects = objectsOf(await primary(), concerns);
-      try {
-        await objects.updateOne({ _id: key }, { [operator]: { value } }, { upsert: true });
-      } catch (error) {
-        throw errorFor(error);
-      }
-    };
+  const updateWith = (operator: string) => async (key: string, value: Value) => {
+    await documentsOf(await primary())
+      .updateOne({ _id: key }, { [operator]: { value } }, { upsert: true })
+      .catch(refuse('Write rejected', isDefinite));
+  };
 
   return {
     async read(key) {
-      const driver = await (concerns.readPreference === 'primary' ? primary() : own.open());
-      const found = await objectsOf(driver, concerns).findOne({ _id: key });
-      return found?.value ?? null;
+      const driver = await (readPreference === 'primary' ? primary() : local.open());
+      return (await documentsOf(driver).findOne({ _id: key }))?.value ?? null;
     },
-    write: changing('$set'),
-    append: changing('$push'),
-    add: changing('$addToSet'),
-    remove: changing('$pull'),
+    write: updateWith('$set'),
+    append: updateWith('$push'),
+    add: updateWith('$addToSet'),
+    remove: updateWith('$pull'),
     async txn(_, value) {
       const driver = await primary();
       const session = driver.startSession({ causalConsistency: false });
-      const isLocking = concerns.transactionReads === 'locking';
-      const all = statements(session, objectsOf(driver, concerns), isLocking);
-      try {
-        // What cannot be rolled back ends with its session.
-        return await transact(all, value as unknown as readonly Step[], () => Promise.resolve());
-      } finally {
-        await session.endSession();
-      }
+      const txn = statements(session, documentsOf(driver), transactionReads === 'locking');
+      // If the rollback fails, ending the session aborts the transaction.
+      return transact(txn, value as unknown as readonly MicroOp[], () => Promise.resolve()).finally(() =>
+        session.endSession(),
+      );
     },
     async inspect() {
-      const all = await objectsOf(await own.open(), { ...concerns, readConcern: 'local' })
+      const documents = await documentsOf(await local.open(), 'local')
         .find()
         .toArray();
-      return Object.fromEntries(all.map(({ _id, value = null }) => [_id, { value }]));
+      return inspection(documents.map(({ _id, value = null }) => [_id, value]));
     },
-    async close() {
-      await Promise.all(connections.map((connection) => connection.end()));
-    },
+    close: () => Promise.all(connections.map((connection) => connection.end())),
   };
 };

@@ -1,31 +1,78 @@
-import { z } from 'zod';
+import { type Claim, z } from 'splitbrain';
+import { withImplied } from 'splitbrain/checkers';
+import { claim } from '../database.js';
 
-/** Schema of the options of MongoDB. */
+/** The options schema of the mongodb target. */
 export const options = z
   .strictObject({
     writeConcern: z
       .literal([1, 'majority'])
       .default('majority')
-      .describe('who must have a write before it is acknowledged: one node, or a majority on their disks'),
+      .describe(
+        'write concern: acknowledged by the primary alone, or after a majority has journaled the write',
+      ),
     readConcern: z
       .enum(['local', 'majority', 'linearizable'])
       .default('local')
       .describe(
-        'what reads return. local: what the node has; majority: what it knows to be on a majority; linearizable: the newest that is on a majority. Transactions always read snapshots',
+        "read concern. local: the member's latest data; majority: majority-committed data; linearizable: the latest majority-committed data. Transactions always use snapshot",
       ),
     readPreference: z
       .enum(['primary', 'nearest'])
       .default('primary')
-      .describe('where clients read: at the primary, or each at its own node'),
+      .describe("read preference: the primary, or the client's own node"),
     transactionReads: z
       .enum(['plain', 'locking'])
       .default('plain')
-      .describe('whether transactions change what they read, so that no other one can change it meanwhile'),
+      .describe('locking: transactions update the documents that they read, like SELECT FOR UPDATE'),
   })
   .refine(
     ({ readConcern, readPreference }) => readConcern !== 'linearizable' || readPreference === 'primary',
-    { path: ['readPreference'], error: 'Only the primary answers linearizable reads.' },
+    {
+      path: ['readPreference'],
+      error: 'Only the primary serves linearizable reads.',
+    },
   );
 
-/** Options of MongoDB. */
+/** Parsed options of the mongodb target. */
 export type MongoOptions = z.output<typeof options>;
+
+/** Workloads that use multi-document transactions. Other operations do not read from a snapshot. */
+const transactionalWorkloads = new Set(['txn-list-append', 'txn-rw-register', 'write-skew', 'long-fork']);
+
+/** Returns the guarantees that the MongoDB 8.0 manual claims for these options. */
+export function claims(
+  { writeConcern, readConcern }: MongoOptions,
+  nodeCount: number,
+  workload = '',
+): readonly Claim[] {
+  const claimed: Claim[] = [];
+  if (nodeCount > 1)
+    claimed.push(
+      claim('convergence', "members apply the primary's oplog and roll back writes that it lacks"),
+    );
+  if (writeConcern !== 'majority') return withImplied(claimed);
+
+  // See "Write Concern" and "Replica Set Rollbacks".
+  const noRollback = 'a write that a majority has acknowledged cannot be rolled back';
+  claimed.push(claim('durability', noRollback));
+  // Local reads can return writes that are later rolled back.
+  if (readConcern !== 'local') claimed.push(claim('set-full', noRollback));
+  // "Read Concern snapshot" claims this only for transactions that commit with write concern majority.
+  if (transactionalWorkloads.has(workload))
+    claimed.push(
+      claim(
+        'snapshot-isolation',
+        'transactions read a majority-committed snapshot and abort on write conflicts',
+      ),
+    );
+  // See "Real Time Order" in "Read Concern linearizable".
+  if (readConcern === 'linearizable')
+    claimed.push(
+      claim(
+        'linearizability',
+        'reads and writes of a document behave as if one thread performed them in real time',
+      ),
+    );
+  return withImplied(claimed);
+}

@@ -1,34 +1,49 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { claims } from './claims.js';
-import { hasJoined, openClient } from './client.js';
-import { type NatsOptions, options } from './options.js';
+import { defineTarget, server, whereCheckable, z } from 'splitbrain';
+import { claim, dockerImage, nodeIndex } from '../database.js';
+import { connect, isReplicated, openClient } from './client.js';
 
-/** Seconds between the starts of two nodes. */
-const APART_S = 0.25;
+/** The replication factor that the NATS documentation recommends. */
+const MAX_REPLICAS = 3;
+/** Delay between the starts of two nodes. If they dial each other simultaneously, each may close a different route. */
+const START_STAGGER_S = 0.25;
 
-/** NATS from Debian's packages, with a key-value bucket of JetStream that three nodes have. */
-export const nats = defineTarget<NatsOptions>({
+/** NATS from Debian, with one JetStream key-value bucket. */
+export const nats = defineTarget({
   name: 'nats',
-  summary: 'NATS 2.10: a key-value bucket of JetStream, which all replicas answer for, or only the leader',
-  options,
+  summary: 'NATS 2.10: a JetStream key-value bucket, read from any replica or from the leader',
+  options: z.strictObject({
+    reads: z
+      .enum(['direct', 'leader'])
+      .default('direct')
+      .describe(
+        'who serves reads. direct: any replica (allow_direct, the default for buckets); leader: the stream leader',
+      ),
+    sync: z
+      .enum(['periodic', 'always'])
+      .default('periodic')
+      .describe("sync_interval: fsync every two minutes (NATS's default), or before acknowledging a write"),
+  }),
   operations: ['read', 'write'],
-  claims: whereCheckable(claims),
+  // Reads may be stale in either mode ("Consistency guarantees" in ADR-8, "JetStream based Key-Value Stores").
+  claims: whereCheckable(() => [
+    claim('durability', 'a write is acknowledged after a majority of replicas has it'),
+  ]),
   defaults: { nodes: 3 },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/nats/image'),
-    dockerfile: 'Dockerfile',
+    ...dockerImage('nats'),
     ports: ['client', 'cluster'],
     command: ({ id, dir, host, port, ports, nodes }) => [
-      // Two nodes that dial each other at the same moment may each close one of the two connections, and then have none.
-      ...['sh', '-c', 'sleep "$0" && exec "$@"', nodes.findIndex((node) => node.id === id) * APART_S],
+      ...['sh', '-c', 'sleep "$0" && exec "$@"', nodeIndex({ id, nodes }) * START_STAGGER_S],
       ...['nats-server', '--config', 'server.conf', '--name', id, '--addr', host, '--port', port],
       ...['--jetstream', '--store_dir', dir],
       ...['--cluster_name', 'splitbrain', '--cluster', `nats://${host}:${ports['cluster']}`],
       ...['--routes', nodes.map((node) => `nats://${node.host}:${node.ports['cluster']}`).join()],
     ],
     env: ({ options: { sync } }) => ({ SYNC_INTERVAL: sync === 'always' ? 'always' : '2m' }),
-    joined: hasJoined,
+    joined: ({ nodes, options: { reads }, ...address }) =>
+      connect(address).use((driver) =>
+        isReplicated(driver, Math.min(MAX_REPLICAS, nodes.length), reads === 'direct'),
+      ),
     driver: '@nats-io/transport-node',
   }),
   client: openClient,

@@ -1,40 +1,151 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { claims } from './claims.js';
-import { openClient } from './client.js';
-import { configurationOf } from './configuration.js';
-import { options, type PatroniOptions } from './options.js';
-import { areTogether } from './together.js';
+import type { Client as Driver } from 'pg';
+import {
+  type Claim,
+  defineTarget,
+  type NodeAddress,
+  type OpenClient,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
+import { claim, dockerImage } from '../database.js';
+import { connect, firstRow, postgresDialect } from '../postgres/client.js';
+import { failoverClient, sqlOperations } from '../sql.js';
 
-/** PostgreSQL from Debian's packages, with a Patroni and a member of etcd on each node, which replace a lost leader. */
-export const patroni = defineTarget<PatroniOptions>({
+const options = z.strictObject({
+  replication: z
+    .enum(['asynchronous', 'synchronous', 'strict'])
+    .default('asynchronous')
+    .describe(
+      'synchronous: commits wait for a synchronous standby, and only that standby can be promoted (synchronous_mode); strict: commits block while there is none (synchronous_mode_strict)',
+    ),
+  cancel: z
+    .boolean()
+    .default(false)
+    .describe('whether clients cancel a query that times out, as many drivers do'),
+});
+
+type PatroniOptions = z.output<typeof options>;
+
+/** Follows "Replication modes" in the documentation of Patroni 4. */
+function claims({ replication }: PatroniOptions, nodeCount: number): readonly Claim[] {
+  if (nodeCount === 1) return [];
+  const convergence = claim('convergence', "all replicas eventually replay the leader's WAL");
+  if (replication === 'asynchronous') return [convergence];
+  return [
+    claim('durability', 'only a standby that has every acknowledged commit can be promoted'),
+    convergence,
+  ];
+}
+
+/** Returns the cluster-wide settings, which Patroni stores in etcd. */
+const dynamicConfiguration = ({ replication }: PatroniOptions) => ({
+  // The minimum that Patroni allows: a failed leader is replaced after 20 seconds.
+  ...{ ttl: 20, loop_wait: 1, retry_timeout: 5 },
+  synchronous_mode: replication !== 'asynchronous',
+  synchronous_mode_strict: replication === 'strict',
+  postgresql: {
+    parameters: {
+      ...{ shared_buffers: '32MB', max_connections: 300, deadlock_timeout: '100ms' },
+      ...{ wal_keep_size: '1GB', wal_retrieve_retry_interval: '500ms' },
+      // Detect partitions and disconnected clients quickly.
+      ...{ wal_receiver_timeout: '3s', wal_sender_timeout: '3s', client_connection_check_interval: '500ms' },
+      ...{ recovery_init_sync_method: 'syncfs', log_min_error_statement: 'panic' },
+    },
+  },
+});
+
+/** Returns the local configuration of a node. The first node is the initial leader. */
+function localConfiguration({ id, host, ports, dir, nodes, options }: ServerContext) {
+  const address = (port: string): string => `${host}:${ports[port]}`;
+  const copy = { command: `cp -a /opt/empty ${dir}/postgres`, no_params: true };
+  return {
+    ...{ scope: 'main', name: id },
+    log: { deduplicate_heartbeat_logs: true },
+    restapi: { listen: address('patroni'), connect_address: address('patroni') },
+    // Use only the etcd member on the same node.
+    etcd3: { host: address('etcd'), use_proxies: true },
+    // A node without a bootstrap section waits for a leader.
+    ...(id === nodes[0]?.id && {
+      bootstrap: { dcs: dynamicConfiguration(options as PatroniOptions), method: 'copy', copy },
+    }),
+    postgresql: {
+      ...{ listen: address('postgres'), connect_address: address('postgres') },
+      data_dir: `${dir}/postgres`,
+      authentication: { superuser: { username: 'postgres' }, replication: { username: 'postgres' } },
+      // All nodes start from the same data directory, so a replica needs only the WAL. A former leader with a diverged
+      // timeline is reinitialized the same way, because pg_rewind fsyncs a thousand files one at a time.
+      ...{ create_replica_methods: ['copy'], copy, remove_data_directory_on_diverged_timelines: true },
+    },
+  };
+}
+
+/** Returns a node's role, and the timeline that it writes or streams (null if it does neither). */
+const ROLE = `SELECT NOT pg_is_in_recovery() AS leader,
+  CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli FROM pg_stat_wal_receiver WHERE status = 'streaming')
+    ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END AS timeline`;
+
+const roleOf = (node: NodeAddress) =>
+  connect(node).use((driver) => firstRow<{ leader: boolean; timeline: number | null }>(driver, ROLE));
+
+const isSynchronousStandby = async ({ host, ports }: NodeAddress): Promise<boolean> =>
+  (await fetch(`http://${host}:${ports['patroni']}/synchronous`)).ok;
+
+/**
+ * Returns true if there is one leader, all replicas stream its timeline, and, in synchronous mode, one of them can be
+ * promoted. The first node checks on behalf of all.
+ */
+async function hasJoined({ id, nodes, options }: ServerContext): Promise<boolean> {
+  if (id !== nodes[0]?.id) return true;
+  const roles = await Promise.all(nodes.map(roleOf));
+  const [leader, ...otherLeaders] = roles.filter((role) => role?.leader);
+  if (!leader || otherLeaders.length > 0) return false;
+  if (roles.some((role) => role?.timeline !== leader.timeline)) return false;
+  if (options['replication'] === 'asynchronous' || nodes.length === 1) return true;
+  return (await Promise.all(nodes.map(isSynchronousStandby))).includes(true);
+}
+
+async function canceler(driver: Driver, node: NodeAddress): Promise<() => Promise<unknown>> {
+  const backend = await firstRow<{ pid: number }>(driver, 'SELECT pg_backend_pid() AS pid');
+  return () => connect(node).use((admin) => admin.query('SELECT pg_cancel_backend($1)', [backend?.pid]));
+}
+
+/** Opens a client of a Patroni cluster. */
+export const openClient: OpenClient = (context) =>
+  failoverClient(context, postgresDialect('read-committed'), {
+    isSticky: true,
+    ...(context.options['cancel'] === true && { canceler }),
+  });
+
+/** PostgreSQL, Patroni and an etcd member on every node, all from Debian. */
+export const patroni = defineTarget({
   name: 'patroni',
-  summary: 'PostgreSQL 17 with Patroni 4, which makes a standby the leader when that is gone',
+  summary: 'PostgreSQL 17 with automatic failover by Patroni 4',
   options,
-  operations: ['txn', 'read', 'write', 'append', 'inspect'],
+  operations: sqlOperations,
   claims: whereCheckable(claims),
   defaults: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/patroni/image'),
-    dockerfile: 'Dockerfile',
+    ...dockerImage('patroni'),
     ports: ['postgres', 'patroni', 'etcd', 'etcdPeer'],
-    env: (place) => ({ PATRONI_CONFIGURATION: JSON.stringify(configurationOf(place)) }),
-    command: ({ id, dir, host, ports, nodes }) => {
+    env: (node) => ({ PATRONI_CONFIGURATION: JSON.stringify(localConfiguration(node)) }),
+    command({ id, dir, host, ports, nodes }) {
       const [client, peer] = [`http://${host}:${ports['etcd']}`, `http://${host}:${ports['etcdPeer']}`];
-      const all = nodes.map((node) => `${node.id}=http://${node.host}:${node.ports['etcdPeer']}`);
+      const members = nodes.map((node) => `${node.id}=http://${node.host}:${node.ports['etcdPeer']}`);
       return [
-        // Patroni lets go of PostgreSQL's process, which then belongs to this one.
+        // Patroni detaches the postmaster, so tini acts as its subreaper.
         ...['tini', '-s', '--', 'bash', 'start-node', dir, host, ports['etcd'] as number],
         ...['--name', id, '--log-level', 'warn'],
         ...['--listen-client-urls', client, '--advertise-client-urls', client],
         ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
-        ...['--initial-cluster', all.join(',')],
+        ...['--initial-cluster', members.join(',')],
       ];
     },
-    joined: areTogether,
-    // Standbys wait until there is a leader.
+    joined: hasJoined,
+    // Replicas do not start until there is a leader.
     startTimeoutMs: 120_000,
-    // After a long partition etcd takes up to half a minute to find together.
+    // etcd takes up to 30 seconds to recover from a long partition.
     joinTimeoutMs: 120_000,
     driver: 'pg',
   }),

@@ -1,55 +1,117 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { failoverRefusal } from '../sql/failover.js';
-import { claims } from './claims.js';
-import { openClient, serves } from './client.js';
-import { options, type PostgresOptions } from './options.js';
-import { promote } from './promote.js';
-import { SOURCE } from './subscribe.js';
+import type { Client as Driver } from 'pg';
+import { defineTarget, server, type ServerContext, type ServerDefinition, whereCheckable } from 'splitbrain';
+import { succeeds } from '../connection.js';
+import { dockerImage } from '../database.js';
+import { sqlOperations, validateFailover } from '../sql.js';
+import { connect, firstRow, openClient } from './client.js';
+import { claims, options, type PostgresOptions } from './options.js';
 
-/** PostgreSQL from Debian's packages: a primary in a container, and a standby in each further one. */
+/** A custom server setting: the connection string of the publisher, or empty on the publisher itself. */
+const PUBLISHER_SETTING = 'splitbrain.source';
+const PROMOTE_TIMEOUT_S = 10;
+/** Connect timeout of the operator, who waits longer than clients do. */
+const ADMIN_CONNECT_TIMEOUT_MS = 5_000;
+
+/** Creates the node's publication or subscription, unless it exists. */
+async function setUpLogicalReplication(driver: Driver, id: string): Promise<void> {
+  const row = await firstRow<{ source: string; done: boolean }>(
+    driver,
+    `SELECT current_setting('${PUBLISHER_SETTING}') AS source,
+            EXISTS (SELECT FROM pg_publication) OR EXISTS (SELECT FROM pg_subscription) AS done`,
+  );
+  if (row?.done) return;
+  // The table is still empty on every node, so there is no initial data to copy.
+  await driver.query(
+    row?.source
+      ? `CREATE SUBSCRIPTION ${id} CONNECTION '${row.source}' PUBLICATION changes WITH (copy_data = false)`
+      : 'CREATE PUBLICATION changes FOR TABLE objects',
+  );
+}
+
+/** Creates the table on the initial primary, or on every node under logical replication. Standbys wait for it. */
+async function prepare(driver: Driver, { id, nodes, options, joins }: ServerContext): Promise<void> {
+  const isLogical = options['replication'] === 'logical';
+  await driver.query(
+    (id === nodes[0]?.id && !joins) || isLogical
+      ? 'CREATE TABLE IF NOT EXISTS objects (key text PRIMARY KEY, value jsonb)'
+      : 'SELECT FROM objects',
+  );
+  if (isLogical) await setUpLogicalReplication(driver, id);
+}
+
+async function evaluate(node: ServerContext, condition: string): Promise<boolean> {
+  const row = await connect(node, { connectionTimeoutMillis: ADMIN_CONNECT_TIMEOUT_MS }).use((driver) =>
+    firstRow<{ result: boolean }>(driver, `SELECT ${condition} AS result`),
+  );
+  return row?.result ?? false;
+}
+
+const isStandby = (node: ServerContext): Promise<boolean> => evaluate(node, 'pg_is_in_recovery()');
+
+/**
+ * Promotes a standby, after stopping the old primary if `failover=fenced`. When the fault ends, the other nodes are
+ * rebuilt from a base backup of the new primary.
+ */
+export const promote: NonNullable<ServerDefinition['promote']> = async (
+  standby,
+  { others, stop, rejoin },
+) => {
+  if (!(await isStandby(standby))) return undefined;
+  if (standby.options['failover'] === 'fenced') {
+    // An unresponsive node may be the primary.
+    const areStandbys = await Promise.all(others.map((other) => isStandby(other).catch(() => false)));
+    await stop(others.filter((_, index) => !areStandbys[index]));
+  }
+  if (!(await evaluate(standby, `pg_promote(true, ${PROMOTE_TIMEOUT_S})`)))
+    throw new Error(`${standby.id} did not become the primary within ${PROMOTE_TIMEOUT_S} s.`);
+  return () => rejoin(others);
+};
+
+function command({ id, dir, port, nodes, joins, options }: ServerContext): readonly (string | number)[] {
+  const { replication, standbys, failover } = options as PostgresOptions;
+  const [primary] = joins ?? nodes;
+  const isPrimary = !primary || primary.id === id;
+  const conninfo = isPrimary
+    ? ''
+    : `host=${primary.host} port=${primary.port} user=postgres application_name=${id}`;
+  const start = ['sh', 'start-node', dir, port, joins ? 'copy' : 'empty'];
+  if (replication === 'logical')
+    return [...start, '', '-c', 'wal_level=logical', '-c', `${PUBLISHER_SETTING}=${conninfo}`];
+
+  // A standby ignores synchronous_standby_names until it is promoted.
+  const method = { first: 'FIRST 1', any: 'ANY 1', all: `ANY ${nodes.length - 1}` }[standbys];
+  const standbyNames = replication === 'asynchronous' || nodes.length === 1 ? '' : `${method} (*)`;
+  const settings = ['-c', `synchronous_standby_names=${standbyNames}`];
+  // During shutdown, a primary waits this long for unreachable standbys.
+  if (failover !== 'none') settings.push('-c', 'wal_sender_timeout=2s');
+  return [...start, conninfo, ...settings];
+}
+
+/** PostgreSQL from Debian. The first node is the primary, and the others are standbys. */
 export const postgres = defineTarget<PostgresOptions>({
   name: 'postgres',
-  summary: 'PostgreSQL 17 at each of its isolation levels, with standbys if there are several nodes',
+  summary: 'PostgreSQL 17 at each isolation level, with optional streaming or logical replication',
   options,
-  operations: ['txn', 'read', 'write', 'append', 'inspect'],
-  validate(options, _, orders) {
+  operations: sqlOperations,
+  validate(options, _nodes, adminCommands) {
     const { writes, replication, failover } = options;
     if (replication !== 'logical' && writes === 'anywhere')
-      return 'Standbys take no writes: writes=anywhere needs replication=logical.';
+      return 'Standbys are read-only: writes=anywhere needs replication=logical.';
     if (replication === 'logical' && failover !== 'none')
-      return 'Only a standby can replace the primary: failover needs another replication than logical.';
-    return failoverRefusal(options, orders);
+      return 'Only a physical standby can be promoted: failover cannot be used with replication=logical.';
+    return validateFailover(options, adminCommands);
   },
   claims: whereCheckable(claims),
-  // Any fault would stop the only server, and fewer transactions would run at the same time.
+  // With one node, faults would only reduce concurrency.
   defaults: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/postgres/image'),
-    dockerfile: 'Dockerfile',
-    command({ id, dir, port, nodes, joins, options }) {
-      const { replication, standbys, failover } = options as PostgresOptions;
-      const [primary] = joins ?? nodes;
-      const isPrimary = !primary || primary.id === id;
-      const source = isPrimary
-        ? ''
-        : `host=${primary.host} port=${primary.port} user=postgres application_name=${id}`;
-      const start = ['sh', 'start-node', dir, port, joins ? 'copy' : 'empty'];
-      if (replication === 'logical')
-        return [...start, '', '-c', 'wal_level=logical', '-c', `${SOURCE}=${source}`];
-      // Standbys ignore it, until one is made the primary.
-      const count = { first: 'FIRST 1', any: 'ANY 1', all: `ANY ${nodes.length - 1}` }[standbys];
-      const awaited = replication === 'asynchronous' || nodes.length === 1 ? '' : `${count} (*)`;
-      const settings = ['-c', `synchronous_standby_names=${awaited}`];
-      // A primary that is stopped waits for standbys that it does not reach.
-      if (failover !== 'none') settings.push('-c', 'wal_sender_timeout=2s');
-      return [...start, source, ...settings];
-    },
-    ready: serves,
+    ...dockerImage('postgres'),
+    command,
+    ready: (node) => succeeds(connect(node).use((driver) => prepare(driver, node))),
     promote,
-    // A disk with faults takes the files of an empty database slowly.
+    // Copying the initial data directory is slow on a fault-injecting disk.
     startTimeoutMs: 120_000,
-    // At SIGTERM it would wait for its clients.
+    // Fast shutdown. SIGTERM (smart shutdown) would wait for clients to disconnect.
     stopSignal: 'SIGINT',
     driver: 'pg',
   }),

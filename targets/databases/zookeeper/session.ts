@@ -1,93 +1,130 @@
-import type { Socket } from 'node:net';
-import { Fields, int, long, sized } from './records.js';
+// A minimal implementation of ZooKeeper's client protocol, because the driver on npm does not support `sync`. Records are
+// serialized with Jute, and field names follow zookeeper.jute.
 
-/** Milliseconds after which a node forgets a client that says nothing. Clients in a run say something more often. */
+import type { Socket } from 'node:net';
+
+/** The client sends no pings, so this must exceed the longest pause between two operations. */
 const SESSION_TIMEOUT_MS = 60_000;
 
-/** An answer of a node. */
-export interface Answer {
-  /** 0, or the number of an error; see `Code`. */
-  readonly code: number;
-  readonly fields: Fields;
+/** Encodes a Jute `int`. */
+export function int(value: number): Buffer {
+  const bytes = Buffer.alloc(4);
+  bytes.writeInt32BE(value);
+  return bytes;
 }
 
-interface Waiting {
-  readonly resolve: (answer: Answer) => void;
-  readonly reject: (error: Error) => void;
+/** Encodes a Jute `long`. */
+export function long(value: bigint): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigInt64BE(value);
+  return bytes;
 }
 
-/** Yields the records that a node sends. */
-async function* recordsFrom(socket: Socket): AsyncGenerator<Fields, void> {
+/** Encodes a Jute `ustring` or `buffer`, or frames a packet. */
+export function lengthPrefixed(content: string | Buffer): Buffer {
+  const bytes = Buffer.from(content);
+  return Buffer.concat([int(bytes.length), bytes]);
+}
+
+/** A Jute `boolean` that is false. */
+export const FALSE = Buffer.from([0]);
+
+/** Decodes the fields of a Jute record in order. */
+export class JuteReader {
+  #rest: Buffer;
+
+  constructor(bytes: Buffer) {
+    this.#rest = bytes;
+  }
+
+  int(): number {
+    return this.#take(4).readInt32BE();
+  }
+
+  long(): bigint {
+    return this.#take(8).readBigInt64BE();
+  }
+
+  string(): string {
+    return this.#take(Math.max(0, this.int())).toString();
+  }
+
+  #take(length: number): Buffer {
+    const bytes = this.#rest.subarray(0, length);
+    this.#rest = this.#rest.subarray(length);
+    return bytes;
+  }
+}
+
+/** A response: the `err` field of its ReplyHeader, and its body. */
+export interface Reply {
+  readonly err: number;
+  readonly body: JuteReader;
+}
+
+async function* packetsFrom(socket: Socket): AsyncGenerator<JuteReader, void> {
   let received = Buffer.alloc(0);
   for await (const bytes of socket) {
     received = Buffer.concat([received, bytes as Buffer]);
     while (received.length >= 4) {
       const end = 4 + received.readInt32BE();
       if (received.length < end) break;
-      yield new Fields(received.subarray(4, end));
+      yield new JuteReader(received.subarray(4, end));
       received = received.subarray(end);
     }
   }
 }
 
-/** A client's session with a node, in ZooKeeper's own protocol, because the driver from npm does not know `sync`. */
+/** A session with one server. */
 export class Session {
+  /** The highest zxid in any reply to this client, including in earlier sessions. */
+  lastZxidSeen: bigint;
   readonly #socket: Socket;
-  readonly #waiting = new Map<number, Waiting>();
-  #requests = 0;
-  #seen: bigint;
+  readonly #pending = new Map<number, { resolve: (reply: Reply) => void; reject: (error: Error) => void }>();
+  #xid = 0;
 
-  private constructor(socket: Socket, seen: bigint) {
+  private constructor(socket: Socket, lastZxidSeen: bigint) {
     this.#socket = socket;
-    this.#seen = seen;
+    this.lastZxidSeen = lastZxidSeen;
   }
 
-  /**
-   * Begins a session over a new connection.
-   * @param seen `seen` of the client's session before; a node that has not got so far hangs up
-   */
-  static async begin(socket: Socket, seen: bigint): Promise<Session> {
-    const records = recordsFrom(socket);
-    // No session before, without a password; and a node that can only read will not do.
-    const wishes = [long(0n), sized(Buffer.alloc(16)), Buffer.from([0])];
-    socket.write(sized(Buffer.concat([int(0), long(seen), int(SESSION_TIMEOUT_MS), ...wishes])));
-    const { done } = await records.next();
-    if (done) throw new Error('The node hung up');
-    const session = new Session(socket, seen);
-    void session.#listen(records);
+  /** Creates a session on a new connection. A server that is behind `lastZxidSeen` closes the connection. */
+  static async create(socket: Socket, lastZxidSeen: bigint): Promise<Session> {
+    const packets = packetsFrom(socket);
+    // ConnectRequest: protocolVersion 0, lastZxidSeen, timeOut, sessionId 0, empty passwd, readOnly false.
+    const passwd = lengthPrefixed(Buffer.alloc(16));
+    const connectRequest = [int(0), long(lastZxidSeen), int(SESSION_TIMEOUT_MS), long(0n), passwd, FALSE];
+    socket.write(lengthPrefixed(Buffer.concat(connectRequest)));
+    if ((await packets.next()).done) throw new Error('The server closed the connection');
+    const session = new Session(socket, lastZxidSeen);
+    void session.#dispatch(packets);
     return session;
   }
 
-  /** The last transaction of which the client may have seen the effects. */
-  get seen(): bigint {
-    return this.#seen;
-  }
-
-  /** Makes a request and returns its answer. */
-  request(type: number, ...fields: readonly Buffer[]): Promise<Answer> {
-    const id = ++this.#requests;
+  /** Sends a request and returns the reply. */
+  request(opCode: number, ...fields: readonly Buffer[]): Promise<Reply> {
+    const xid = ++this.#xid;
     return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-      this.#socket.write(sized(Buffer.concat([int(id), int(type), ...fields])), (error) => {
+      this.#pending.set(xid, { resolve, reject });
+      this.#socket.write(lengthPrefixed(Buffer.concat([int(xid), int(opCode), ...fields])), (error) => {
         if (error) reject(error);
       });
     });
   }
 
-  async #listen(records: AsyncIterable<Fields>): Promise<void> {
+  async #dispatch(packets: AsyncIterable<JuteReader>): Promise<void> {
     let cause: unknown;
     try {
-      for await (const fields of records) {
-        const id = fields.int();
-        const transaction = fields.long();
-        if (transaction > this.#seen) this.#seen = transaction;
-        this.#waiting.get(id)?.resolve({ code: fields.int(), fields });
-        this.#waiting.delete(id);
+      for await (const body of packets) {
+        const [xid, zxid, err] = [body.int(), body.long(), body.int()];
+        if (zxid > this.lastZxidSeen) this.lastZxidSeen = zxid;
+        this.#pending.get(xid)?.resolve({ err, body });
+        this.#pending.delete(xid);
       }
     } catch (error) {
       cause = error;
     }
-    for (const { reject } of this.#waiting.values()) reject(new Error('The connection was lost', { cause }));
+    for (const { reject } of this.#pending.values()) reject(new Error('The connection was lost', { cause }));
   }
 
   close(): void {

@@ -1,27 +1,63 @@
-import { defineTarget, server, shippedFolder, whereCheckable } from 'splitbrain';
-import { claims } from './claims.js';
-import { isJoined, openClient } from './client.js';
-import { options, type ZookeeperOptions } from './options.js';
+import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
+import { withImplied } from 'splitbrain/checkers';
+import { withTimeout } from '../connection.js';
+import { claim, dockerImage, nodeIndex } from '../database.js';
+import { connect, openClient, sync } from './client.js';
 
-/** ZooKeeper from Debian's packages, with each node in a container. */
-export const zookeeper = defineTarget<ZookeeperOptions>({
+const options = z.strictObject({
+  reads: z
+    .enum(['plain', 'sync', 'write'])
+    .default('plain')
+    .describe(
+      'request that precedes each read. plain: none; sync: the server catches up with the leader; write: a quorum operation',
+    ),
+});
+
+/**
+ * Follows "Consistency Guarantees" in "ZooKeeper Internals" (3.9). `sync` adds no guarantee: it is not a quorum operation,
+ * so a deposed leader may serve it.
+ */
+function claims({ reads }: z.output<typeof options>, nodeCount: number): readonly Claim[] {
+  const claimed = [
+    claim('durability', 'an applied update persists until a client overwrites it'),
+    claim('integrity', 'updates succeed or fail, with no partial results'),
+    claim(
+      'sequential-consistency',
+      "all servers apply updates in the same order, and a client's view never moves backward",
+    ),
+  ];
+  if (nodeCount > 1) claimed.push(claim('convergence', 'all servers apply the same updates'));
+  if (reads === 'write')
+    claimed.push(
+      claim('linearizability', 'writes are linearizable, and each read follows a write by the same client'),
+    );
+  return withImplied(claimed);
+}
+
+const SYNC_TIMEOUT_MS = 1_000;
+
+/** A server accepts sessions only while it is part of a quorum. */
+async function hasJoined(node: ServerContext): Promise<boolean> {
+  await connect(node).use((session) => withTimeout(SYNC_TIMEOUT_MS, sync(session), 'No response to sync'));
+  return true;
+}
+
+/** A ZooKeeper ensemble from Debian. */
+export const zookeeper = defineTarget({
   name: 'zookeeper',
-  summary:
-    'ZooKeeper 3.9: registers that are read at any node, with sync or a write before it if that is wanted',
+  summary: 'ZooKeeper 3.9: registers that any server reads, optionally after a sync or a write',
   options,
   claims: whereCheckable(claims),
-  // It takes seconds to find a leader. With all kinds of faults it would hardly ever have one.
+  // Leader election takes seconds. With all kinds of faults, there would rarely be a leader.
   defaults: { nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
-    clusters: ['docker'],
-    cwd: shippedFolder('targets/databases/zookeeper/image'),
-    dockerfile: 'Dockerfile',
-    // Ports for the other nodes are not named here: only the leader listens on one of them.
+    ...dockerImage('zookeeper'),
+    // The quorum port is not listed under `ports`, because only the leader listens on it.
     command: ({ id, dir, port, nodes }) => [
-      ...['sh', 'start-node', dir, port, nodes.findIndex((node) => node.id === id) + 1],
+      ...['sh', 'start-node', dir, port, nodeIndex({ id, nodes }) + 1],
       ...nodes.map(({ host }) => host),
     ],
-    joined: isJoined,
+    joined: hasJoined,
   }),
   client: openClient,
 });

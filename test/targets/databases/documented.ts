@@ -5,20 +5,20 @@ import { afterAll, expect, test } from 'vitest';
 import { splitbrain } from '../../cli/splitbrain.js';
 import { describeWithDocker } from '../../cluster/docker/with-docker.js';
 
-/** Maximum number of runs of each command, with a seed each, because a run shows an anomaly only with some luck. */
+/** Maximum number of seeds per command. Real clusters are nondeterministic, so a run may miss the anomaly. */
 const TRIES = 4;
 
 const isNightly = process.env['SPLITBRAIN_NIGHTLY'] !== undefined;
 
 /**
- * Databases that are always tested, each with its first two commands: a finding, and the setting that prevents it. The others, and
- * all other commands, have their turn at night, when `SPLITBRAIN_NIGHTLY` is set.
+ * Databases whose first two commands always run: a finding, and the setting that prevents it. All other commands run only
+ * if `SPLITBRAIN_NIGHTLY` is set.
  */
 const always = ['postgres', 'mariadb', 'redis-sentinel', 'etcd', 'rabbitmq'];
 
 /**
- * Tests that the commands on a database's page end as it says. Those with exit code 1 show an anomaly, and each is
- * followed by one with exit code 0, whose setting prevents it.
+ * Tests the exit codes of the commands on a database's page. Each command that finds an anomaly (exit code 1) is followed
+ * by one whose setting prevents it (exit code 0).
  */
 export function testDocumentedCommands(database: string): void {
   const page = readFileSync(join(import.meta.dirname, `../../../docs/databases/${database}.md`), 'utf8');
@@ -35,15 +35,15 @@ export function testDocumentedCommands(database: string): void {
   });
 
   if (commands.length === 0) return;
-  describeWithDocker(`${database} does as its page says`, () => {
-    // The first one builds the image.
+  describeWithDocker(`${database} behaves as documented`, () => {
+    // The first command builds the image.
     test.each(commands)('exit code %i: %s', { timeout: 900_000 }, async (code, words) => {
       for (let seed = 1; ; seed++) {
-        // Some faults are needed at the right place, so their commands name the seed.
+        // Commands that depend on a specific fault schedule include their seed.
         const own = words.includes('--seed ') ? [] : ['--seed', String(seed)];
         const ended = await splitbrain([...words.split(' '), ...own], { cwd });
         const shown = `${words}\n${ended.err}\n${ended.out}`;
-        // No promise may be broken in any try, and no setting that prevents an anomaly may show it.
+        // No run may violate a claim, and no run with the preventive setting may find the anomaly.
         expect(ended.out, shown).not.toMatch(/promises? w(as|ere) broken|crashed|broke the protocol/);
         if (code === 0) expect(ended.code, shown).not.toBe(1);
         if (ended.code === code) return;

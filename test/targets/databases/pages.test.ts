@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { experimentNamed } from '../../experiments/experiment-named.js';
 import { builtIn } from '../../../src/cli/builtins.js';
+import { experimentNamed } from '../../experiments/experiment-named.js';
 
 const folder = join(import.meta.dirname, '../../../docs/databases');
 const pages = readdirSync(folder).filter((name) => name !== 'README.md');
 
 const overview = readFileSync(join(folder, 'README.md'), 'utf8');
 
-test('each finding has an experiment that shows the same', () => {
+test('each finding has a corresponding experiment', () => {
   const rows = overview.split('\n').filter((line) => /^\| +(\[.*)?\|.*`/.test(line));
   expect(rows.length).toBeGreaterThan(20);
   for (const row of rows) {
@@ -18,14 +18,14 @@ test('each finding has an experiment that shows the same', () => {
   }
 });
 
-test('each real database has a page, which the overview names', () => {
+test('each real database has a page, which the overview links to', () => {
   for (const page of pages) expect(overview).toContain(`(${page})`);
   const databases = readdirSync(join(folder, '../../targets/databases'), { withFileTypes: true });
   const targets = builtIn.targets.map(({ name }) => name);
   for (const { name } of databases) if (targets.includes(name)) expect(pages).toContain(`${name}.md`);
 });
 
-test.each(pages)('%s names each option of its target, and lists the default first', (page) => {
+test.each(pages)('%s documents each option of its target, and lists the default first', (page) => {
   const text = readFileSync(join(folder, page), 'utf8');
   const defaults = builtIn.target(page.replace('.md', '')).options(3).parse({});
   const table = /^\| option .*?\n\n/ms.exec(text)?.[0] ?? '';

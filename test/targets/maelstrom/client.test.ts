@@ -5,17 +5,17 @@ import type { Body } from '../../../src/api/message.js';
 import type { Value } from '../../../src/history/event.js';
 import { connect } from '../../../targets/maelstrom/client.js';
 
-interface Asked {
+interface Invocation {
   readonly f: string;
   readonly key?: string;
   readonly value?: Value;
 }
 
-/** Lets a client of a workload carry out an operation, and answers its requests one after the other. */
+/** Invokes an operation on a workload's client, and responds to its requests in order. */
 function play(
   workload: string,
-  { value = null, ...asked }: Asked,
-  answers: readonly (Body | RequestResult)[],
+  { value = null, ...asked }: Invocation,
+  responses: readonly (Body | RequestResult)[],
 ) {
   const sent: Body[] = [];
   let completion: Completion | undefined;
@@ -23,16 +23,16 @@ function play(
   connect(session).invoke(
     { atMs: 0, node: 'n0', value, ...asked },
     (_node, body, done) => {
-      const answer = answers[sent.push(body) - 1] as Body | RequestResult;
-      done('kind' in answer ? (answer as RequestResult) : { kind: 'reply', body: answer });
+      const response = responses[sent.push(body) - 1] as Body | RequestResult;
+      done('kind' in response ? (response as RequestResult) : { kind: 'reply', body: response });
     },
-    (one) => (completion = one),
+    (result) => (completion = result),
   );
   return { sent, completion };
 }
 
 // The requests in Maelstrom's `doc/workloads.md`.
-test.each<[workload: string, asked: Asked, request: Body, answer: Body, returned: Value]>([
+test.each<[workload: string, asked: Invocation, request: Body, response: Body, returned: Value]>([
   ['echo', { f: 'echo', value: 'a' }, { type: 'echo', echo: 'a' }, { type: 'echo_ok', echo: 'b' }, 'b'],
   ['unique-ids', { f: 'generate' }, { type: 'generate' }, { type: 'generate_ok', id: ['n0', 1] }, ['n0', 1]],
   ['broadcast', { f: 'broadcast', value: 7 }, { type: 'broadcast', message: 7 }, { type: 'broadcast_ok' }, 7],
@@ -71,13 +71,13 @@ test.each<[workload: string, asked: Asked, request: Body, answer: Body, returned
     { type: 'txn_ok', txn: [['r', 1, [6]]] },
     [['r', 1, [6]]],
   ],
-])('%s: %o', (workload, asked, request, answer, returned) => {
-  const { sent, completion } = play(workload, asked, [{ in_reply_to: 1, ...answer }]);
+])('%s: %o', (workload, asked, request, response, returned) => {
+  const { sent, completion } = play(workload, asked, [{ in_reply_to: 1, ...response }]);
   expect(sent).toEqual([request]);
   expect(completion).toEqual({ type: 'ok', value: returned });
 });
 
-test('kafka: a poll begins at the committed offset, and commits the messages that it returned', () => {
+test('kafka: a poll starts at the committed offset, and commits the messages that it returned', () => {
   const { sent, completion } = play('kafka', { f: 'poll', value: ['k0', 'k1'] }, [
     { type: 'list_committed_offsets_ok', offsets: { 1: 5 } },
     {
@@ -133,13 +133,13 @@ test.each([
   expect(completion).toMatchObject({ type, error: { kind: `error-${code}`, text: 'x' } });
 });
 
-test.each<[workload: string, f: string, answer: Body, expected: string]>([
-  ['broadcast', 'read', { type: 'read_ok' }, '"messages": list'],
-  ['g-set', 'read', { type: 'read_ok', value: 3 }, '"value": list'],
-  ['g-counter', 'read', { type: 'read_ok', value: 'three' }, '"value": whole number'],
+test.each<[workload: string, f: string, response: Body, expected: string]>([
+  ['broadcast', 'read', { type: 'read_ok' }, '"messages": array'],
+  ['g-set', 'read', { type: 'read_ok', value: 3 }, '"value": array'],
+  ['g-counter', 'read', { type: 'read_ok', value: 'three' }, '"value": integer'],
   ['unique-ids', 'generate', { type: 'ok', id: 1 }, '"type": "generate_ok"'],
-])('%s: an answer that is none is told with what was expected', (workload, f, answer, expected) => {
-  const { completion } = play(workload, { f }, [answer]);
+])('%s: a malformed response is reported with the expected format', (workload, f, response, expected) => {
+  const { completion } = play(workload, { f }, [response]);
   expect(completion).toMatchObject({ type: 'info', error: { kind: 'malformed-response' } });
   expect(completion?.error?.text).toContain(expected);
 });

@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { openClient } from '../../../../targets/databases/bucardo/client.js';
+import { openClient } from '../../../../targets/databases/bucardo/target.js';
 import { scriptedServer } from '../postgres/scripted-server.js';
 
 const servers: Server[] = [];

@@ -1,13 +1,11 @@
 import driver from 'cassandra-driver';
 import { expect, test } from 'vitest';
-import { openClient } from '../../../../targets/databases/cassandra/client.js';
-import { LEVELS } from '../../../../targets/databases/cassandra/levels.js';
-import { errorFor } from '../../../../targets/databases/cassandra/outcome.js';
+import { isDefinite, LEVELS, openClient } from '../../../../targets/databases/cassandra/client.js';
 
 const { errors, types } = driver;
 
-/** Returns a node's answer, as the driver has it. */
-const answer = (code: number, consistency: number = LEVELS.quorum): Error =>
+/** Returns an error response, as the driver represents it. */
+const responseError = (code: number, consistency: number = LEVELS.quorum): Error =>
   Object.assign(new errors.ResponseError(code, ''), { consistencies: consistency });
 
 /** Returns the error of a connection that was lost. */
@@ -16,33 +14,41 @@ const lost = (): Error => Object.assign(new Error('Socket was closed'), { isSock
 const { unavailableException, writeTimeout, writeFailure, overloaded, serverError, invalid } =
   types.responseErrorCodes;
 
-const isRefused = (error: unknown): boolean => error instanceof Error && error.name === 'Refused';
-
 test.each<[string, Error, boolean]>([
-  ['too few replicas are alive', answer(unavailableException), false],
-  ['too few replicas are alive for a transaction', answer(unavailableException, LEVELS.serial), true],
-  ['too few are alive in its data centre', answer(unavailableException, LEVELS['local-serial']), true],
-  ['the statement is none', answer(invalid), false],
+  ['too few replicas are alive', responseError(unavailableException), false],
+  ['too few replicas are alive for a transaction', responseError(unavailableException, LEVELS.serial), true],
+  [
+    'too few replicas are alive in the local datacenter',
+    responseError(unavailableException, LEVELS['local-serial']),
+    true,
+  ],
+  ['the statement is invalid', responseError(invalid), false],
   ['there is no connection', new errors.NoHostAvailableError({}), false],
-])('a write certainly did not happen: %s', (_, error, isTransaction) => {
-  expect(isRefused(errorFor(error, isTransaction))).toBe(true);
+])('a write definitely failed: %s', (_, error, isTransaction) => {
+  expect(isDefinite(error, isTransaction)).toBe(true);
 });
 
 test.each<[string, Error, boolean]>([
-  ['replicas did not answer in time', answer(writeTimeout), false],
-  ['a replica failed', answer(writeFailure), false],
-  ['the node has too much to do', answer(overloaded), false],
-  ['the node failed', answer(serverError), false],
+  ['the write timed out', responseError(writeTimeout), false],
+  ['a replica failed', responseError(writeFailure), false],
+  ['the node is overloaded', responseError(overloaded), false],
+  ['the node failed', responseError(serverError), false],
   ['the connection was lost', lost(), false],
-  ['the driver gave up', new errors.OperationTimedOutError(''), false],
-  ['replicas went away while a transaction was committed', answer(unavailableException), true],
-])('nobody knows whether a write happened: %s', (_, error, isTransaction) => {
-  expect(errorFor(error, isTransaction)).toBe(error);
+  ['the driver timed out', new errors.OperationTimedOutError(''), false],
+  ['replicas became unavailable during the commit phase', responseError(unavailableException), true],
+])('a write is indeterminate: %s', (_, error, isTransaction) => {
+  expect(isDefinite(error, isTransaction)).toBe(false);
 });
 
-test('nothing happened where nobody listens', async () => {
+test('an operation definitely fails if the connection is refused', async () => {
   const at = { host: '127.0.0.1', port: 9, ports: {}, address: '127.0.0.1:9' };
-  const options = { reads: 'quorum', writes: 'quorum', timestamps: 'clients', sync: 'always', hints: true };
+  const options = {
+    reads: 'quorum',
+    writes: 'quorum',
+    timestamps: 'clients',
+    commitlogSync: 'batch',
+    hints: true,
+  };
   const client = await openClient({
     ...at,
     url: '',

@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
 import { openClient } from '../../../../targets/databases/couchdb/client.js';
 
-/** A node's reaction to a request: a status and what it answers, or the end of the connection. */
+/** A node's reaction to a request: a status and a body, or a closed connection. */
 type Reaction = readonly [status: number, answer: unknown] | 'hang-up';
 
 const servers: Server[] = [];
@@ -19,7 +19,7 @@ const clientAt = (port: number, conflicts = 'ignored') =>
     options: { conflicts },
   });
 
-/** Opens a client of a node that reacts to requests as a test wants, and returns it with all that it has asked. */
+/** Opens a client of a node with scripted responses, and returns it with a log of its requests. */
 async function clientOf(reactions: Readonly<Record<string, Reaction>>, conflicts?: string) {
   const asked: (readonly [question: string, body?: unknown])[] = [];
   const server = createServer((request, response) => {
@@ -39,7 +39,7 @@ async function clientOf(reactions: Readonly<Record<string, Reaction>>, conflicts
 const call = { signal: new AbortController().signal };
 const saved: Reaction = [201, { ok: true, rev: '2-b' }];
 
-test('a client that ignores conflicts replaces the version that CouchDB picked', async () => {
+test('a client that ignores conflicts replaces the winning revision', async () => {
   const { client, asked } = await clientOf({ 'GET x': [200, { _rev: '1-a', value: 7 }], 'PUT x': saved });
   expect(await client['open']?.('x', null, call)).toEqual([7]);
   await client['save']?.('x', 8, call);
@@ -53,9 +53,9 @@ test('a client that ignores conflicts replaces the version that CouchDB picked',
 
 test.each<[string, Reaction]>([
   ['removes', [200, { ok: true }]],
-  ['finds replaced by somebody else', [409, { error: 'conflict' }]],
+  ['finds replaced by another client', [409, { error: 'conflict' }]],
   ['cannot remove', 'hang-up'],
-])('a client that merges saves in place of all versions, also those that it %s', async (_, removal) => {
+])('a client that merges replaces all revisions, including those that it %s', async (_, removal) => {
   const { client, asked } = await clientOf(
     {
       'GET x?open_revs=all': [
@@ -76,7 +76,7 @@ test.each<[string, Reaction]>([
   expect(asked.slice(1)).toEqual([['PUT x', { _rev: '1-a', value: 9 }], ['DELETE x?rev=1-d']]);
 });
 
-test.each(['ignored', 'merged'])('a document that does not exist has no versions: %s', async (conflicts) => {
+test.each(['ignored', 'merged'])('a document that does not exist has no revisions: %s', async (conflicts) => {
   const missing: Reaction = [404, { error: 'not_found' }];
   const reactions = { 'GET x': missing, 'GET x?open_revs=all': missing, 'PUT x': saved };
   const { client, asked } = await clientOf(reactions, conflicts);
@@ -86,7 +86,7 @@ test.each(['ignored', 'merged'])('a document that does not exist has no versions
   expect(asked.at(-1)).toEqual(['PUT x', { value: 7 }]);
 });
 
-/** Returns how a save ended, as a history has it, where the node reacts in this way. */
+/** Returns the completion type of a save, given the node's reaction. */
 async function outcome(reaction: Reaction): Promise<unknown> {
   const { client } = await clientOf({ 'PUT x': reaction });
   try {
@@ -97,20 +97,20 @@ async function outcome(reaction: Reaction): Promise<unknown> {
 }
 
 test.each<[string, Reaction]>([
-  ['somebody else has replaced the version', [409, { error: 'conflict' }]],
+  ['another client has replaced the revision', [409, { error: 'conflict' }]],
   ['the document is too large', [413, { error: 'document_too_large' }]],
-])('a save certainly did not happen: %s', async (_, reaction) => {
+])('a save definitely failed: %s', async (_, reaction) => {
   expect(await outcome(reaction)).toBe('fail');
 });
 
 test.each<[string, Reaction]>([
-  ['an error within the node', [500, { error: 'internal_server_error' }]],
+  ['an internal error', [500, { error: 'internal_server_error' }]],
   ['the connection is lost', 'hang-up'],
-])('nobody knows whether a save happened: %s', async (_, reaction) => {
+])('a save is indeterminate: %s', async (_, reaction) => {
   expect(await outcome(reaction)).toBe('info');
 });
 
-test('no save happened where nobody listens', async () => {
+test('a save definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['save']?.('x', 1, call)).rejects.toMatchObject({
     name: 'Refused',

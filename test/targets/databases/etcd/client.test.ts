@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
 import { openClient } from '../../../../targets/databases/etcd/client.js';
 
-/** A node's reaction to a call: its answer, or the end of the connection, before or after the answer has begun. */
+/** A node's reaction to a call: a response, or a connection that closes before or during the response. */
 type Reaction = { readonly status?: number; readonly answer: object } | 'hang-up' | 'break-off';
 
 interface Called {
@@ -17,7 +17,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** Opens a client of a node that reacts to calls of etcd's JSON gateway as a test wants. */
+/** Opens a client of a scripted gRPC gateway. */
 async function clientOf(reactTo: (called: Called) => Reaction, options: { fencing?: string } = {}) {
   const server = createServer((request, response) => {
     void json(request).then((body) => {
@@ -48,32 +48,32 @@ const report = (code: number, message: string): Reaction => ({
 
 test.each<[string, Reaction]>([
   ['the request is too large', report(3, 'etcdserver: request is too large')],
-  ['the lease has ended', report(5, 'etcdserver: requested lease not found')],
-  ['the node has too much to do', report(8, 'etcdserver: too many requests')],
-])('a write certainly did not happen: %s', async (_, reaction) => {
+  ['the lease has expired', report(5, 'etcdserver: requested lease not found')],
+  ['the node is overloaded', report(8, 'etcdserver: too many requests')],
+])('a write definitely failed: %s', async (_, reaction) => {
   const client = await clientOf(() => reaction);
   await expect(client['write']?.('x', 1, call)).rejects.toMatchObject({ name: 'Refused' });
 });
 
 test.each<[string, Reaction]>([
-  ['it took too long', report(14, 'etcdserver: request timed out')],
+  ['the request timed out', report(14, 'etcdserver: request timed out')],
   ['the leader changed', report(14, 'etcdserver: leader changed')],
   [
-    'etcd has executed it, and says that its space is used up',
+    'etcd applied it but reports that its space quota is exceeded',
     report(8, 'etcdserver: mvcc: database space exceeded'),
   ],
-  ['the answer is larger than gRPC allows', report(8, 'grpc: received message larger than max')],
-  ['the error has no name', report(2, 'raft proposal dropped')],
+  ['the response is larger than gRPC allows', report(8, 'grpc: received message larger than max')],
+  ['the error is unknown', report(2, 'raft proposal dropped')],
   ['the connection is lost', 'hang-up'],
-  ['the connection is lost during the answer', 'break-off'],
-])('nobody knows whether a write happened: %s', async (_, reaction) => {
+  ['the connection is lost during the response', 'break-off'],
+])('a write is indeterminate: %s', async (_, reaction) => {
   const client = await clientOf(() => reaction);
   const error: unknown = await Promise.resolve(client['write']?.('x', 1, call)).catch((why: unknown) => why);
   expect(error).toBeInstanceOf(Error);
   expect(error).not.toMatchObject({ name: 'Refused' });
 });
 
-test('no write happened where nobody listens', async () => {
+test('a write definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['write']?.('x', 1, call)).rejects.toMatchObject({
     name: 'Refused',
@@ -81,7 +81,7 @@ test('no write happened where nobody listens', async () => {
   });
 });
 
-test('a lock that another client has is refused', async () => {
+test('acquiring a lock that another client holds fails', async () => {
   const client = await clientOf(({ path }) => ({
     answer: path === 'lease/grant' ? { ID: '7' } : { header: { revision: '12' } },
   }));
@@ -93,7 +93,7 @@ test('a lock that another client has is refused', async () => {
 test.each([
   ['none', 'kv/put'],
   ['transactions', 'kv/txn'],
-])('with fencing=%s a client whose lease has ended writes by %s', async (fencing, expected) => {
+])('with fencing=%s a client whose lease has expired writes with %s', async (fencing, expected) => {
   const paths: string[] = [];
   let hasLock = true;
   const client = await clientOf(

@@ -3,14 +3,14 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
 import type { ServerContext } from '../../../../src/api/server.js';
-import { members } from '../../../../targets/databases/etcd/members.js';
+import { members } from '../../../../targets/databases/etcd/target.js';
 
 const servers: Server[] = [];
 afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** Starts the first of two members. Returns its place, that of the other one, and what was changed. */
+/** Starts the first of two members. Returns the contexts of both, and a log of membership changes. */
 async function cluster() {
   const known = [
     { ID: '11', peerURLs: ['http://10.0.0.1:7001'] },
@@ -41,7 +41,7 @@ async function cluster() {
   return { member: place('n1'), other: place('n2'), changes };
 }
 
-test('a member is known by the address at which the others reach it, and removed and added once', async () => {
+test('a member is identified by its advertised peer URL, and removing or adding it is idempotent', async () => {
   const { member, other, changes } = await cluster();
   await members.add(other, member);
   expect(changes).toEqual([]);

@@ -2,9 +2,9 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import { isConnected, openClient } from '../../../../targets/databases/etherpad/client.js';
+import { isConnected, openClient } from '../../../../targets/databases/etherpad/target.js';
 
-/** A browser's reaction to a request: a status and what it answers, or the end of the connection. */
+/** A browser's reaction to a request: a status and a body, or a closed connection. */
 type Reaction = readonly [status: number, answer: unknown] | 'hang-up';
 
 const servers: Server[] = [];
@@ -18,7 +18,7 @@ const placeAt = (port: number) => ({
 });
 const clientAt = (port: number) => openClient({ ...placeAt(port), node: 'n1', process: 0 });
 
-/** Starts a browser that reacts to every request in the same way, and returns its port with all that it was asked. */
+/** Starts a browser that reacts to every request in the same way, and returns its port with a log of requests. */
 async function browser(reaction: Reaction) {
   const asked: unknown[] = [];
   const server = createServer((request, response) => {
@@ -48,7 +48,7 @@ test('a user types and erases on a page, and reads what it shows', async () => {
   expect(await page['read']?.('x', null, call)).toBe('w1 w2 ');
 });
 
-/** Returns how an edit ended, as a history has it, where the browser reacts in this way. */
+/** Returns the completion type of an edit, given the browser's reaction. */
 async function outcome(reaction: Reaction): Promise<unknown> {
   const client = await clientAt((await browser(reaction)).port);
   try {
@@ -59,21 +59,21 @@ async function outcome(reaction: Reaction): Promise<unknown> {
 }
 
 test.each<[outcome: string, why: string, Reaction]>([
-  ['fail', 'the page lets nobody edit', [200, { refused: 'The page lets nobody edit' }]],
+  ['fail', 'the page is read-only', [200, { refused: 'The page lets nobody edit' }]],
   ['info', 'the page has given up before the server accepted the edit', [500, 'The page has given up']],
   ['info', 'the browser is gone', 'hang-up'],
-])('an edit ends with %s if %s', async (expected, _, reaction) => {
+])('an edit completes as %s if %s', async (expected, _, reaction) => {
   expect(await outcome(reaction)).toBe(expected);
 });
 
-test('no edit happened where nobody listens', async () => {
+test('an edit definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['type']?.('x', { text: 'w1 ', at: 1 }, call)).rejects.toMatchObject({
     name: 'Refused',
   });
 });
 
-test.each([true, false])('a browser says whether all of its pages are connected: %s', async (answer) => {
+test.each([true, false])('a browser reports whether all of its pages are connected: %s', async (answer) => {
   const { port } = await browser([200, answer]);
   expect(await isConnected({ ...placeAt(port), id: 'n1', peers: [], dir: '', bugs: [], keys: [] })).toBe(
     answer,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { openClient } from '../../../../targets/databases/galera/client.js';
+import { openClient } from '../../../../targets/databases/galera/target.js';
 import { scriptedServer } from '../mariadb/scripted-server.js';
 
-test('a client gives all transactions to its own node', async () => {
+test('a client sends all transactions to its own node', async () => {
   const [first, second] = [
     await scriptedServer('nothing', 'hang-up'),
     await scriptedServer('nothing', 'hang-up'),

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
 import { signalGroup } from '../../../../src/cluster/signal-group.js';
-import { openClient } from '../../../../targets/databases/git/client.js';
+import { openClient } from '../../../../targets/databases/git/target.js';
 
 const call = { signal: AbortSignal.timeout(60_000) };
 const ends: (() => unknown)[] = [];
@@ -30,7 +30,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** Starts a clone that exchanges commits with nobody, and returns its process when it serves. */
+/** Starts a clone without remotes, and returns its process once it is ready. */
 async function startClone(folder: string, port: number): Promise<ChildProcess> {
   const script = join(import.meta.dirname, '../../../../targets/databases/git/image/clone.mjs');
   const words = [script, folder, '127.0.0.1', port, await freePort(), 'anywhere'].map(String);
@@ -47,33 +47,29 @@ async function startClone(folder: string, port: number): Promise<ChildProcess> {
   }
 }
 
-test(
-  'a clone keeps what was appended when it is killed, and no name leads out of it',
-  { timeout: 60_000 },
-  async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'splitbrain-git-'));
-    ends.push(() => rmSync(folder, { recursive: true }));
-    const port = await freePort();
-    const clone = await startClone(folder, port);
-    const client = await clientAt(port);
-    await client['append']?.('../x', 1, call);
-    await client['append']?.('../x', { a: ':' }, call);
-    await client['append']?.('y', 2, call);
-    expect(await client['read']?.('../x', null, call)).toEqual([1, { a: ':' }]);
-    signalGroup(clone.pid, 'SIGKILL');
-    await once(clone, 'exit');
-    await startClone(folder, port);
-    expect(await client['read']?.('z', null, call)).toEqual([]);
-    expect(await client['inspect']?.('', null, call)).toEqual({
-      '../x': { value: [1, { a: ':' }] },
-      y: { value: [2] },
-    });
-  },
-);
+test('appends survive a kill, and keys cannot escape the clone', { timeout: 60_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-git-'));
+  ends.push(() => rmSync(folder, { recursive: true }));
+  const port = await freePort();
+  const clone = await startClone(folder, port);
+  const client = await clientAt(port);
+  await client['append']?.('../x', 1, call);
+  await client['append']?.('../x', { a: ':' }, call);
+  await client['append']?.('y', 2, call);
+  expect(await client['read']?.('../x', null, call)).toEqual([1, { a: ':' }]);
+  signalGroup(clone.pid, 'SIGKILL');
+  await once(clone, 'exit');
+  await startClone(folder, port);
+  expect(await client['read']?.('z', null, call)).toEqual([]);
+  expect(await client['inspect']?.('', null, call)).toEqual({
+    '../x': { value: [1, { a: ':' }] },
+    y: { value: [2] },
+  });
+});
 
 test.each([
-  ['certainly did not happen where nobody listens', undefined, 'Refused'],
-  ['may have happened if the clone reports an error', 500, 'Error'],
+  ['definitely fails if the connection is refused', undefined, 'Refused'],
+  ['is indeterminate if the clone reports an error', 500, 'Error'],
 ])('an append %s', async (_, status, name) => {
   const server = createServer((_request, response) =>
     response.writeHead(status ?? 200).end('"fatal: error"'),

@@ -1,6 +1,7 @@
 import type { Server } from 'node:net';
+import type { RecordsBatch } from '@platformatic/kafka';
 import { afterEach, expect, test } from 'vitest';
-import { openClient } from '../../../../targets/databases/kafka/client.js';
+import { openClient, visibleMessages } from '../../../../targets/databases/kafka/client.js';
 import { type Reaction, type Request, scriptedServer } from './scripted-server.js';
 
 const servers: Server[] = [];
@@ -23,7 +24,7 @@ function clientAt(port: number, acks: 'leader' | 'all', producer = 'once') {
 
 const call = { signal: new AbortController().signal };
 
-/** Returns how an operation ended, as a history has it, where the server reacts in this way to one kind of request. */
+/** Returns the completion type of an operation, given the server's reaction to one kind of request. */
 async function outcome(
   f: 'send' | 'poll',
   request: Request,
@@ -31,7 +32,7 @@ async function outcome(
   acks: 'leader' | 'all' = 'all',
   producer = 'once',
 ): Promise<unknown> {
-  const { server, port } = await scriptedServer((one) => (one === request ? reaction : 0));
+  const { server, port } = await scriptedServer((received) => (received === request ? reaction : 0));
   servers.push(server);
   const client = await clientAt(port, acks, producer);
   try {
@@ -47,35 +48,35 @@ test.each<[string, Request, Reaction, 'leader' | 'all']>([
   ['the topic has no leader', 'metadata', 5, 'all'],
   ['the connection is lost before anything was sent', 'metadata', 'hang-up', 'all'],
   ['too few replicas are in sync', 'produce', 19, 'all'],
-  ['another node is the leader, which does not wait for others', 'produce', 6, 'leader'],
-])('a message certainly is in no log: %s', async (_, request, reaction, acks) => {
+  ['the broker is not the leader, and acks=leader', 'produce', 6, 'leader'],
+])('a send definitely failed: %s', async (_, request, reaction, acks) => {
   expect(await outcome('send', request, reaction, acks)).toBe('fail');
 });
 
 test.each<[string, Reaction, 'leader' | 'all']>([
-  ['the leader became another one while it waited', 6, 'all'],
-  ['the others did not have it in time', 7, 'all'],
-  ['too few replicas were in sync in the end', 20, 'all'],
+  ['the leader changed while it waited for followers', 6, 'all'],
+  ['replication timed out', 7, 'all'],
+  ['too few replicas were in sync after the append', 20, 'all'],
   ['the disk failed', 56, 'leader'],
   ['the connection is lost', 'hang-up', 'leader'],
-])('nobody knows whether a message is in a log: %s', async (_, reaction, acks) => {
+])('a message is indeterminate: %s', async (_, reaction, acks) => {
   expect(await outcome('send', 'produce', reaction, acks)).toBe('info');
 });
 
-test('a poll that fails changes nothing', async () => {
+test('a failed poll is a definite failure', async () => {
   expect(await outcome('poll', 'fetch', 'hang-up')).toBe('fail');
 });
 
-test('a final poll that an open transaction holds up fails instead of reporting the end of the log', async () => {
+test('a final poll that an open transaction blocks fails instead of reporting the end of the log', async () => {
   expect(await outcome('poll', 'fetch', 'blocked')).toBe('fail');
 });
 
-test('messages have the offsets that the leader says', async () => {
+test('records have the offsets that the leader reports', async () => {
   expect(await outcome('send', 'produce', 0)).toEqual({ ok: 4 });
   expect(await outcome('poll', 'fetch', 0)).toEqual({ ok: { x: { from: 0, messages: [[4, 7]] } } });
 });
 
-test('nothing happened where nobody listens', async () => {
+test('an operation definitely fails if the connection is refused', async () => {
   const client = await clientAt(9, 'all');
   await expect(client['send']?.('x', 7, call)).rejects.toMatchObject({
     name: 'Refused',
@@ -92,7 +93,7 @@ test.each<[Request, Reaction, string]>([
   ['end', 16, 'info'],
   ['end', 47, 'info'],
   ['end', 'hang-up', 'info'],
-])('a transaction fails for certain only before its commit: %s, %s', async (request, reaction, expected) => {
+])('a transaction fails definitely only before its commit: %s, %s', async (request, reaction, expected) => {
   expect(await outcome('send', request, reaction, 'all', 'transactional')).toBe(expected);
 });
 
@@ -109,4 +110,34 @@ test('a transaction that failed is aborted by a new epoch before the next one be
   expect(await client['send']?.('x', 8, call)).toBe(4);
   await client['close']?.('', null, call);
   expect(asked.join(' ')).toBe('init begin produce init begin produce end');
+});
+
+test.each<[Reaction, 'leader' | 'all']>([
+  [6, 'leader'],
+  [6, 'all'],
+  [7, 'all'],
+  ['hang-up', 'all'],
+])('the library does not resend a record: %s with acks=%s', async (reaction, acks) => {
+  let produceCount = 0;
+  const { server, port } = await scriptedServer((request) =>
+    request === 'produce' && ++produceCount ? reaction : 0,
+  );
+  servers.push(server);
+  const client = await clientAt(port, acks);
+  await expect(client['send']?.('x', 7, call)).rejects.toThrow();
+  await client['close']?.('', null, call);
+  expect(produceCount).toBe(1);
+});
+
+test('a poll omits the records of aborted transactions, and no other records of their producer', () => {
+  const log = ['1:a', '1:end', '1:b', '2:c', '1:d', '1:end', '2:end', '1:e', '1:end', '1:f', '1:end'];
+  const records = log.map((entry, offset) => {
+    const [id = '', text] = entry.split(':');
+    const attributes = text === 'end' ? 0b11_0000 : 0b01_0000;
+    const records = [{ offsetDelta: 0, value: Buffer.from(JSON.stringify(text)) }];
+    return { producerId: BigInt(id), firstOffset: BigInt(offset), attributes, records } as RecordsBatch;
+  });
+  const abortedTransactions = [2n, 9n].map((firstOffset) => ({ producerId: 1n, firstOffset }));
+  expect(visibleMessages({ records, abortedTransactions }).join(' ')).toBe('0,a 3,c 7,e');
+  expect(visibleMessages({ records, abortedTransactions: [] })).toHaveLength(6);
 });

@@ -1,80 +1,106 @@
-import { createServer, type Server, type Socket } from 'node:net';
-import type { AddressInfo } from 'node:net';
-import { Decoder } from '../../../../targets/databases/kafka/protocol/decoder.js';
-import {
-  bytes,
-  int16,
-  int32,
-  int64,
-  int8,
-  list,
-  text,
-} from '../../../../targets/databases/kafka/protocol/encode.js';
-import { batchOf } from '../../../../targets/databases/kafka/protocol/records.js';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createRecordsBatch, Writer } from '@platformatic/kafka';
 
-/** The requests to which a test says how the server reacts. */
+/** The requests that a test can script. */
 export type Request = 'metadata' | 'produce' | 'fetch' | 'coordinator' | 'init' | 'begin' | 'end';
 
-/** The server's reaction to a request: success (0), an error by its number, the end of the connection, or a fetch that an open transaction holds up. */
+/** An error code (0 for success), a closed connection, or a fetch that an open transaction blocks. */
 export type Reaction = number | 'hang-up' | 'blocked';
 
-const none = text('');
-const requests: Readonly<Record<number, Request>> = {
-  0: 'produce',
-  1: 'fetch',
-  3: 'metadata',
-  10: 'coordinator',
-  22: 'init',
-  24: 'begin',
-  26: 'end',
-};
+const API_VERSIONS = 18;
 
-/** Returns the answer for the only partition of the topic x. */
-const partition = (code: number, ...parts: readonly Buffer[]): Buffer =>
-  list(Buffer.concat([text('x'), list(Buffer.concat([int32(0), int16(code), ...parts]))]));
+/** The key and the only supported version of each API. All of these versions use compact encoding. */
+const apis: readonly (readonly [key: number, version: number, Request])[] = [
+  [0, 9, 'produce'],
+  [1, 12, 'fetch'],
+  [3, 12, 'metadata'],
+  [10, 6, 'coordinator'],
+  [22, 5, 'init'],
+  [24, 3, 'begin'],
+  [26, 4, 'end'],
+];
 
-/** The server's answers. It is the only node, and each topic has one message, 7 at offset 4. */
-const answers: Readonly<Record<Request, (code: number) => Buffer>> = {
-  metadata: (code) =>
-    Buffer.concat([
-      ...[int32(0), list(Buffer.concat([int32(1), none, int32(0), none])), none, int32(1)],
-      list(
-        Buffer.concat([
-          ...[int16(code), text('x'), int8(0)],
-          list(Buffer.concat([int16(code), int32(0), int32(code === 0 ? 1 : -1), list(), list()])),
-        ]),
-      ),
-    ]),
-  coordinator: (code) => Buffer.concat([int32(0), int16(code), none, int32(1)]),
-  init: (code) => Buffer.concat([int32(0), int16(code), int64(1), int16(0)]),
-  begin: (code) => Buffer.concat([int32(0), partition(code)]),
-  end: (code) => Buffer.concat([int32(0), int16(code)]),
-  produce: (code) => Buffer.concat([partition(code, int64(4), int64(-1)), int32(0)]),
-  fetch: (code) => {
-    const batch = batchOf('7', 0);
+const single = (writer: Writer, write: (entry: Writer) => unknown): Writer =>
+  writer.appendArray([null], (entry) => void write(entry));
+const empty = (writer: Writer): Writer => writer.appendArray([], () => {});
+const throttled = (): Writer => Writer.create().appendInt32(0);
+
+/** Appends the result for the only partition of topic x. */
+const partition = (writer: Writer, code: number, write: (entry: Writer) => unknown = () => {}): Writer =>
+  single(writer, (topic) =>
+    single(topic.appendString('x'), (entry) => write(entry.appendInt32(0).appendInt16(code))),
+  );
+
+function fetchResponse(code: number, records: Buffer): Writer {
+  return partition(throttled().appendInt16(0).appendInt32(0), code, (entry) =>
+    empty(entry.appendInt64(5n).appendInt64(5n).appendInt64(0n)).appendInt32(-1).appendBytes(records),
+  );
+}
+
+/** The responses of a single broker with an unreachable advertised address. Topic x has one record: 7 at offset 4. */
+const responses: Readonly<Record<Request, (code: number) => Writer>> = {
+  metadata(code) {
+    const writer = single(throttled(), (broker) =>
+      broker.appendInt32(1).appendString('unreachable.invalid').appendInt32(9).appendString(null),
+    );
+    return single(writer.appendString('cluster').appendInt32(1), (topic) => {
+      topic.appendInt16(code).appendString('x').append(Buffer.alloc(16)).appendBoolean(false);
+      single(topic, (entry) => {
+        entry.appendInt16(code).appendInt32(0);
+        empty(empty(empty(entry.appendInt32(code === 0 ? 1 : -1).appendInt32(0))));
+      }).appendInt32(0);
+    });
+  },
+  coordinator: (code) =>
+    single(throttled(), (entry) =>
+      entry
+        .appendString('0-at-n1')
+        .appendInt32(1)
+        .appendString('')
+        .appendInt32(0)
+        .appendInt16(code)
+        .appendString(null),
+    ),
+  init: (code) => throttled().appendInt16(code).appendInt64(1n).appendInt16(0),
+  begin: (code) => partition(throttled(), code),
+  end: (code) => throttled().appendInt16(code),
+  produce: (code) =>
+    partition(Writer.create(), code, (entry) =>
+      empty(entry.appendInt64(4n).appendInt64(-1n).appendInt64(0n)).appendString(null),
+    ).appendInt32(0),
+  fetch(code) {
+    const batch = createRecordsBatch([{ topic: 'x', value: Buffer.from('7') }]).buffer;
     batch.writeBigInt64BE(4n);
-    return Buffer.concat([int32(0), partition(code, int64(5), int64(5), list(), bytes(batch))]);
+    return fetchResponse(code, batch);
   },
 };
 
 function serve(socket: Socket, reactTo: (request: Request) => Reaction): void {
   socket.on('error', () => {});
-  // The client waits for each answer, and its requests are small.
+  // The client waits for each response, and its requests fit in one chunk.
   socket.on('data', (chunk) => {
-    const asked = new Decoder(chunk);
-    asked.int32();
-    const request = requests[asked.int16()] as Request;
+    const key = chunk.readInt16BE(4);
+    const header = Writer.create().appendInt32(chunk.readInt32BE(8));
+    const respond = (body: Writer): boolean =>
+      socket.write(header.appendFrom(body).appendTaggedFields().prependLength().buffer);
+    if (key === API_VERSIONS) {
+      const versions = Writer.create()
+        .appendInt16(0)
+        .appendArray([...apis], (entry, [key, version]) =>
+          entry.appendInt16(key).appendInt16(version).appendInt16(version),
+        );
+      respond(versions.appendInt32(0));
+      return;
+    }
+    header.appendTaggedFields();
+    const request = apis.find((api) => api[0] === key)?.[2] as Request;
     const reaction = reactTo(request);
     if (reaction === 'hang-up') socket.destroy();
-    else if (reaction === 'blocked')
-      socket.write(
-        bytes(Buffer.concat([int32(0), int32(0), partition(0, int64(5), int64(0), list(), int32(0))])),
-      );
-    else socket.write(bytes(Buffer.concat([int32(0), answers[request](reaction)])));
+    else respond(reaction === 'blocked' ? fetchResponse(0, Buffer.alloc(0)) : responses[request](reaction));
   });
 }
 
-/** Starts a server that speaks Kafka's protocol and reacts to each request as a test wants. */
+/** Starts a fake Kafka broker with scripted responses. */
 export async function scriptedServer(
   reactTo: (request: Request) => Reaction,
 ): Promise<{ readonly server: Server; readonly port: number }> {

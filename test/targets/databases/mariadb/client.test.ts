@@ -9,7 +9,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** Starts a server that reacts in this way to statements with this beginning, and does all others. Returns its port. */
+/** Starts a server that reacts in this way to statements with this prefix, and executes all others. Returns its port. */
 async function portOf(beginning: string, reaction: Reaction): Promise<number> {
   const { server, port } = await scriptedServer(beginning, reaction);
   servers.push(server);
@@ -29,7 +29,7 @@ const changing = [
   ['w', 'y', 2],
 ];
 
-/** Returns how a transaction ended, as a history has it, where the server reacts in this way to one statement. */
+/** Returns the completion type of a transaction, given the server's reaction to one statement. */
 async function outcome(
   beginning: string,
   reaction: Reaction,
@@ -48,13 +48,13 @@ async function outcome(
 
 test.each<[string, string, Reaction]>([
   ['a row was changed by another transaction', 'INSERT', 1020],
-  ['it waited too long for a lock', 'INSERT', 1205],
+  ['a lock wait timed out', 'INSERT', 1205],
   ['a deadlock', 'INSERT', 1213],
-  ['a statement with an error', 'INSERT', 1064],
+  ['a syntax error', 'INSERT', 1064],
   ['the connection is lost before COMMIT', 'INSERT', 'hang-up'],
-  ['no transaction could begin', 'BEGIN', 1047],
-  ['transactions on two nodes conflict, as COMMIT finds out', 'COMMIT', 1213],
-])('a transaction certainly did not happen: %s', async (_, statement, reaction) => {
+  ['BEGIN fails', 'BEGIN', 1047],
+  ['certification fails at COMMIT', 'COMMIT', 1213],
+])('a transaction definitely failed: %s', async (_, statement, reaction) => {
   expect(await outcome(statement, reaction)).toBe('fail');
 });
 
@@ -63,17 +63,17 @@ test.each<[string, Reaction]>([
   ['an error during the commit', 1180],
   ['the server shuts down', 1053],
   ['the statement was interrupted', 1317],
-  ['the node has lost the others', 1047],
+  ['the node has left the primary component', 1047],
   ['the disk is full', 1021],
-])('nobody knows whether a transaction happened: %s during COMMIT', async (_, reaction) => {
+])('a transaction is indeterminate: %s during COMMIT', async (_, reaction) => {
   expect(await outcome('COMMIT', reaction)).toBe('info');
 });
 
-test('a transaction that only reads changes nothing, whatever happens to its COMMIT', async () => {
+test('a read-only transaction fails definitely, whatever happens to its COMMIT', async () => {
   expect(await outcome('COMMIT', 'hang-up', [])).toBe('fail');
 });
 
-test('a transaction is ok when COMMIT was answered', async () => {
+test('a transaction is ok when COMMIT succeeds', async () => {
   expect(await outcome('nothing', 'hang-up')).toBe('ok');
 });
 
@@ -93,7 +93,7 @@ test('a connection on which a transaction cannot be rolled back is not used agai
   expect(seen).toEqual(['connection', 'refused', 'connection', 'ok']);
 });
 
-test('no transaction happened where nobody listens', async () => {
+test('a transaction definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['txn']?.('', changing, call)).rejects.toMatchObject({
     name: 'Refused',

@@ -1,7 +1,7 @@
 import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import type { ServerContext } from '../../../../src/api/server.js';
-import { promote } from '../../../../targets/databases/mariadb/promote.js';
+import { promote } from '../../../../targets/databases/mariadb/target.js';
 import { scriptedServer } from './scripted-server.js';
 
 const servers: Server[] = [];
@@ -9,14 +9,14 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** Starts a primary, n1, and a replica that has received two changes and carried out one. */
+/** Starts a primary, n1, and a replica that has received two transactions and applied one. */
 async function cluster(options: object) {
   const done: string[] = [];
   let position = 1;
-  const regions: ServerContext[] = [];
+  const nodes: ServerContext[] = [];
   for (const id of ['n1', 'n2']) {
     const { server, port } = await scriptedServer('nothing', 'hang-up', (statement) => {
-      if (statement.includes('@@read_only')) return { answer: id === 'n1' ? 0 : 1 };
+      if (statement.includes('@@read_only')) return { result: id === 'n1' ? 0 : 1 };
       if (statement.includes('@@gtid_binlog_pos')) return { position: '0-1-2' };
       if (statement.includes('@@gtid_slave_pos')) return { position: `0-1-${position++}` };
       if (statement === 'SHOW REPLICA STATUS') return { Gtid_IO_Pos: '0-1-2' };
@@ -24,13 +24,13 @@ async function cluster(options: object) {
       return undefined;
     });
     servers.push(server);
-    regions.push({ id, host: '127.0.0.1', port, options } as unknown as ServerContext);
+    nodes.push({ id, host: '127.0.0.1', port, options } as unknown as ServerContext);
   }
   const note = (what: string) => async (some: readonly ServerContext[]) =>
     void done.push(`${what} ${some.map(({ id }) => id).join(' ')}`);
   const failOver = (index: number) =>
-    promote(regions[index] as ServerContext, {
-      others: regions.filter((_, other) => other !== index),
+    promote(nodes[index] as ServerContext, {
+      others: nodes.filter((_, other) => other !== index),
       ...{ stop: note('stop'), kill: note('kill'), rejoin: note('rejoin') },
     });
   return { done, failOver };
@@ -44,7 +44,7 @@ const promotion = [
   'rejoin n1',
 ];
 
-test('a replica carries out what it has received, and becomes the primary', async () => {
+test('a replica applies its relay log and becomes the primary', async () => {
   const { done, failOver } = await cluster({ failover: 'manual' });
   await (
     await failOver(1)
@@ -52,20 +52,20 @@ test('a replica carries out what it has received, and becomes the primary', asyn
   expect(done).toEqual(promotion);
 });
 
-test('the old primary is ended first, when the replica has what it had', async () => {
+test('the old primary is killed first, after the replica has caught up', async () => {
   const { done, failOver } = await cluster({ failover: 'fenced' });
   await (
     await failOver(1)
   )?.();
   expect(done).toEqual([
     'n1: FLUSH TABLES WITH READ LOCK',
-    "n2: SELECT MASTER_GTID_WAIT('0-1-2', 2)",
+    "n2: SELECT MASTER_GTID_WAIT('0-1-2', 2) AS result",
     'kill n1',
     ...promotion,
   ]);
 });
 
-test('nothing happens to a node that is the primary already', async () => {
+test('promoting the primary does nothing', async () => {
   const { done, failOver } = await cluster({ failover: 'fenced' });
   expect(await failOver(0)).toBeUndefined();
   expect(done).toEqual([]);

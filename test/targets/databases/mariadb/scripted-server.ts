@@ -2,18 +2,18 @@ import { createServer, type Server } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { createConnection } from 'mysql2';
 
-/** The server's reaction to a statement: the number of an error, or the end of the connection. */
+/** The server's reaction to a statement: an error code, or a closed connection. */
 export type Reaction = number | 'hang-up';
 
 /** A server that speaks MariaDB's protocol. */
 export interface ScriptedServer {
   readonly server: Server;
   readonly port: number;
-  /** The statements that it was given. */
+  /** The statements that it received. */
   readonly statements: readonly string[];
 }
 
-/** The only row of an answer. */
+/** The only row of a result set. */
 export type Row = Readonly<Record<string, string | number>>;
 
 /** Returns the description of a column as a server sends it. */
@@ -25,8 +25,8 @@ const columnOf = ([name, value]: readonly [string, string | number]) => ({
 });
 
 /**
- * Starts a server that reacts in this way to statements with this beginning, and does all others.
- * @param rowFor returns the answer to a statement; undefined if it has no rows
+ * Starts a server that reacts in this way to statements with this prefix, and executes all others.
+ * @param rowFor returns the result of a statement; undefined if it has no rows
  */
 export async function scriptedServer(
   beginning: string,
@@ -43,8 +43,8 @@ export async function scriptedServer(
       if (row) connection.writeTextResult([row], Object.entries(row).map(columnOf));
       else if (!statement.startsWith(beginning)) connection.writeOk();
       else if (reaction === 'hang-up') stream.destroy();
-      else connection.writeError({ code: reaction, message: 'the test wants it' });
-      // The packets of each statement are counted anew.
+      else connection.writeError({ code: reaction, message: 'scripted error' });
+      // Packet sequence IDs restart with each statement.
       connection.sequenceId = 0;
     };
     connection.on('query', react);

@@ -23,9 +23,9 @@ const clientAt = (port: number) => {
 
 const call = { signal: new AbortController().signal };
 
-/** Returns how an operation ended, as a history has it, where the server reacts in this way to one command. */
+/** Returns the completion type of an operation, given the server's reaction to one command. */
 async function outcome(f: string, value: Value, command: string, reaction: Reaction): Promise<unknown> {
-  const { server, port } = await scriptedServer((one) => (one === command ? reaction : {}));
+  const { server, port } = await scriptedServer((received) => (received === command ? reaction : {}));
   servers.push(server);
   const client = await clientAt(port);
   try {
@@ -38,67 +38,63 @@ async function outcome(f: string, value: Value, command: string, reaction: React
 }
 
 const error = (code: number, codeName: string, ...errorLabels: readonly string[]): Reaction => ({
-  ...{ ok: 0, errmsg: 'as the test wants it', code, codeName },
+  ...{ ok: 0, errmsg: 'scripted error', code, codeName },
   ...(errorLabels.length > 0 && { errorLabels }),
 });
 const notWaited = (code: number, codeName: string): Reaction => ({
   n: 1,
-  writeConcernError: { code, codeName, errmsg: 'as the test wants it' },
+  writeConcernError: { code, codeName, errmsg: 'scripted error' },
 });
 
 test.each<[string, string, Reaction]>([
-  ['the node is not the primary any more', 'update', error(10107, 'NotWritablePrimary')],
-  ['another client made the object at the same time', 'update', error(11000, 'DuplicateKey')],
+  ['the node is no longer the primary', 'update', error(10107, 'NotWritablePrimary')],
+  ['another client inserted the document concurrently', 'update', error(11000, 'DuplicateKey')],
   ['there is no primary', 'hello', { primary: undefined }],
   ['no connection could be opened', 'hello', 'hang-up'],
-])('a write certainly did not happen: %s', async (_, command, reaction) => {
+])('a write definitely failed: %s', async (_, command, reaction) => {
   expect(await outcome('write', 7, command, reaction)).toBe('fail');
 });
 
 test.each<[string, Reaction]>([
   ['the connection is lost', 'hang-up'],
-  ['the primary steps down meanwhile', error(11602, 'InterruptedDueToReplStateChange')],
+  ['the primary steps down during the write', error(11602, 'InterruptedDueToReplStateChange')],
   ['the primary steps down before a majority has it', notWaited(10107, 'NotWritablePrimary')],
-  ['a majority does not have it in time', notWaited(64, 'WriteConcernTimeout')],
-])('nobody knows whether a write stays: %s', async (_, reaction) => {
+  ['the write concern times out', notWaited(64, 'WriteConcernTimeout')],
+])('a write is indeterminate: %s', async (_, reaction) => {
   expect(await outcome('write', 7, 'update', reaction)).toBe('info');
 });
 
-test('a write is ok when the primary says so', async () => {
+test('a write is ok when the primary acknowledges it', async () => {
   expect(await outcome('write', 7, 'update', { n: 1 })).toEqual({ ok: undefined });
 });
 
 const changing = [['append', 'x', 1]];
 
 test.each<[string, string, Reaction]>([
-  [
-    'it conflicts with another one',
-    'findAndModify',
-    error(112, 'WriteConflict', 'TransientTransactionError'),
-  ],
+  ['a write conflict', 'findAndModify', error(112, 'WriteConflict', 'TransientTransactionError')],
   ['the connection is lost before its commit', 'findAndModify', 'hang-up'],
   [
-    'the server has ended it',
+    'the server has aborted it',
     'commitTransaction',
     error(251, 'NoSuchTransaction', 'TransientTransactionError'),
   ],
-])('a transaction certainly did not happen: %s', async (_, command, reaction) => {
+])('a transaction definitely failed: %s', async (_, command, reaction) => {
   expect(await outcome('txn', changing, command, reaction)).toBe('fail');
 });
 
 test.each<[string, Reaction]>([
   ['the connection is lost', 'hang-up'],
   ['the primary steps down', error(10107, 'NotWritablePrimary', 'RetryableWriteError')],
-  ['a majority does not have it in time', notWaited(64, 'WriteConcernTimeout')],
-])('nobody knows whether a transaction happened: %s during its commit', async (_, reaction) => {
+  ['the write concern times out', notWaited(64, 'WriteConcernTimeout')],
+])('a transaction is indeterminate: %s during its commit', async (_, reaction) => {
   expect(await outcome('txn', changing, 'commitTransaction', reaction)).toBe('info');
 });
 
-test('a transaction is ok when its commit was answered', async () => {
+test('a transaction is ok when its commit succeeds', async () => {
   expect(await outcome('txn', changing, 'nothing', {})).toEqual({ ok: changing });
 });
 
-test('no write happened where nobody listens', async () => {
+test('a write definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['write']?.('x', 1, call)).rejects.toMatchObject({ name: 'Refused' });
   await client['close']?.('', null, call);

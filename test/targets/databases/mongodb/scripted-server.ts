@@ -2,20 +2,20 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { BSON, type Document } from 'mongodb';
 
-/** The server's reaction to a command: fields of its answer, or the end of the connection. */
+/** The server's reaction to a command: fields of its reply, or a closed connection. */
 export type Reaction = Document | 'hang-up';
 
-/** Number of the messages that all commands but the first have come in since version 3.6. */
+/** Opcode of all commands except the initial handshake, since MongoDB 3.6. */
 const OP_MSG = 2013;
 
-/** Returns the command in a message. The first one of a connection has an older form, with the name of a collection. */
+/** Returns the command in a message. The initial handshake uses OP_QUERY, which includes a collection name. */
 function commandIn(message: Buffer): Document {
   const at = message.readInt32LE(12) === OP_MSG ? 21 : message.indexOf(0, 20) + 9;
   return BSON.deserialize(message.subarray(at, at + message.readInt32LE(at)));
 }
 
-/** Returns an answer to a message. */
-function answerTo(message: Buffer, answer: Document): Buffer {
+/** Returns the reply to a message. */
+function responseTo(message: Buffer, answer: Document): Buffer {
   const document = BSON.serialize(answer);
   const head = Buffer.alloc(21);
   head.writeInt32LE(head.length + document.length, 0);
@@ -35,12 +35,12 @@ function serve(socket: Socket, reactTo: (command: string) => Reaction): void {
       const [name = ''] = Object.keys(commandIn(message));
       const reaction = reactTo(name === 'ismaster' ? 'hello' : name);
       if (reaction === 'hang-up') socket.destroy();
-      else socket.write(answerTo(message, { ok: 1, ...reaction }));
+      else socket.write(responseTo(message, { ok: 1, ...reaction }));
     }
   });
 }
 
-/** Starts a server that speaks MongoDB's protocol, says that it is the primary, and reacts to each command as a test wants. */
+/** Starts a fake MongoDB primary with scripted responses. */
 export async function scriptedServer(
   reactTo: (command: string) => Reaction,
 ): Promise<{ readonly server: Server; readonly port: number }> {

@@ -17,7 +17,7 @@ const clientAt = (port: number, reads = 'direct') =>
 
 const call = { signal: new AbortController().signal };
 
-/** Returns how an operation ended, as a history has it, where the server reacts in this way. */
+/** Returns the completion type of an operation, given the server's reaction. */
 async function outcome(f: string, reaction: Reaction, reads?: string): Promise<unknown> {
   const { server, port } = await scriptedServer(() => reaction);
   servers.push(server);
@@ -33,14 +33,14 @@ async function outcome(f: string, reaction: Reaction, reads?: string): Promise<u
 
 const json = (answer: object): Reaction => ({ answer: JSON.stringify(answer) });
 
-test('a write certainly did not happen if there was no leader to take it', async () => {
+test('a write definitely fails if there are no responders', async () => {
   expect(await outcome('write', NO_RESPONDERS)).toBe('fail');
 });
 
 test.each<[string, Reaction]>([
-  ['the leader answers with an error', json({ error: { code: 503, description: 'no quorum' } })],
+  ['the leader responds with an error', json({ error: { code: 503, description: 'no quorum' } })],
   ['the connection is lost', 'hang-up'],
-])('nobody knows whether a write happened: %s', async (_, reaction) => {
+])('a write is indeterminate: %s', async (_, reaction) => {
   expect(await outcome('write', reaction)).toBe('info');
 });
 
@@ -57,7 +57,7 @@ test.each<[string, string, Reaction, unknown]>([
   expect(await outcome('read', reaction, reads)).toEqual({ ok: value });
 });
 
-test('no write happened where nobody listens', async () => {
+test('a write definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['write']?.('x', 1, call)).rejects.toMatchObject({ name: 'Refused' });
 });

@@ -1,13 +1,13 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
-/** The server's reaction to a request: an answer, with a status if it has one, or the end of the connection. */
+/** The server's reaction to a request: a reply with an optional status, or a closed connection. */
 export type Reaction = { readonly answer: string; readonly status?: string } | 'hang-up';
 
-/** Reaction of a server that knows nobody who would answer. */
+/** The "no responders" status. */
 export const NO_RESPONDERS: Reaction = { answer: '', status: '503' };
 
-/** Returns a message to the subject of an answer, in NATS' protocol. */
+/** Encodes a message to a reply subject. */
 function message(subject: string, { answer, status }: Exclude<Reaction, 'hang-up'>): string {
   if (status === undefined) return `MSG ${subject} 1 ${Buffer.byteLength(answer)}\r\n${answer}\r\n`;
   const head = `NATS/1.0 ${status}\r\n\r\n`;
@@ -25,8 +25,8 @@ function serve(socket: Socket, reactTo: (subject: string) => Reaction): void {
     for (;;) {
       const end = pending.indexOf('\r\n');
       if (end < 0) return;
-      const [command, subject = '', answerTo = '', size] = pending.slice(0, end).split(' ');
-      // After the line of a request comes its content.
+      const [command, subject = '', responseTo = '', size] = pending.slice(0, end).split(' ');
+      // The payload follows the PUB line.
       const length = command === 'PUB' ? end + 2 + Number(size) + 2 : end + 2;
       if (pending.length < length) return;
       pending = pending.slice(length);
@@ -34,12 +34,12 @@ function serve(socket: Socket, reactTo: (subject: string) => Reaction): void {
       if (command !== 'PUB') continue;
       const reaction = reactTo(subject);
       if (reaction === 'hang-up') socket.destroy();
-      else socket.write(message(answerTo, reaction));
+      else socket.write(message(responseTo, reaction));
     }
   });
 }
 
-/** Starts a server that speaks NATS' protocol and reacts to each request as a test wants. */
+/** Starts a fake NATS server with scripted responses. */
 export async function scriptedServer(
   reactTo: (subject: string) => Reaction,
 ): Promise<{ readonly server: Server; readonly port: number }> {

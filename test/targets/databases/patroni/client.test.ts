@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { openClient } from '../../../../targets/databases/patroni/client.js';
+import { openClient } from '../../../../targets/databases/patroni/target.js';
 import { scriptedServer } from '../postgres/scripted-server.js';
 
 const servers: Server[] = [];
@@ -10,7 +10,7 @@ afterEach(() => {
 
 const call = { signal: new AbortController().signal };
 
-/** Starts nodes, of which one leads at a time, and opens a client of the first. */
+/** Starts nodes with one leader at a time, and opens a client of the first. */
 async function cluster(ids: readonly string[], first: string | undefined, options = {}) {
   const now = { leader: first, canCommit: true, cancelled: 0 };
   /** Nodes that committed something, in order. */
@@ -22,7 +22,7 @@ async function cluster(ids: readonly string[], first: string | undefined, option
       if (statement === 'COMMIT' && !now.canCommit) return 'silence';
       if (statement === 'COMMIT') committed.push(id);
       const tag = statement.split(' ')[0] as string;
-      return statement.includes('AS leads') ? { tag, leads: now.leader === id } : { tag };
+      return statement.includes('AS writable') ? { tag, writable: now.leader === id } : { tag };
     });
     servers.push(server);
     nodes.push({ id, host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` });
@@ -32,7 +32,7 @@ async function cluster(ids: readonly string[], first: string | undefined, option
   return { client, committed, now };
 }
 
-test('a client finds the leader, and the next one when that leads no more', async () => {
+test('a client finds the leader, and the next one after a failover', async () => {
   const { client, committed, now } = await cluster(['n1', 'n2', 'n3'], 'n2');
   await client['append']?.('x', 1, call);
   await client['write']?.('y', 2, call);
@@ -42,7 +42,7 @@ test('a client finds the leader, and the next one when that leads no more', asyn
   await client['close']?.('', null, call);
 });
 
-test('nothing has happened where no node takes writes', async () => {
+test('an operation definitely fails if no node accepts writes', async () => {
   const { client, committed } = await cluster(['n1', 'n2'], undefined);
   await expect(client['append']?.('x', 1, call)).rejects.toMatchObject({ name: 'Refused' });
   expect(committed).toEqual([]);
@@ -52,7 +52,7 @@ test('nothing has happened where no node takes writes', async () => {
 test.each([
   ['cancels', true, 1],
   ['abandons', false, 0],
-])('a client %s a transaction that takes too long', async (_, cancel, times) => {
+])('a client %s a transaction that times out', async (_, cancel, times) => {
   const { client, now } = await cluster(['n1'], 'n1', { cancel });
   await client['append']?.('x', 1, call);
   now.canCommit = false;

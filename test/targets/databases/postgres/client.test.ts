@@ -25,7 +25,7 @@ const clientAt = (port: number) =>
 
 const call = { signal: new AbortController().signal };
 
-/** Returns how a transaction ended, as a history has it, where the server reacts in this way to one statement. */
+/** Returns the completion type of a transaction, given the server's reaction to one statement. */
 async function outcome(
   beginning: string,
   reaction: Reaction,
@@ -52,37 +52,37 @@ const fatal = (code: string): Reaction => ({ severity: 'FATAL', code });
 test.each<[string, string, Reaction]>([
   ['a row was changed by another transaction', 'INSERT', error('40001')],
   ['a deadlock', 'INSERT', error('40P01')],
-  ['a statement with an error', 'SELECT', error('42601')],
-  ['no transaction could begin', 'BEGIN', error('53300')],
+  ['a syntax error', 'SELECT', error('42601')],
+  ['BEGIN fails', 'BEGIN', error('53300')],
   ['the server shuts down before COMMIT', 'INSERT', fatal('57P01')],
   ['the connection is lost before COMMIT', 'INSERT', 'hang-up'],
-  ['transactions conflict, as COMMIT finds out', 'COMMIT', error('40001')],
-  ['a constraint that is checked in the end', 'COMMIT', error('23505')],
-  ['COMMIT is answered by ROLLBACK', 'COMMIT', { tag: 'ROLLBACK' }],
-])('a transaction certainly did not happen: %s', async (_, statement, reaction) => {
+  ['a serialization failure at COMMIT', 'COMMIT', error('40001')],
+  ['a deferred constraint is violated', 'COMMIT', error('23505')],
+  ['COMMIT returns ROLLBACK', 'COMMIT', { tag: 'ROLLBACK' }],
+])('a transaction definitely failed: %s', async (_, statement, reaction) => {
   expect(await outcome(statement, reaction)).toBe('fail');
 });
 
 test.each<[string, Reaction]>([
   ['the connection is lost', 'hang-up'],
   ['the server shuts down', fatal('57P01')],
-  ['the server does not know', error('40003')],
-  ['the statement was cancelled', error('57014')],
-  ['an error within the server', error('XX000')],
+  ['statement_completion_unknown', error('40003')],
+  ['the statement was canceled', error('57014')],
+  ['an internal error', error('XX000')],
   ['the disk is full', error('53100')],
-])('nobody knows whether a transaction happened: %s during COMMIT', async (_, reaction) => {
+])('a transaction is indeterminate: %s during COMMIT', async (_, reaction) => {
   expect(await outcome('COMMIT', reaction)).toBe('info');
 });
 
-test('a transaction that only reads changes nothing, whatever happens to its COMMIT', async () => {
+test('a read-only transaction fails definitely, whatever happens to its COMMIT', async () => {
   expect(await outcome('COMMIT', 'hang-up', reading)).toBe('fail');
 });
 
-test('a transaction is ok when COMMIT was answered', async () => {
+test('a transaction is ok when COMMIT succeeds', async () => {
   expect(await outcome('nothing', 'hang-up')).toBe('ok');
 });
 
-test('no transaction happened where nobody listens', async () => {
+test('a transaction definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['txn']?.('', changing, call)).rejects.toMatchObject({
     name: 'Refused',

@@ -2,7 +2,7 @@ import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import type { ServerContext } from '../../../../src/api/server.js';
 import { openClient } from '../../../../targets/databases/postgres/client.js';
-import { promote } from '../../../../targets/databases/postgres/promote.js';
+import { promote } from '../../../../targets/databases/postgres/target.js';
 import { scriptedServer } from './scripted-server.js';
 
 const servers: Server[] = [];
@@ -18,13 +18,13 @@ async function cluster(failover: string) {
   for (const id of ['n1', 'n2', 'n3']) {
     const { server, port } = await scriptedServer((statement) => {
       const tag = statement.split(' ')[0] as string;
-      if (statement.includes('AS leads')) return { tag, leads: primaries.has(id) };
-      if (statement.includes('pg_is_in_recovery')) return { tag, answer: !primaries.has(id) };
+      if (statement.includes('AS writable')) return { tag, writable: primaries.has(id) };
+      if (statement.includes('pg_is_in_recovery')) return { tag, result: !primaries.has(id) };
       if (statement === 'COMMIT') done.push(`commit at ${id}`);
       if (!statement.includes('pg_promote')) return { tag };
       done.push(`promote ${id}`);
       primaries.add(id);
-      return { tag, answer: true };
+      return { tag, result: true };
     });
     servers.push(server);
     nodes.push({ id, host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` });
@@ -54,13 +54,13 @@ test.each([
   expect(done).toEqual(expected);
 });
 
-test('nothing happens to a node that is the primary already', async () => {
+test('promoting the primary does nothing', async () => {
   const { done, failOver } = await cluster('fenced');
   expect(await failOver(0)).toBeUndefined();
   expect(done).toEqual([]);
 });
 
-test('a client uses the first node that takes writes, and asks its own before the others', async () => {
+test('a client uses the first node that accepts writes, and tries its own node first', async () => {
   const { nodes, options, done, failOver } = await cluster('manual');
   const [, own] = nodes as [unknown, (typeof nodes)[number]];
   const client = await openClient({ ...own, node: own.id, nodes, options, url: '', process: 0 });

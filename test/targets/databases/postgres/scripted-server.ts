@@ -2,16 +2,16 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
 /**
- * The server's reaction to a statement: what it reports, nothing, or the end of the connection. A tag may come after a row
- * with one of the columns `leads` and `answer`.
+ * The server's reaction to a statement: what it reports, nothing, or a closed connection. A tag may come after a row
+ * with one of the columns `writable` and `result`.
  */
 export type Reaction =
-  | { readonly tag: string; readonly leads?: boolean; readonly answer?: boolean }
+  | { readonly tag: string; readonly writable?: boolean; readonly result?: boolean }
   | { readonly severity: 'ERROR' | 'FATAL'; readonly code: string }
   | 'silence'
   | 'hang-up';
 
-/** Returns a message of PostgreSQL's protocol, version 3: a letter, the length, and the content. */
+/** Encodes a message of protocol version 3: the type byte, the length and the body. */
 function message(letter: string, ...parts: readonly (string | number)[]): Buffer {
   const content = Buffer.concat(
     parts.map((part) => (typeof part === 'string' ? Buffer.from(`${part}\0`) : Buffer.from([part]))),
@@ -25,7 +25,7 @@ function message(letter: string, ...parts: readonly (string | number)[]): Buffer
 const ready = message('Z', 'I'.charCodeAt(0));
 const greeting = Buffer.concat([message('R', 0, 0, 0, 0), ready]);
 
-/** Returns a row with one column, a truth value. */
+/** Returns a row with one Boolean column. */
 function row(name: string, value: boolean): Buffer {
   const type = [0, 0, 0, 16, 0, 1, 0, 0, 0, 0, 0, 0];
   return Buffer.concat([
@@ -34,9 +34,9 @@ function row(name: string, value: boolean): Buffer {
   ]);
 }
 
-function answerTo(reaction: Exclude<Reaction, string>): Buffer {
+function responseTo(reaction: Exclude<Reaction, string>): Buffer {
   if ('severity' in reaction)
-    return message('E', `S${reaction.severity}`, `C${reaction.code}`, 'Mas the test wants it', 0);
+    return message('E', `S${reaction.severity}`, `C${reaction.code}`, 'Mscripted error', 0);
   const { tag, ...columns } = reaction;
   return Buffer.concat([
     ...Object.entries(columns).map(([name, value]) => row(name, value)),
@@ -49,11 +49,11 @@ function serve(socket: Socket, reactTo: (statement: string) => Reaction): void {
   let greeted = false;
   /** The statement that was prepared last. */
   let prepared = '';
-  /** Returns whether the server goes on. */
+  /** Returns false if the connection was closed. */
   const react = (statement: string): boolean => {
     const reaction = reactTo(statement);
     if (reaction === 'hang-up') socket.destroy();
-    else if (reaction !== 'silence') socket.write(answerTo(reaction));
+    else if (reaction !== 'silence') socket.write(responseTo(reaction));
     if (typeof reaction === 'object' && 'severity' in reaction && reaction.severity === 'FATAL') socket.end();
     return reaction !== 'silence';
   };
@@ -61,7 +61,7 @@ function serve(socket: Socket, reactTo: (statement: string) => Reaction): void {
   socket.on('data', (chunk) => {
     pending = Buffer.concat([pending, chunk]);
     for (;;) {
-      // The first message has no letter.
+      // The startup message has no type byte.
       const from = greeted ? 1 : 0;
       if (pending.length < from + 4) return;
       const length = from + pending.readInt32BE(from);
@@ -81,7 +81,7 @@ function serve(socket: Socket, reactTo: (statement: string) => Reaction): void {
   });
 }
 
-/** Starts a server that speaks PostgreSQL's protocol and reacts to each statement as a test wants. */
+/** Starts a fake PostgreSQL server with scripted responses. */
 export async function scriptedServer(
   reactTo: (statement: string) => Reaction,
 ): Promise<{ readonly server: Server; readonly port: number }> {

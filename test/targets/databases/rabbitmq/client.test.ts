@@ -18,9 +18,9 @@ const clientAt = (port: number) =>
 
 const call = { signal: new AbortController().signal };
 
-/** Returns how an operation ended, as a history has it, where the server reacts in this way to one method. */
+/** Returns the completion type of an operation, given the server's reaction to one method. */
 async function outcome(f: string, method: Method, reaction: Reaction): Promise<unknown> {
-  const { server, port } = await scriptedServer((one) => (one === method ? reaction : 'done'));
+  const { server, port } = await scriptedServer((received) => (received === method ? reaction : 'done'));
   servers.push(server);
   const client = await clientAt(port);
   try {
@@ -32,26 +32,26 @@ async function outcome(f: string, method: Method, reaction: Reaction): Promise<u
   }
 }
 
-test('a message certainly is in no queue if the node sends it back', async () => {
+test('a publish definitely fails if the broker returns the message', async () => {
   expect(await outcome('enqueue', 'publish', 'returned')).toBe('fail');
 });
 
 test.each<[string, string, Method, Reaction]>([
-  ['the node refuses to confirm it', 'enqueue', 'publish', 'nack'],
+  ['the broker nacks it', 'enqueue', 'publish', 'nack'],
   ['the node reports an error', 'enqueue', 'publish', 'error'],
   ['the connection is lost', 'enqueue', 'publish', 'hang-up'],
   ['the node reports an error', 'dequeue', 'get', 'error'],
   ['the connection is lost', 'dequeue', 'get', 'hang-up'],
-])('nobody knows whether an operation happened: %s (%s)', async (_, f, method, reaction) => {
+])('an operation is indeterminate: %s (%s)', async (_, f, method, reaction) => {
   expect(await outcome(f, method, reaction)).toBe('info');
 });
 
-test('messages go in and come out', async () => {
+test('messages are enqueued and dequeued', async () => {
   expect(await outcome('enqueue', 'publish', 'done')).toEqual({ ok: undefined });
   expect(await outcome('dequeue', 'get', 'done')).toEqual({ ok: 7 });
 });
 
-test('nothing happened where nobody listens', async () => {
+test('an operation definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['enqueue']?.('x', 7, call)).rejects.toMatchObject({
     name: 'Refused',

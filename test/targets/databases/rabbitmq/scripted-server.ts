@@ -1,12 +1,12 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
-/** The methods of AMQP to which a test says how the server reacts. */
+/** The AMQP methods that a test can script. */
 export type Method = 'publish' | 'get';
 
 /**
- * The server's reaction to a method: it does it, finds no queue for a message, refuses it, ends the channel with an error,
- * or ends the connection.
+ * The server's reaction to a method: it succeeds, returns the message, nacks it, closes the channel with an error,
+ * or closes the connection.
  */
 export type Reaction = 'done' | 'returned' | 'nack' | 'error' | 'hang-up';
 
@@ -16,7 +16,7 @@ const longLong = (value: number): Buffer => Buffer.concat([long(0), long(value)]
 const text = (value: string): Buffer => Buffer.from([value.length, ...Buffer.from(value)]);
 const longText = (value: string): Buffer => Buffer.concat([long(value.length), Buffer.from(value)]);
 
-/** Returns a frame of AMQP 0-9-1: its type, the channel, the length, the content, and a mark of its end. */
+/** Encodes an AMQP 0-9-1 frame: type, channel, size, payload and frame-end. */
 const frame = (type: number, channel: number, ...parts: readonly Buffer[]): Buffer => {
   const content = Buffer.concat(parts);
   return Buffer.concat([
@@ -28,7 +28,7 @@ const frame = (type: number, channel: number, ...parts: readonly Buffer[]): Buff
   ]);
 };
 
-/** Returns a call of a method, which has the numbers of its class and its own. */
+/** Encodes a method frame with its class ID and method ID. */
 const call = (channel: number, of: number, method: number, ...parts: readonly Buffer[]): Buffer =>
   frame(1, channel, short(of), short(method), ...parts);
 
@@ -41,7 +41,7 @@ const content = (body: string): Buffer =>
 
 const methods: Readonly<Record<string, Method>> = { '60.40': 'publish', '60.70': 'get' };
 
-/** Answers to the methods that open a connection and a channel. */
+/** Responses to the methods that open a connection and a channel. */
 const greetings: Readonly<Record<string, Buffer>> = {
   '10.11': call(0, 10, 30, short(9), long(131_072), short(0)),
   '10.40': call(0, 10, 41, text('')),
@@ -79,7 +79,7 @@ function serve(socket: Socket, reactTo: (method: Method) => Reaction): void {
   socket.on('data', (chunk) => {
     pending = Buffer.concat([pending, chunk]);
     if (!greeted) {
-      // The client begins with the name and the version of the protocol, without a frame.
+      // The protocol header is not a frame.
       pending = pending.subarray(8);
       greeted = true;
       socket.write(call(0, 10, 10, Buffer.from([0, 9]), long(0), longText('PLAIN'), longText('en_US')));
@@ -87,7 +87,7 @@ function serve(socket: Socket, reactTo: (method: Method) => Reaction): void {
     while (pending.length >= 8) {
       const end = 8 + pending.readUInt32BE(3);
       if (pending.length < end) return;
-      // Other frames are messages.
+      // Other frames carry message content.
       const name = pending[0] === 1 ? `${pending.readUInt16BE(7)}.${pending.readUInt16BE(9)}` : '';
       pending = pending.subarray(end);
       const method = methods[name];
@@ -97,7 +97,7 @@ function serve(socket: Socket, reactTo: (method: Method) => Reaction): void {
   });
 }
 
-/** Starts a server that speaks AMQP 0-9-1 and reacts to each method as a test wants. */
+/** Starts a fake AMQP 0-9-1 broker with scripted responses. */
 export async function scriptedServer(
   reactTo: (method: Method) => Reaction,
 ): Promise<{ readonly server: Server; readonly port: number }> {

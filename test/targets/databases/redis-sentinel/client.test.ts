@@ -14,7 +14,7 @@ const clientAt = (port: number, wait = 0) => {
   const nodes = [{ ...place, id: 'n1' }];
   return openClient({
     ...{ ...place, url: '', node: 'n1', nodes, process: 0 },
-    options: { server: 'redis', minReplicas: 0, wait, reads: 'master', sync: 'second' },
+    options: { server: 'redis', minReplicas: 0, wait, reads: 'master', appendfsync: 'everysec' },
   });
 };
 
@@ -22,7 +22,7 @@ const call = { signal: new AbortController().signal };
 
 const usual: Readonly<Record<string, Reaction>> = { SENTINEL: ['n1', '7000'], SET: 'OK', WAIT: 2 };
 
-/** Returns how an operation ended, as a history has it, where the server reacts in this way to some commands. */
+/** Returns the completion type of an operation, given the server's reaction to some commands. */
 async function outcome(f: string, reactions: Readonly<Record<string, Reaction>>): Promise<unknown> {
   const all = { ...usual, ...reactions };
   const { server, port } = await scriptedServer(([command = '']) => all[command] ?? null);
@@ -39,11 +39,15 @@ async function outcome(f: string, reactions: Readonly<Record<string, Reaction>>)
 
 test.each<[string, string, Reaction]>([
   ['the server is a replica', 'SET', { error: "READONLY You can't write against a read only replica." }],
-  ['the master hears of too few replicas', 'SET', { error: 'NOREPLICAS Not enough good replicas to write.' }],
-  ['the server still reads its files', 'SET', { error: 'LOADING Redis is loading the dataset in memory' }],
+  [
+    'the master has too few connected replicas',
+    'SET',
+    { error: 'NOREPLICAS Not enough good replicas to write.' },
+  ],
+  ['the server is still loading', 'SET', { error: 'LOADING Redis is loading the dataset in memory' }],
   ['the connection to the Sentinel is lost', 'SENTINEL', HANG_UP],
-  ['the Sentinel names a node that is none', 'SENTINEL', ['10.0.0.1', '6379']],
-])('a write certainly did not happen: %s', async (_, command, reaction) => {
+  ['the Sentinel names an unknown node', 'SENTINEL', ['10.0.0.1', '6379']],
+])('a write definitely failed: %s', async (_, command, reaction) => {
   expect(await outcome('write', { [command]: reaction })).toBe('fail');
 });
 
@@ -55,7 +59,7 @@ test.each<[string, string, Reaction]>([
     'WAIT',
     { error: 'UNBLOCKED force unblock from blocking operation, instance state changed' },
   ],
-])('nobody knows whether a write stays: %s', async (_, command, reaction) => {
+])('a write is indeterminate: %s', async (_, command, reaction) => {
   expect(await outcome('write', { [command]: reaction })).toBe('info');
 });
 
@@ -68,11 +72,11 @@ test.each<[string, Readonly<Record<string, Reaction>>, unknown]>([
   ['a list', { TYPE: 'list', LRANGE: ['7', '8'] }, [7, 8]],
   ['a set', { TYPE: 'set', SMEMBERS: ['7'] }, [7]],
   ['nothing', { TYPE: 'none' }, null],
-])('a read shows what the key holds: %s', async (_, reactions, value) => {
+])('a read returns the value of the key: %s', async (_, reactions, value) => {
   expect(await outcome('read', reactions)).toEqual({ ok: value });
 });
 
-test('no write happened where nobody listens', async () => {
+test('a write definitely fails if the connection is refused', async () => {
   const client = await clientAt(9);
   await expect(client['write']?.('x', 1, call)).rejects.toMatchObject({
     name: 'Refused',

@@ -1,16 +1,16 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
-/** The end of the connection, in place of an answer. */
+/** Closes the connection instead of replying. */
 export const HANG_UP = Symbol('hang up');
 
-/** An answer of the server: an error, a number, a text or none, or a list. */
+/** A RESP reply: an error, an integer, a bulk string, null or an array. */
 type Answer = { readonly error: string } | number | string | null | readonly string[];
 
 /** The server's reaction to a command. */
 export type Reaction = Answer | typeof HANG_UP;
 
-/** Returns an answer in Redis' protocol, version 2. */
+/** Encodes a reply in RESP2. */
 function encoded(answer: Answer): string {
   if (answer === null) return '$-1\r\n';
   if (typeof answer === 'number') return `:${answer}\r\n`;
@@ -25,7 +25,7 @@ function serve(socket: Socket, reactTo: (words: readonly string[]) => Reaction):
   socket.on('data', (chunk) => {
     pending += String(chunk);
     for (;;) {
-      // A command is a list of texts: their number, then the length and the text of each.
+      // A command is an array of bulk strings.
       const lines = pending.split('\r\n');
       const count = 1 + 2 * Number(lines[0]?.slice(1));
       if (!(lines.length > count)) return;
@@ -37,7 +37,7 @@ function serve(socket: Socket, reactTo: (words: readonly string[]) => Reaction):
   });
 }
 
-/** Starts a server that speaks Redis' protocol and reacts to each command as a test wants. */
+/** Starts a fake Redis server with scripted responses. */
 export async function scriptedServer(
   reactTo: (words: readonly string[]) => Reaction,
 ): Promise<{ readonly server: Server; readonly port: number }> {

@@ -2,14 +2,8 @@ import type { Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import type { ClientFunctions } from '../../../../src/api/client-functions.js';
 import { openClient } from '../../../../targets/databases/zookeeper/client.js';
-import { int, sized } from '../../../../targets/databases/zookeeper/records.js';
-import {
-  type Asked,
-  LAST_TRANSACTION,
-  type Reaction,
-  type Script,
-  scriptedServer,
-} from './scripted-server.js';
+import { int, lengthPrefixed } from '../../../../targets/databases/zookeeper/session.js';
+import { type Asked, LAST_ZXID, type Reaction, type Script, scriptedServer } from './scripted-server.js';
 
 const servers: Server[] = [];
 const clients: ClientFunctions[] = [];
@@ -39,7 +33,7 @@ async function clientOf(script: Script, reads?: string): Promise<ClientFunctions
 const [CREATE, GET_DATA, SET_DATA, GET_CHILDREN, SYNC] = [1, 4, 5, 8, 9];
 const [NO_NODE, NODE_EXISTS] = [-101, -110];
 
-/** Returns how a write ended, as a history has it. */
+/** Returns the completion type of a write. */
 async function outcome(client: ClientFunctions): Promise<'ok' | 'fail' | 'info'> {
   try {
     await client['write']?.('x', 1, call);
@@ -50,29 +44,29 @@ async function outcome(client: ClientFunctions): Promise<'ok' | 'fail' | 'info'>
 }
 
 test.each<[string, number]>([
-  ['nobody may write there', -102],
-  ['the data have another version', -103],
+  ['the ACL forbids it', -102],
+  ['the version does not match', -103],
   ['an argument is wrong', -8],
-])('a write certainly did not happen: %s', async (_, code) => {
+])('a write definitely failed: %s', async (_, code) => {
   expect(await outcome(await clientOf({ reactTo: () => ({ code }) }))).toBe('fail');
 });
 
 test.each<[string, Reaction]>([
   ['the connection is lost', 'hang-up'],
   ['the node has lost its leader', { code: -4 }],
-  ['it took too long', { code: -7 }],
-  ['the session has ended', { code: -112 }],
-  ['an error within the server', { code: -1 }],
-])('nobody knows whether a write happened: %s', async (_, reaction) => {
+  ['the request timed out', { code: -7 }],
+  ['the session has expired', { code: -112 }],
+  ['an internal error', { code: -1 }],
+])('a write is indeterminate: %s', async (_, reaction) => {
   expect(await outcome(await clientOf({ reactTo: () => reaction }))).toBe('info');
 });
 
-test('no write happened where nobody listens, or where no session begins', async () => {
+test('a write definitely fails if the connection or the session is refused', async () => {
   expect(await outcome(await clientAt(9))).toBe('fail');
   expect(await outcome(await clientOf({ accepts: () => false, reactTo: () => 'hang-up' }))).toBe('fail');
 });
 
-test('the first write of an object creates it, unless another client is faster', async () => {
+test('the first write of a key creates its znode, unless another client is faster', async () => {
   const asked: number[] = [];
   const client = await clientOf({
     reactTo({ type }) {
@@ -95,7 +89,7 @@ test.each([
     {
       reactTo(request) {
         asked.push(request);
-        return { code: 0, content: sized('[1]') };
+        return { code: 0, content: lengthPrefixed('[1]') };
       },
     },
     reads,
@@ -104,20 +98,20 @@ test.each([
   expect(asked).toEqual([...before, { type: GET_DATA, path: '/x' }]);
 });
 
-test('inspect shows all objects of a node', async () => {
+test('inspect returns all keys on a node', async () => {
   const client = await clientOf({
     reactTo: ({ type, path }) => ({
       code: 0,
       content:
         type === GET_CHILDREN
-          ? Buffer.concat([int(3), sized('x'), sized('zookeeper'), sized('y')])
-          : sized(JSON.stringify(path)),
+          ? Buffer.concat([int(3), lengthPrefixed('x'), lengthPrefixed('zookeeper'), lengthPrefixed('y')])
+          : lengthPrefixed(JSON.stringify(path)),
     }),
   });
   expect(await client['inspect']?.('', null, call)).toEqual({ x: { value: '/x' }, y: { value: '/y' } });
 });
 
-test('a client tells a node that was restarted what it has seen', async () => {
+test('a client sends its last zxid to a restarted server', async () => {
   const seen: bigint[] = [];
   let isDown = false;
   const client = await clientOf({
@@ -129,5 +123,5 @@ test('a client tells a node that was restarted what it has seen', async () => {
   expect(await outcome(client)).toBe('info');
   isDown = false;
   expect(await outcome(client)).toBe('ok');
-  expect(seen).toEqual([0n, LAST_TRANSACTION]);
+  expect(seen).toEqual([0n, LAST_ZXID]);
 });

@@ -1,42 +1,45 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
-import { Fields, int, long, sized } from '../../../../targets/databases/zookeeper/records.js';
+import { JuteReader, int, long, lengthPrefixed } from '../../../../targets/databases/zookeeper/session.js';
 
-/** A request in ZooKeeper's protocol: the number of its kind, and the path that it is about. */
+/** A request: its opcode and path. */
 export interface Asked {
   readonly type: number;
   readonly path: string;
 }
 
-/** The server's reaction to a request: the code of its answer and what follows it, or the end of the connection. */
+/** The server's reaction to a request: an error code and a body, or a closed connection. */
 export type Reaction = { readonly code: number; readonly content?: Buffer } | 'hang-up';
 
-/** Behaviour of a server. */
+/** Behavior of a server. */
 export interface Script {
-  /** Returns whether the server begins a session with a client that has seen the effects of this transaction. */
+  /** Returns true if the server accepts a client with this lastZxidSeen. */
   readonly accepts?: (seen: bigint) => boolean;
   readonly reactTo: (asked: Asked) => Reaction;
 }
 
-/** The last transaction that the server says to have executed. */
-export const LAST_TRANSACTION = 77n;
+/** The zxid in the server's replies. */
+export const LAST_ZXID = 77n;
 
 function serve(socket: Socket, { accepts = () => true, reactTo }: Script): void {
   let received = Buffer.alloc(0);
   let isGreeted = false;
-  const handle = (fields: Fields): void => {
+  const handle = (fields: JuteReader): void => {
     const id = fields.int();
     if (!isGreeted) {
       isGreeted = true;
       if (!accepts(fields.long())) socket.destroy();
-      else socket.write(sized(Buffer.concat([int(0), int(60_000), long(1n), sized(Buffer.alloc(16))])));
+      else
+        socket.write(
+          lengthPrefixed(Buffer.concat([int(0), int(60_000), long(1n), lengthPrefixed(Buffer.alloc(16))])),
+        );
       return;
     }
-    const reaction = reactTo({ type: fields.int(), path: fields.text() });
+    const reaction = reactTo({ type: fields.int(), path: fields.string() });
     if (reaction === 'hang-up') socket.destroy();
     else {
       const { code, content = Buffer.alloc(0) } = reaction;
-      socket.write(sized(Buffer.concat([int(id), long(LAST_TRANSACTION), int(code), content])));
+      socket.write(lengthPrefixed(Buffer.concat([int(id), long(LAST_ZXID), int(code), content])));
     }
   };
   socket.on('error', () => {});
@@ -44,13 +47,13 @@ function serve(socket: Socket, { accepts = () => true, reactTo }: Script): void 
     received = Buffer.concat([received, bytes]);
     while (received.length >= 4 && received.length >= 4 + received.readInt32BE()) {
       const end = 4 + received.readInt32BE();
-      handle(new Fields(received.subarray(4, end)));
+      handle(new JuteReader(received.subarray(4, end)));
       received = received.subarray(end);
     }
   });
 }
 
-/** Starts a server that speaks a little of ZooKeeper's protocol and reacts to each request as a test wants. */
+/** Starts a fake ZooKeeper server with scripted responses. */
 export async function scriptedServer(
   script: Script,
 ): Promise<{ readonly server: Server; readonly port: number }> {

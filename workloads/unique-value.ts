@@ -1,2 +1,0 @@
-/** Returns a value that identifies its write. */
-export const uniqueValue = (unique: number): number => unique;
