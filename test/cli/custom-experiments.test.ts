@@ -33,7 +33,7 @@ test('an experiment from a module runs its script and its random plans', async (
     cwd,
   });
   expect(code, err).toBe(0);
-  expect(JSON.parse(out)).toMatchObject({ id: 'MY1', seeds: 3 });
+  expect(JSON.parse(out)).toMatchObject({ id: 'MY1', random: { seeds: 3 } });
 });
 
 test('an experiment whose expectation is wrong exits with 1', async () => {
