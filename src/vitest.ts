@@ -7,9 +7,12 @@ expect.extend({ toBeLinearizable, toSatisfy });
 
 declare module 'vitest' {
   interface Assertion<T> {
-    /** Passes if each object of a history behaves like a single copy. */
+    /** Passes if each object in a history is linearizable. */
     toBeLinearizable(options?: MatcherOptions): T;
-    /** Passes if a history keeps guarantees, groups such as `causal`, or own checkers. With a function it is the matcher of vitest. */
+    /**
+     * Passes if a history satisfies guarantees, groups such as `causal`, or custom checkers. Also accepts a
+     * predicate, like vitest's matcher.
+     */
     toSatisfy: ((...guarantees: readonly (string | Checker | MatcherOptions)[]) => T) &
       (<E>(condition: (value: E) => boolean, message?: string) => T);
   }

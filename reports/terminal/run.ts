@@ -5,7 +5,7 @@ import type { GuaranteeResult, Verdict } from '../../src/api/verdict.js';
 import { groupBy } from '../../src/base/collections.js';
 import { showName, showText } from '../../src/base/escape.js';
 import { formatCount, pluralize } from '../../src/base/format.js';
-import { describeFailedFault } from '../../src/check/pipeline/evidence.js';
+import { describeFaultFailure } from '../../src/check/pipeline/evidence.js';
 import { isObservable, resultsToReport, unclaimedViolations } from '../../src/check/pipeline/hierarchy.js';
 import { nodeFailures } from '../../src/check/pipeline/verdict.js';
 import { formatHistoryDuration } from '../../src/history/operation.js';
@@ -97,7 +97,7 @@ function workLines({ run, palette, width }: Page): string[] {
     return seen.length > 0 ? `${label}: ${seen.map((name) => titleOf(name)).join(', ')}.` : '';
   };
   const broken = verdict.valid === false ? named('Weakest that fail', weakestBroken) : '';
-  const failed = verdict.faults.flatMap((fault) => describeFailedFault(fault) ?? []);
+  const failed = verdict.faults.flatMap((fault) => describeFaultFailure(fault) ?? []);
   const figures = figureWords(run).map(({ name, value }) => `${name} ${value}`);
   const isolation = isolationSentence(verdict);
   const levels =

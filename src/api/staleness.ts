@@ -1,11 +1,13 @@
-/** The quorums of a leaderless store: of `n` replicas `w` must acknowledge a write, and `r` must answer a read. */
+// Staleness metrics of a history of registers. `check/staleness` computes them.
+
+/** The quorums of a leaderless store: of `n` replicas, `w` must acknowledge a write, and `r` must respond to a read. */
 export interface Quorum {
   readonly n: number;
   readonly w: number;
   readonly r: number;
 }
 
-/** Bounds of the smallest k; equal if it is known exactly. */
+/** Bounds on the smallest k. They are equal if it is known exactly. */
 export interface Bounds {
   readonly atLeast: number;
   readonly atMost: number;
@@ -19,7 +21,7 @@ export interface MissedBucket {
   readonly reads: number;
 }
 
-/** Reads that were invoked a similar time after the acknowledgement of the newest write before them. */
+/** Reads that began a similar time after the latest write was acknowledged. */
 export interface VisibilityBucket {
   readonly fromMs: number;
   /** Maximum time (exclusive), in milliseconds. */
@@ -31,23 +33,18 @@ export interface VisibilityBucket {
   readonly stale: number;
 }
 
-/**
- * Staleness as clients observed it. Reads of the final phase are left out, because the harness made them after all
- * faults had healed.
- */
+/** Staleness as clients observed it, excluding final reads. */
 export interface Distributions {
   readonly reads: number;
   /** Number of reads that missed at least one newer write. */
   readonly stale: number;
-  /** Reads by the number of newer acknowledged writes that they missed, without empty buckets. */
+  /** A histogram of reads by the number of newer acknowledged writes that they missed, without empty buckets. */
   readonly missed: readonly MissedBucket[];
-  /**
-   * Reads by the time since the newest write of their key was acknowledged, if there was one; without empty buckets.
-   */
+  /** A histogram of reads by the time since the latest write to their key was acknowledged, without empty buckets. */
   readonly visibility: readonly VisibilityBucket[];
   /**
-   * For stale reads, the time from the acknowledgement of the first write that they missed until they were invoked, in
-   * milliseconds; absent if no read was stale.
+   * Percentiles of the time from the acknowledgment of the first missed write to the start of a stale read, in
+   * milliseconds. Absent if no read was stale.
    */
   readonly staleForMs?: {
     readonly p50: number;
@@ -62,33 +59,30 @@ export interface KeyStaleness {
   readonly key?: string;
   /** Bounds of the smallest k for which the key is k-atomic; 1 is linearizable. */
   readonly k: Bounds;
-  /** Milliseconds by which the start of every read must be moved back to make the key linearizable. */
+  /** Δ-atomicity: the number of milliseconds by which every read must start earlier to make the key linearizable. */
   readonly deltaMs: number;
-  /** Milliseconds by which every operation must be extended to make the key linearizable. */
+  /** Γ-atomicity: the number of milliseconds by which every operation must be extended to make the key linearizable. */
   readonly gammaMs: number;
 }
 
-/** The staleness that theory predicts for quorums like the target's. */
+/** The staleness that probabilistically bounded staleness (PBS) predicts for the target's quorums. */
 export interface Prediction extends Quorum {
   /**
-   * Probabilities that a read misses at least 1, 2, … of the latest writes, if no replica outside the write quorum ever
-   * gets a write.
+   * The probabilities that a read misses at least 1, 2, … of the latest writes, assuming that writes reach only their
+   * quorum.
    */
   readonly missAtLeast: readonly number[];
-  /**
-   * For each bucket of the observed visibility, the predicted share of stale reads with messages as slow as in this
-   * run.
-   */
+  /** The predicted fraction of stale reads in each bucket of `visibility`, given this run's message latencies. */
   readonly staleShares: readonly number[];
 }
 
 /** The staleness of the reads in a history. */
 export interface Staleness extends Omit<KeyStaleness, 'key'>, Distributions {
-  /** The keys that are not linearizable, the worst first. If there are many, some are left out. */
+  /** The keys that are not linearizable, worst first. The list may be truncated. */
   readonly keys: readonly KeyStaleness[];
   /** Number of keys that are not linearizable. */
   readonly staleKeys: number;
-  /** Number of reads whose value no write can have produced; they are left out of all other figures. */
+  /** The number of reads whose value no write can have produced. All other metrics exclude them. */
   readonly impossibleReads: number;
   readonly prediction?: Prediction;
 }

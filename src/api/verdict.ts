@@ -1,76 +1,78 @@
+// The verdict of a run, the claims that it is based on, and the causes of a verdict other than a pass.
+
 import { z } from 'zod';
 import type { SourcePosition } from '../history/event.js';
 import type { RecoveryProbe } from '../history/operation.js';
 import type { CheckResult, Guarantee, ParameterValues } from './checker.js';
 import type { Staleness } from './staleness.js';
 
-/** A guarantee that a target claims under its options, or that a run requires, with the guarantee's parameters. */
+/** A guarantee that a target claims or a user requires, with the values of its parameters. */
 export interface Claim extends ParameterValues {
   readonly guarantee: Guarantee;
-  /** The reason, in a sentence: the options from which it follows. */
+  /** The justification: the options from which the claim follows. */
   readonly because: string;
-  /** Present if the target does not claim the guarantee in this run, but the user requires it. */
+  /** Present if the user requires the guarantee although the target does not claim it. */
   readonly required?: true;
-  /** Names that were claimed or requested, and are checked as this guarantee, their counterpart for the data type. */
+  /** The claimed or requested names of which this guarantee is the counterpart for the data type. */
   readonly mappedFrom?: readonly string[];
-  /** Present if a target makes the claim only for workloads that can check it under this name. */
+  /** Present if the claim applies only to workloads that can check it under this name. */
   readonly ifCheckable?: true;
 }
 
-/** A guarantee with the result of its checker. */
+/** The result of a checker, with the corresponding claim. */
 export interface GuaranteeResult extends CheckResult {
-  /** Present if the target promised the guarantee. */
+  /** Present if the guarantee was claimed or requested. */
   readonly claim?: Claim;
 }
 
 /** The effect of one kind of fault on a run. */
 export interface FaultEvidence {
   readonly kind: string;
-  /** Number of times that the fault was injected. */
+  /** The number of injections. */
   readonly injected: number;
-  /** Number of client operations that were under way while it lasted. */
+  /** The number of client operations that overlapped the fault. */
   readonly operations: number;
-  /** Present if it could not be injected or healed each time. */
+  /** Present if an attempt to inject or heal the fault failed. */
   readonly failed?: {
-    /** Number of attempts that failed. */
+    /** The number of failed attempts. */
     readonly count: number;
-    /** The first error, such as `it could not be injected: there is no node n9`. */
+    /** The first error. */
     readonly why: string;
   };
 }
 
-/** Promises that do not count in a run, because one of its faults may break them. */
+/** Claims that do not apply to a run, because one of its faults is allowed to violate them. */
 export interface SuspendedClaims {
   /** The kind of fault. */
   readonly fault: string;
   readonly guarantees: readonly Guarantee[];
-  /** The reason why the fault may break them, as a clause that follows "because". */
+  /** The reason, as a clause that follows "because". */
   readonly because: string;
 }
 
-/** What a run did. Apart from `finalReads` and `recoveryProbes`, all numbers are about the operations of the workload. */
+/** The activity of a run. Except for `finalReads` and `recoveryProbes`, it covers only workload operations. */
 export interface RunEvidence {
-  /** Number of operations in the plan; absent for a history without one. */
+  /** The number of planned operations; absent for a history without a plan. */
   readonly planned?: number;
-  /** Number of operations that were invoked. A client that waits for responses falls behind its plan. */
+  /** The number of invoked operations. A client that waits for responses falls behind its plan. */
   readonly executed: number;
-  /** Number of operations that ended in `ok`. */
+  /** The number of operations that completed with `ok`. */
   readonly succeeded: number;
-  /** The same for each kind of operation, and how many were not served at all. */
+  /** The same counts for each kind of operation. */
   readonly kinds: readonly KindEvidence[];
-  /** Number of operations that succeeded while a fault lasted; absent if there was no fault. */
+  /** The number of operations that succeeded during a fault; absent if there was no fault. */
   readonly duringFaults?: number;
   /** Milliseconds from the first invocation to the last. */
   readonly workloadMs: number;
   /** Milliseconds from the last success to the last invocation. */
   readonly finalOutageMs: number;
-  /** Final reads, counted once however often they were retried, and the nodes on which some never completed. */
+  /** The final reads, not counting retries, and the nodes on which some never completed. */
   readonly finalReads: {
     readonly attempted: number;
     readonly completed: number;
     readonly failedOn: readonly string[];
   };
-  /** Retries of kinds of operations that had stopped working; absent if none was needed. */
+  /** Retries of the kinds of operations that had stopped succeeding; absent if none was needed. */
   readonly recoveryProbes?: readonly RecoveryProbe[];
 }
 
@@ -86,40 +88,39 @@ export interface KindEvidence {
 export interface Verdict {
   readonly version: 1;
   /**
-   * `false`: a promise was broken. `unknown`: a promise could not be judged, or there is too little evidence. Otherwise
-   * `true`.
+   * `true` for PASS, `false` for FAIL, and `unknown` if a claim could not be checked or there is too little evidence.
    */
   readonly valid: boolean | 'unknown';
-  /** The reasons why it is not `true`, a sentence each. */
+  /** The reasons why the verdict is not `true`, as text. */
   readonly reasons: readonly string[];
-  /** The same reasons as tagged data, in the same order. Empty exactly if `valid` is `true`. */
+  /** The same reasons as tagged data, in the same order. Empty if and only if `valid` is `true`. */
   readonly causes: readonly Cause[];
   readonly results: readonly GuaranteeResult[];
-  /** The recognised subject of a history from a file; absent for runs, because their plan names the workload. */
+  /** The detected data type of an imported history. */
   readonly dataType?: { readonly name: string; readonly title: string };
-  /** Places in the file of the operations that anomalies name, by `index`; present if a file was judged. */
+  /** The file positions of the operations that anomalies cite, by `index`. Present if a file was checked. */
   readonly sourcePositions?: { readonly [index: string]: SourcePosition };
-  /** True if the guarantees were only requested, and not promised. */
+  /** True if the user requested the guarantees, rather than a target claiming them. */
   readonly asked?: boolean;
-  /** Promises of the target that do not count under the faults of this run. */
+  /** The claims that this run's faults suspend. */
   readonly suspended?: readonly SuspendedClaims[];
   /** Claims that the run could not check and did not have to: those for other workloads, and `--allow-unchecked`. */
   readonly unchecked?: readonly Guarantee[];
-  /** The strongest guarantees that hold and the weakest that are violated; absent in verdicts of earlier versions. */
+  /** The strongest guarantees that hold and the weakest that are violated. */
   readonly lattice?: Lattice;
-  /** Staleness of the reads; only for histories of registers. */
+  /** Staleness metrics, for histories of registers. */
   readonly staleness?: Staleness;
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
-  /** What the run did, on which a pass rests; absent in verdicts of earlier versions. */
+  /** The activity and recovery on which a pass is based. */
   readonly evidence?: RunEvidence;
   readonly faults: readonly FaultEvidence[];
 }
 
-/** The position of a history in the lattice of guarantees. */
+/** The position of a history in the hierarchy of guarantees. */
 export interface Lattice {
-  /** Guarantees that hold, and do not follow from another one that holds. */
+  /** The guarantees that hold and are not implied by another that holds. */
   readonly strongestHeld: readonly Guarantee[];
-  /** Guarantees that are violated, and from which no other violated one follows. */
+  /** The violated guarantees that imply no other violated guarantee. */
   readonly weakestBroken: readonly Guarantee[];
 }
 
@@ -127,9 +128,9 @@ export interface Lattice {
 type Failure =
   /** A guarantee that was claimed or requested is violated. */
   | { readonly kind: 'violation'; readonly guarantee: Guarantee }
-  /** A node exited or threw although no fault stopped it. */
+  /** A node exited or threw an exception without a fault causing it. */
   | { readonly kind: 'crash'; readonly nodes: readonly string[]; readonly time: number }
-  /** A node did not come back after all faults had healed. */
+  /** A node did not recover after all faults had healed. */
   | { readonly kind: 'no-recovery'; readonly nodes: readonly string[] }
   /** Nodes sent messages that the protocol forbids, first at `time`. */
   | { readonly kind: 'protocol-violation'; readonly nodes: readonly string[]; readonly time: number }
@@ -140,40 +141,36 @@ type Failure =
 type Gap =
   /** Neither the guarantee nor a counterpart of it can be checked for this data type or workload. */
   | { readonly kind: 'unsupported'; readonly guarantee: Guarantee }
-  /** The guarantee's checker found no violation, but too few operations could have shown one. */
+  /** The checker found no violation, but too few operations could have revealed one. */
   | { readonly kind: 'too-little-evidence'; readonly guarantee: Guarantee }
-  /** The timeout stopped the guarantee's checker, or, without a guarantee, the checks of single keys or sessions. */
+  /** The timeout stopped a guarantee's checker or, if there is no `guarantee`, the breakdown by key or session. */
   | { readonly kind: 'timeout'; readonly guarantee?: Guarantee }
-  /** The guarantee's checker could not decide for another reason, such as its search budget. */
+  /** The checker was inconclusive for another reason, such as its search budget. */
   | { readonly kind: 'undecided'; readonly guarantee: Guarantee }
-  /** The run needs modules that only its plan names, so they were not loaded. */
+  /** The plan refers to modules that were not loaded. */
   | { readonly kind: 'not-loaded' }
   /** Too few operations were executed or succeeded; `Verdict.evidence` has the numbers. */
   | { readonly kind: 'too-little-activity' }
   /** After all faults had healed, final reads did not complete, or a kind of operation was still not served. */
   | { readonly kind: 'recovery-not-shown' }
-  /** The response of a transaction has other writes than its request. */
+  /** The writes in a transaction's response differ from those in its request. */
   | { readonly kind: 'altered-write' }
   /** No guarantee was checked at all. */
   | { readonly kind: 'nothing-checked' }
   /** A kind of fault was planned, but no operation overlapped one. */
   | { readonly kind: 'unmet-fault'; readonly fault: string };
 
-/** A reason why a verdict is not `true`: tagged data for programs, and `text` for people. */
+/** A reason why a verdict is not `true`, as tagged data with a readable `text`. */
 export type Cause = { readonly text: string } & (
   | ({ readonly valid: false } & Failure)
   | ({ readonly valid: 'unknown' } & Gap)
 );
 
 /**
- * Returns the fields of a verdict that follow from its causes, failures first. Every verdict gets `valid` from here, so
- * none is false or unknown without a cause. To add one: `{ ...verdict, ...outcomeOf([...verdict.causes, cause]) }`.
+ * Derives the fields of a verdict from its causes, with failures first. To add a cause, use `{ ...verdict,
+ * ...outcomeOf([...verdict.causes, cause]) }`.
  */
-export function outcomeOf(given: readonly Cause[]): {
-  readonly valid: boolean | 'unknown';
-  readonly reasons: readonly string[];
-  readonly causes: readonly Cause[];
-} {
+export function outcomeOf(given: readonly Cause[]): Pick<Verdict, 'valid' | 'reasons' | 'causes'> {
   const causes = [
     ...given.filter(({ valid }) => valid === false),
     ...given.filter(({ valid }) => valid === 'unknown'),
@@ -183,7 +180,7 @@ export function outcomeOf(given: readonly Cause[]): {
 
 const share = z.number().min(0).max(1);
 
-/** Returns why a text is not a regular expression; undefined if it is one. */
+/** Returns why a string is not a usable regular expression for log lines, or undefined if it is one. */
 export function patternProblem(pattern: string): string | undefined {
   try {
     return new RegExp(pattern).test('') ? 'it matches every line, even an empty one' : undefined;
@@ -197,13 +194,13 @@ const pattern = z.string().superRefine((text, context) => {
   if (problem !== undefined) context.addIssue(`expected a regular expression for log lines, but ${problem}`);
 });
 
-/** Schemas of what a run must achieve besides the claims of its target. Settings and plans share them. */
+/** The schemas of a run's requirements other than its target's claims. Settings and plans share them. */
 export const requirementSchemas = {
-  /** Share of operations that must be served; less is a failure. */
+  /** The fraction of operations that must be served. */
   minAvailability: share.optional(),
-  /** Regular expressions; a log line that matches one is a failure. */
+  /** Regular expressions that no log line may match. */
   failOnLog: z.array(pattern).readonly().optional(),
-  // Thresholds of the evidence that a pass needs, with defaults in run-evidence.ts.
+  // The evidence thresholds. Their defaults are in check/pipeline/evidence.ts.
   minSuccess: share.optional(),
   minExecuted: share.optional(),
   minRecovery: share.optional(),
@@ -211,10 +208,10 @@ export const requirementSchemas = {
   maxOutageMs: z.number().nonnegative().optional(),
 };
 
-/** What a run must achieve besides the claims of its target. */
+/** A run's requirements other than its target's claims. */
 export type Requirements = Readonly<z.infer<z.ZodObject<typeof requirementSchemas>>>;
 
-/** Returns the requirements that are set in settings, options or a plan, without any other field. */
+/** Picks the requirements that are set in settings, options or a plan. */
 export function requirementsIn(given: Requirements): Requirements {
   const names = Object.keys(requirementSchemas) as (keyof Requirements)[];
   return Object.fromEntries(

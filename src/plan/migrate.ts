@@ -9,6 +9,7 @@ import {
   renamedFields,
   renamedOptions,
   renamedOptionValues,
+  renamedRelations,
   renamedWorkloadOptions,
   renamedWorkloads,
   type Renames,
@@ -23,7 +24,11 @@ const settingsPaths = ['origin.settings', 'campaign.cells.*.settings'];
 /** Returns the parsed JSON of a file with current names. Current files are returned unchanged. */
 export function migrate(kind: FileKind, json: unknown): unknown {
   if (kind === 'settings') return migrateSettings(json);
-  const renamed = renameFields(json, renamedFields[kind]);
+  const renamed = update(
+    renameFields(json, renamedFields[kind]),
+    'results.*.anomalies.*.relations.*.reason',
+    (reason) => renameValue(reason, renamedRelations),
+  );
   return settingsPaths.reduce((result, path) => update(result, path, migrateSettings), renamed);
 }
 

@@ -26,6 +26,8 @@ export const renamedFields = {
     judgements: 'results',
     'results.*.promise': 'claim',
     'results.*.evidence.chances': 'checked',
+    'results.*.anomalies.*.facts.looks': 'finalReads',
+    'results.*.anomalies.*.facts.asked': 'inspected',
     subject: 'dataType',
     places: 'sourcePositions',
   },
@@ -50,6 +52,9 @@ export const renamedFields = {
     'evidence.*.needed': 'required',
   },
 } satisfies Record<string, Renames>;
+
+/** Renamed relations between the operations of an anomaly. */
+export const renamedRelations: Renames = { 'reads from': 'wr', 'older version': 'rw', conflict: 'ww' };
 
 /** Renamed workloads. */
 export const renamedWorkloads: Renames = {};

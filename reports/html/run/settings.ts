@@ -2,7 +2,7 @@ import type { Plan } from '../../../src/api/plan.js';
 import { groupBy } from '../../../src/base/collections.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize, timeFormat } from '../../../src/base/format.js';
-import { describeFailedFault } from '../../../src/check/pipeline/evidence.js';
+import { describeFaultFailure } from '../../../src/check/pipeline/evidence.js';
 import { showValue } from '../../../src/history/describe.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/operation.js';
@@ -42,7 +42,7 @@ export function runSection(run: RunRecord): Markup {
 
 function faultsPart({ history, verdict }: RunRecord): Markup {
   const failed = verdict.faults.map((fault) => {
-    const words = describeFailedFault(fault);
+    const words = describeFaultFailure(fault);
     return words !== undefined && html`<p class="lead">${words}</p>`;
   });
   if (history.faults.length === 0) {

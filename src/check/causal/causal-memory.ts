@@ -1,5 +1,5 @@
 import type { Anomaly } from '../../api/anomaly.js';
-import { theActor } from '../../api/explainer.js';
+import { actorName } from '../../api/explainer.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';
 import { isLinearizable } from '../register/linearizability.js';
@@ -71,7 +71,7 @@ export const causalMemory = defineCausalChecker({
           ? say` Therefore, ${explainer.whose(conclusion.newer)} precedes ${explainer.whose(conclusion.read)}.`
           : '';
         return {
-          sentence: say`The reads of ${theActor(reader)} imply that ${enumerate(conflicts)}.${consequence} ${strong('No single write order explains all of its reads.')}`,
+          sentence: say`The reads of ${actorName(reader)} imply that ${enumerate(conflicts)}.${consequence} ${strong('No single write order explains all of its reads.')}`,
         };
       },
     },

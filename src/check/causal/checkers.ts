@@ -13,7 +13,11 @@ import { Graph, topologicalSort } from '../../base/graph.js';
 import { memoize } from '../../base/memoize.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';
-import { defineRegisterChecker, type RegisterCheckerDefinition } from '../register/register-checker.js';
+import {
+  defineRegisterChecker,
+  impossibleReads,
+  type RegisterCheckerDefinition,
+} from '../register/register-checker.js';
 import type { Registers } from '../register/registers.js';
 import { type CausalAnalysis, causalAnalysis, causalEdges, type Edge, Edges } from './causal-order.js';
 import {
@@ -22,7 +26,6 @@ import {
   conflictsIn,
   cycleWitness,
   explainMissedCause,
-  impossibleReads,
   missedWrite,
   withMinimalWitnesses,
 } from './counterexample.js';
@@ -94,7 +97,7 @@ export function causalAnomalies(
   { trace, misses, staleReads }: CausalAnalysis,
   maxAnomalies: number,
 ): { anomalies: Anomaly[]; count: number } {
-  const anomalies = impossibleReads(guarantee, trace);
+  const anomalies = impossibleReads(trace.impossible);
   const count = anomalies.length + staleReads.length;
   for (const { read, returned, newer } of misses.slice(0, maxAnomalies)) {
     const witness = new Witness();

@@ -2,15 +2,21 @@
 
 import { deltaDebug } from 'porcupine-ts';
 import type { Anomaly, Reason } from '../../api/anomaly.js';
-import type { Findings, Guarantee } from '../../api/checker.js';
-import { type Explainer, type Narrative, openingActor, returnedBy, theActor } from '../../api/explainer.js';
+import type { Findings } from '../../api/checker.js';
+import {
+  actorName,
+  capitalizedActor,
+  type Explainer,
+  type Narrative,
+  returnedBy,
+} from '../../api/explainer.js';
 import { Graph } from '../../base/graph.js';
 import { say, type Sentence, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { impossibleRead, type RegisterCheckerDefinition } from '../register/register-checker.js';
+import type { RegisterCheckerDefinition } from '../register/register-checker.js';
 import { buildRegisters, type Registers } from '../register/registers.js';
 import { type Edge, OVERWRITTEN_BY, READS_FROM, SESSION_ORDER } from './causal-order.js';
 import { INITIAL, type Trace } from './trace.js';
@@ -89,12 +95,6 @@ export function addStep(witness: Witness, trace: Trace, from: number, to: number
   const [first, second] = [trace.operationOf(from), trace.operationOf(to)];
   witness.add(first, second).relate(first, second, reason);
 }
-
-/** Returns the reads of values that no write can have produced, as anomalies. */
-export const impossibleReads = (guarantee: Guarantee, { impossible }: Trace): Anomaly[] =>
-  impossible.map(({ operation, register, value, write }) =>
-    impossibleRead(guarantee, operation, register, value, write),
-  );
 
 /** Completes a witness that shows why a read had to see the write `newer`, and returns the anomaly. */
 export function missedWrite(
@@ -254,9 +254,9 @@ function operationsByIndex(
     if (operation && wanted.has(operation.index)) found.set(operation.index, operation);
   };
   for (const { write } of versions) add(write);
-  for (const { operation, write } of reads) {
+  for (const { operation, register, value, version } of reads) {
     add(operation);
-    add(write);
+    if (!version) add(register.find(value)?.write);
   }
   return found;
 }
@@ -268,7 +268,7 @@ export function explainMissedCause(explainer: Explainer): Narrative | undefined 
   const { read, newer } = conclusion;
   const { key } = explainer.anomaly;
   return {
-    sentence: say`${openingActor(newer)} wrote ${explainer.pair(newer.input, newer)} at ${explainer.at(newer.invokedAt)}. ${describeChain(explainer, newer.index, read.index)}Yet at ${explainer.at(read.invokedAt)}, ${theActor(read)} read ${explainer.key} and got ${explainer.pair(returnedBy(read, key), read)}. ${strong('It saw the effect, but not its cause.')}`,
+    sentence: say`${capitalizedActor(newer)} wrote ${explainer.pair(newer.input, newer)} at ${explainer.at(newer.invokedAt)}. ${describeChain(explainer, newer.index, read.index)}Yet at ${explainer.at(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and got ${explainer.pair(returnedBy(read, key), read)}. ${strong('It saw the effect, but not its cause.')}`,
     order: say`The version order follows from what clients had seen when they wrote, not from clocks.`,
   };
 }
@@ -287,7 +287,7 @@ function describeChain(explainer: Explainer, from: number, to: number): Sentence
     if (second.index !== to) {
       sentences.push(
         candidate.reason === 'wr'
-          ? say`${openingActor(second)} read it. `
+          ? say`${capitalizedActor(second)} read it. `
           : say`Its next step was ${explainer.what(second)}. `,
       );
     }

@@ -1,9 +1,9 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { Witness } from '../core/witness.js';
-import { defineRegisterChecker } from '../register/register-checker.js';
+import { defineRegisterChecker, impossibleReads } from '../register/register-checker.js';
 import { causalAnalysis, type Edge, Edges, SESSION_ORDER } from './causal-order.js';
 import { CAUSAL_EVIDENCE, isConvergent } from './checkers.js';
-import { addStep, impossibleReads, missedWrite, withMinimalWitnesses } from './counterexample.js';
+import { addStep, missedWrite, withMinimalWitnesses } from './counterexample.js';
 import { passesFastPath } from './first-seen-order.js';
 import { INITIAL, type Trace, traceOf, WriteIndex } from './trace.js';
 
@@ -30,7 +30,7 @@ export const pram = defineRegisterChecker({
     const analysis = causalAnalysis(registers);
     // Causal convergence implies PRAM, and has far fewer conflicts to check.
     if (analysis && isConvergent(analysis)) return { anomalies: [], checked };
-    const anomalies = impossibleReads('pram', trace);
+    const anomalies = impossibleReads(trace.impossible);
     const { misses, conflicts } = visitSessions(trace);
     const count = anomalies.length + misses.length;
     for (const { read, newer } of misses.slice(0, maxAnomalies))

@@ -5,15 +5,10 @@ import type { Anomaly, AnomalyKind } from '../../api/anomaly.js';
 import type { Checker, Guarantee } from '../../api/checker.js';
 import type { AnomalyDescription } from '../../api/explainer.js';
 import { Witness } from '../core/witness.js';
+import { impossibleReads } from '../register/register-checker.js';
 import type { CausalAnalysis } from './causal-order.js';
 import { type CausalCheckerDraft, defineCausalChecker } from './checkers.js';
-import {
-  addCausalPath,
-  addStep,
-  explainMissedCause,
-  impossibleReads,
-  missedWrite,
-} from './counterexample.js';
+import { addCausalPath, addStep, explainMissedCause, missedWrite } from './counterexample.js';
 import { INITIAL } from './trace.js';
 
 /** A write that must be visible, and the event that requires it: the write itself, or a read of it. */
@@ -93,7 +88,7 @@ function sessionWrites<const Kind extends AnomalyKind>({
     ...draft,
     anomalies: { [kind]: description } as { readonly [name in Kind]: AnomalyDescription },
     find(analysis, { maxAnomalies }) {
-      const anomalies = impossibleReads(draft.guarantee, analysis.trace);
+      const anomalies = impossibleReads(analysis.trace.impossible);
       let count = anomalies.length;
       for (const read of analysis.staleReads) {
         const found = violationAt(analysis, read, required);

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { type CheckSettings, defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor } from '../../api/explainer.js';
+import { capitalizedActor } from '../../api/explainer.js';
 import { showName } from '../../base/escape.js';
 import { enumerate, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
@@ -66,7 +66,7 @@ export const eventualVisibility = defineChecker({
         const others =
           shownBy.length > 0 ? say`, though ${nodesIn(shownBy)} did` : say`, and neither did any other`;
         return {
-          sentence: say`${openingActor(add)} added ${element}${at}, ${outcome}. After every fault had healed and some quiet had passed, ${nodesIn(lackedBy)} did not show it${others}: ${strong(shownBy.length > 0 ? 'it was lost on the way.' : 'it was lost.')}`,
+          sentence: say`${capitalizedActor(add)} added ${element}${at}, ${outcome}. After every fault had healed and some quiet had passed, ${nodesIn(lackedBy)} did not show it${others}: ${strong(shownBy.length > 0 ? 'it was lost on the way.' : 'it was lost.')}`,
         };
       },
     },

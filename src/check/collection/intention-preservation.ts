@@ -1,10 +1,10 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
+import { isMap } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 
 const TYPE = 'type';
@@ -53,7 +53,7 @@ export const intentionPreservation = defineChecker({
             ? say` In all, ${explainer.value(missing)} words are missing, and erasures with an unknown outcome explain at most ${explainer.value(indeterminate)}.`
             : [];
         return {
-          sentence: say`${openingActor(typing)} typed ${explainer.value(explainer.fact('word'))} into ${explainer.key}, acknowledged at ${explainer.at(typing.completedAt)}, and nobody erased it. In the end, at ${explainer.at(read.completedAt)}, ${theActor(read)} read ${explainer.value(read.output)}: ${strong('the word is not there in one piece.')}${bound}`,
+          sentence: say`${capitalizedActor(typing)} typed ${explainer.value(explainer.fact('word'))} into ${explainer.key}, acknowledged at ${explainer.at(typing.completedAt)}, and nobody erased it. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}: ${strong('the word is not there in one piece.')}${bound}`,
         };
       },
     },
@@ -69,7 +69,7 @@ export const intentionPreservation = defineChecker({
             ? 'no client inserted that word.'
             : 'it appears more often than it was inserted.';
         return {
-          sentence: say`The final read of ${explainer.key} by ${theActor(read)} contains ${explainer.value(explainer.fact('word'))}: ${strong(problem)}`,
+          sentence: say`The final read of ${explainer.key} by ${actorName(read)} contains ${explainer.value(explainer.fact('word'))}: ${strong(problem)}`,
         };
       },
     },
@@ -81,7 +81,7 @@ export const intentionPreservation = defineChecker({
         const [erasure, read] = explainer.operations;
         if (!erasure || !read) return undefined;
         return {
-          sentence: say`${openingActor(erasure)} erased ${explainer.value(explainer.fact('word'))} from ${explainer.key}, acknowledged at ${explainer.at(erasure.completedAt)}. In the end, at ${explainer.at(read.completedAt)}, ${theActor(read)} read ${explainer.value(read.output)}: ${strong('it had come back.')}`,
+          sentence: say`${capitalizedActor(erasure)} erased ${explainer.value(explainer.fact('word'))} from ${explainer.key}, acknowledged at ${explainer.at(erasure.completedAt)}. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}: ${strong('it had come back.')}`,
         };
       },
     },
@@ -143,7 +143,7 @@ function checked(operations: readonly Operation[]): Findings {
   return { anomalies: [...anomalies.values()], checked: checked.size };
 }
 
-const typedBy = ({ input }: Operation): unknown => (isFields(input) ? input['text'] : input);
+const typedBy = ({ input }: Operation): unknown => (isMap(input) ? input['text'] : input);
 
 const wordsIn = (text: unknown): readonly string[] =>
   typeof text === 'string' ? text.split(/\s+/).filter((word) => word !== '') : [];

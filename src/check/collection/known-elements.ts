@@ -1,4 +1,4 @@
-import { type Explainer, openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor, type Explainer } from '../../api/explainer.js';
 import { say, type Sentence } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
@@ -53,11 +53,11 @@ export function proofOfMiss({ add, acknowledged, firstSeen }: SetElement, missed
 export function becameKnown(explainer: Explainer): Sentence {
   const [add, read] = explainer.operations;
   if (!add) return [];
-  const added = say`${openingActor(add)} added ${{ ...element(explainer), operation: add.index }} to ${explainer.key}`;
+  const added = say`${capitalizedActor(add)} added ${{ ...element(explainer), operation: add.index }} to ${explainer.key}`;
   if (explainer.operations.length === 2 || !read) {
     return say`${added}, and that was acknowledged at ${explainer.at(add.completedAt)}.`;
   }
-  return say`${added}, at first without an answer. But ${theActor(read)}'s read showed it, and ended at ${explainer.at(read.completedAt)}.`;
+  return say`${added}, at first without an answer. But ${actorName(read)}'s read showed it, and ended at ${explainer.at(read.completedAt)}.`;
 }
 
 export const element = (explainer: Explainer) => explainer.value(explainer.fact('element'));

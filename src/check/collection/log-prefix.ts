@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor } from '../../api/explainer.js';
+import { capitalizedActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
@@ -53,7 +53,7 @@ export const logPrefix = defineChecker({
         const place = explainer.fact('place');
         if (!first || !second || typeof place !== 'number') return undefined;
         return {
-          sentence: say`${openingActor(first)} read ${explainer.key}, answered at ${explainer.at(first.completedAt)}, and entry ${String(place + 1)} was ${explainer.value(explainer.fact('here'))}. ${openingActor(second)} began to read it at ${explainer.at(second.invokedAt)}, and there it was ${explainer.value(explainer.fact('there'))}: ${strong('the log has two histories.')}`,
+          sentence: say`${capitalizedActor(first)} read ${explainer.key}, answered at ${explainer.at(first.completedAt)}, and entry ${String(place + 1)} was ${explainer.value(explainer.fact('here'))}. ${capitalizedActor(second)} began to read it at ${explainer.at(second.invokedAt)}, and there it was ${explainer.value(explainer.fact('there'))}: ${strong('the log has two histories.')}`,
         };
       },
     },

@@ -1,11 +1,10 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
-import type { Value } from '../../history/event.js';
+import { isMap, type Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 
 /** Time from `from` on and before `to`. */
@@ -64,7 +63,7 @@ export const noDoubleBooking = defineChecker({
         if (!first || !second) return undefined;
         const time = ({ input }: Operation) => (input === null ? [] : say` for ${explainer.value(input)}`);
         return {
-          sentence: say`${openingActor(first)} booked ${explainer.key}${time(first)}, acknowledged at ${explainer.at(first.completedAt)}, and so did ${theActor(second)}${time(second)}, acknowledged at ${explainer.at(second.completedAt)}: ${strong('both believe that they have it.')}`,
+          sentence: say`${capitalizedActor(first)} booked ${explainer.key}${time(first)}, acknowledged at ${explainer.at(first.completedAt)}, and so did ${actorName(second)}${time(second)}, acknowledged at ${explainer.at(second.completedAt)}: ${strong('both believe that they have it.')}`,
         };
       },
     },
@@ -73,7 +72,7 @@ export const noDoubleBooking = defineChecker({
 
 /** Returns the time that a booking asks for; undefined if it cannot be compared with others. */
 function periodOf(input: Value): Period | undefined {
-  if (!isFields(input)) return { from: -Infinity, to: Infinity };
+  if (!isMap(input)) return { from: -Infinity, to: Infinity };
   const from = timeOf(input['from']);
   const to = timeOf(input['to']);
   return from === undefined || to === undefined ? undefined : { from, to };

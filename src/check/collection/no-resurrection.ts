@@ -1,7 +1,7 @@
 import type { Scalar } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { scalarOf } from '../core/values.js';
@@ -68,13 +68,13 @@ export const noResurrection = defineChecker({
         const [removal, lacking] = explainer.operations;
         const seen = explainer.operations.at(-1);
         if (!removal || !lacking || !seen || removal === seen) return undefined;
-        const removed = say`${openingActor(removal)} removed ${{ ...element(explainer), operation: removal.index }} from ${explainer.key}, acknowledged at ${explainer.at(removal.completedAt)}, and nobody added it while that was under way or later. `;
-        const shown = say`${theActor(seen)} began to read ${explainer.key}, and ${element(explainer)} was there`;
+        const removed = say`${capitalizedActor(removal)} removed ${{ ...element(explainer), operation: removal.index }} from ${explainer.key}, acknowledged at ${explainer.at(removal.completedAt)}, and nobody added it while that was under way or later. `;
+        const shown = say`${actorName(seen)} began to read ${explainer.key}, and ${element(explainer)} was there`;
         return {
           sentence:
             lacking === seen
               ? say`${removed}In the end, at ${explainer.at(seen.invokedAt)}, ${shown}: ${strong('it had come back.')}`
-              : say`${removed}${openingActor(lacking)}'s read at ${explainer.at(lacking.invokedAt)} lacked it. But at ${explainer.at(seen.invokedAt)} ${shown}: ${strong('it had come back.')}`,
+              : say`${removed}${capitalizedActor(lacking)}'s read at ${explainer.at(lacking.invokedAt)} lacked it. But at ${explainer.at(seen.invokedAt)} ${shown}: ${strong('it had come back.')}`,
         };
       },
     },

@@ -1,12 +1,12 @@
 import type { Scalar } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
-import { completionPositionOf, HistoryError, type Value } from '../../history/event.js';
+import { completionPositionOf, HistoryError, isMap, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { isFields, scalarOf } from '../core/values.js';
+import { scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 
 const INSERT = 'insert';
@@ -64,10 +64,10 @@ export const ownRow = defineChecker({
         if (!found || !own) return undefined;
         const id = explainer.value(explainer.fact('id'));
         const whose = writer
-          ? say`, which ${theActor(writer)} had inserted${writer.type === 'ok' ? say` and was given ${explainer.value(writer.output)} for, too` : ''}`
+          ? say`, which ${actorName(writer)} had inserted${writer.type === 'ok' ? say` and was given ${explainer.value(writer.output)} for, too` : ''}`
           : '';
         return {
-          sentence: say`${openingActor(own)} inserted ${explainer.value(explainer.fact('own'))} into ${explainer.key} and was given the id ${id} at ${explainer.at(own.completedAt)}. At ${explainer.at(found.invokedAt)} it began to look up what has that id, and found ${explainer.value(explainer.fact('row'))}${whose}: ${strong('it was shown another’s row.')}`,
+          sentence: say`${capitalizedActor(own)} inserted ${explainer.value(explainer.fact('own'))} into ${explainer.key} and was given the id ${id} at ${explainer.at(own.completedAt)}. At ${explainer.at(found.invokedAt)} it began to look up what has that id, and found ${explainer.value(explainer.fact('row'))}${whose}: ${strong('it was shown another’s row.')}`,
         };
       },
     },
@@ -83,7 +83,7 @@ const nameOf = (...parts: readonly Value[]): string =>
  */
 function foundBy(operation: Operation): { readonly id: Value; readonly row: Value } {
   const { output } = operation;
-  if (isFields(output) && 'id' in output) return { id: output['id'] ?? null, row: output['row'] ?? null };
+  if (isMap(output) && 'id' in output) return { id: output['id'] ?? null, row: output['row'] ?? null };
   throw new HistoryError(
     completionPositionOf(operation),
     `expected the answer of this look-up to be {"id": ID, "row": ROW}, but it is ${formatJson(output)}.`,

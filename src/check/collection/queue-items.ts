@@ -1,8 +1,8 @@
 import type { Scalar } from 'porcupine-ts';
-import { completionPositionOf, HistoryError, positionOf, type Value } from '../../history/event.js';
+import { completionPositionOf, HistoryError, isList, positionOf, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { isList, scalarOf } from '../core/values.js';
+import { scalarOf } from '../core/values.js';
 
 export const enqueuing = ['enqueue', 'offer', 'put', 'send'];
 export const dequeuing = ['dequeue', 'poll', 'take', 'receive'];

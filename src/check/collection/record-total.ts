@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
@@ -49,7 +49,7 @@ export const recordTotal = defineChecker({
         const [deletion, read] = explainer.operations;
         if (!deletion || !read) return undefined;
         return {
-          sentence: say`${openingActor(deletion)} deleted ${explainer.key}, acknowledged at ${explainer.at(deletion.completedAt)}, and nobody wrote it while that was under way or later. In the end, at ${explainer.at(read.completedAt)}, ${theActor(read)} read ${explainer.value(read.output)}: ${strong('it had come back.')}`,
+          sentence: say`${capitalizedActor(deletion)} deleted ${explainer.key}, acknowledged at ${explainer.at(deletion.completedAt)}, and nobody wrote it while that was under way or later. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}: ${strong('it had come back.')}`,
         };
       },
     },
@@ -61,7 +61,7 @@ export const recordTotal = defineChecker({
         const [write, read] = explainer.operations;
         if (!write || !read) return undefined;
         return {
-          sentence: say`${openingActor(write)} wrote ${explainer.value(write.input)} to ${explainer.key}, acknowledged at ${explainer.at(write.completedAt)}, and nobody deleted it while that was under way or later. In the end, at ${explainer.at(read.completedAt)}, ${theActor(read)} read ${explainer.key}: ${isNothing(read.output) ? strong('there was nothing.') : say`it had the older value ${explainer.value(read.output)}, and ${strong('the write was lost.')}`}`,
+          sentence: say`${capitalizedActor(write)} wrote ${explainer.value(write.input)} to ${explainer.key}, acknowledged at ${explainer.at(write.completedAt)}, and nobody deleted it while that was under way or later. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.key}: ${isNothing(read.output) ? strong('there was nothing.') : say`it had the older value ${explainer.value(read.output)}, and ${strong('the write was lost.')}`}`,
         };
       },
     },

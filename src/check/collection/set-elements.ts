@@ -1,8 +1,8 @@
 import type { Scalar } from 'porcupine-ts';
-import { completionPositionOf, HistoryError, type Value } from '../../history/event.js';
+import { completionPositionOf, HistoryError, isList, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { isList, scalarOf } from '../core/values.js';
+import { scalarOf } from '../core/values.js';
 
 /** Names of operations that add an element. The order of a log is judged separately (`log-prefix`). */
 export const adding = ['add', 'append', 'broadcast'];

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { theActor } from '../../api/explainer.js';
+import { actorName } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
@@ -68,7 +68,7 @@ export const setFull = defineChecker({
             ? `the last read that showed it had begun at ${explainer.at(lastSeen)}`
             : 'no read ever showed it';
         return {
-          sentence: say`${becameKnown(explainer)} At ${explainer.at(missed.invokedAt)} ${theActor(missed)} began to read ${explainer.key}, and ${element(explainer)} was not there, nor in any read that ended later (${seen}): ${strong('it was lost.')}`,
+          sentence: say`${becameKnown(explainer)} At ${explainer.at(missed.invokedAt)} ${actorName(missed)} began to read ${explainer.key}, and ${element(explainer)} was not there, nor in any read that ended later (${seen}): ${strong('it was lost.')}`,
         };
       },
     },
@@ -81,7 +81,7 @@ export const setFull = defineChecker({
         const copies = explainer.fact('copies');
         if (!read || typeof copies !== 'number') return undefined;
         return {
-          sentence: say`At ${explainer.at(read.invokedAt)} ${theActor(read)} began to read ${explainer.key}, and ${element(explainer)} was in it ${copies} times: ${strong('a set has each element once.')}`,
+          sentence: say`At ${explainer.at(read.invokedAt)} ${actorName(read)} began to read ${explainer.key}, and ${element(explainer)} was in it ${copies} times: ${strong('a set has each element once.')}`,
         };
       },
     },
@@ -100,7 +100,7 @@ export const setFull = defineChecker({
               ? say`The only adds of it failed, at ${explainer.at(failed)} for one: ${strong('what failed took effect.')}`
               : say`${strong('Nobody ever added it.')}`;
         return {
-          sentence: say`At ${explainer.at(read.completedAt)} ${theActor(read)}'s read of ${explainer.key} ended, and showed ${element(explainer)}. ${why}`,
+          sentence: say`At ${explainer.at(read.completedAt)} ${actorName(read)}'s read of ${explainer.key} ended, and showed ${element(explainer)}. ${why}`,
         };
       },
     },

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { theActor } from '../../api/explainer.js';
+import { actorName } from '../../api/explainer.js';
 import { formatDuration } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import { setOrLog } from '../register/linearizability.js';
@@ -57,7 +57,7 @@ export const setRecency = defineChecker({
         const knownFor = explainer.fact('knownForMs');
         if (!missed || explainer.operations.length < 2 || typeof knownFor !== 'number') return undefined;
         return {
-          sentence: say`${becameKnown(explainer)} At ${explainer.at(missed.invokedAt)}, ${formatDuration(knownFor * 1e6)} later, ${theActor(missed)} began to read ${explainer.key}, and ${element(explainer)} was not there: ${strong('the read was stale.')}`,
+          sentence: say`${becameKnown(explainer)} At ${explainer.at(missed.invokedAt)}, ${formatDuration(knownFor * 1e6)} later, ${actorName(missed)} began to read ${explainer.key}, and ${element(explainer)} was not there: ${strong('the read was stale.')}`,
         };
       },
     },

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { type Explainer, openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor, type Explainer } from '../../api/explainer.js';
 import { formatTimes } from '../../base/format.js';
 import { memoize } from '../../base/memoize.js';
 import { enumerate, say, type Sentence, strong } from '../../base/sentence.js';
@@ -56,8 +56,8 @@ export const totalQueue = defineChecker({
         if (!empty || !first || typeof unknown !== 'number' || typeof missing !== 'number') return undefined;
         const looked =
           empty.f === 'drain'
-            ? say`At ${explainer.at(empty.invokedAt)} ${theActor(empty)} began to drain it (${explainer.what(empty)})`
-            : say`At ${explainer.at(empty.invokedAt)} ${theActor(empty)} began a ${explainer.what(empty)}, and it was empty`;
+            ? say`At ${explainer.at(empty.invokedAt)} ${actorName(empty)} began to drain it (${explainer.what(empty)})`
+            : say`At ${explainer.at(empty.invokedAt)} ${actorName(empty)} began a ${explainer.what(empty)}, and it was empty`;
         if (unknown > 0) {
           return {
             sentence: say`${named(explainer, enqueues, missing)} were put into ${explainer.key} and acknowledged, and never came out. ${looked}. Only ${unknown} ${unknown === 1 ? 'dequeue has an outcome' : 'dequeues have outcomes'} that nobody knows: ${strong('at least one item was lost.')}`,
@@ -68,7 +68,7 @@ export const totalQueue = defineChecker({
             ? say`Nothing ever took it out`
             : say`It had been put in ${formatTimes(enqueues.length)}, and came out only ${formatTimes(taken)}`;
         return {
-          sentence: say`${openingActor(first)} put ${explainer.pair(explainer.fact('item'), first)} into ${explainer.key}, acknowledged at ${explainer.at(first.completedAt)}. ${looked}. ${never}: ${strong('it was lost.')}`,
+          sentence: say`${capitalizedActor(first)} put ${explainer.pair(explainer.fact('item'), first)} into ${explainer.key}, acknowledged at ${explainer.at(first.completedAt)}. ${looked}. ${never}: ${strong('it was lost.')}`,
         };
       },
     },
@@ -90,7 +90,7 @@ export const totalQueue = defineChecker({
             ? ' To allow redelivery, check at-least-once instead.'
             : '';
         return {
-          sentence: say`By ${explainer.at(last.completedAt)} ${explainer.pair(explainer.fact('item'), enqueue)} had been put into ${explainer.key} ${formatTimes(enqueued)}, by ${theActor(enqueue)}${enqueued > 1 ? ' first' : ''}. But it came out ${formatTimes(taken)}, by ${names}${rest}: ${strong('it was delivered too often.')}${hint}`,
+          sentence: say`By ${explainer.at(last.completedAt)} ${explainer.pair(explainer.fact('item'), enqueue)} had been put into ${explainer.key} ${formatTimes(enqueued)}, by ${actorName(enqueue)}${enqueued > 1 ? ' first' : ''}. But it came out ${formatTimes(taken)}, by ${names}${rest}: ${strong('it was delivered too often.')}${hint}`,
         };
       },
     },
@@ -109,7 +109,7 @@ export const totalQueue = defineChecker({
               ? say`The only enqueues of it failed, at ${explainer.at(failed)} for one: ${strong('what failed took effect.')}`
               : say`${strong('Nobody ever put it in.')}`;
         return {
-          sentence: say`At ${explainer.at(taker.completedAt)} ${theActor(taker)} had taken ${explainer.pair(explainer.fact('item'), taker)} out of ${explainer.key}. ${why}`,
+          sentence: say`At ${explainer.at(taker.completedAt)} ${actorName(taker)} had taken ${explainer.pair(explainer.fact('item'), taker)} out of ${explainer.key}. ${why}`,
         };
       },
     },

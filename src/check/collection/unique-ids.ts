@@ -1,7 +1,7 @@
 import type { Scalar } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { formatTimes } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { History, Operation } from '../../history/operation.js';
@@ -62,7 +62,7 @@ export const uniqueIds = defineChecker({
         const more =
           typeof count === 'number' && count > 2 ? say` It was given out ${formatTimes(count)} in all.` : [];
         return {
-          sentence: say`${openingActor(first)} was given the id ${{ ...explainer.value(explainer.fact('id')), operation: first.index }} by ${explainer.key} at ${explainer.at(first.completedAt)}, and ${theActor(second)} the same at ${explainer.at(second.completedAt)}: ${strong('it is not unique.')}${more}`,
+          sentence: say`${capitalizedActor(first)} was given the id ${{ ...explainer.value(explainer.fact('id')), operation: first.index }} by ${explainer.key} at ${explainer.at(first.completedAt)}, and ${actorName(second)} the same at ${explainer.at(second.completedAt)}: ${strong('it is not unique.')}${more}`,
         };
       },
     },

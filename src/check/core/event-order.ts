@@ -1,19 +1,18 @@
 import type { Operation } from '../../history/operation.js';
 
-/** Callbacks for beginnings and ends of operations, for checkers that process a history in the order of its events. */
+/** The callbacks of `inEventOrder`. */
 export interface EventOrder {
-  /** Called when an operation begins, in order with `ended`. */
+  /** Called when an operation is invoked. */
   readonly began: (operation: Operation) => void;
-  /** Called when an operation's completion is recorded. Operations of unknown outcome never have one. */
+  /** Called when an operation completes. Indeterminate operations never do. */
   readonly ended: (operation: Operation) => void;
 }
 
 /**
- * Visits all beginnings and ends of operations in the order in which they happened. The operations must be in order of
- * invocation.
+ * Visits the invocations and completions of operations in history order. The operations must be in invocation order.
  */
 export function inEventOrder(operations: readonly Operation[], { began, ended }: EventOrder): void {
-  // Events are numbered, so the ends need no sorting: each has its own index.
+  // Event indexes are unique, so completions can be bucketed instead of sorted.
   let last = operations.at(-1)?.index ?? -1;
   for (const { completedIndex } of operations) {
     if (completedIndex > last && completedIndex < Infinity) last = completedIndex;

@@ -1,32 +1,33 @@
 import type { Scalar } from 'porcupine-ts';
 import { MarkedList } from '../../history/edn.js';
-import type { Value } from '../../history/event.js';
+import { isList, isMap, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 
+/** A map value. */
+export type Fields = Readonly<Record<string, Value>>;
+
 /**
- * Converts a value to one that models can compare. Lists, sets and maps become texts, equal ones the same text. Other
- * texts that begin like these are quoted.
+ * Converts a value to a primitive, so that `===` compares contents. Collections become their canonical text, and strings
+ * that could be mistaken for such a text are quoted.
  */
 export function scalarOf(value: Value): Scalar {
   if (typeof value === 'object' && value !== null) return contentOf(value);
   return typeof value === 'string' && /^["[{#]/.test(value) ? formatJson(value) : value;
 }
 
-/** Returns a text that only equal values share. Except for sets and tagged lists, it is JSON. */
+/** Returns whether two values have the same content. */
+export const isSameValue = (a: Value, b: Value): boolean => a === b || scalarOf(a) === scalarOf(b);
+
+/** Returns a value as a name: a string unchanged, and anything else as JSON. */
+export const nameOf = (value: Value): string => (typeof value === 'string' ? value : formatJson(value));
+
+/** Returns the canonical text of a value, which is JSON except for sets and tagged lists. */
 export function contentOf(value: Value): string {
-  if (typeof value !== 'object' || value === null) return formatJson(value);
-  if (Array.isArray(value)) {
-    const items = Array.from(value as readonly Value[], contentOf).join();
+  if (isList(value)) {
+    const items = Array.from(value, contentOf).join();
     return value instanceof MarkedList ? `${value.mark}{${items}}` : `[${items}]`;
   }
+  if (!isMap(value)) return formatJson(value);
   const names = Object.keys(value).sort();
-  return `{${names.map((name) => `${JSON.stringify(name)}:${contentOf((value as Fields)[name] ?? null)}`).join()}}`;
+  return `{${names.map((name) => `${JSON.stringify(name)}:${contentOf(value[name] ?? null)}`).join()}}`;
 }
-
-/** The entries of a map, by name. */
-export type Fields = Readonly<Record<string, Value>>;
-
-export const isFields = (value: Value): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-export const isList = (value: Value): value is readonly Value[] => Array.isArray(value);

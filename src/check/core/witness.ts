@@ -1,7 +1,10 @@
+// Building blocks that the checkers of all data types share. This file builds counterexamples. `values.ts` compares
+// values, `event-order.ts` replays a history event by event, and `inspection.ts` parses the final state of replicas.
+
 import type { Anomaly, AnomalyKind, AnomalyOf, Reason, Relation } from '../../api/anomaly.js';
 import type { Operation } from '../../history/operation.js';
 
-/** The part of a register's version that proves its position in real time. */
+/** The fields of a register version that prove its position in real time. */
 interface Version {
   readonly write: Operation | undefined;
   readonly firstReader: Operation | undefined;
@@ -9,13 +12,10 @@ interface Version {
   readonly acknowledged: number;
 }
 
-/**
- * Collects the operations of an anomaly, in the order in which they are explained, and the reasons why they are
- * related.
- */
+/** Collects the operations of an anomaly, in the order in which they are explained, and the relations between them. */
 export class Witness {
   readonly #operations = new Set<Operation>();
-  /** By their texts, since an anomaly of a sum can have one for each of thousands of changes. */
+  /** A map, because the anomaly of a sum can have thousands of relations to deduplicate. */
   readonly #relations = new Map<string, Relation>();
 
   get operations(): readonly Operation[] {
@@ -31,7 +31,7 @@ export class Witness {
     return this;
   }
 
-  /** Relates two operations. If one is missing, because the initial value has no write, nothing is added. */
+  /** Relates two operations. Does nothing if one is undefined, like the write of an initial value. */
   relate(from: Operation | undefined, to: Operation | undefined, reason: Reason): this {
     if (from && to && from !== to) {
       this.#relations.set(`${from.index} ${to.index} ${reason}`, { from: from.index, to: to.index, reason });
@@ -39,34 +39,37 @@ export class Witness {
     return this;
   }
 
-  /** Relates two operations if the first ended before the second began. */
+  /** Relates two operations if the first completed before the second was invoked. */
   inRealTime(from: Operation, to: Operation): this {
     return from.completedIndex < to.index ? this.relate(from, to, 'real time') : this;
   }
 
-  /**
-   * Adds the proof that `a` is older than `b` (`isOlder`, `tookEffectBefore`). For the initial value no proof is
-   * needed.
-   */
+  /** Adds the proof that version `a` is older than `b`. The initial value needs none. */
   older(a: Version, b: Version): this {
     if (!a.write) return this.add(b.write);
-    if (a.acknowledged < b.invoked) {
-      return this.add(a.write, b.write).relate(a.write, b.write, 'real time');
-    }
+    if (a.acknowledged < b.invoked) return this.add(a.write, b.write).relate(a.write, b.write, 'real time');
     return this.add(a.write, a.firstReader, b.write)
       .relate(a.write, a.firstReader, 'wr')
       .relate(a.firstReader, b.write, 'real time');
   }
 
-  /** Returns the anomaly that these operations prove. */
+  /** Returns the anomaly that the operations prove. `defineChecker` fills in the guarantee. */
   anomaly<const Kind extends AnomalyKind>({
     register,
-    ...claim
-  }: Omit<AnomalyOf<Kind>, 'operations' | 'relations'> & {
-    readonly register?: { readonly key: string | undefined };
+    ...fields
+  }: Omit<AnomalyOf<Kind>, 'operations' | 'relations' | 'guarantee'> & {
+    readonly guarantee?: string;
+    /** Anything that has the anomaly's key. */
+    readonly register?: { readonly key?: string | undefined };
   }): Anomaly {
-    const { relations } = this;
+    const key = register?.key;
     const operations = this.operations.map(({ index }) => index);
-    return { ...claim, ...(register?.key !== undefined && { key: register.key }), operations, relations };
+    return {
+      guarantee: '',
+      ...fields,
+      ...(key !== undefined && { key }),
+      operations,
+      relations: this.relations,
+    };
   }
 }

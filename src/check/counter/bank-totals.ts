@@ -1,14 +1,13 @@
-import { isInteger, addExact, type Integer } from 'porcupine-ts';
+import { addExact, type Integer, isInteger } from 'porcupine-ts';
 import { z } from 'zod';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { showName } from '../../base/escape.js';
 import { say, strong, valuePart } from '../../base/sentence.js';
-import { completionPositionOf, HistoryError } from '../../history/event.js';
+import { completionPositionOf, HistoryError, isMap } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
-import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 
 const reading = ['read', 'multi-read'];
@@ -70,10 +69,10 @@ export const bankTotals = defineChecker({
         const first =
           source.f === 'initial'
             ? say`In the beginning the accounts of ${explainer.key} held ${explainer.value(expected)} in all`
-            : say`${openingActor(source)}'s read, the first to end (${explainer.at(source.completedAt)}), found ${explainer.value(expected)} in all accounts of ${explainer.key} together`;
+            : say`${capitalizedActor(source)}'s read, the first to end (${explainer.at(source.completedAt)}), found ${explainer.value(expected)} in all accounts of ${explainer.key} together`;
         const off = explainer.value(Math.abs(total - expected));
         return {
-          sentence: say`${first}. At ${explainer.at(read.invokedAt)} ${theActor(read)} began to read all balances and found ${explainer.value(total)}: ${off} ${strong(total < expected ? 'had vanished, which no transfer can do.' : 'had come from nowhere, which no transfer can do.')}`,
+          sentence: say`${first}. At ${explainer.at(read.invokedAt)} ${actorName(read)} began to read all balances and found ${explainer.value(total)}: ${off} ${strong(total < expected ? 'had vanished, which no transfer can do.' : 'had come from nowhere, which no transfer can do.')}`,
         };
       },
     },
@@ -86,7 +85,7 @@ export const bankTotals = defineChecker({
         const [account, balance] = [explainer.fact('account'), explainer.fact('balance')];
         if (!read || typeof account !== 'string' || typeof balance !== 'number') return undefined;
         return {
-          sentence: say`At ${explainer.at(read.invokedAt)} ${theActor(read)} began to read all balances, and account ${valuePart(showName(account))} held ${explainer.value(balance)}: ${strong('more had been taken from it than it had.')}`,
+          sentence: say`At ${explainer.at(read.invokedAt)} ${actorName(read)} began to read all balances, and account ${valuePart(showName(account))} held ${explainer.value(balance)}: ${strong('more had been taken from it than it had.')}`,
         };
       },
     },
@@ -151,8 +150,8 @@ type Balances = Readonly<Record<string, Integer | null>>;
 function balancesOf(operation: Operation): Balances {
   const { f, input, output } = operation;
   // An operation that sets the balances may be acknowledged without repeating them.
-  const balances = f === 'initial' && !isFields(output) ? input : output;
-  const fits = isFields(balances) && Object.values(balances).every((one) => one === null || isInteger(one));
+  const balances = f === 'initial' && !isMap(output) ? input : output;
+  const fits = isMap(balances) && Object.values(balances).every((one) => one === null || isInteger(one));
   if (fits) return balances as Balances;
   throw new HistoryError(
     completionPositionOf(operation),

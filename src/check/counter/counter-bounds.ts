@@ -1,7 +1,7 @@
-import { isInteger, addExact, type Integer } from 'porcupine-ts';
+import { addExact, type Integer, isInteger } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { type Explainer, theActor } from '../../api/explainer.js';
+import { actorName, type Explainer } from '../../api/explainer.js';
 import { enumerate, say, type Sentence, strong } from '../../base/sentence.js';
 import { completionPositionOf, HistoryError, positionOf, type SourcePosition } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
@@ -49,7 +49,7 @@ export const counterBounds = defineChecker({
         if (!read || typeof value !== 'number' || typeof least !== 'number' || typeof most !== 'number') {
           return undefined;
         }
-        const began = say`At ${explainer.at(read.invokedAt)} ${theActor(read)} began to read ${explainer.key} and got ${explainer.pair(value, read)}. `;
+        const began = say`At ${explainer.at(read.invokedAt)} ${actorName(read)} began to read ${explainer.key} and got ${explainer.pair(value, read)}. `;
         const changes = explainer.operations.slice(0, -1);
         const proof = changes.length > 0 ? say`${acknowledgedBefore(explainer, changes)} ` : [];
         return {

@@ -1,7 +1,7 @@
 import type { Integer } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { type Explainer, type Narrative, theActor } from '../../api/explainer.js';
+import { actorName, type Explainer, type Narrative } from '../../api/explainer.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
@@ -87,7 +87,7 @@ function wrongCount(explainer: Explainer): Narrative | undefined {
   if (!read || typeof value !== 'number' || typeof least !== 'number' || typeof most !== 'number') {
     return undefined;
   }
-  const end = say`In the end, at ${explainer.at(read.invokedAt)}, ${theActor(read)} began to read ${explainer.key} and got ${explainer.pair(value, read)}; nobody got more. `;
+  const end = say`In the end, at ${explainer.at(read.invokedAt)}, ${actorName(read)} began to read ${explainer.key} and got ${explainer.pair(value, read)}; nobody got more. `;
   const changes = explainer.operations.slice(0, -1).map((change) => explainer.whose(change));
   const last = changes.length > 0 ? say` (the last were ${enumerate(changes)})` : [];
   return {

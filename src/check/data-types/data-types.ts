@@ -1,160 +1,130 @@
+// Detects the data type of a history: the kind of object that its operations act on.
+//
+// Detection is table driven. A data type matches if it has every operation name in the history, with every value shape
+// that occurs, and if its heuristic agrees. The first match wins, and failed operations count, too.
+//
+// Reading order: this file, `heuristics.ts`, `normalize.ts`, `initial-values.ts`.
+
 import { findNamed } from '../../base/collections.js';
-import type { Value } from '../../history/event.js';
+import { isList } from '../../history/event.js';
 import type { History } from '../../history/operation.js';
 import { isReadStep, stepNames } from '../../history/steps.js';
 import {
-  givesIds,
-  hasKeys,
-  isTextStore,
-  joinsMaps,
+  insertsReturnIds,
+  isKeyValueStore,
+  isRegisterLike,
   type OperationUsage,
   operationUsage,
   pollsBatches,
   pollsByOffset,
-  readsComments,
-  readsWhatIsWritten,
+  readsMatchAdds,
+  readsReturnSets,
   type Shape,
-  showsWhatIsAdded,
+  shapeDescriptions,
 } from './heuristics.js';
 import {
   asRegisters,
   asSet,
   asTransactions,
   asWritesOfTotals,
-  showsTotals,
+  isLongForkWorkload,
+  totalsIdentifyWrites,
   withNamedLocks,
-  writesOneAtATime,
 } from './normalize.js';
 
-/** An operation of a subject, and the shapes of its values. */
-export interface DataTypeOperation {
-  /** Names that histories use for it. */
+/** An operation of a data type. */
+interface Signature {
+  /** The names that histories use for it. */
   readonly names: readonly string[];
-  /** Shapes that its argument may have. Default: any. */
-  readonly takes?: readonly Shape[];
-  /** Shapes that its answer may have. Default: any. */
-  readonly answers?: readonly Shape[];
-  /** True if other subjects have it too, such as a read: by itself it does not identify the subject. */
+  /** The allowed shapes of its argument. Default: any. */
+  readonly input?: readonly Shape[];
+  /** The allowed shapes of its result. Default: any. */
+  readonly output?: readonly Shape[];
+  /** True if other data types have it, too, so that it does not identify this one. */
   readonly isShared?: true;
 }
 
-/** The subject of a history: the objects that its operations act on, such as registers, a set or a bank. */
+/** A kind of object, such as a register, a set or a bank. */
 export interface DataType {
   readonly name: string;
-  /** Noun phrase that follows "taken for". */
+  /** A description, as a noun phrase. */
   readonly title: string;
-  readonly operations: readonly DataTypeOperation[];
-  /** Names of the steps that its transactions may have. Default: it has no transactions. */
+  readonly operations: readonly Signature[];
+  /** The names of the steps in its transactions. Default: none. */
   readonly steps?: readonly string[];
-  /** Checks a further condition on the whole history. */
-  readonly fits?: (history: History, usages: readonly OperationUsage[]) => boolean;
-  /** Converts a history to the operations that its checkers know. Default: returns it unchanged. */
+  /** An additional condition on the whole history. */
+  readonly matches?: (history: History) => boolean;
+  /** Normalizes a history to the operations that the checkers expect. */
   readonly prepare?: (history: History) => History;
-  /** Name of the subject whose checkers judge the result of `prepare`. Default: its own. */
+  /** The data type whose checkers apply after `prepare`. Default: this one. */
   readonly checkedAs?: string;
-  /**
-   * Name of the model, one of `objectModels`, by which linearizability is judged. Absent if the checkers of this
-   * subject suffice.
-   */
+  /** The name of the model for checking linearizability, if the data type's checkers do not cover it. */
   readonly model?: string;
 }
 
-/**
- * Returns whether a history may have this subject: the subject has all of its operations, and all shapes of their
- * values.
- */
-export function isAbout(dataType: DataType, history: History, usages: readonly OperationUsage[]): boolean {
-  const known = usages.map((usage) => dataType.operations.find(({ names }) => names.includes(usage.name)));
-  return (
-    usages.every((usage, index) => isUsedAs(known[index], usage, dataType)) &&
-    known.some((operation) => operation?.isShared !== true) &&
-    (dataType.fits?.(history, usages) ?? true)
-  );
-}
+const scalars: readonly Shape[] = ['integer', 'scalar'];
+const optionalScalars: readonly Shape[] = ['null', ...scalars];
+const items: readonly Shape[] = [...scalars, 'list', 'map'];
+const plain: readonly Shape[] = [...items, 'null', 'sparse'];
 
-function isUsedAs(
-  operation: DataTypeOperation | undefined,
-  { takes, answers, steps }: OperationUsage,
-  { steps: knownSteps = [] }: DataType,
-): boolean {
-  if (!operation) return false;
-  return isAmong(takes, operation.takes) && isAmong(answers, operation.answers) && isAmong(steps, knownSteps);
-}
-
-const isAmong = <T>(some: ReadonlySet<T>, all: readonly T[] | undefined): boolean =>
-  all === undefined || [...some].every((one) => all.includes(one));
-
-const plain = ['null', 'whole', 'scalar', 'list', 'gaps', 'map'] as const satisfies readonly Shape[];
-const scalars = ['whole', 'scalar'] as const satisfies readonly Shape[];
-
-/** Returns a read of the whole object. */
-const reading = (...answers: readonly Shape[]): DataTypeOperation => ({
+/** Returns the signature of a read of the whole object. */
+const readOf = (...shapes: readonly Shape[]): Signature => ({
   names: ['read', 'get'],
-  answers: ['null', ...answers],
+  output: ['null', ...shapes],
   isShared: true,
 });
+const read: Signature = { names: ['read'], isShared: true };
+const registerRead: Signature = { names: ['read', 'get', 'r'], input: plain, output: plain, isShared: true };
+const multiRead: Signature = { names: ['multi-read'], output: ['map'], isShared: true };
+const cas: Signature = { names: ['cas', 'compare-and-set'], input: ['list', 'sparse'] };
 
-const queueOperations: readonly DataTypeOperation[] = [
-  { names: ['enqueue', 'offer', 'put', 'send'], takes: ['whole', 'scalar', 'list', 'map'] },
-  { names: ['dequeue', 'poll', 'take', 'receive'] },
-  { names: ['drain'], answers: ['list', 'null'] },
-];
+const queue: Pick<DataType, 'operations' | 'matches'> = {
+  operations: [
+    { names: ['enqueue', 'offer', 'put', 'send'], input: items },
+    { names: ['dequeue', 'poll', 'take', 'receive'] },
+    { names: ['drain'], output: ['list', 'null'] },
+  ],
+  matches: (history) => !pollsBatches(history),
+};
 
-const registerSteps = ['r', 'read', 'w', 'write'];
-/** Names of transactions in the histories of Jepsen and Maelstrom. */
-const transactions: readonly DataTypeOperation[] = [
-  { names: ['txn', 'read', 'write', 'append'], takes: ['steps'], answers: ['steps', 'null'] },
-];
+/** Returns the fields for transactions with reads and the given write steps, as Jepsen and Maelstrom record them. */
+const transactions = (...writes: readonly string[]): Pick<DataType, 'operations' | 'steps' | 'prepare'> => ({
+  operations: [{ names: ['txn', 'read', 'write', 'append'], input: ['steps'], output: ['steps', 'null'] }],
+  steps: ['r', 'read', ...writes],
+  prepare: asTransactions,
+});
 
-/**
- * All subjects. If several fit a history, the first is chosen, so the more likely ones come first. A checker lists in
- * `about` those that it judges.
- */
+/** All data types, in order of precedence. */
 export const dataTypes: readonly DataType[] = [
   {
     name: 'register',
-    title: 'registers that are read and written',
-    operations: [
-      { names: ['write'], takes: plain },
-      { names: ['read'], takes: plain, answers: plain, isShared: true },
-      { names: ['multi-read'], answers: ['map'], isShared: true },
-    ],
-    fits: (history, usages) => readsWhatIsWritten(usages) && !joinsMaps(history.operations, usages),
+    title: 'read/write registers',
+    operations: [{ names: ['write'], input: plain }, { ...registerRead, names: ['read'] }, multiRead],
+    matches: isRegisterLike,
   },
   {
     name: 'cas-register',
     title: 'registers with compare-and-set',
-    operations: [
-      { names: ['cas', 'compare-and-set'], takes: ['list', 'gaps'] },
-      { names: ['write', 'put', 'set', 'w'], takes: plain },
-      { names: ['read', 'get', 'r'], takes: plain, answers: plain, isShared: true },
-    ],
-    fits: (history, usages) =>
-      readsWhatIsWritten(usages) &&
-      !joinsMaps(history.operations, usages) &&
-      !(hasKeys(history) && isTextStore(usages)),
+    operations: [cas, { names: ['write', 'put', 'set', 'w'], input: plain }, registerRead],
+    matches: (history) => isRegisterLike(history) && !isKeyValueStore(history),
     model: 'cas-register',
   },
   {
     name: 'read-modify-write',
-    title: 'registers of which a write answers the value that it replaces',
-    operations: [
-      { names: ['swap', 'get-and-set', 'read-modify-write', 'rmw'], takes: plain },
-      { names: ['read', 'get', 'r'], takes: plain, answers: plain, isShared: true },
-    ],
+    title: 'registers whose writes return the previous value',
+    operations: [{ names: ['swap', 'get-and-set', 'read-modify-write', 'rmw'], input: plain }, registerRead],
     model: 'read-modify-write',
   },
   {
     name: 'key-value',
-    title: 'a store of texts that are put, appended to and deleted by key',
+    title: 'a key-value store of strings with put, append and delete',
     operations: [
-      { names: ['put', 'write', 'set'], takes: ['null', ...scalars] },
-      { names: ['append'], takes: scalars },
-      { names: ['delete', 'remove', 'del'], takes: ['null', ...scalars] },
-      { names: ['cas', 'compare-and-set'], takes: ['list', 'gaps'] },
-      { ...reading(...scalars), takes: plain },
+      { names: ['put', 'write', 'set', 'delete', 'remove', 'del'], input: optionalScalars },
+      { names: ['append'], input: scalars },
+      cas,
+      { ...readOf(...scalars), input: plain },
     ],
-    fits: (history, usages) => hasKeys(history) && isTextStore(usages),
+    matches: isKeyValueStore,
     model: 'key-value',
   },
   {
@@ -163,195 +133,145 @@ export const dataTypes: readonly DataType[] = [
     operations: [
       {
         names: ['add', 'inc', 'increment', 'subtract', 'dec', 'decrement', 'add-and-get'],
-        takes: ['null', 'whole'],
+        input: ['null', 'integer'],
       },
-      reading('whole'),
+      readOf('integer'),
     ],
   },
   {
     name: 'set',
-    title: 'sets that elements are added to, and that are read as a whole',
+    title: 'sets that are read as a whole',
     operations: [
-      {
-        names: ['add', 'broadcast', 'remove', 'delete'],
-        takes: ['whole', 'scalar', 'list', 'gaps', 'map', 'steps'],
-      },
-      reading('list', 'steps'),
+      { names: ['add', 'broadcast', 'remove', 'delete'], input: [...items, 'sparse', 'steps'] },
+      readOf('list', 'steps'),
     ],
-    fits: ({ operations }) => showsWhatIsAdded(operations),
-    steps: registerSteps,
+    matches: readsMatchAdds,
+    steps: ['r', 'read', 'w', 'write'],
   },
   {
     name: 'membership',
-    title: 'sets that are asked about single elements',
+    title: 'sets with membership queries',
     operations: [
-      { names: ['add', 'remove', 'delete'], takes: ['whole', 'scalar', 'list', 'map'], isShared: true },
-      { names: ['contains', 'has'], takes: ['whole', 'scalar', 'list', 'map'], answers: ['scalar'] },
+      { names: ['add', 'remove', 'delete'], input: items, isShared: true },
+      { names: ['contains', 'has'], input: items, output: ['scalar'] },
     ],
     model: 'set',
   },
   {
     name: 'append-log',
-    title: 'logs that are appended to, and read as a whole or from a position',
-    operations: [{ names: ['append'], takes: ['whole', 'scalar', 'list', 'map'] }, reading('list')],
-    fits: ({ operations }) => showsWhatIsAdded(operations),
+    title: 'append-only logs that are read as a whole or from a position',
+    operations: [{ names: ['append'], input: items }, readOf('list')],
+    matches: readsMatchAdds,
     model: 'append-log',
   },
   {
     name: 'offset-log',
-    title: 'logs of messages that are polled by offset',
+    title: 'message logs that are polled by offset',
     operations: [
-      { names: ['send'], takes: ['whole', 'scalar', 'list', 'map'], answers: ['whole', 'null'] },
-      { names: ['poll'], takes: ['null', 'list'], answers: ['map', 'null'] },
+      { names: ['send'], input: items, output: ['integer', 'null'] },
+      { names: ['poll'], input: ['null', 'list'], output: ['map', 'null'] },
     ],
-    fits: ({ operations }) => pollsByOffset(operations),
+    matches: ({ operations }) => pollsByOffset(operations),
   },
-  {
-    name: 'queue',
-    title: 'queues that give items back in order',
-    operations: queueOperations,
-    fits: ({ operations }) => !pollsBatches(operations),
-    model: 'queue',
-  },
-  {
-    name: 'unordered-queue',
-    title: 'queues that give items back in any order',
-    operations: queueOperations,
-    fits: ({ operations }) => !pollsBatches(operations),
-  },
+  { name: 'queue', title: 'FIFO queues', ...queue, model: 'queue' },
+  { name: 'unordered-queue', title: 'unordered queues', ...queue },
   {
     name: 'stack',
     title: 'stacks',
-    operations: [{ names: ['push'], takes: ['whole', 'scalar', 'list', 'map'] }, { names: ['pop'] }],
+    operations: [{ names: ['push'], input: items }, { names: ['pop'] }],
     model: 'stack',
   },
   {
     name: 'bank',
-    title: 'a bank: transfers between accounts, and reads of all balances',
+    title: 'bank accounts with transfers and reads of all balances',
     operations: [
-      { names: ['transfer'], takes: ['map'] },
-      { names: ['initial'], takes: ['map', 'null'], isShared: true },
-      reading('map'),
-      { names: ['multi-read'], answers: ['map'], isShared: true },
+      { names: ['transfer'], input: ['map'] },
+      { names: ['initial'], input: ['map', 'null'], isShared: true },
+      readOf('map'),
+      multiRead,
     ],
     model: 'bank',
   },
   {
     name: 'lock',
     title: 'locks',
-    operations: [
-      { names: ['acquire', 'lock', 'release', 'unlock', 'fenced-write'] },
-      { names: ['read'], isShared: true },
-    ],
+    operations: [{ names: ['acquire', 'lock', 'release', 'unlock', 'fenced-write'] }, read],
     prepare: withNamedLocks,
   },
-  {
-    name: 'unique-ids',
-    title: 'a generator of unique ids',
-    operations: [{ names: ['generate'] }],
-  },
-  {
-    name: 'echo',
-    title: 'values that are sent to be sent back',
-    operations: [{ names: ['echo'] }],
-  },
+  { name: 'unique-ids', title: 'a unique ID generator', operations: [{ names: ['generate'] }] },
+  { name: 'echo', title: 'an echo service', operations: [{ names: ['echo'] }] },
   {
     name: 'rows',
-    title: 'rows that get an id when they are inserted',
+    title: 'rows with generated IDs',
     operations: [
-      { names: ['insert'], answers: ['null', ...scalars] },
-      { names: ['look-up'], answers: ['map', 'null'] },
-      { names: ['read'], isShared: true },
+      { names: ['insert'], output: optionalScalars },
+      { names: ['look-up'], output: ['map', 'null'] },
+      read,
     ],
-    fits: ({ operations }) => givesIds(operations),
+    matches: insertsReturnIds,
   },
   {
     name: 'bookings',
-    title: 'objects that are booked for some time',
-    operations: [
-      { names: ['book'], takes: ['map', 'null'] },
-      { names: ['read'], isShared: true },
-    ],
+    title: 'bookable resources',
+    operations: [{ names: ['book'], input: ['map', 'null'] }, read],
   },
-  {
-    name: 'pages',
-    title: 'pages that are opened and saved',
-    operations: [{ names: ['open'] }, { names: ['save'] }],
-  },
+  { name: 'pages', title: 'pages that are opened and saved', operations: [{ names: ['open', 'save'] }] },
   {
     name: 'texts',
-    title: 'texts that several users edit',
+    title: 'collaboratively edited documents',
     operations: [
-      { names: ['type'], takes: ['map', 'scalar'] },
-      { names: ['erase'], answers: ['null', 'scalar'] },
-      { names: ['read'], answers: ['null', 'scalar'], isShared: true },
+      { names: ['type'], input: ['map', 'scalar'] },
+      { names: ['erase'], output: ['null', 'scalar'] },
+      { ...read, output: ['null', 'scalar'] },
     ],
   },
   {
     name: 'comments',
-    title: 'comments that are written one by one, and read together',
+    title: 'comments that are written individually and read together',
     operations: [
-      { names: ['write', 'insert'], takes: scalars },
-      { names: ['read'], answers: ['null', 'list'], isShared: true },
+      { names: ['write', 'insert'], input: scalars },
+      { ...read, output: ['null', 'list'] },
     ],
-    fits: ({ operations }) => readsComments(operations),
+    matches: readsReturnSets,
     prepare: asSet,
     checkedAs: 'set',
     model: 'set',
   },
   {
     name: 'long-fork',
-    title: 'registers that are written one at a time and read together, as for long forks',
-    operations: transactions,
-    steps: registerSteps,
-    fits: writesOneAtATime,
+    title: 'registers that are written individually and read together',
+    ...transactions('w', 'write'),
+    matches: isLongForkWorkload,
     prepare: asRegisters,
     checkedAs: 'register',
   },
-  {
-    name: 'rw-register',
-    title: 'transactions that read and write registers',
-    operations: transactions,
-    steps: registerSteps,
-    prepare: asTransactions,
-  },
-  {
-    name: 'list-append',
-    title: 'transactions that append to lists and read them',
-    operations: transactions,
-    steps: ['r', 'read', 'append'],
-    prepare: asTransactions,
-  },
+  { name: 'rw-register', title: 'transactions that read and write registers', ...transactions('w', 'write') },
+  { name: 'list-append', title: 'transactions that append to and read lists', ...transactions('append') },
   {
     name: 'selected-rows',
-    title: 'transactions that add rows, remove them, and select them by a condition',
-    operations: transactions,
-    steps: ['r', 'read', 'add', 'remove'],
-    prepare: asTransactions,
+    title: 'transactions that add rows, remove them, and select them by a predicate',
+    ...transactions('add', 'remove'),
   },
   {
     name: 'counter-totals',
-    title: 'transactions that change counters and read the totals that they made',
-    operations: transactions,
-    steps: ['r', 'read', 'inc'],
-    fits: showsTotals,
+    title: 'transactions that increment counters and read the resulting totals',
+    ...transactions('inc'),
+    matches: totalsIdentifyWrites,
     prepare: asWritesOfTotals,
     checkedAs: 'rw-register',
   },
   {
     name: 'txn-counter',
-    title: 'transactions that change counters and read them',
-    operations: transactions,
-    steps: ['r', 'read', 'inc'],
-    prepare: asTransactions,
+    title: 'transactions that increment and read counters',
+    ...transactions('inc'),
     model: 'multi-counter',
   },
   {
     name: 'kafka',
-    title: 'logs of messages that are sent and polled by offset, as in Kafka',
+    title: 'Kafka-style message logs that are polled by offset',
     operations: [
-      { names: ['send', 'txn'], takes: ['steps'], answers: ['steps', 'null'] },
-      { names: ['poll'], takes: ['steps', 'null'], answers: ['steps', 'null'] },
+      { names: ['send', 'txn'], input: ['steps'], output: ['steps', 'null'] },
+      { names: ['poll'], input: ['steps', 'null'], output: ['steps', 'null'] },
       { names: ['assign', 'subscribe', 'crash', 'debug-topic-partitions'], isShared: true },
     ],
     steps: ['send', 'poll'],
@@ -360,70 +280,66 @@ export const dataTypes: readonly DataType[] = [
 ];
 
 /**
- * Recognises the subject of a history by all its operations, including those that failed. Returns undefined if no
- * subject has such operations with such values, or if there are none.
- */
-export function detectDataType(history: History): DataType | undefined {
-  const usages = operationUsage(history);
-  return usages.length === 0 ? undefined : dataTypes.find((dataType) => isAbout(dataType, history, usages));
-}
-
-/**
- * Returns the subject of this name.
- * @throws UnknownNameError that lists the subjects there are
+ * Returns the data type with a name.
+ * @throws UnknownNameError if there is none
  */
 export const dataTypeNamed = (name: string): DataType =>
   findNamed('data type', dataTypes, name, (dataType) => dataType.name);
 
-/** Returns why `subjectOf` did not recognise a history, as sentences for people. */
-export function explainUnrecognized(history: History): string {
+/** Returns the data type of a history, or undefined if none matches. */
+export function detectDataType(history: History): DataType | undefined {
   const usages = operationUsage(history);
-  if (usages.length === 0) return 'No client did anything: there is nothing to judge.';
-  const known = new Set(dataTypes.flatMap(({ operations }) => operations.flatMap(({ names }) => names)));
-  const foreign = usages.filter(({ name }) => !known.has(name));
-  if (foreign.length > 0) {
-    return `I do not know operations named ${listOf(foreign.map(({ name }) => name))}.`;
-  }
-  if (usages.every(({ name }) => readNames.includes(name))) {
-    return 'It has only reads, which do not tell what was read: --as says it, such as --as bank.';
-  }
-  if (pollsBatches(history.operations)) {
-    return 'Its polls return lists of [offset, message]. For a log, expected {KEY: {"from": OFFSET, "messages": [[OFFSET, MESSAGE], …]}}.';
-  }
-  return whyStepsUnknown(history) ?? `I know of nothing whose operations are ${listOf(usages.map(inWords))}.`;
+  return dataTypes.find(({ operations, steps: allowedSteps = [], matches }) => {
+    const signatures = usages.map(({ name, input, output, steps }) => {
+      const signature = operations.find(({ names }) => names.includes(name));
+      const fits =
+        isSubset(input, signature?.input) &&
+        isSubset(output, signature?.output) &&
+        isSubset(steps, allowedSteps);
+      return fits ? signature : undefined;
+    });
+    if (signatures.includes(undefined) || signatures.every((signature) => signature?.isShared)) return false;
+    return matches?.(history) ?? true;
+  });
 }
 
-/** Returns why the steps of a history's transactions are not known; undefined if it has no transactions. */
-function whyStepsUnknown({ operations }: History): string | undefined {
-  const steps = operations
-    .flatMap(({ f, input }) => (f === 'txn' && Array.isArray(input) ? (input as readonly Value[]) : []))
-    .flatMap((step) => (Array.isArray(step) && typeof step[0] === 'string' ? [step[0]] : []));
+const isSubset = <T>(found: ReadonlySet<T>, allowed: readonly T[] | undefined): boolean =>
+  allowed === undefined || [...found].every((item) => allowed.includes(item));
+
+/** Explains why no data type matches a history. */
+export function explainUnrecognized(history: History): string {
+  const names = operationUsage(history).map(({ name }) => name);
+  if (names.length === 0) return 'The history has no client operations.';
+  const known = dataTypes.flatMap(({ operations }) => operations.flatMap((signature) => signature.names));
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length > 0) return `Unknown operations: ${unknown.join(', ')}.`;
+  if (names.every((name) => ['read', 'get', 'multi-read'].includes(name))) {
+    return 'The history has only reads, which do not identify a data type. Choose one with --as, such as --as bank.';
+  }
+  if (pollsBatches(history)) {
+    return 'The polls return lists of [offset, message]. For a log, expected {KEY: {"from": OFFSET, "messages": [[OFFSET, MESSAGE], …]}}.';
+  }
+  const usages = operationUsage(history).map(describeUsage);
+  return explainSteps(history) ?? `No data type has the operations ${usages.join(', ')}.`;
+}
+
+/** Explains why the steps of a history's transactions match no data type, if it has transactions. */
+function explainSteps({ operations }: History): string | undefined {
+  const names = operations
+    .flatMap(({ f, input }) => (f === 'txn' && isList(input) ? input : []))
+    .flatMap((step) => (isList(step) && typeof step[0] === 'string' ? [step[0]] : []));
+  const steps = [...new Set(names)];
   if (steps.length === 0) return undefined;
-  const foreign = [...new Set(steps)].filter((step) => !stepNames.has(step));
-  if (foreign.length > 0) {
-    return `I do not know steps of transactions named ${listOf(foreign)}. There are ${listOf([...stepNames] as string[])}.`;
+  const unknown = steps.filter((step) => !stepNames.has(step));
+  if (unknown.length > 0) {
+    return `Unknown transaction steps: ${unknown.join(', ')}. Available: ${([...stepNames] as string[]).join(', ')}.`;
   }
-  const changes = [...new Set(steps)].filter((step) => !isReadStep([step, null]));
-  return `Its transactions have the steps ${listOf(changes)}, which are judged only apart: in one history they are w, append, inc, or add and remove.`;
+  const writes = steps.filter((step) => !isReadStep([step, null]));
+  return `The transactions mix the steps ${writes.join(', ')}. A history must use only one of: w, append, inc, or add and remove.`;
 }
 
-function inWords({ name, takes, answers }: OperationUsage): string {
-  const answered = [...answers].filter((shape) => shape !== 'null' && !takes.has(shape));
-  return answered.length === 0
-    ? name
-    : `${name} (which answers ${answered.map((one) => shapeWords[one]).join(' or ')})`;
+function describeUsage({ name, input, output }: OperationUsage): string {
+  const results = [...output].filter((shape) => shape !== 'null' && !input.has(shape));
+  if (results.length === 0) return name;
+  return `${name} (returning ${results.map((shape) => shapeDescriptions[shape]).join(' or ')})`;
 }
-
-const readNames = ['read', 'get', 'multi-read'];
-
-const shapeWords = {
-  null: 'nothing',
-  whole: 'a whole number',
-  scalar: 'a text or a fraction',
-  list: 'a list',
-  gaps: 'a list with nulls in it',
-  map: 'a map',
-  steps: 'the steps of a transaction',
-};
-
-const listOf = (names: readonly string[]): string => new Intl.ListFormat('en-GB').format(names);

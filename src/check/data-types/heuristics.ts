@@ -1,146 +1,116 @@
+// Summarizes the operations of a history, and distinguishes data types whose operations have the same names.
+
 import type { Scalar } from 'porcupine-ts';
 import { memoize } from '../../base/memoize.js';
-import type { Value } from '../../history/event.js';
+import { isList, isMap, type Value } from '../../history/event.js';
 import { type History, INSPECT, type Operation } from '../../history/operation.js';
 import { isListOfSteps } from '../../history/steps.js';
-import { isFields, isList, scalarOf } from '../core/values.js';
+import { isSameValue, scalarOf } from '../core/values.js';
 
-/**
- * The kinds of values by which subjects of histories are distinguished. `gaps` is a list that contains null, and
- * `steps` a list of operations within a transaction, such as `[["r", "x", null], ["append", "y", 3]]`.
- */
-export type Shape = 'null' | 'whole' | 'scalar' | 'list' | 'gaps' | 'map' | 'steps';
+/** The shapes of values that distinguish data types. */
+export const shapeDescriptions = {
+  null: 'nothing',
+  integer: 'an integer',
+  scalar: 'a string or a fraction',
+  list: 'a list',
+  sparse: 'a list with nulls',
+  map: 'a map',
+  steps: 'the steps of a transaction',
+};
 
-/** The operations of one name in a history, including those that failed, with the shapes of their values. */
+/** The shape of a value. */
+export type Shape = keyof typeof shapeDescriptions;
+
+/** The shapes of the arguments and results of all operations with one name. */
 export interface OperationUsage {
-  /** `Operation.f`. */
   readonly name: string;
-  /** Shapes of the arguments. */
-  readonly takes: ReadonlySet<Shape>;
-  /** Shapes of the answers of operations that are `ok`. */
-  readonly answers: ReadonlySet<Shape>;
-  /** Names of the steps of transactions, such as `r` and `append`. */
-  readonly steps: ReadonlySet<string>;
-}
-
-/** Returns the operations of a history by name, except for inspections of replicas, which any subject can have. */
-export const operationUsage = memoize(summarise);
-
-interface Summary {
-  readonly name: string;
-  readonly takes: Set<Shape>;
-  readonly answers: Set<Shape>;
+  readonly input: Set<Shape>;
+  readonly output: Set<Shape>;
+  /** The names of their transaction steps, such as `r` and `append`. */
   readonly steps: Set<string>;
 }
 
-function summarise({ operations }: History): readonly OperationUsage[] {
-  const byName = new Map<string, Summary>();
+/** Summarizes a history by operation name. It omits replica inspections, which any data type can have. */
+export const operationUsage = memoize(({ operations }: History): readonly OperationUsage[] => {
+  const byName = new Map<string, OperationUsage>();
   for (const { f, type, input, output } of operations) {
     if (f === INSPECT) continue;
     let usage = byName.get(f);
-    if (!usage) {
-      usage = { name: f, takes: new Set(), answers: new Set(), steps: new Set() };
-      byName.set(f, usage);
-    }
-    usage.takes.add(noteShape(input, usage));
-    if (type === 'ok') usage.answers.add(noteShape(output, usage));
+    if (!usage) byName.set(f, (usage = { name: f, input: new Set(), output: new Set(), steps: new Set() }));
+    usage.input.add(classify(input, usage));
+    if (type === 'ok') usage.output.add(classify(output, usage));
   }
   return [...byName.values()];
-}
+});
 
-function noteShape(value: Value, { name: operation, steps }: Summary): Shape {
-  // A transaction may have no steps.
-  if (operation === 'txn' && Array.isArray(value) && value.length === 0) return 'steps';
-  const shape = shapeOf(value);
-  if (shape === 'steps') for (const [name] of value as readonly (readonly [string])[]) steps.add(name);
-  return shape;
-}
-
-/** Returns the shape of a value. */
-export function shapeOf(value: Value): Shape {
+/** Returns the shape of a value, and records its steps in `usage`. */
+function classify(value: Value, usage: OperationUsage): Shape {
   if (value === null) return 'null';
-  if (Array.isArray(value)) return shapeOfList(value as readonly Value[]);
-  if (typeof value === 'object') return 'map';
-  return Number.isInteger(value) || typeof value === 'bigint' ? 'whole' : 'scalar';
+  if (typeof value !== 'object')
+    return Number.isInteger(value) || typeof value === 'bigint' ? 'integer' : 'scalar';
+  if (!isList(value)) return 'map';
+  if (!isListOfSteps(value) && !(usage.name === 'txn' && value.length === 0)) {
+    return value.includes(null) ? 'sparse' : 'list';
+  }
+  for (const [name] of value as readonly (readonly [string])[]) usage.steps.add(name);
+  return 'steps';
 }
 
-function shapeOfList(items: readonly Value[]): Shape {
-  if (isListOfSteps(items)) return 'steps';
-  return items.includes(null) ? 'gaps' : 'list';
-}
+/** Returns whether operations have keys and the names of a key-value store rather than a register. */
+export const isKeyValueStore = (history: History): boolean =>
+  operationUsage(history).some(({ name }) => ['put', 'append', 'delete', 'del', 'remove'].includes(name)) &&
+  history.operations.some(({ key }) => key !== undefined);
 
-/** Returns whether operations name keys. */
-export const hasKeys = ({
-  operations,
-}: {
-  readonly operations: readonly { readonly key?: string | undefined }[];
-}): boolean => operations.some(({ key }) => key !== undefined);
-
-/** Returns whether operations have the names of a key-value store, and not those of a register. */
-export const isTextStore = (usages: readonly OperationUsage[]): boolean =>
-  usages.some(({ name }) => ['put', 'append', 'delete', 'del', 'remove'].includes(name));
-
-/**
- * Returns whether reads answer the same kind of values as are written, if there are both. If numbers are written but
- * lists are read, the object is not a register.
- */
-export function readsWhatIsWritten(usages: readonly OperationUsage[]): boolean {
-  const shapesOf = (names: readonly string[], of: 'takes' | 'answers'): readonly Shape[] =>
+/** Returns whether reads return whole written values, rather than, say, lists of them or merged maps. */
+export function isRegisterLike(history: History): boolean {
+  const usages = operationUsage(history);
+  const shapesOf = (names: readonly string[], side: 'input' | 'output'): readonly Shape[] =>
     usages
-      .filter(({ name }) => names.includes(name))
-      .flatMap((usage) => [...usage[of]])
+      .flatMap((usage) => (names.includes(usage.name) ? [...usage[side]] : []))
       .filter((shape) => shape !== 'null');
-  const read = shapesOf(['read', 'get', 'r'], 'answers');
-  const written = shapesOf(['write', 'put', 'set', 'w'], 'takes');
-  return read.length === 0 || written.length === 0 || written.some((shape) => read.includes(shape));
+  if (areDisjoint(shapesOf(['read', 'get', 'r'], 'output'), shapesOf(['write', 'put', 'set', 'w'], 'input')))
+    return false;
+  if (!usages.some(({ name, input }) => name !== 'read' && input.has('map'))) return true;
+
+  const sizeOf = (value: Value): number => (isMap(value) ? Object.keys(value).length : 0);
+  let [largestWritten, largestRead] = [0, 0];
+  for (const { f, type, input, output } of history.operations) {
+    if (f !== 'read' && f !== 'get') largestWritten = Math.max(largestWritten, sizeOf(input));
+    else if (type === 'ok') largestRead = Math.max(largestRead, sizeOf(output));
+  }
+  return largestRead <= largestWritten;
 }
 
-/**
- * Returns whether reads show the same kind of elements as are added, if there are both. If lists are added but numbers
- * are shown, an operation probably adds several elements at once.
- */
-export function showsWhatIsAdded(operations: readonly Operation[]): boolean {
-  const kindOf = (value: Value): string => (isList(value) ? 'list' : isFields(value) ? 'map' : 'scalar');
+/** Returns whether two nonempty lists have no common element. */
+const areDisjoint = (a: readonly string[], b: readonly string[]): boolean =>
+  a.length > 0 && b.length > 0 && !a.some((item) => b.includes(item));
+
+/** Returns whether reads contain the kind of element that is added. If not, one operation probably adds several. */
+export function readsMatchAdds({ operations }: History): boolean {
+  const kindOf = (value: Value): string => (isList(value) ? 'list' : isMap(value) ? 'map' : 'scalar');
   const added = new Set<string>();
-  const shown = new Set<string>();
+  const read = new Set<string>();
   for (const { f, type, input, output } of operations) {
     if (f !== 'read' && f !== 'get') {
       added.add(kindOf(input));
-      // A pair may be a key with its value, which is asked about elsewhere.
+      // A pair may be a key and its value, which ambiguity resolution decides later.
       if (isList(input) && input.length === 2) added.add(kindOf(input[1] ?? null));
-    } else if (type === 'ok' && input === null && isList(output))
-      for (const element of output) shown.add(kindOf(element));
+    } else if (type === 'ok' && input === null && isList(output)) {
+      for (const element of output) read.add(kindOf(element));
+    }
   }
-  return added.size === 0 || shown.size === 0 || [...shown].some((kind) => added.has(kind));
+  return !areDisjoint([...added], [...read]);
 }
 
-/**
- * Returns whether a read answers a map with more names than any that was written: then writes change only a part of it,
- * and it is not the value of one register.
- */
-export function joinsMaps(operations: readonly Operation[], usages: readonly OperationUsage[]): boolean {
-  if (!usages.some(({ name, takes }) => name !== 'read' && takes.has('map'))) return false;
-  const sizeOf = (value: Operation['input']): number => (isFields(value) ? Object.keys(value).length : 0);
-  let [written, read] = [0, 0];
-  for (const { f, type, input, output } of operations) {
-    if (f !== 'read' && f !== 'get') written = Math.max(written, sizeOf(input));
-    else if (type === 'ok') read = Math.max(read, sizeOf(output));
-  }
-  return read > written;
+/** Returns whether inserts return IDs. A result that repeats the row is only an acknowledgment. */
+export function insertsReturnIds({ operations }: History): boolean {
+  const inserts = operations.filter(({ f, type }) => f === 'insert' && type === 'ok');
+  const returnsId = ({ input, output }: Operation): boolean => !isSameValue(input, output);
+  return inserts.length === 0 || inserts.some(returnsId) || operations.some(({ f }) => f === 'look-up');
 }
 
-/** Returns whether rows get ids. An answer that repeats the row is only an acknowledgement. */
-export function givesIds(operations: readonly Operation[]): boolean {
-  const answered = operations.filter(({ f, type }) => f === 'insert' && type === 'ok');
-  const isId = ({ input, output }: Operation): boolean => scalarOf(output) !== scalarOf(input);
-  return answered.length === 0 || answered.some(isId) || operations.some(({ f }) => f === 'look-up');
-}
-
-/**
- * Returns whether reads answer sets of written values. A list of two items of which one was never written is probably a
- * value with its version.
- */
-export function readsComments(operations: readonly Operation[]): boolean {
+/** Returns whether reads return sets. A pair with an element that was never written is probably a value and its version. */
+export function readsReturnSets({ operations }: History): boolean {
   const written = new Set(operations.filter(({ f }) => f !== 'read').map(({ input }) => scalarOf(input)));
   const lists = operations.flatMap(({ f, type, output }) =>
     f === 'read' && type === 'ok' && isList(output) ? [output.map(scalarOf)] : [],
@@ -150,13 +120,14 @@ export function readsComments(operations: readonly Operation[]): boolean {
   return lists.length > 0 && lists.every(isSet);
 }
 
-/**
- * Returns whether polls return messages by log and offset. If all of them return an empty map, it stands for "no messages", unless
- * that is what somebody sent to a queue.
- */
+/** Returns whether polls return messages by offset. If all return `{}`, that means "no messages" unless `{}` was sent. */
 export function pollsByOffset(operations: readonly Operation[]): boolean {
-  if (operations.some(isPollByOffset)) return true;
-  const isEmptyMap = (value: Value): boolean => isFields(value) && Object.keys(value).length === 0;
+  const hasOffsets = ({ f, output }: Operation): boolean => {
+    const [batch] = f === 'poll' && isMap(output) ? Object.values(output) : [];
+    return isMap(batch) && 'from' in batch && 'messages' in batch;
+  };
+  if (operations.some(hasOffsets)) return true;
+  const isEmptyMap = (value: Value): boolean => isMap(value) && Object.keys(value).length === 0;
   const polls = operations.filter(({ f, type }) => f === 'poll' && type === 'ok');
   return (
     polls.length > 0 &&
@@ -165,17 +136,11 @@ export function pollsByOffset(operations: readonly Operation[]): boolean {
   );
 }
 
-/** Returns whether the answer of a poll contains offsets. */
-function isPollByOffset({ f, output }: Operation): boolean {
-  const [polled = null] = f === 'poll' && isFields(output) ? Object.values(output) : [];
-  return isFields(polled) && 'from' in polled && 'messages' in polled;
-}
-
 /**
- * Returns whether polls return batches of `[offset, message]` pairs although no such batch was sent. That is a log in
- * an unknown notation; as a queue, every batch would look like an item that nobody enqueued.
+ * Returns whether polls return batches of `[offset, message]` pairs that were never sent. That is a log in an unsupported
+ * notation. Checked as a queue, every batch would be an unexpected item.
  */
-export function pollsBatches(operations: readonly Operation[]): boolean {
+export function pollsBatches({ operations }: History): boolean {
   const isEntry = (entry: Value): boolean =>
     isList(entry) && entry.length === 2 && Number.isInteger(entry[0]);
   const isBatch = (value: Value): boolean => isList(value) && value.length > 0 && value.every(isEntry);

@@ -1,37 +1,35 @@
+// Infers what registers and counters contained before a history began, and rewrites the history for checkers, which assume
+// that registers start at null and counters at 0.
+
+import { mapOperations } from './normalize.js';
 import type { Anomaly } from '../../api/anomaly.js';
 import type { GuaranteeResult } from '../../api/verdict.js';
-import type { Value } from '../../history/event.js';
+import { isList, isMap, type Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isReadStep, keyOfStep, stepsOf } from '../../history/steps.js';
-import { isFields, isList, scalarOf } from '../core/values.js';
+import { isSameValue } from '../core/values.js';
 
-/** Initial values of registers by key; null if a key is missing. */
+/** Initial values by key. A missing key has the default. */
 export type InitialValues = ReadonlyMap<string | undefined, Value>;
 
-const reading: ReadonlySet<string> = new Set(['read', 'get', 'r', 'multi-read']);
-const comparing: ReadonlySet<string> = new Set(['cas', 'compare-and-set']);
-
-/** A register's key, and a value of the register. */
 type Entry = readonly [key: string | undefined, value: Value];
 
-/**
- * Returns the values that an operation saw in registers and had not written itself: those of reads, and the value that
- * a compare-and-set replaced.
- */
-function seenBy({ f, type, key, input, output }: Operation): readonly Entry[] {
+const READS: ReadonlySet<string> = new Set(['read', 'get', 'r', 'multi-read']);
+const CAS: ReadonlySet<string> = new Set(['cas', 'compare-and-set']);
+
+/** Returns the external reads of an operation, including the value that a compare-and-set replaced. */
+function readBy({ f, type, key, input, output }: Operation): readonly Entry[] {
   if (type !== 'ok') return [];
   if (f === 'txn') {
-    const own = new Set<string>();
+    const written = new Set<string>();
     return stepsOf(output).flatMap((step): readonly Entry[] => {
       const name = keyOfStep(step);
-      if (isReadStep(step)) return own.has(name) ? [] : [[name, step[2] ?? null]];
-      own.add(name);
-      return [];
+      if (!isReadStep(step)) written.add(name);
+      return written.has(name) ? [] : [[name, step[2] ?? null]];
     });
   }
-  if (reading.has(f))
-    return f === 'multi-read' && isFields(output) ? Object.entries(output) : [[key, output]];
-  return comparing.has(f) && isList(input) && output !== false ? [[key, input[0] ?? null]] : [];
+  if (READS.has(f)) return f === 'multi-read' && isMap(output) ? Object.entries(output) : [[key, output]];
+  return CAS.has(f) && isList(input) && output !== false ? [[key, input[0] ?? null]] : [];
 }
 
 /** Returns the values that an operation tried to write. */
@@ -39,69 +37,69 @@ function writtenBy({ f, key, input }: Operation): readonly Entry[] {
   if (f === 'txn') {
     return stepsOf(input).flatMap((step) => (isReadStep(step) ? [] : [[keyOfStep(step), step[2] ?? null]]));
   }
-  if (reading.has(f)) return [];
-  const values = comparing.has(f) && isList(input) ? input.slice(1) : [input];
+  if (READS.has(f)) return [];
+  const values = CAS.has(f) && isList(input) ? input.slice(1) : [input];
   return values.map((value) => [key, value]);
 }
 
-const isSame = (a: Value, b: Value): boolean => scalarOf(a) === scalarOf(b);
-
-/**
- * Returns the initial values of registers, as far as the history shows them: for each key the first value seen, unless
- * it had been written by then. Other keys are missing.
- * @param counts which writes count: those that had `begun` before the operation that saw the value ended, or only
- *   those that had `ended` before it began
- */
-export function inferInitialValues({ operations }: History, counts: 'invoked' | 'completed'): InitialValues {
-  const first = new Map<string | undefined, { readonly by: Operation; readonly value: Value }>();
-  for (const by of operations) {
-    for (const [key, value] of seenBy(by)) {
-      if (by.completedIndex < (first.get(key)?.by.completedIndex ?? Infinity)) first.set(key, { by, value });
+/** Returns, for each key, the first read to complete and its value. */
+function firstReads({ operations }: History, entriesOf: (operation: Operation) => readonly Entry[]) {
+  const first = new Map<string | undefined, { readonly read: Operation; readonly value: Value }>();
+  for (const read of operations) {
+    for (const [key, value] of entriesOf(read)) {
+      if (read.completedIndex < (first.get(key)?.read.completedIndex ?? Infinity))
+        first.set(key, { read, value });
     }
   }
-  for (const operation of operations) {
-    for (const [key, written] of writtenBy(operation)) {
-      const seen = first.get(key);
-      if (!seen || !isSame(written, seen.value)) continue;
-      // Transactions write unique values, so this is the write that was read, even if it came later.
-      if (operation.f === 'txn') first.delete(key);
-      if (seen.by === operation) continue;
-      // A failed write whose value was seen is a more likely source than an initial value, unless values are written
-      // repeatedly.
-      const isBefore =
-        counts === 'invoked'
-          ? operation.index < seen.by.completedIndex
-          : operation.type !== 'fail' && operation.completedIndex < seen.by.index;
-      if (isBefore) first.delete(key);
-    }
-  }
-  const found = Array.from(first, ([key, { value }]) => [key, value] as const);
-  return new Map(found.filter(([, value]) => value !== null));
+  return first;
 }
 
 /**
- * Returns whether one of these supposed initial values was read from a register before any write to it was acknowledged. Otherwise
- * nothing suggests that the registers were loaded before the history began.
+ * Returns the first value read from each register, unless a write explains it.
+ * @param writes which writes count: those `invoked` before the read completed, or only those `completed` before it began
  */
+export function inferInitialValues(history: History, writes: 'invoked' | 'completed'): InitialValues {
+  const first = firstReads(history, readBy);
+  for (const write of history.operations) {
+    for (const [key, value] of writtenBy(write)) {
+      const candidate = first.get(key);
+      if (!candidate || !isSameValue(value, candidate.value)) continue;
+      const { read } = candidate;
+      // If values are unique, even a failed write is a more likely source than an initial value.
+      const isEarlier =
+        writes === 'invoked'
+          ? write.index < read.completedIndex
+          : write.type !== 'fail' && write.completedIndex < read.index;
+      // Transactions write unique values, so the read observed this write even if it came later.
+      if (write.f === 'txn' || (write !== read && isEarlier)) first.delete(key);
+    }
+  }
+  return new Map([...first].flatMap(([key, { value }]) => (value === null ? [] : [[key, value]])));
+}
+
+/** Returns whether one of the values was read before any write to its key completed, which suggests preloading. */
 export function isReadBeforeWrites({ operations }: History, values: InitialValues): boolean {
   const firstAcknowledged = new Map<string | undefined, number>();
-  // Operations are in order of invocation, so every write that completed before one began has been visited.
-  return operations.some((operation) => {
-    const isEarly = ([key, value]: Entry): boolean =>
-      values.has(key) &&
-      isSame(value, values.get(key) ?? null) &&
-      operation.index < (firstAcknowledged.get(key) ?? Infinity);
-    if (seenBy(operation).some(isEarly)) return true;
-    for (const [key] of operation.type === 'ok' ? writtenBy(operation) : [])
-      firstAcknowledged.set(key, Math.min(operation.completedIndex, firstAcknowledged.get(key) ?? Infinity));
-    return false;
-  });
+  const acknowledgedAt = (key: string | undefined): number => firstAcknowledged.get(key) ?? Infinity;
+  // Operations are in invocation order, so every write that completed before an operation has been visited.
+  for (const operation of operations) {
+    for (const [key, value] of readBy(operation)) {
+      if (isInitial(values, key, value) && operation.index < acknowledgedAt(key)) return true;
+    }
+    for (const [key] of operation.type === 'ok' ? writtenBy(operation) : []) {
+      firstAcknowledged.set(key, Math.min(operation.completedIndex, acknowledgedAt(key)));
+    }
+  }
+  return false;
 }
 
+const isInitial = (values: InitialValues, key: string | undefined, value: Value): boolean =>
+  values.has(key) && isSameValue(value, values.get(key) ?? null);
+
 /**
- * Returns 0, `''` or false if the registers of a transaction history evidently start with it, as in many published histories: no read
- * returns null, and one returns that value from a key to which no transaction writes it. Any other value may be garbage, so only the
- * user can declare it to be the initial one.
+ * Returns 0, `''` or false if transactional registers evidently start with that value, as in many published histories: no
+ * read returns null, and one returns that value although it was never written to the key. Any other value may be garbage,
+ * so only the user can declare it initial.
  */
 export function zeroValueIn({ operations }: History): Value | undefined {
   const read = new Map<string, Value>();
@@ -118,94 +116,73 @@ export function zeroValueIn({ operations }: History): Value | undefined {
   return [...read].find(([name]) => !written.has(name))?.[1];
 }
 
-/**
- * Returns the history as if registers had held null at first, which the checkers of registers assume: reads answer null
- * instead of the initial value. Returns undefined if the initial value cannot be distinguished from others, because a
- * client writes it or null, or reads null.
- */
-export function withNullAsInitial(history: History, initial: InitialValues): History | undefined {
-  const isInitial = (key: string | undefined, value: Value): boolean => {
-    const held = initial.get(key);
-    return held !== undefined && isSame(value, held);
-  };
-  const isUnclear = (operation: Operation): boolean =>
-    writtenBy(operation).some(
-      ([key, value]) => initial.has(key) && (value === null || isInitial(key, value)),
-    ) || seenBy(operation).some(([key, value]) => initial.has(key) && value === null);
-  if (history.operations.some(isUnclear)) return undefined;
-  const emptied = (key: string | undefined, value: Value): Value => (isInitial(key, value) ? null : value);
-  return {
-    ...history,
-    operations: history.operations.map((operation): Operation => {
-      const { f, key, output } = operation;
-      if (operation.type !== 'ok' || !reading.has(f)) return operation;
-      if (f !== 'multi-read' || !isFields(output)) return { ...operation, output: emptied(key, output) };
-      const entries = Object.entries(output).map(([one, value]) => [one, emptied(one, value)] as const);
-      return { ...operation, output: Object.fromEntries(entries) };
-    }),
-  };
+/** Returns the same initial value for every key in a history. */
+export function forAllKeys(initial: Value, { operations }: History): InitialValues {
+  const keys = operations.flatMap(({ f, key, input, output }): readonly (string | undefined)[] => {
+    if (f === 'txn') return stepsOf(input).map(keyOfStep);
+    return f === 'multi-read' && isMap(output) ? Object.keys(output) : [key];
+  });
+  return new Map(keys.map((key) => [key, initial]));
 }
 
 /**
- * Returns the history with a write of each initial value before all other operations, for models whose registers hold
- * null at first. The indexes of these writes are negative.
- * @param f name of the writes: `write` or `swap`
+ * Replaces initial values with null in all reads. Returns undefined if that would be ambiguous, because a client writes
+ * the initial value, or writes or reads null.
  */
-export function withInitialWrites(history: History, initial: InitialValues, f: string): History {
-  const writes = Array.from(initial, ([key, value], position): Operation => {
+export function withNullAsInitial(history: History, initial: InitialValues): History | undefined {
+  const isNull = ([key, value]: Entry): boolean => initial.has(key) && value === null;
+  const isAmbiguous = (operation: Operation): boolean =>
+    writtenBy(operation).some((entry) => isNull(entry) || isInitial(initial, ...entry)) ||
+    readBy(operation).some(isNull);
+  if (history.operations.some(isAmbiguous)) return undefined;
+  const replace = (...[key, value]: Entry): Value => (isInitial(initial, key, value) ? null : value);
+  return mapOperations(history, (operation) => {
+    const { f, type, key, output } = operation;
+    if (type !== 'ok' || !READS.has(f)) return operation;
+    if (f !== 'multi-read' || !isMap(output)) return { ...operation, output: replace(key, output) };
+    const entries = Object.entries(output).map(([name, value]) => [name, replace(name, value)] as const);
+    return { ...operation, output: Object.fromEntries(entries) };
+  });
+}
+
+/** Prepends a write of each initial value to a history. These writes have negative indexes. */
+export function withInitialWrites(history: History, initial: InitialValues, f: 'write' | 'swap'): History {
+  const fields = { process: -1, f, type: 'ok', invokedAt: 0, completedAt: 0, endedAt: 0 } as const;
+  const writes = Array.from(initial, ([key, input], position): Operation => {
     const index = 2 * (position - initial.size);
-    const times = { invokedAt: 0, completedAt: 0, endedAt: 0 };
-    const output = f === 'swap' ? null : value;
-    const about = key === undefined ? {} : { key };
-    return {
-      index,
-      process: -1,
-      f,
-      ...about,
-      input: value,
-      output,
-      type: 'ok',
-      ...times,
-      completedIndex: index + 1,
-    };
+    const output = f === 'swap' ? null : input;
+    return { ...fields, index, completedIndex: index + 1, input, output, ...(key !== undefined && { key }) };
   });
   return { ...history, operations: [...writes, ...history.operations] };
 }
 
-const answering: ReadonlySet<string> = new Set(['read', 'get', 'add-and-get']);
 const isCount = (value: Value | undefined): value is number => Number.isSafeInteger(value);
 
-/**
- * Returns the initial values of counters, as far as the history shows them, by key: the first answer, if no change of
- * the counter had begun by then. Keys without such an answer are missing; their counters begin at 0.
- */
-export function inferInitialCounts({ operations }: History): InitialValues {
-  const first = new Map<string | undefined, Operation>();
-  for (const operation of operations) {
-    if (operation.type !== 'ok' || !answering.has(operation.f) || !isCount(operation.output)) continue;
-    const known = first.get(operation.key);
-    if (!known || operation.completedIndex < known.completedIndex) first.set(operation.key, operation);
+const returnsCount = (operation: Operation): operation is Operation & { readonly output: number } =>
+  ['read', 'get', 'add-and-get'].includes(operation.f) && isCount(operation.output);
+
+/** Returns the first value read from each counter, unless it is 0 or an update had begun by then. */
+export function inferInitialCounts(history: History): InitialValues {
+  const first = firstReads(history, (read) =>
+    read.type === 'ok' && returnsCount(read) ? [[read.key, read.output]] : [],
+  );
+  for (const { f, key, index } of history.operations) {
+    if (f !== 'read' && f !== 'get' && index < (first.get(key)?.read.completedIndex ?? -Infinity))
+      first.delete(key);
   }
-  const isChange = ({ f }: Operation): boolean => f !== 'read' && f !== 'get';
-  for (const operation of operations) {
-    const read = first.get(operation.key);
-    if (read && isChange(operation) && operation.index < read.completedIndex) first.delete(operation.key);
-  }
-  const found = Array.from(first, ([key, { output }]) => [key, output] as const);
-  return new Map(found.filter(([, value]) => value !== 0));
+  return new Map([...first].flatMap(([key, { value }]) => (value === 0 ? [] : [[key, value]])));
 }
 
-/** Returns the history as if all counters had begun at 0. */
-export function withCountersFromZero(history: History, initial: InitialValues): History {
-  const reduced = (operation: Operation): Operation => {
-    const held = initial.get(operation.key);
-    if (!isCount(held) || !answering.has(operation.f) || !isCount(operation.output)) return operation;
-    return { ...operation, output: operation.output - held };
-  };
-  return { ...history, operations: history.operations.map(reduced) };
-}
+/** Subtracts the initial values from all counter reads. */
+export const withCountersFromZero = (history: History, initial: InitialValues): History =>
+  mapOperations(history, (operation) => {
+    const offset = initial.get(operation.key);
+    return isCount(offset) && returnsCount(operation)
+      ? { ...operation, output: operation.output - offset }
+      : operation;
+  });
 
-/** Converts the numbers in the anomalies of such a history back to those that clients saw. */
+/** Adds the initial values back to the numbers in anomalies, so that they match what clients saw. */
 export function withInitialCounts(
   results: readonly GuaranteeResult[],
   initial: InitialValues,
@@ -219,13 +196,4 @@ export function withInitialCounts(
     return { ...anomaly, facts: Object.fromEntries(facts) };
   };
   return results.map((result) => ({ ...result, anomalies: result.anomalies.map(restore) }));
-}
-
-/** Returns the same initial value for every key in a history. */
-export function forAllKeys(initial: Value, { operations }: History): InitialValues {
-  const keys = operations.flatMap(({ f, key, input, output }): readonly (string | undefined)[] => {
-    if (f === 'txn') return stepsOf(input).map(keyOfStep);
-    return f === 'multi-read' && isFields(output) ? Object.keys(output) : [key];
-  });
-  return new Map(keys.map((key) => [key, initial]));
 }

@@ -5,7 +5,7 @@
 
 import type { Anomaly } from '../../api/anomaly.js';
 import type { Findings } from '../../api/checker.js';
-import { openingActor } from '../../api/explainer.js';
+import { capitalizedActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
@@ -150,7 +150,7 @@ export const terryMonotonicWrites = defineRegisterChecker({
           ? say`the replicas consider ${dependency} the newer of the two. ${strong('Their version order contradicts session order.')}`
           : say`at ${explainer.at(atMs * 1e6)}, replica ${node} had applied that write and still stored a version older than ${dependency}. ${strong('It applied a write without its dependency.')}`;
         return {
-          sentence: say`${openingActor(by)} ${by === first ? 'wrote' : 'read'} ${dependency}, and then wrote ${explainer.pair(write.input, write, write.key)}. But ${outcome}`,
+          sentence: say`${capitalizedActor(by)} ${by === first ? 'wrote' : 'read'} ${dependency}, and then wrote ${explainer.pair(write.input, write, write.key)}. But ${outcome}`,
         };
       },
     },

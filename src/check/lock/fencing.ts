@@ -1,13 +1,12 @@
 import type { Integer } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
-import { HistoryError, positionOf } from '../../history/event.js';
+import { HistoryError, isMap, positionOf } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
 import { inEventOrder } from '../core/event-order.js';
-import { isFields } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 import { doubtAbout, hasNoSmallerToken, type HoldPair, isToken, lockOperations, locksOf } from './holds.js';
 
@@ -57,7 +56,7 @@ export const fencing = defineChecker({
         const release = explainer.operations.length > 2 ? explainer.operations[1] : undefined;
         const released = release ? ` and began to release it at ${explainer.at(release.invokedAt)}` : '';
         return {
-          sentence: say`${openingActor(first)} was given ${explainer.key} with the token ${explainer.value(explainer.fact('before'))} at ${explainer.at(first.completedAt)}${released}. At ${explainer.at(second.completedAt)} ${theActor(second)} was given it with the token ${explainer.value(explainer.fact('token'))}, which is not greater: ${strong('by their tokens nobody can tell who is the later holder.')}`,
+          sentence: say`${capitalizedActor(first)} was given ${explainer.key} with the token ${explainer.value(explainer.fact('before'))} at ${explainer.at(first.completedAt)}${released}. At ${explainer.at(second.completedAt)} ${actorName(second)} was given it with the token ${explainer.value(explainer.fact('token'))}, which is not greater: ${strong('by their tokens nobody can tell who is the later holder.')}`,
         };
       },
     },
@@ -69,7 +68,7 @@ export const fencing = defineChecker({
         const [newer, stale] = explainer.operations;
         if (!newer || !stale) return undefined;
         return {
-          sentence: say`${openingActor(newer)} wrote to ${explainer.key} with the token ${explainer.value(explainer.fact('before'))}, and that was accepted at ${explainer.at(newer.completedAt)}. At ${explainer.at(stale.invokedAt)} ${theActor(stale)} began to write with the token ${explainer.value(explainer.fact('token'))}, and was accepted, too: ${strong('a holder that had been replaced could still write.')}`,
+          sentence: say`${capitalizedActor(newer)} wrote to ${explainer.key} with the token ${explainer.value(explainer.fact('before'))}, and that was accepted at ${explainer.at(newer.completedAt)}. At ${explainer.at(stale.invokedAt)} ${actorName(stale)} began to write with the token ${explainer.value(explainer.fact('token'))}, and was accepted, too: ${strong('a holder that had been replaced could still write.')}`,
         };
       },
     },
@@ -144,7 +143,7 @@ function staleToken(newer: Operation, before: Integer, write: Operation, token: 
 function tokenWritten(operation: Operation): Integer {
   const { input, output } = operation;
   for (const value of [output, input]) {
-    const token = isFields(value) ? (value['token'] ?? value['fence']) : value === input ? value : undefined;
+    const token = isMap(value) ? (value['token'] ?? value['fence']) : value === input ? value : undefined;
     if (isToken(token)) return token;
   }
   throw new HistoryError(

@@ -1,7 +1,7 @@
 import type { Integer } from 'porcupine-ts';
+import { isMap } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { inEventOrder } from '../core/event-order.js';
-import { isFields } from '../core/values.js';
 
 const acquiring = ['acquire', 'lock'];
 const releasing = ['release', 'unlock'];
@@ -132,6 +132,6 @@ export const isToken = (value: unknown): value is Integer =>
  * acknowledgement.
  */
 function tokenOf({ input, output }: Operation): Integer | undefined {
-  const token = isFields(output) ? (output['fence'] ?? output['token']) : output;
+  const token = isMap(output) ? (output['fence'] ?? output['token']) : output;
   return isToken(token) && output !== input ? token : undefined;
 }

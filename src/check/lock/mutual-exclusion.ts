@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
 import { Witness } from '../core/witness.js';
 import { doubtAbout, type HoldPair, lockOperations, locksOf } from './holds.js';
@@ -46,7 +46,7 @@ export const mutualExclusion = defineChecker({
             ? say`did not begin to release it before ${explainer.at(until)}`
             : say`never began to release it`;
         return {
-          sentence: say`${openingActor(first)} was given ${explainer.key} at ${explainer.at(first.completedAt)}, and ${kept}. Yet at ${explainer.at(second.completedAt)} ${theActor(second)} was given it, too: ${strong('two held it at once.')}`,
+          sentence: say`${capitalizedActor(first)} was given ${explainer.key} at ${explainer.at(first.completedAt)}, and ${kept}. Yet at ${explainer.at(second.completedAt)} ${actorName(second)} was given it, too: ${strong('two held it at once.')}`,
         };
       },
     },

@@ -2,7 +2,7 @@
 
 import type { Reason, Relation } from '../../api/anomaly.js';
 import type { FoundAnomaly } from '../../api/checker.js';
-import { type AnomalyDescription, type Explainer, openingActor, theActor } from '../../api/explainer.js';
+import { actorName, type AnomalyDescription, capitalizedActor, type Explainer } from '../../api/explainer.js';
 import { formatTimes } from '../../base/format.js';
 import { type Part, say, type Sentence, strong, valuePart } from '../../base/sentence.js';
 import { showKey } from '../../history/describe.js';
@@ -56,7 +56,7 @@ class Phrases {
   }
 
   /** `Client 3` or `client 3`, linked to the operation. */
-  actor(role: Role, format = theActor): Part {
+  actor(role: Role, format = actorName): Part {
     return { text: format(this.op(role)), operation: this.op(role).index };
   }
 
@@ -76,7 +76,7 @@ class Phrases {
   source(role: Role, message?: keyof LogFacts, offset?: Offset): Sentence {
     const { f } = this.op(role);
     const operation = f === 'send' || f === 'poll' ? f : 'transaction';
-    return say`${this.actor(role, openingActor)}'s ${operation}, completed ${this.time(role)}, shows ${this.record(message, offset)} of log ${this.explainer.key}`;
+    return say`${this.actor(role, capitalizedActor)}'s ${operation}, completed ${this.time(role)}, shows ${this.record(message, offset)} of log ${this.explainer.key}`;
   }
 
   /** Describes the committed send of a message. */
@@ -86,7 +86,7 @@ class Phrases {
     const polled = this.has('earlierPoll')
       ? say`, and ${this.actor('earlierPoll')} polled it ${this.time('earlierPoll')}`
       : [];
-    return say`${this.actor('send', openingActor)} sent ${this.record()} to log ${this.explainer.key}, ${outcome}${polled}`;
+    return say`${this.actor('send', capitalizedActor)} sent ${this.record()} to log ${this.explainer.key}, ${outcome}${polled}`;
   }
 
   /** Describes a poll that went past a message without returning it. */
@@ -94,12 +94,12 @@ class Phrases {
     const reached = this.has('reached') ? say`offset ${this.value('reached')}` : 'the end';
     const committed = this.has('abortedPoll') ? 'committed poll' : 'poll';
     const polls = this.has('earlierPoll') ? 'final poll' : committed;
-    return say`${this.actor('poll', openingActor)} reached ${reached} of that log ${this.time('poll')}, but no ${polls} returned message ${this.value('message')}`;
+    return say`${this.actor('poll', capitalizedActor)} reached ${reached} of that log ${this.time('poll')}, but no ${polls} returned message ${this.value('message')}`;
   }
 
   /** Describes the position at which a poll had to start. */
   get started(): Sentence {
-    const [actor, { key }] = [this.actor('poll', openingActor), this.explainer];
+    const [actor, { key }] = [this.actor('poll', capitalizedActor), this.explainer];
     if (this.has('from')) return say`${actor} polled log ${key} from offset ${this.value('from')} and`;
     if (!this.has('after')) return say`${actor} rewound to the beginning of log ${key}, and its next poll`;
     return say`${actor} had polled log ${key} up to offset ${this.value('after')}, and its next poll`;
@@ -164,7 +164,7 @@ function explainCycle(title: string, hint = ''): AnomalyDescription<LogFacts> {
 }
 
 const reversedSends = (facts: Phrases): Sentence =>
-  say`${facts.actor('send', openingActor)} sent ${facts.value('otherMessage')} and then ${facts.value('message')} to log ${facts.explainer.key}. The first is at offset ${facts.value('otherOffset')} and the second at offset ${facts.value('offset')}: ${strong("the log reversed a producer's messages.")}`;
+  say`${facts.actor('send', capitalizedActor)} sent ${facts.value('otherMessage')} and then ${facts.value('message')} to log ${facts.explainer.key}. The first is at offset ${facts.value('otherOffset')} and the second at offset ${facts.value('offset')}: ${strong("the log reversed a producer's messages.")}`;
 
 /** The explanation of each anomaly of logs. docs/logs.md maps the names to Jepsen's. */
 export const logAnomalies = {
@@ -193,7 +193,7 @@ export const logAnomalies = {
     'Message polled before it was sent',
     ['poll', 'send'],
     (facts) =>
-      say`${facts.source('poll')}. ${facts.actor('send', openingActor)} did not start sending it until ${facts.explainer.at(facts.op('send').invokedAt)}: ${strong('it was polled before it was sent.')}`,
+      say`${facts.source('poll')}. ${facts.actor('send', capitalizedActor)} did not start sending it until ${facts.explainer.at(facts.op('send').invokedAt)}: ${strong('it was polled before it was sent.')}`,
   ),
   'aborted-message': explain(
     'Aborted read (G1a)',
@@ -205,7 +205,7 @@ export const logAnomalies = {
     'Precommitted read',
     ['poll'],
     (facts) =>
-      say`${facts.actor('poll', openingActor)} sent ${facts.record()} to log ${facts.explainer.key} and polled it in the same transaction: ${strong('a message must not be visible before its transaction commits.')}`,
+      say`${facts.actor('poll', capitalizedActor)} sent ${facts.record()} to log ${facts.explainer.key} and polled it in the same transaction: ${strong('a message must not be visible before its transaction commits.')}`,
   ),
   'duplicate-message': explain('Duplicate message', ['source', 'otherSource'], (facts) => {
     const { sends, copies } = facts.explainer.facts;
@@ -227,7 +227,7 @@ export const logAnomalies = {
     'Message inserted before a polled offset',
     ['poll', 'send'],
     (facts) =>
-      say`${facts.source('poll', 'otherMessage', 'otherOffset')}. ${facts.actor('send', openingActor)} later started a send that stored ${facts.record()}: ${strong('a log grows only at its end.')}`,
+      say`${facts.source('poll', 'otherMessage', 'otherOffset')}. ${facts.actor('send', capitalizedActor)} later started a send that stored ${facts.record()}: ${strong('a log grows only at its end.')}`,
   ),
   'nonmonotonic-poll': explain(
     'Non-monotonic poll',
@@ -249,7 +249,7 @@ export const logAnomalies = {
     'Poll skip within an operation',
     ['source', 'poll'],
     (facts) =>
-      say`${facts.source('source')}. ${facts.actor('poll', openingActor)} polled offset ${facts.value('after')} and then offset ${facts.value('next')} ${facts.time('poll')}: ${facts.skipped}`,
+      say`${facts.source('source')}. ${facts.actor('poll', capitalizedActor)} polled offset ${facts.value('after')} and then offset ${facts.value('next')} ${facts.time('poll')}: ${facts.skipped}`,
   ),
   'log-g0': explainCycle(
     'Write cycle (G0) in logs',

@@ -11,8 +11,8 @@
  * - A rebalance, which `rebalance-log` records, may move the position anywhere.
  */
 import { firstIndex } from '../../base/binary-search.js';
+import { isList } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
-import { isList } from '../core/values.js';
 import { type LogAnomaly, logAnomaly, type LogFacts, relate } from './anomalies.js';
 import { type Batch, logName, type LogOperation, type LogRecord } from './log-history.js';
 import type { Log, LogIndex, Message } from './log-index.js';

@@ -7,11 +7,10 @@
  * Jepsen's are micro-operations of a `send`, `poll` or `txn`. Its polls do not say where they start; consumers.ts
  * derives that from earlier polls and from `assign` and `subscribe`.
  */
-import { completionPositionOf, HistoryError, type Value } from '../../history/event.js';
+import { completionPositionOf, HistoryError, isList, isMap, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isLogTransaction, keyOfStep, type Step } from '../../history/steps.js';
-import { isFields, isList } from '../core/values.js';
 import { pollsByOffset } from '../data-types/heuristics.js';
 
 /** The names of all operations in log histories. */
@@ -104,7 +103,7 @@ function parseSteps(op: Operation, steps: readonly Step[], sendsLists: boolean):
     const polled = step.at(1) ?? null;
     if (polled === null) continue;
     const expected = '[:poll {KEY [[OFFSET MESSAGE] …]}]';
-    if (!isFields(polled)) throw malformed(op, expected, polled);
+    if (!isMap(polled)) throw malformed(op, expected, polled);
     hasPolled = true;
     for (const batch of batches.values()) batch.endsEmpty = true;
     for (const [key, records] of Object.entries(polled)) {
@@ -121,9 +120,9 @@ function parseSteps(op: Operation, steps: readonly Step[], sendsLists: boolean):
 function parsePoll(op: Operation): Batch[] {
   const { output } = op;
   const expected = '{"KEY": {"from": OFFSET, "messages": [[OFFSET, MESSAGE], …]}}';
-  if (!isFields(output)) throw malformed(op, expected, output);
+  if (!isMap(output)) throw malformed(op, expected, output);
   return Object.entries(output).map(([key, polled]) => {
-    const { from, messages = null } = isFields(polled) ? polled : {};
+    const { from, messages = null } = isMap(polled) ? polled : {};
     if (typeof from !== 'number' || !isList(messages) || !messages.every(isRecord))
       throw malformed(op, expected, output);
     return { key, from, records: [...messages], endsEmpty: messages.length === 0 };

@@ -1,145 +1,128 @@
+// Checks linearizability (Herlihy and Wing, TOPLAS 1990) against a sequential specification, using `porcupine-ts`.
+//
+// The general problem is NP-complete, so the search has limits, and the result is unknown if it reaches one. Each key is
+// checked separately, because linearizability is a local property.
+//
+// Reading order: this file, `object-history.ts`, `model.ts`, `models.ts`. `make-model.ts` also runs in worker threads.
+
 import { checkOperations, type CheckResult, explain, type PartitionResult } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
-import { type Checker, type Deadline, defineChecker, type Findings } from '../../api/checker.js';
-import type { History, Operation } from '../../history/operation.js';
+import { type Checker, type Deadline, defineChecker, type Findings, indexOf } from '../../api/checker.js';
+import { groupBy } from '../../base/collections.js';
+import type { History } from '../../history/operation.js';
+import { Witness } from '../core/witness.js';
 import { linearizability } from '../register/linearizability.js';
 import { objectModelNamed } from './models.js';
 import { type ObjectHistory, objectHistory, type ObjectOptions } from './object-history.js';
 
-/** Limits of the search that do not depend on the machine. */
-const LIMITS = { timeoutMs: Infinity, maxMemoryMb: 256, maxConfigurations: 512_000 };
-/** Maximum time for reducing an anomaly to fewer operations, in milliseconds. */
-const EXPLAIN_MS = 500;
-/** Maximum number of objects whose anomalies are explained; others are only counted. */
+/** These limits do not depend on the machine's speed, so results are reproducible. */
+const LIMITS = { maxMemoryMb: 256, maxConfigurations: 512_000 };
+/** The time limit for minimizing one counterexample, in milliseconds. */
+const MINIMIZE_MS = 500;
+/** The number of objects that get a counterexample. Further violations are only counted. */
 const MAX_EXPLAINED = 20;
 
-/** The history of an object, and the result of the search for an order. */
+/** The result of searching for a linearization. */
 export interface SearchedObject {
   readonly object: ObjectHistory;
   readonly result: CheckResult<unknown, unknown>;
-  /** Number of answers that could have been wrong. */
+  /** The number of results that could have been wrong. */
   readonly checked: number;
-  /** Advice for a search that reached its limit: the options that extend it. */
+  /** The options that raise the limits of the search. */
   readonly advice: string;
-  /** The time limit of the search, which also applies to explaining its result. */
+  /** The time limit of the search, which also applies to minimizing counterexamples. */
   readonly deadline?: Deadline | undefined;
 }
 
 /**
- * Returns a checker of linearizability for objects of a model, one for each key. It uses the methods of
- * `porcupine-ts`, and answers unknown if the search reaches its limits.
- * @param name one of `objectModels`
- * @param options known facts about the objects
- * @param searched result of a search with other limits; default: the checker searches itself
- * @throws UnknownNameError when there is no such model
+ * Returns a linearizability checker for the model with a name.
+ * @param searched the result of a search with other limits, if one has already run
+ * @throws UnknownNameError if there is no such model
  */
 export function linearizableObject(
   name: string,
   options: ObjectOptions = {},
   searched?: SearchedObject,
 ): Checker {
-  const model = objectModelNamed(name);
-  const { guarantee, title, meaning } = linearizability;
   return defineChecker({
-    guarantee,
-    title,
-    meaning,
-    operations: model.operations.flatMap(({ names }) => names),
-    what: searched ? 'answers that could have been wrong' : 'answers after an acknowledged change',
+    guarantee: linearizability.guarantee,
+    meaning: linearizability.meaning,
+    operations: objectModelNamed(name).operations.flatMap(({ names }) => names),
+    what: searched ? 'results checked against the model' : 'results after an acknowledged update',
     find(history, settings): Findings {
       const { object, result, checked, advice, deadline } =
         searched ?? search(history, name, options, settings.deadline);
       const parts = result.partitions.filter(({ isCanceled }) => !isCanceled);
       const illegal = parts.filter(({ verdict }) => verdict === false);
-      const unknown = parts.filter(({ verdict }) => verdict === 'unknown').length;
-      return {
-        anomalies: illegal.slice(0, MAX_EXPLAINED).map((part) => contradiction(object, part, deadline)),
+      const decided = parts.filter(({ verdict }) => verdict !== 'unknown');
+      const byMethod = Array.from(
+        groupBy(decided, ({ method }) => method),
+        ([method, { length }]) => [method, length] as const,
+      );
+      const findings = {
+        anomalies: illegal.slice(0, MAX_EXPLAINED).map((part) => counterexample(object, part, deadline)),
         count: illegal.length,
         checked,
-        facts: { decidedBy: methodsOf(parts) },
-        ...(unknown > 0 && deadline?.remainingMs() === 0 && { timedOut: true }),
-        ...(unknown > 0 && {
-          why: `The search for an order${parts.length === 1 ? '' : ` of ${unknown} of ${parts.length} objects`} reached its limit. More time or memory may tell: ${advice}.`,
-        }),
+        facts: { decidedBy: Object.fromEntries(byMethod) },
       };
+      if (decided.length === parts.length) return findings;
+      const scope =
+        parts.length === 1 ? '' : ` for ${parts.length - decided.length} of ${parts.length} objects`;
+      const why = `The search for a linearization reached its limit${scope}. More time or memory may help: ${advice}.`;
+      return { ...findings, why, ...(deadline?.remainingMs() === 0 && { timedOut: true }) };
     },
   });
 }
 
 function search(history: History, name: string, options: ObjectOptions, deadline?: Deadline): SearchedObject {
   const object = objectHistory(history, name, options);
-  return {
-    object,
-    result: checkOperations(object.model, object.operations, {
-      ...LIMITS,
-      ...(deadline && { timeoutMs: deadline.remainingMs() }),
-    }),
-    deadline,
-    checked: answersAfterChange(object),
-    advice: `check --model ${name} takes --timeout and --max-memory`,
-  };
+  const limits = { ...LIMITS, timeoutMs: deadline?.remainingMs() ?? Infinity };
+  const result = checkOperations(object.model, object.operations, limits);
+  const advice = `check --model ${name} takes --timeout and --max-memory`;
+  return { object, result, checked: countResultsAfterUpdate(object), advice, deadline };
 }
 
-/** Returns the number of objects that each method decided. */
-function methodsOf(parts: readonly PartitionResult<unknown, unknown>[]): Readonly<Record<string, number>> {
-  const count: Record<string, number> = {};
-  for (const { verdict, method } of parts)
-    if (verdict !== 'unknown') count[method] = (count[method] ?? 0) + 1;
-  return count;
-}
-
-function contradiction(
+function counterexample(
   object: ObjectHistory,
   part: PartitionResult<unknown, unknown>,
   deadline?: Deadline,
 ): Anomaly {
-  const timeoutMs = Math.min(EXPLAIN_MS, deadline?.remainingMs() ?? Infinity);
+  const timeoutMs = Math.min(MINIMIZE_MS, deadline?.remainingMs() ?? Infinity);
   const { operations, context, partialLinearizations } = explain(object.model, part, { timeoutMs });
-  const sources = (some: typeof operations): readonly Operation[] =>
-    some
-      .map((one) => object.sourceOf(one))
-      // Operations that represent an initial value were not invoked by any client.
-      .filter(({ index }) => index >= 0);
-  const indexes = (some: typeof operations): readonly number[] => sources(some).map(({ index }) => index);
-  const all = sources([...operations, ...context]).toSorted((a, b) => a.index - b.index);
-  const key = all[0]?.key;
-  const [longest] = [...partialLinearizations].sort((a, b) => b.order.length - a.order.length);
-  return {
-    kind: 'non-linearizable',
-    guarantee: 'linearizability',
-    ...(key !== undefined && { key }),
-    operations: all.map(({ index }) => index),
-    relations: [],
-    facts: {
-      model: object.model.name,
-      ...(longest && {
-        longestOrder: indexes(longest.order),
-        state: longest.states.at(-1) ?? '',
-        cannotFollow: indexes(longest.blocked),
-      }),
-    },
+  // Negative indexes belong to the synthetic writes of initial values.
+  const sourcesOf = (timed: typeof operations) =>
+    timed.map(object.sourceOf).filter(({ index }) => index >= 0);
+  const proof = sourcesOf([...operations, ...context]).sort((a, b) => a.index - b.index);
+  const [longest] = partialLinearizations.toSorted((a, b) => b.order.length - a.order.length);
+  const progress = longest && {
+    longestOrder: sourcesOf(longest.order).map(indexOf),
+    state: longest.states.at(-1) ?? '',
+    cannotFollow: sourcesOf(longest.blocked).map(indexOf),
   };
+  const witness = proof.reduce((all, operation) => all.add(operation), new Witness());
+  return witness.anomaly({
+    kind: 'non-linearizable',
+    register: proof[0] ?? {},
+    facts: { model: object.model.name, ...progress },
+  });
 }
 
-/**
- * Returns the number of answers that could have been wrong, because an operation had certainly changed the object
- * before.
- */
-function answersAfterChange({ model, operations, tested }: ObjectHistory): number {
-  const changedAt = new Map<string, number>();
+/** Counts the tested operations that were invoked after an update of their object had completed. */
+function countResultsAfterUpdate({ model, operations, tested }: ObjectHistory): number {
+  const updatedAt = new Map<string, number>();
   const partOf = (input: unknown): string => model.partition?.(input) ?? '';
   for (const { input, outcome, output, return: end } of operations) {
     if (outcome !== 'ok' || model.readOnly?.(input, output)) continue;
     const part = partOf(input);
-    if ((end as number) < (changedAt.get(part) ?? Infinity)) changedAt.set(part, end as number);
+    if ((end as number) < (updatedAt.get(part) ?? Infinity)) updatedAt.set(part, end as number);
   }
-  // The operations are in order of invocation. With the answers in that order, too, one walk along both suffices.
-  const answers = new Float64Array(tested.map(({ index }) => index)).sort();
+  // Both lists are in invocation order, so a single merge pass suffices.
+  const testedCalls = new Float64Array(tested.map(({ index }) => index)).sort();
   let [next, count] = [0, 0];
   for (const { input, call } of operations) {
-    if (call !== answers[next]) continue;
+    if (call !== testedCalls[next]) continue;
     next++;
-    if ((changedAt.get(partOf(input)) ?? Infinity) < call) count++;
+    if ((updatedAt.get(partOf(input)) ?? Infinity) < call) count++;
   }
   return count;
 }

@@ -4,12 +4,12 @@ import { scalarOf } from '../core/values.js';
 
 type AnyModel = porcupine.Model<unknown, unknown, unknown>;
 
-const makers = {
+const factories = {
   register: (initial: porcupine.Scalar) => porcupine.register(initial),
   readModifyWrite: (initial: porcupine.Scalar) => porcupine.readModifyWrite(initial),
   multiRegister: (initial: porcupine.Scalar) => porcupine.multiRegister(initial),
   multiCounter: () => porcupine.multiCounter,
-  // The model compares values and joins them to texts, so numbers work as well.
+  // The model only compares and concatenates values, so numbers work, too.
   keyValue: (missing: porcupine.Scalar) => porcupine.keyValue(missing as string | null),
   bank: () => porcupine.bank,
   counter: (initial: porcupine.Scalar) =>
@@ -25,14 +25,14 @@ const makers = {
   fencedMutex: () => porcupine.fencedMutex,
 } as const satisfies Readonly<Record<string, (initial: porcupine.Scalar) => unknown>>;
 
-/** Name of a model of `porcupine-ts`. */
-export type ModelName = keyof typeof makers;
+/** The name of a model in `porcupine-ts`. */
+export type ModelName = keyof typeof factories;
 
 /**
- * Makes a model by name. Threads need this, because a model cannot be sent to them.
- * @param isKeyed true if there is one such object for each key
+ * Creates a model by name. Worker threads need this, because a model cannot be sent to them.
+ * @param isKeyed true if each key is a separate object
  */
 export function makeModel(name: ModelName, initial: Value, isKeyed: boolean): AnyModel {
-  const model = makers[name](scalarOf(initial)) as AnyModel;
+  const model = factories[name](scalarOf(initial)) as AnyModel;
   return isKeyed ? porcupine.keyed(model) : model;
 }

@@ -1,204 +1,151 @@
-import type { Keyed, Model, TimedOperation } from 'porcupine-ts';
+// Translates a history to the inputs and outputs of a model.
+
+import type { Model, TimedOperation } from 'porcupine-ts';
+import { firstIndex } from '../../base/binary-search.js';
 import {
   completionPositionOf,
   describePosition,
+  isList,
   positionOf,
-  type SourcePosition,
   type Value,
 } from '../../history/event.js';
-import { formatJson } from '../../history/json.js';
+import { excerpt, formatJson } from '../../history/json.js';
 import { type History, INSPECT, type Operation } from '../../history/operation.js';
-import { makeModel, type ModelName } from './make-model.js';
-import { describeOperations, type ModelOperation, type ObjectModel, UnexpectedValueError } from './model.js';
+import { makeModel } from './make-model.js';
+import { describeOperations, type ObjectModel, UnexpectedValueError } from './model.js';
 import { objectModelNamed, objectModels } from './models.js';
 
-/**
- * Thrown when a model cannot judge an operation of a history; the message names the operation, and those that the model
- * supports.
- */
+/** Thrown when an operation does not fit a model. The message lists the operations that do. */
 export class UnsupportedOperationError extends Error {
   override readonly name = 'UnsupportedOperationError';
 }
 
-/**
- * A history in the form that `porcupine-ts` judges, with the model of its object, or of one object for each
- * key.
- */
+/** A history in the form that `porcupine-ts` checks. */
 export interface ObjectHistory {
   readonly model: Model<unknown, unknown, unknown>;
-  /** Arguments of `makeModel` that return the model. */
-  readonly arguments: readonly [name: ModelName, initial: Value, isKeyed: boolean];
-  /** Operations whose times are indexes of events, so that only operations that were concurrent count as such. */
+  /** The arguments with which `makeModel` recreates the model. */
+  readonly arguments: Parameters<typeof makeModel>;
+  /** The operations. Their times are event indexes, so that they never tie. */
   readonly operations: readonly TimedOperation<unknown, unknown>[];
-  /** Number of reads that have an unknown result because they answered null. */
+  /** The number of reads that count as indeterminate because they returned null. */
   readonly unknownReads: number;
-  /** Answered operations whose answers could have contradicted the model. Without any, a history proves nothing. */
+  /** The operations whose results could have contradicted the model. */
   readonly tested: readonly Operation[];
-  /**
-   * Result of the first answered read, if the object may have an initial value; undefined if a write that had begun by
-   * then may have written it.
-   */
+  /** The result of the first read, if the model takes an initial value and no earlier write explains that result. */
   readonly firstRead: Value | undefined;
-  /** Returns the recorded operation for one that was judged. */
+  /** Returns the recorded operation for a translated one. */
   readonly sourceOf: (operation: TimedOperation<unknown, unknown>) => Operation;
 }
 
-/** Known facts about an object that its history does not contain. */
+/** Facts about an object that its history does not contain. */
 export interface ObjectOptions {
-  /** Its initial value. Default: null, or the model's own. */
+  /** The initial value. Default: that of the model. */
   readonly initial?: Value | undefined;
-  /** Meaning of a read that answered null: a value, or an unknown result, as in Knossos. Default: a value. */
+  /** The meaning of a read that returned null: a `value` (the default), or an `unknown` result, as in Knossos. */
   readonly nullReads?: 'value' | 'unknown' | undefined;
 }
 
 /**
- * Prepares a history for judging it against a model.
- *
- * @param name one of `objectModels`
- * @throws UnknownNameError when there is no such model
- * @throws UnsupportedOperationError when the model does not support an operation
+ * Translates a history for the model with a name.
+ * @throws UnknownNameError if there is no such model
+ * @throws UnsupportedOperationError if an operation does not fit the model
  */
 export function objectHistory(
   history: History,
   name: string,
-  { initial, nullReads = 'value' }: ObjectOptions = {},
+  { initial, nullReads }: ObjectOptions = {},
 ): ObjectHistory {
-  const known = objectModelNamed(name);
   const all = history.operations.filter(({ f, type }) => type !== 'fail' && f !== INSPECT);
-  const kind = known.instead?.(new Set(all.map(({ f }) => f))) ?? known;
-  if (initial !== undefined && !kind.takesInitial) {
-    const able = objectModels.filter(({ takesInitial }) => takesInitial).map((model) => model.name);
+  const named = objectModelNamed(name);
+  const model = named.variantFor?.(new Set(all.map(({ f }) => f))) ?? named;
+  if (initial !== undefined && !model.takesInitial) {
+    const alternatives = objectModels.filter(({ takesInitial }) => takesInitial).map((other) => other.name);
     throw new UnsupportedOperationError(
-      `The model ${kind.name} always begins empty, so there is no initial value to give. Models that take one: ${able.join(', ')}.`,
+      `The model ${model.name} always starts empty and takes no initial value. Models that take one: ${alternatives.join(', ')}.`,
     );
   }
-  const isKeyed = !kind.hasKeys && all.some(({ key }) => key !== undefined);
-  const recorded = isKeyed && all.some(isIdleRead) ? all.filter((operation) => !isIdleRead(operation)) : all;
-  const translator = new Translator(kind, isKeyed, nullReads);
-  const parts = [kind.model, initial ?? kind.initial?.(recorded) ?? null, isKeyed] as const;
-  // Sources are only needed for anomalies, and most histories have none.
-  let sources: Map<number, Operation> | undefined;
+  const isKeyed = !model.hasKeys && all.some(({ key }) => key !== undefined);
+  const recorded = isKeyed ? all.filter((operation) => !isEmptyRead(operation)) : all;
+  const supported = new Map(model.operations.flatMap((entry) => entry.names.map((f) => [f, entry] as const)));
+
+  const tested: Operation[] = [];
+  const initializedKeys = new Set<string | undefined>();
+  let unknownReads = 0;
+  const operations = recorded.map((operation): TimedOperation<unknown, unknown> => {
+    const { index: call, f, key, type, completedIndex } = operation;
+    const conversion = supported.get(f);
+    if (!conversion)
+      throw unsupported(model, operation, 'invocation', `the model ${model.name} does not support "${f}"`);
+    if (isKeyed && key === undefined)
+      throw unsupported(model, operation, 'invocation', 'it has no key, but other operations do');
+    let event: EventKind = 'invocation';
+    try {
+      const input = isKeyed ? { key, input: conversion.input(operation) } : conversion.input(operation);
+      if (type === 'info') return { input, call, outcome: 'info' };
+      if (conversion.isRead && operation.output === null && nullReads === 'unknown') {
+        unknownReads++;
+        return { input, call, outcome: 'info' };
+      }
+      event = 'completion';
+      const output = conversion.output?.(operation) ?? null;
+      if (!conversion.isBlind?.(operation)) {
+        if (model.infersInitial && !initializedKeys.has(key)) initializedKeys.add(key);
+        else tested.push(operation);
+      }
+      return { input, output, call, return: completedIndex, outcome: 'ok' };
+    } catch (error) {
+      throw error instanceof UnexpectedValueError
+        ? unsupported(model, operation, event, `expected ${error.message}`)
+        : error;
+    }
+  });
+
+  const firstRead = recorded.find(({ f, type }) => type === 'ok' && supported.get(f)?.isRead);
+  const args: ObjectHistory['arguments'] = [
+    model.model,
+    initial ?? model.initial?.(recorded) ?? null,
+    isKeyed,
+  ];
   return {
-    model: makeModel(...parts),
-    arguments: parts,
-    operations: recorded.map((operation) => translator.translate(operation)),
-    unknownReads: translator.unknownReads,
-    tested: kind.tested?.(recorded) ?? translator.tested,
-    firstRead: kind.takesInitial ? unwrittenFirstRead(recorded, translator) : undefined,
-    sourceOf({ call }) {
-      sources ??= new Map(recorded.map((operation) => [operation.index, operation]));
-      return sources.get(call) as Operation;
-    },
+    model: makeModel(...args),
+    arguments: args,
+    operations,
+    unknownReads,
+    tested: model.tested?.(recorded) ?? tested,
+    firstRead:
+      model.takesInitial && firstRead && !mayHaveBeenWritten(firstRead, recorded)
+        ? firstRead.output
+        : undefined,
+    sourceOf: ({ call }) => recorded[firstIndex(recorded, ({ index }) => index >= call)] as Operation,
   };
 }
 
-/** Returns whether an operation is a read that names no key and answered nothing, as in some independent tests. */
-const isIdleRead = ({ f, key, input, output }: Operation): boolean =>
+/** Some of Jepsen's independent tests contain reads with neither a key nor a result. */
+const isEmptyRead = ({ f, key, input, output }: Operation): boolean =>
   key === undefined && input === null && output === null && ['read', 'get'].includes(f);
 
-function unwrittenFirstRead(recorded: readonly Operation[], translator: Translator): Value | undefined {
-  const first = recorded.find((operation) => translator.isRead(operation));
-  if (!first) return undefined;
-  const value = formatJson(first.output);
-  const puts = ({ input }: Operation): boolean =>
-    [input, ...(Array.isArray(input) ? (input as readonly Value[]) : [])].some(
-      (part) => formatJson(part) === value,
-    );
-  for (const operation of recorded) {
-    if (operation.index >= first.completedIndex) break;
-    if (puts(operation)) return undefined;
-  }
-  return first.output;
+function mayHaveBeenWritten(read: Operation, operations: readonly Operation[]): boolean {
+  const value = formatJson(read.output);
+  const earlier = operations.slice(
+    0,
+    firstIndex(operations, ({ index }) => index >= read.completedIndex),
+  );
+  return earlier.some(({ input }) =>
+    [input, ...(isList(input) ? input : [])].some((part) => formatJson(part) === value),
+  );
 }
 
-/** Translates recorded operations to a model's inputs and outputs. */
-class Translator {
-  readonly #kind: ObjectModel;
-  readonly #isKeyed: boolean;
-  readonly #nullReads: 'value' | 'unknown';
-  readonly #understood = new Map<string, ModelOperation>();
-  /** Number of reads that got an unknown result because they answered null. */
-  unknownReads = 0;
-  readonly tested: Operation[] = [];
-  /** Keys of objects whose initial value a read has told. */
-  readonly #told = new Set<string | undefined>();
+type EventKind = 'invocation' | 'completion';
 
-  constructor(kind: ObjectModel, isKeyed: boolean, nullReads: 'value' | 'unknown') {
-    this.#kind = kind;
-    this.#isKeyed = isKeyed;
-    this.#nullReads = nullReads;
-    for (const understood of kind.operations) {
-      for (const name of understood.names) this.#understood.set(name, understood);
-    }
-  }
-
-  /** Returns whether an operation is a read that was answered. */
-  isRead({ f, type }: Operation): boolean {
-    return type === 'ok' && this.#understood.get(f)?.isRead === true;
-  }
-
-  translate(operation: Operation): TimedOperation<unknown, unknown> {
-    const { index, f, key, type, completedIndex } = operation;
-    const understood = this.#understood.get(f);
-    if (!understood) {
-      const others = objectModels
-        .filter(({ operations }) => operations.some(({ names }) => names.includes(f)))
-        .map(({ name }) => name);
-      throw this.#unfit(
-        operation,
-        positionOf(operation),
-        `the model ${this.#kind.name} does not know "${f}"`,
-        others.length > 0 ? ` Models that know "${f}": ${others.join(', ')}.` : '',
-      );
-    }
-    if (this.#isKeyed && key === undefined) {
-      throw this.#unfit(operation, positionOf(operation), 'it names no key, and others do');
-    }
-    let isAsked = false;
-    try {
-      const input = this.#isKeyed
-        ? ({ key: key as string, input: understood.ask(operation) } satisfies Keyed<unknown>)
-        : understood.ask(operation);
-      if (type === 'info') return { input, call: index, outcome: 'info' };
-      if (understood.isRead && operation.output === null && this.#nullReads === 'unknown') {
-        this.unknownReads++;
-        return { input, call: index, outcome: 'info' };
-      }
-      isAsked = true;
-      const output = understood.answer?.(operation) ?? null;
-      if (!understood.isBlind?.(operation) && !this.#saysInitial(operation)) this.tested.push(operation);
-      return { input, output, call: index, return: completedIndex, outcome: 'ok' };
-    } catch (error) {
-      if (!(error instanceof UnexpectedValueError)) throw error;
-      const place = isAsked ? completionPositionOf(operation) : positionOf(operation);
-      throw this.#unfit(operation, place, `expected ${error.message}`);
-    }
-  }
-
-  /** Returns true for the answer that tells the initial value of an object. Nothing can contradict it. */
-  #saysInitial({ key }: Operation): boolean {
-    if (!this.#kind.isToldByFirstRead || this.#told.has(key)) return false;
-    this.#told.add(key);
-    return true;
-  }
-
-  /** @param place place of the invocation or completion that the model does not support */
-  #unfit(
-    { process, f, key, input, output, type }: Operation,
-    place: SourcePosition,
-    why: string,
-    hint = '',
-  ): Error {
-    const about = key === undefined ? '' : ` ${key}`;
-    const answer = type === 'ok' ? ` → ${short(output)}` : '';
-    const where = describePosition(place).replace(/^l/, 'L');
-    return new UnsupportedOperationError(
-      `${where}: the operation ${f}${about} ${short(input)}${answer} of process ${process} does not fit: ${why}. ${this.#kind.name} understands ${describeOperations(this.#kind)}.${hint}`,
-    );
-  }
-}
-
-function short(value: Value): string {
-  const text = formatJson(value);
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+function unsupported(model: ObjectModel, operation: Operation, event: EventKind, problem: string): Error {
+  const { process, f, key, input, output, type } = operation;
+  const position = event === 'invocation' ? positionOf(operation) : completionPositionOf(operation);
+  const call = `${f}${key === undefined ? '' : ` ${key}`} ${excerpt(input)}${type === 'ok' ? ` → ${excerpt(output)}` : ''}`;
+  const supports = ({ operations }: ObjectModel): boolean =>
+    operations.some(({ names }) => names.includes(f));
+  const alternatives = supports(model) ? [] : objectModels.filter(supports).map(({ name }) => name);
+  const hint = alternatives.length > 0 ? ` Models that support "${f}": ${alternatives.join(', ')}.` : '';
+  return new UnsupportedOperationError(
+    `${describePosition(position).replace(/^l/, 'L')}: the operation ${call} of process ${process} does not fit: ${problem}. ${model.name} supports ${describeOperations(model)}.${hint}`,
+  );
 }

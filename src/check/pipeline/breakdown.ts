@@ -1,106 +1,88 @@
-import type { CheckSettings, Guarantee } from '../../api/checker.js';
+// Implements `check --by`: checks each key or each session separately.
+
+import type { Fields } from '../core/values.js';
+import type { CheckResult, CheckSettings, Guarantee } from '../../api/checker.js';
 import type { Lattice } from '../../api/verdict.js';
-import type { Value } from '../../history/event.js';
+import { groupBy } from '../../base/collections.js';
 import { formatJson } from '../../history/json.js';
-import type { History, Operation } from '../../history/operation.js';
+import { type History, INSPECT, type Operation } from '../../history/operation.js';
 import { detectDataType } from '../data-types/data-types.js';
 import { assertConsistent, inferResults, latticeOf } from './hierarchy.js';
 import { checkersOfDataType } from './registry.js';
 import { checkInTime } from './run-checkers.js';
 
-/** The aspects by which a history can be divided. */
+/** The ways to split a history. */
 export const aspects = ['key', 'session'] as const;
 
+/** A way to split a history. */
 export type Aspect = (typeof aspects)[number];
 
-/** Keys or sessions with the same lattice. */
+/** A group of keys or sessions with the same results. */
 export interface LatticePart {
-  /** Keys, or numbers of processes. */
+  /** The keys or process numbers. */
   readonly names: readonly string[];
   readonly lattice: Lattice;
-  /** Guarantees that could not be judged, mostly for lack of chances. */
+  /** The guarantees that remained undecided, usually for lack of evidence. */
   readonly unknown: readonly Guarantee[];
-  /** Present for the parts that were not completely checked before the deadline. */
+  /** Present if the deadline passed before these parts were fully checked. */
   readonly timedOut?: true;
 }
 
 /**
- * Returns the lattice of each key or each session separately. Those with the same lattice are grouped, and groups with
- * the most violations come first. A key's history consists of all operations on it. A session's history consists of all
- * writes and its own reads: what this session alone could observe.
- *
- * This takes as much time as judging one history for each key or session.
- *
- * @throws HistoryError when these checkers cannot judge the history
- * @throws Error when two checkers contradict each other
+ * Checks each key or session, and groups those with the same results, most violations first. A session's history consists
+ * of all writes and its own reads, so each session takes about as long as the whole history.
+ * @throws HistoryError if the history is malformed
+ * @throws ContradictionError if checkers contradict each other
  */
 export function latticeBreakdown(aspect: Aspect, history: History, settings: CheckSettings): LatticePart[] {
-  const keys = aspect === 'key' ? byKey(history) : undefined;
-  const names = keys ? [...keys.keys()] : sessionsOf(history);
   const dataType = detectDataType(history);
   if (!dataType) return [];
-  const same = new Map<string, LatticePart & { names: string[] }>();
-  for (const name of names) {
+  const keys = aspect === 'key' ? splitByKey(history) : undefined;
+  const checkPart = (name: string): readonly CheckResult[] => {
+    const operations =
+      keys?.get(name) ?? history.operations.filter((op) => !isRead(op) || String(op.process) === name);
+    const part = { ...history, operations };
+    const checked = checkersOfDataType(dataType, part).map((checker) => checkInTime(checker, part, settings));
+    return inferResults(checked, settings);
+  };
+  const parts = [...(keys?.keys() ?? readingSessions(history))].map((name) => {
     const isLate = settings.deadline?.remainingMs() === 0;
-    const part = isLate ? undefined : { ...history, operations: keys?.get(name) ?? seenBy(name, history) };
-    const checked = part
-      ? checkersOfDataType(dataType, part).map((checker) => checkInTime(checker, part, settings))
-      : [];
-    const results = inferResults(checked, settings);
+    const results = isLate ? [] : checkPart(name);
     assertConsistent(results);
-    const lattice = latticeOf(results);
     const unknown = results.filter(({ holds }) => holds === 'unknown').map(({ guarantee }) => guarantee);
-    const timedOut = isLate || results.some((result) => result.reason?.kind === 'timeout');
-    const shape = formatJson([lattice, unknown, timedOut]);
-    const known = same.get(shape);
-    if (known) known.names.push(name);
-    else same.set(shape, { names: [name], lattice, unknown, ...(timedOut && { timedOut }) });
-  }
-  const broken = ({ lattice }: LatticePart): number => lattice.weakestBroken.length;
-  return [...same.values()].sort((a, b) => broken(b) - broken(a) || a.names.length - b.names.length);
+    const timedOut = isLate || results.some(({ reason }) => reason?.kind === 'timeout');
+    return { name, outcome: { lattice: latticeOf(results), unknown, ...(timedOut && { timedOut }) } };
+  });
+  const violations = ({ lattice }: LatticePart): number => lattice.weakestBroken.length;
+  return [...groupBy(parts, ({ outcome }) => formatJson(outcome)).values()]
+    .map((group) => ({
+      names: group.map(({ name }) => name),
+      ...(group[0] as (typeof parts)[number]).outcome,
+    }))
+    .sort((a, b) => violations(b) - violations(a) || a.names.length - b.names.length);
 }
 
-/** Returns the operations on each key. A read of several keys, or an inspection of a replica, is divided among them. */
-function byKey({ operations }: History): Map<string, Operation[]> {
-  const parts = new Map<string, Operation[]>();
-  const add = (key: string, operation: Operation): void => {
-    const part = parts.get(key);
-    if (part) part.push(operation);
-    else parts.set(key, [operation]);
-  };
-  const inspections = operations.filter(({ f, type }) => f === 'inspect' && type === 'ok');
-  for (const operation of operations) {
-    const { f, type, key, output } = operation;
-    if (f === 'inspect') continue;
-    if (f !== 'multi-read') add(key ?? '', operation);
-    else if (type === 'ok') {
-      for (const [one, value] of Object.entries(output as Record<string, Value>)) {
-        add(one, { ...operation, f: 'read', key: one, output: value });
-      }
-    }
-  }
+/** Returns the operations on each key. Multi-key reads and inspections are split among their keys. */
+function splitByKey({ operations }: History): Map<string, Operation[]> {
+  const singleKey = operations.flatMap((operation): Operation[] => {
+    const { f, type, output } = operation;
+    if (f !== 'multi-read') return f === INSPECT ? [] : [operation];
+    const entries = type === 'ok' ? Object.entries(output as Fields) : [];
+    return entries.map(([key, value]) => ({ ...operation, f: 'read', key, output: value }));
+  });
+  const parts = groupBy(singleKey, ({ key }) => key ?? '');
+  const inspections = operations.filter(({ f, type }) => f === INSPECT && type === 'ok');
   for (const [key, part] of parts) {
-    for (const inspection of inspections) part.push(narrowed(inspection, key));
+    for (const inspection of inspections) {
+      const entry = (inspection.output as Fields)[key];
+      part.push({ ...inspection, output: entry === undefined ? {} : { [key]: entry } });
+    }
     part.sort((a, b) => a.index - b.index);
   }
   return parts;
 }
 
-function narrowed(inspection: Operation, key: string): Operation {
-  const held = (inspection.output as Record<string, Value>)[key];
-  return { ...inspection, output: held === undefined ? {} : { [key]: held } };
-}
+const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'multi-read' || f === INSPECT;
 
-const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'multi-read' || f === 'inspect';
-
-/** Returns the sessions that read anything before the final phase. */
-function sessionsOf({ operations }: History): string[] {
-  return [
-    ...new Set(operations.filter((op) => isRead(op) && !op.final).map(({ process }) => String(process))),
-  ];
-}
-
-/** Returns all operations that change anything, together with the reads of one session. */
-function seenBy(session: string, { operations }: History): Operation[] {
-  return operations.filter((operation) => !isRead(operation) || String(operation.process) === session);
-}
+const readingSessions = ({ operations }: History): Set<string> =>
+  new Set(operations.filter((op) => isRead(op) && !op.final).map(({ process }) => String(process)));

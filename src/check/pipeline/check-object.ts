@@ -1,3 +1,5 @@
+// Implements `check --model`: checks only linearizability, against a model that the user names, in worker threads.
+
 import { checkInParallel, type ParallelOptions } from 'porcupine-ts';
 import type { Deadline, Guarantee } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
@@ -7,109 +9,92 @@ import type { History } from '../../history/operation.js';
 import { withIndependentKeys } from '../data-types/normalize.js';
 import { linearizableObject, type SearchedObject } from '../object/linearizable-object.js';
 import { objectHistory, type ObjectOptions } from '../object/object-history.js';
-import { checkClaims } from './pipeline.js';
+import { checkClaims, request } from './pipeline.js';
 
-/** The model of an object, known facts about it, and the limits of the search for an order. */
+/** The model to check against, and the limits of the search. */
 export interface ObjectCheck extends ObjectOptions {
-  /** One of `objectModels`. */
+  /** The name of one of `objectModels`. */
   readonly model: string;
-  /** Further guarantees that were requested. A model checks only linearizability, so any other is reported as unsupported. */
+  /** Other requested guarantees, which are reported as unsupported. */
   readonly guarantees?: readonly Guarantee[] | undefined;
-  /** True if values are `[key value]`; undefined if the user has not said so. */
+  /** Whether values are `[key value]` pairs, if the user has said so. */
   readonly independent?: boolean | undefined;
-  /** Minimum number of chances to fail for linearizability to count as kept. */
   readonly minEvidence: number;
   readonly limits: ParallelOptions & { readonly timeoutMs: number };
-  /** The end of `limits.timeoutMs`, which then also bounds the explanation and the notes. */
+  /** The end of `limits.timeoutMs`, which also limits the explanation and the notes. */
   readonly deadline?: Deadline | undefined;
 }
 
-/** The verdict on a history as that of one kind of object. */
-export interface CheckedObject {
-  readonly verdict: Verdict;
-  /** Assumptions of the verdict that are not in the history, and those that would change it, a sentence each. */
-  readonly notes: readonly string[];
-}
-
-/** Maximum time for trying another assumption, in milliseconds. */
+/** The time limit for trying an alternative assumption, in milliseconds. */
 const HINT_MS = 2_000;
 
 /**
- * Judges whether a history is linearizable as that of an object. Orders are searched in threads.
- * @throws UnknownNameError when there is no such model
- * @throws UnsupportedOperationError when the model does not support an operation
+ * Checks whether a history is linearizable. The notes describe assumptions that the verdict depends on.
+ * @throws UnknownNameError if there is no such model
+ * @throws UnsupportedOperationError if an operation does not fit the model
  */
-export async function checkObject(history: History, check: ObjectCheck): Promise<CheckedObject> {
+export async function checkObject(
+  history: History,
+  check: ObjectCheck,
+): Promise<{ readonly verdict: Verdict; readonly notes: readonly string[] }> {
   const searched = await search(history, check);
   const verdict = checkClaims(history, {
-    claims: [...new Set(['linearizability', ...(check.guarantees ?? [])])].map((guarantee) => ({
-      guarantee,
-      because: 'asked for',
-    })),
-    whyUnsupported: () => '--model checks only linearizability. Check the history again without --model.',
+    ...request([...new Set(['linearizability', ...(check.guarantees ?? [])])], {
+      minEvidence: check.minEvidence,
+    }),
     guarantees: ['linearizability'],
     checkers: [linearizableObject(check.model, check, searched)],
-    requested: true,
-    minEvidence: check.minEvidence,
-    maxAnomalies: 20,
+    whyUnsupported: () => '--model checks only linearizability. Check the history again without --model.',
   });
-  const { unknownReads } = searched.object;
-  const notes = [
-    unknownReads > 0 &&
-      `${pluralize(unknownReads, 'read')} that answered null count${unknownReads === 1 ? 's' : ''} as unknown (--null-reads value takes null for what was there).`,
-    verdict.valid === false && (await otherInitial(history, check, searched)),
-    verdict.valid === false && (await otherKeys(history, check)),
-  ];
-  return { verdict, notes: notes.filter((note) => typeof note === 'string') };
+
+  const notes: string[] = [];
+  const { unknownReads, firstRead = null } = searched.object;
+  if (unknownReads > 0) {
+    notes.push(
+      `Treated ${pluralize(unknownReads, 'read')} of null as unknown. Use --null-reads value if null is a value.`,
+    );
+  }
+  if (verdict.valid !== false) return { verdict, notes };
+  if (
+    check.initial === undefined &&
+    firstRead !== null &&
+    (await wouldHold(history, { ...check, initial: firstRead }))
+  ) {
+    const value = showValue(firstRead);
+    notes.push(
+      `The history is linearizable if the initial value was ${value}. If so, use --initial ${value}.`,
+    );
+  }
+  const keyed = check.independent === undefined && withIndependentKeys(history);
+  if (keyed && (await wouldHold(keyed, check))) {
+    notes.push(
+      'The history is linearizable if its values are [key value] pairs. Use --independent if they are, and --no-independent if not.',
+    );
+  }
+  return { verdict, notes };
 }
 
-async function search(
-  history: History,
-  { model, initial, nullReads, limits, deadline }: ObjectCheck,
-): Promise<SearchedObject> {
-  const object = objectHistory(history, model, { initial, nullReads });
-  const made = {
-    module: new URL('../object/make-model.js', import.meta.url),
-    name: 'makeModel',
-    arguments: object.arguments,
-  };
+async function search(history: History, check: ObjectCheck): Promise<SearchedObject> {
+  const object = objectHistory(history, check.model, check);
+  const module = new URL('./make-model.js', import.meta.url);
+  const result = await checkInParallel(
+    { module, name: 'makeModel', arguments: object.arguments },
+    object.operations,
+    check.limits,
+  );
+  // With an explicit model, reads of the initial value count as evidence, too.
   return {
     object,
-    result: await checkInParallel(made, object.operations, limits),
-    // Whoever names the model wants each answer judged, those about the initial value too.
+    result,
     checked: object.tested.length,
     advice: '--timeout, --max-memory',
-    deadline,
+    deadline: check.deadline,
   };
 }
 
-/** Returns whether a history would be linearizable under another assumption, as far as that is quickly known. */
+/** Returns whether a short search finds a linearization. */
 async function wouldHold(history: History, { limits, ...check }: ObjectCheck): Promise<boolean> {
   const timeoutMs = Math.min(check.deadline?.remainingMs() ?? limits.timeoutMs, HINT_MS);
   const { result } = await search(history, { ...check, limits: { ...limits, timeoutMs } });
   return result.verdict === true;
-}
-
-/** Tries the result of the first read as initial value, unless the user gave one: the default may be wrong. */
-async function otherInitial(
-  history: History,
-  check: ObjectCheck,
-  { object: { firstRead } }: SearchedObject,
-): Promise<string | false> {
-  if (check.initial !== undefined || firstRead === undefined || firstRead === null) return false;
-  const value = showValue(firstRead);
-  return (
-    (await wouldHold(history, { ...check, initial: firstRead })) &&
-    `It would be linearizable if it had held ${value} at first: say --initial ${value} if it did.`
-  );
-}
-
-/** Tries whether values that are pairs may consist of a key and its value, unless the user has said so or not. */
-async function otherKeys(history: History, check: ObjectCheck): Promise<string | false> {
-  const keyed = check.independent === undefined ? withIndependentKeys(history) : undefined;
-  return (
-    keyed !== undefined &&
-    (await wouldHold(keyed, check)) &&
-    'It would be linearizable if its values were [key value]: say --independent if they are, --no-independent if not.'
-  );
 }

@@ -1,15 +1,14 @@
-// The evidence that a pass needs.
+// The evidence that a pass requires.
 //
-// A system that serves nothing violates no safety guarantee, so the absence of anomalies means little by itself. A verdict
-// is true only if the run also showed
+// A system that serves nothing violates no safety property, so the absence of anomalies is not enough. A pass also needs:
 //
-// - activity: enough of the planned operations were executed, enough of those succeeded, every kind of operation succeeded
-//   at some time, and the workload did not end in a long outage;
-// - recovery: after all faults had healed, the final reads completed on every node, and kinds of operations that had stopped
-//   working were served again (see src/run/controller/recovery-prober.ts). No long outage happened without a fault.
+// - Activity: enough planned operations were executed, enough of them succeeded, every kind of operation succeeded at
+//   least once, and the workload did not end in a long outage.
+// - Recovery: after all faults had healed, the final reads completed on every node, and every kind of operation was
+//   served again. There was no long outage without a fault.
 //
-// A shortfall makes the verdict unknown. It never turns a failure into anything else. Campaigns add up the activity of their
-// seeds, because faults may rightly keep a system from serving most of one seed, but each seed must recover by itself.
+// A shortfall turns a pass into unknown, but never hides a failure. Campaigns sum the activity of their seeds, because
+// faults may legitimately block most of one seed. Recovery is required of every seed.
 import {
   type Cause,
   type FaultEvidence,
@@ -20,6 +19,8 @@ import {
   type RunEvidence,
   type Verdict,
 } from '../../api/verdict.js';
+import { upperBound } from '../../base/binary-search.js';
+import { groupBy } from '../../base/collections.js';
 import { showText } from '../../base/escape.js';
 import { formatCount, formatDuration, formatPercent, pluralize } from '../../base/format.js';
 import { PROTOCOL_VIOLATION } from '../../history/event.js';
@@ -32,42 +33,42 @@ import {
 } from '../../history/operation.js';
 import { isWorkloadOperation } from '../system/availability.js';
 
-/** Thresholds for runs and plans that set none. */
+/** The thresholds for runs and plans that set none. */
 export const defaultThresholds = {
   minSuccess: 0.03,
   minExecuted: 0.05,
   minRecovery: 1,
-  // A system may choose consistency over availability for as long as a fault lasts.
+  // A system may choose consistency over availability during a fault.
   minDuringFaults: 0,
 } as const satisfies Requirements;
 
-/** By default, a final outage may last this many milliseconds, or half of the workload if that is longer. */
+/** The default limit on a final outage, unless half of the workload is longer. */
 const TOLERATED_OUTAGE_MS = 10_000;
 
-/** The same for an outage that no fault explains. */
+/** The same limit for an outage without a fault. */
 const TOLERATED_FAULT_FREE_OUTAGE_MS = 5_000;
 
-/** The thresholds as options of the command line and of config files. */
+/** The thresholds as command-line and configuration options. */
 export const thresholdOptions = {
   minSuccess: {
     schema: requirementSchemas.minSuccess,
     option: '--min-success <share>',
     notation: 'share',
-    help: 'share of operations that must succeed for a pass; less is unknown',
+    help: 'fraction of operations that must succeed for a pass',
     defaultHelp: formatPercent(defaultThresholds.minSuccess),
   },
   minExecuted: {
     schema: requirementSchemas.minExecuted,
     option: '--min-executed <share>',
     notation: 'share',
-    help: 'share of the planned operations that must be executed for a pass',
+    help: 'fraction of planned operations that must be executed for a pass',
     defaultHelp: formatPercent(defaultThresholds.minExecuted),
   },
   minRecovery: {
     schema: requirementSchemas.minRecovery,
     option: '--min-recovery <share>',
     notation: 'share',
-    help: 'share of final reads that must complete for a pass; 0 does not require recovery at all',
+    help: 'fraction of final reads that must complete for a pass; 0 disables the recovery check',
     defaultHelp: formatPercent(defaultThresholds.minRecovery),
   },
   minDuringFaults: {
@@ -81,29 +82,28 @@ export const thresholdOptions = {
     schema: requirementSchemas.maxOutageMs,
     option: '--max-outage <duration>',
     notation: 'duration',
-    help: 'longest outage that a pass may have at the end of the workload, or while no fault lasts',
+    help: 'longest outage allowed at the end of the workload, or while no fault is active',
     defaultHelp: `half of the workload, at least ${TOLERATED_OUTAGE_MS / 1000}s and ${TOLERATED_FAULT_FREE_OUTAGE_MS / 1000}s`,
   },
 } as const;
 
-/** Number of operations below which a share says nothing: hand-written histories and shrunk plans have fewer. */
+/** The minimum sample for a meaningful ratio. Handwritten histories and shrunk plans are smaller. */
 export const MIN_SAMPLE = 20;
 
-/** The same for one kind of operation in a run. Clients that wait for timeouts get to make few attempts. */
+/** The minimum sample for one kind of operation in a run, where clients that time out make few attempts. */
 const MIN_ATTEMPTS = 5;
 
-/** What the plan of a run adds to its history. */
+/** The parts of a plan that its history does not record. */
 export interface PlanExpectations {
-  /** Number of operations that clients were to invoke. */
+  /** The number of planned operations. */
   readonly operations: number;
-  /** Processes from this number on belong to the harness, not to the workload. */
+  /** The first process number that belongs to the harness rather than the workload. */
   readonly firstFinalProcess: number;
   /** True if the run ends with final reads. */
   readonly hasFinalReads: boolean;
 }
 
-/** Counts what a run did. */
-export function measureEvidence(history: History, expected?: PlanExpectations): RunEvidence {
+function measureEvidence(history: History, expected?: PlanExpectations): RunEvidence {
   const { operations, faults, recoveryProbes } = history;
   const isDuringFault = overlapWith(faults);
   const kinds = new Map<string, { -readonly [Field in keyof KindEvidence]: KindEvidence[Field] }>();
@@ -155,8 +155,8 @@ function finalReadsIn(operations: readonly Operation[]): RunEvidence['finalReads
 }
 
 /**
- * Returns a verdict with the evidence of its run, and unknown instead of true if that falls short of the thresholds.
- * @param expected what the plan says; undefined for a history from elsewhere
+ * Adds the run's evidence to a verdict. A pass becomes unknown if the evidence falls short of the thresholds.
+ * @param expected undefined for a history without a plan
  */
 export function withEvidence(
   verdict: Verdict,
@@ -165,22 +165,15 @@ export function withEvidence(
   expected?: PlanExpectations,
 ): Verdict {
   const evidence = measureEvidence(history, expected);
+  const gap =
+    (kind: 'recovery-not-shown' | 'too-little-activity') =>
+    (text: string): Cause => ({ kind, valid: 'unknown', text });
   const causes = [
-    ...[
-      ...recoveryGaps(evidence, thresholds, expected),
-      ...outageGaps(history, evidence, thresholds, expected),
-    ].map((text): Cause => ({
-      kind: 'recovery-not-shown',
-      valid: 'unknown',
-      text,
-    })),
-    ...activityGaps(evidence, thresholds).map((text): Cause => ({
-      kind: 'too-little-activity',
-      valid: 'unknown',
-      text,
-    })),
+    ...recoveryGaps(evidence, thresholds, expected).map(gap('recovery-not-shown')),
+    ...outageGaps(history, evidence, thresholds, expected).map(gap('recovery-not-shown')),
+    ...activityGaps(evidence, thresholds).map(gap('too-little-activity')),
   ];
-  // A failure is proven however little else happened.
+  // A counterexample is valid however little else happened.
   if (verdict.valid === false || causes.length === 0) return { ...verdict, evidence };
   return { ...verdict, ...outcomeOf([...causes, ...verdict.causes]), evidence };
 }
@@ -194,7 +187,7 @@ function recoveryGaps(
 ): string[] {
   if (minRecovery === 0) return [];
   const advice =
-    'Check the logs of the nodes; if they only need more time, raise --quiescence; if the system is not meant to recover by itself, use --min-recovery 0.';
+    'Check the node logs. If the nodes need more time, raise --quiescence. If the system is not meant to recover automatically, use --min-recovery 0.';
   const nodes = failedOn.length > 0 ? ` (failing: ${showText(failedOn.join(', '), 80)})` : '';
   return [
     expected?.hasFinalReads === true &&
@@ -211,8 +204,8 @@ function recoveryGaps(
 }
 
 /**
- * Describes the first long outage of a kind of operation during which no fault lasted, even if the system came back later. A
- * history from elsewhere may not record its faults, so it has none.
+ * Describes the first long outage of a kind of operation while no fault was active, even if the system recovered
+ * later. This needs a plan, because an imported history may not record its faults.
  */
 function outageGaps(
   { operations, faults }: History,
@@ -236,7 +229,7 @@ function outageGaps(
       outages.set(f, (outage = { since: invokedAt, attempts: 0 }));
     if (++outage.attempts >= MIN_SAMPLE && invokedAt - outage.since > maxOutageMs * 1e6) {
       return [
-        `From ${formatDuration(outage.since)} on, no ${showText(f, 30)} operation succeeded for more than ${formatDuration(maxOutageMs * 1e6)} (--max-outage), although no fault lasted. Check the logs of the nodes.`,
+        `Starting at ${formatDuration(outage.since)}, no ${showText(f, 30)} operation succeeded for more than ${formatDuration(maxOutageMs * 1e6)} (--max-outage), although no fault was active. Check the node logs.`,
       ];
     }
   }
@@ -253,12 +246,11 @@ function activityGaps(
     minDuringFaults = defaultThresholds.minDuringFaults,
     maxOutageMs = Math.max(TOLERATED_OUTAGE_MS, workloadMs / 2),
   } = thresholds;
-  const advice =
-    planned === undefined
-      ? ''
-      : duringFaults === undefined
-        ? ' There were no faults: check the errors of the operations and the logs of the nodes.'
-        : ' Use fewer or shorter faults, a longer --fault-interval, or a less busy machine.';
+  const hint =
+    duringFaults === undefined
+      ? ' There were no faults, so check the operation errors and the node logs.'
+      : ' Use fewer or shorter faults, a longer --fault-interval, or a less busy machine.';
+  const advice = planned === undefined ? '' : hint;
   const gaps = [
     executed >= MIN_SAMPLE &&
       succeeded < minSuccess * executed &&
@@ -285,26 +277,23 @@ function activityGaps(
 }
 
 /**
- * Returns how a run was affected by its faults: for each kind, how often it was injected, and how many operations were
- * under way while it lasted.
- * @param planned kinds to list even if none of them was injected
+ * Counts, for each kind of fault, its injections and the operations that overlapped them.
+ * @param planned the kinds to list even if they were never injected
  */
 export function faultEvidence(
   { faults, operations, failedFaults = [] }: History,
   planned: readonly string[],
 ): FaultEvidence[] {
-  const known = [...planned, ...failedFaults.map(({ kind }) => kind)];
-  const kinds = new Map<string, FaultWindow[]>(known.map((kind) => [kind, []]));
-  for (const fault of faults) {
-    if (fault.kind === PROTOCOL_VIOLATION) continue;
-    const windows = kinds.get(fault.kind);
-    if (windows) windows.push(fault);
-    else kinds.set(fault.kind, [fault]);
-  }
-  return [...kinds].map(([kind, windows]) => {
-    const during = overlapWith(windows);
-    let met = 0;
-    for (const { invokedAt, endedAt } of operations) if (during(invokedAt, endedAt)) met++;
+  const injected = groupBy(
+    faults.filter(({ kind }) => kind !== PROTOCOL_VIOLATION),
+    ({ kind }) => kind,
+  );
+  const kinds = new Set([...planned, ...failedFaults.map(({ kind }) => kind), ...injected.keys()]);
+  return [...kinds].map((kind) => {
+    const windows = injected.get(kind) ?? [];
+    const overlaps = overlapWith(windows);
+    let overlapping = 0;
+    for (const { invokedAt, endedAt } of operations) if (overlaps(invokedAt, endedAt)) overlapping++;
     const failures = failedFaults.filter((failedFault) => failedFault.kind === kind);
     const [first] = failures;
     const why =
@@ -312,37 +301,28 @@ export function faultEvidence(
     return {
       kind,
       injected: windows.length,
-      operations: met,
+      operations: overlapping,
       ...(why !== undefined && { failed: { count: failures.length, why } }),
     };
   });
 }
 
-/** Returns a function that says whether an interval overlaps one of the windows. */
-export function overlapWith(windows: readonly FaultWindow[]): (from: number, to: number) => boolean {
-  const sorted = [...windows].sort((a, b) => a.from - b.from);
-  /** The latest end among the windows up to each index. */
-  const ends: number[] = [];
-  for (const { to } of sorted) ends.push(Math.max(to, ends.at(-1) ?? -Infinity));
-  return (from, to) => {
-    let low = 0;
-    let high = sorted.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((sorted[middle] as FaultWindow).from > to) high = middle;
-      else low = middle + 1;
-    }
-    return low > 0 && (ends[low - 1] as number) >= from;
-  };
+/** Returns a predicate for whether an interval overlaps any of the windows. */
+function overlapWith(windows: readonly FaultWindow[]): (from: number, to: number) => boolean {
+  const sorted = windows.toSorted((a, b) => a.from - b.from);
+  const starts = sorted.map(({ from }) => from);
+  const latestEnds = [-Infinity];
+  for (const { to } of sorted) latestEnds.push(Math.max(to, latestEnds.at(-1) as number));
+  return (from, to) => (latestEnds[upperBound(starts, to)] as number) >= from;
 }
 
-interface Attempted {
-  readonly kind: string;
-  readonly failed?: { readonly count: number; readonly why: string };
-}
-
-/** Says that a fault failed, and why; undefined if it never did. */
-export function describeFailedFault({ kind, failed }: Attempted): string | undefined {
-  if (!failed) return undefined;
-  return `The fault ${showText(kind, 30)} failed ${formatCount(failed.count)}×: ${showText(failed.why, 300)}`;
+/** Describes the failed attempts to inject or heal a fault, if there were any. */
+export function describeFaultFailure({
+  kind,
+  failed,
+}: Pick<FaultEvidence, 'kind' | 'failed'>): string | undefined {
+  return (
+    failed &&
+    `The fault ${showText(kind, 30)} failed ${formatCount(failed.count)}×: ${showText(failed.why, 300)}`
+  );
 }

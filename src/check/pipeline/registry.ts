@@ -45,10 +45,9 @@ import { consistentPrefix } from '../session/consistent-prefix.js';
 import { monotonicReads } from '../session/monotonic-reads.js';
 import { readYourWrites, userReadYourWrites } from '../session/read-your-writes.js';
 import { boundedStaleness } from '../staleness/bounded-staleness.js';
-import { availability } from '../system/availability.js';
+import { availability, liveness } from '../system/availability.js';
 import { cleanLogs } from '../system/clean-logs.js';
 import { echo } from '../system/echo.js';
-import { liveness } from '../system/liveness.js';
 import { isolationCheckers, perKeyLinearizability, sessionCheckers } from '../transaction/checkers.js';
 import { transactionalConvergence } from '../transaction/convergence.js';
 

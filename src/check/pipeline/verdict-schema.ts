@@ -1,62 +1,40 @@
+// The schema of `verdict.json`, from which the published `verdict.schema.json` is generated. Within a version, fields
+// may be added, but are never removed or changed.
+
 import { z } from 'zod';
 import type { ParameterValues } from '../../api/checker.js';
 import { parameters } from './registry.js';
-
-/**
- * Version of `verdict.json` that the schema describes. Within a version fields are added, but never removed or changed.
- */
-export const VERDICT_VERSION = 1;
 
 const count = z.int().nonnegative();
 const ms = z.number().nonnegative();
 const share = z.number().min(0).max(1);
 const name = z.string().regex(/^[a-z0-9-]+$/);
-const guarantee = name.describe(
-  'A guarantee, such as read-your-writes; later versions of splitbrain know more.',
-);
-const index = z.int().nonnegative().describe('Operation.index: the line of its invocation in history.jsonl.');
+const guarantee = name.describe('A guarantee, such as read-your-writes. Later versions may add more.');
+const index = count.describe('Operation.index: the line of its invocation in history.jsonl.');
 const facts = z.record(z.string(), z.unknown());
 const holds = z.union([z.boolean(), z.literal('unknown')]);
+const reason = z.enum(['ww', 'wr', 'rw', 'real time', 'session order', 'same read']);
 
 const anomaly = z.object({
-  kind: name.describe('What kind of contradiction it is, such as stale-read; later versions know more.'),
+  kind: name.describe('The kind of anomaly, such as stale-read. Later versions may add more.'),
   guarantee,
   key: z.string().optional(),
-  operations: z
-    .array(index)
-    .describe('The operations that prove it, in the order in which the story is told.'),
-  relations: z
-    .array(
-      z.object({
-        from: index,
-        to: index,
-        reason: z.enum(['session order', 'wr', 'real time', 'rw', 'same read', 'ww']),
-      }),
-    )
-    .describe('The argument step by step: why one operation is tied to another.'),
+  operations: z.array(index).describe('The operations that prove it, in the order of the explanation.'),
+  relations: z.array(z.object({ from: index, to: index, reason })).describe('The edges of the proof.'),
   versionOrder: z
     .enum(['real time', 'session order', 'causality', 'replicas'])
     .optional()
-    .describe('Where the order of versions comes from that the argument rests on.'),
-  facts: facts.describe('Further figures, such as staleForMs.'),
-  headline: z.string().optional(),
-  text: z
-    .string()
-    .optional()
-    .describe("What happened, in words; present where a project's own checker found it."),
+    .describe('The source of the version order that the proof relies on.'),
+  facts: facts.describe('The payload, which depends on the kind.'),
+  headline: z.string().optional().describe('The title, if a custom checker provides one.'),
+  text: z.string().optional().describe('The explanation, if a custom checker provides one.'),
 });
 
 const claim = z.object({
   guarantee,
-  because: z.string().describe('The argument, in a sentence: which options make it so.'),
-  required: z
-    .literal(true)
-    .optional()
-    .describe('The target does not claim it in this run: whoever ran it requires it (--require).'),
-  mappedFrom: z
-    .array(name)
-    .optional()
-    .describe('Names that are checked as this guarantee, their counterpart for the data type.'),
+  because: z.string().describe('The options from which the claim follows.'),
+  required: z.literal(true).optional().describe('The user required it with --require.'),
+  mappedFrom: z.array(name).optional().describe('The names of which this guarantee is the counterpart.'),
   ...(Object.fromEntries(parameters.map(({ name, schema }) => [name, schema.optional()])) as {
     [name in keyof ParameterValues]-?: z.ZodOptional<z.ZodType<ParameterValues[name] & {}>>;
   }),
@@ -64,23 +42,24 @@ const claim = z.object({
 
 const result = z.object({
   guarantee,
-  meaning: z.string().optional().describe("Meaning of a project's own guarantee, in a sentence."),
   holds,
-  title: z.string().optional(),
-  implies: z.array(guarantee).optional(),
-  reason: z
-    .looseObject({ kind: z.enum(['unsupported', 'timeout', 'too-little-evidence', 'undecided']) })
-    .optional(),
-  anomalies: z.array(anomaly).describe('The smallest and earliest first; not all, if there are many.'),
-  anomalyCount: count.describe('How many there are in all.'),
+  anomalies: z.array(anomaly).describe('Smallest and earliest first. The list may be truncated.'),
+  anomalyCount: count.describe('The total number of anomalies.'),
   evidence: z.object({
-    checked: count.describe('How often the guarantee could have been seen to fail.'),
-    what: z.string().describe('What such a chance is.'),
+    checked: count.describe('The number of cases in which a violation would have been detected.'),
+    what: z.string().describe('A description of those cases.'),
   }),
   facts: facts.optional(),
-  why: z.string().optional().describe('Why the answer is unknown.'),
-  impliedBy: guarantee.optional().describe('From whose answer this one follows.'),
-  claim: claim.optional().describe('Present when the target promised it, or when it was asked for.'),
+  reason: z
+    .looseObject({ kind: z.enum(['unsupported', 'timeout', 'too-little-evidence', 'undecided']) })
+    .optional()
+    .describe('The reason why the result is unknown.'),
+  why: z.string().optional().describe('The same reason as text.'),
+  impliedBy: guarantee.optional().describe('The guarantee from which the result was inferred.'),
+  title: z.string().optional().describe('The title of a custom guarantee.'),
+  meaning: z.string().optional().describe('The definition of a custom guarantee.'),
+  implies: z.array(guarantee).optional().describe('The guarantees that a custom guarantee implies.'),
+  claim: claim.optional().describe('Present if the guarantee was claimed or requested.'),
 });
 
 const bounds = z.object({ atLeast: count, atMost: count });
@@ -98,92 +77,66 @@ const staleness = z.object({
   visibility: z.array(z.object({ fromMs: ms, toMs: ms, meanMs: ms, reads: count, stale: count })),
   staleForMs: z.object({ p50: ms, p90: ms, p99: ms, max: ms }).optional(),
   prediction: z
-    .object({
-      n: count,
-      w: count,
-      r: count,
-      missAtLeast: z.array(share),
-      staleShares: z.array(share),
-    })
+    .object({ n: count, w: count, r: count, missAtLeast: z.array(share), staleShares: z.array(share) })
     .optional(),
 });
 
 const evidence = z.object({
   planned: count.optional().describe('Operations in the plan.'),
-  executed: count.describe('Operations of the workload that were invoked.'),
+  executed: count.describe('Workload operations that were invoked.'),
   succeeded: count,
   kinds: z.array(z.object({ f: z.string(), executed: count, succeeded: count, unserved: count })),
-  duringFaults: count.optional().describe('Operations that succeeded while a fault lasted.'),
+  duringFaults: count.optional().describe('Operations that succeeded during a fault.'),
   workloadMs: ms,
   finalOutageMs: ms.describe('Time from the last success to the last invocation of the workload.'),
   finalReads: z.object({ attempted: count, completed: count, failedOn: z.array(z.string()) }),
   recoveryProbes: z
     .array(z.object({ f: z.string(), node: z.string().optional(), attempts: count, served: z.boolean() }))
     .optional()
-    .describe('Retries, after the final reads, of kinds of operations that had stopped working.'),
+    .describe('Retries, after the final reads, of operations that had stopped succeeding.'),
 });
 
-/** Schema of `verdict.json`, on which other programs may rely. docs/verdicts.md explains it. */
+const cause = z.looseObject({
+  kind: name.describe('Such as violation, crash, unsupported or timeout. Later versions may add more.'),
+  valid: z.literal([false, 'unknown']).describe('The verdict that this cause alone would give.'),
+  text: z.string(),
+  guarantee: guarantee.optional(),
+});
+
+const fault = z.object({
+  kind: z.string(),
+  injected: count,
+  operations: count,
+  failed: z.object({ count, why: z.string() }).optional().describe('Failed attempts and the first error.'),
+});
+
+const dataType = z.object({ name, title: z.string() });
+const sourcePositions = z.record(z.string(), z.object({ line: count, index: z.number().optional() }));
+const suspension = z.object({ fault: z.string(), guarantees: z.array(guarantee), because: z.string() });
+const lattice = z.object({ strongestHeld: z.array(guarantee), weakestBroken: z.array(guarantee) });
+
+/** The schema of `verdict.json`. See docs/verdicts.md. */
 export const verdictSchema = z
   .object({
-    version: z.literal(VERDICT_VERSION),
-    valid: holds.describe(
-      'false: a promise was broken. unknown: one could not be judged, or evidence is thin.',
-    ),
-    reasons: z.array(z.string()).describe('Why it is not true, a sentence each.'),
-    causes: z
-      .array(
-        z.looseObject({
-          kind: name.describe('Such as violation, crash, unsupported or timeout; later versions know more.'),
-          valid: z
-            .union([z.literal(false), z.literal('unknown')])
-            .describe('The verdict that this cause alone gives.'),
-          text: z.string(),
-          guarantee: guarantee.optional(),
-        }),
-      )
-      .optional()
-      .describe('The reasons as tagged data, in the same order. Further fields depend on the kind.'),
+    version: z.literal(1),
+    valid: holds.describe('true: PASS. false: FAIL. unknown: a claim is undecided, or evidence is lacking.'),
+    reasons: z.array(z.string()).describe('Why the verdict is not true, as text.'),
+    causes: z.array(cause).optional().describe('The same reasons as tagged data, in the same order.'),
     results: z.array(result),
-    dataType: z
-      .object({ name, title: z.string() })
-      .optional()
-      .describe('What a history from elsewhere was taken to be about.'),
-    sourcePositions: z
-      .record(z.string(), z.object({ line: count, index: z.number().optional() }))
-      .optional()
-      .describe('Line and own index, in the file, of the operations that anomalies name, by their index.'),
-    asked: z.boolean().optional().describe('The guarantees were only asked for: nobody promised them.'),
-    suspended: z
-      .array(z.object({ fault: z.string(), guarantees: z.array(guarantee), because: z.string() }))
-      .optional()
-      .describe('What the target promises, but not under the faults of this run.'),
-    unchecked: z
-      .array(guarantee)
-      .optional()
-      .describe('Claims of the target that this run could not check, and did not have to.'),
-    lattice: z
-      .object({ strongestHeld: z.array(guarantee), weakestBroken: z.array(guarantee) })
-      .optional()
-      .describe('The strongest guarantees that hold, and the weakest that are violated.'),
-    staleness: staleness.optional().describe('How stale reads were; for histories of registers.'),
+    dataType: dataType.optional().describe('The detected data type of an imported history.'),
+    sourcePositions: sourcePositions.optional().describe('The file position of each cited operation.'),
+    asked: z.boolean().optional().describe('The user requested the guarantees; no target claimed them.'),
+    suspended: z.array(suspension).optional().describe('Claims that the faults of this run suspend.'),
+    unchecked: z.array(guarantee).optional().describe('Claims that this run was allowed to leave unchecked.'),
+    lattice: lattice.optional().describe('The strongest guarantees that hold and the weakest violated.'),
+    staleness: staleness.optional().describe('Staleness metrics, for histories of registers.'),
     operations: z.object({ ok: count, fail: count, info: count }),
-    evidence: evidence.optional().describe('What the run did, on which a pass rests.'),
-    faults: z.array(
-      z.object({
-        kind: z.string(),
-        injected: count,
-        operations: count,
-        failed: z
-          .object({ count, why: z.string() })
-          .optional()
-          .describe('Attempts to inject or to heal it that failed, and the first error.'),
-      }),
-    ),
+    evidence: evidence.optional().describe('The activity and recovery on which a pass is based.'),
+    faults: z.array(fault),
   })
-  .meta({ title: 'Verdict of a run of splitbrain' });
+  .meta({ title: 'splitbrain verdict' });
 
-/** Returns the schema as a JSON Schema, for programs in other languages: `verdict.schema.json` in the package. */
+/** Returns the content of `verdict.schema.json`. */
 export function verdictJsonSchema(): object {
   return z.toJSONSchema(verdictSchema, { io: 'input', target: 'draft-2020-12' });
 }

@@ -15,6 +15,7 @@ import { pluralize } from '../../base/format.js';
 import { memoize } from '../../base/memoize.js';
 import { enumerate, plainText } from '../../base/sentence.js';
 import {
+  isList,
   MALFORMED_RESPONSE,
   NOT_JOINED,
   positionOf,
@@ -25,7 +26,7 @@ import {
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isLogTransaction, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
-import { isList, scalarOf } from '../core/values.js';
+import { isSameValue } from '../core/values.js';
 import { measureStaleness } from '../staleness/measure-staleness.js';
 import { faultEvidence } from './evidence.js';
 import { latticeOf, withoutVariants } from './hierarchy.js';
@@ -274,8 +275,8 @@ function altersWrite({ type, input, output }: Operation): boolean {
     const written = reported[2] ?? null;
     // The response of a send is [offset, message].
     const message = step[0] === 'send' && isList(written) ? (written[1] ?? null) : written;
-    return keyOfStep(step) !== keyOfStep(reported) || !(isSame(value, written) || isSame(value, message));
+    return (
+      keyOfStep(step) !== keyOfStep(reported) || !(isSameValue(value, written) || isSameValue(value, message))
+    );
   });
 }
-
-const isSame = (a: Value, b: Value): boolean => a === b || scalarOf(a) === scalarOf(b);

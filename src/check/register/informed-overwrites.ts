@@ -1,115 +1,96 @@
 import type { Anomaly } from '../../api/anomaly.js';
-import { defineChecker, type Findings } from '../../api/checker.js';
-import { openingActor, theActor } from '../../api/explainer.js';
+import { defineChecker } from '../../api/checker.js';
+import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
-import type { Value } from '../../history/event.js';
+import { isList } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { Operation } from '../../history/operation.js';
-import { isList } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 
-const OPEN = 'open';
-const SAVE = 'save';
-
 /**
- * A saved version disappears only if a user who had seen it saves another one. Otherwise an update is lost: two users open
- * the same page, both save, and one of the two versions is gone.
+ * Checks pages for lost updates. An `open` returns a list of versions, which has several elements during an unresolved
+ * conflict. Saved values are unique.
  *
  *     p1  ├─ open: [1] ─┤   ├─ save 2 ─┤
  *     p2  ├─ open: [1] ─┤      ├─ save 3 ─┤
  *     p3                                     ├─ final open: [3] ─┤
- *
- * An `open` answers the versions that there are, in a list; several of them are a conflict that nobody has resolved yet.
- * Saved values are unique.
  */
 export const informedOverwrites = defineChecker({
   guarantee: 'informed-overwrites',
-  title: 'Informed overwrites',
   needsQuiescence: true,
-  meaning: 'What was saved disappears only if somebody who had seen it saved something else.',
-  operations: [OPEN, SAVE],
+  meaning: 'A saved version disappears only if a client that had seen it saves another.',
+  operations: ['open', 'save'],
   dataTypes: ['pages'],
-  what: 'saves that are gone in the end',
-  find(history): Findings {
-    const pages = [...groupBy(history.operations, ({ key }) => key).values()].map(checked);
-    const silent = pages.some(({ isSilent }) => isSilent);
-    return {
-      anomalies: pages.flatMap(({ anomalies }) => anomalies),
-      checked: pages.reduce((sum, { checked }) => sum + checked, 0),
-      ...(silent && { why: 'Some pages were not opened in the end, so nobody knows what became of them.' }),
-    };
+  what: 'saves that are absent from the final state',
+  find({ operations }) {
+    const anomalies: Anomaly[] = [];
+    let checked = 0;
+    let hasUnreadPages = false;
+    const relevant = operations.filter(({ f }) => f === 'open' || f === 'save');
+    for (const page of groupBy(relevant, ({ key }) => key).values()) {
+      const finalOpens = page.filter(({ f, type, final }) => f === 'open' && type === 'ok' && final);
+      const surviving = new Set(finalOpens.flatMap(versionsOf));
+      const saves = page.filter(({ f }) => f === 'save');
+      const survives = ({ input }: Operation): boolean => surviving.has(formatJson(input));
+      const end = finalOpens[0]?.index ?? Infinity;
+      const absent = saves.filter(
+        (save) => save.type === 'ok' && save.completedIndex < end && !survives(save),
+      );
+      if (finalOpens.length === 0) {
+        hasUnreadPages ||= absent.length > 0;
+        continue;
+      }
+      checked += absent.length;
+      const replaced = knowinglyReplaced(page);
+      const winner = saves.find(survives);
+      for (const save of absent.filter(({ input }) => !replaced.has(formatJson(input)))) {
+        const witness = new Witness().add(save, winner, finalOpens.at(-1));
+        anomalies.push(witness.anomaly({ kind: 'uninformed-overwrite', register: save, facts: {} }));
+      }
+    }
+    return { anomalies, checked, ...(hasUnreadPages && { why: 'Some pages have no final read.' }) };
   },
   anomalies: {
-    /** A save is gone, and who replaced it had not seen it. */
     'uninformed-overwrite': {
       object: 'the page',
-      headline: (key) => `A save of ${key} was overwritten unseen`,
+      headline: (key) => `Lost update on ${key}`,
       explain(explainer) {
-        const [lost] = explainer.operations;
-        const last = explainer.operations.at(-1);
-        const other = explainer.operations.length > 2 ? explainer.operations[1] : undefined;
-        if (!lost || !last || lost === last) return undefined;
-        const instead = other
-          ? say`, but ${explainer.value(other.input)}, which ${theActor(other)} had saved without having seen it`
+        const [lost, winner] = explainer.operations.slice(0, -1);
+        if (!lost) return undefined;
+        const instead = winner
+          ? say` Instead it contains ${explainer.value(winner.input)}, which ${actorName(winner)} saved without having seen it.`
           : [];
         return {
-          sentence: say`${openingActor(lost)} saved ${explainer.value(lost.input)} in ${explainer.key}, acknowledged at ${explainer.at(lost.completedAt)}. Nobody who had seen it saved anything. In the end ${explainer.key} no longer held it${instead}: ${strong('an update is lost.')}`,
+          sentence: say`${capitalizedActor(lost)} saved ${explainer.value(lost.input)} in ${explainer.key}, acknowledged at ${explainer.at(lost.completedAt)}. No client that had seen it saved another version, but the final state does not contain it.${instead} ${strong('The update was lost.')}`,
         };
       },
     },
   },
 });
 
-/** Judges the operations on one page. */
-function checked(operations: readonly Operation[]): Findings & { readonly isSilent: boolean } {
-  const about = operations.filter(({ f }) => f === OPEN || f === SAVE);
-  const last = about.filter(({ f, type, final }) => f === OPEN && type === 'ok' && final);
-  const [first] = last;
-  const shown = new Set(last.flatMap(versionsOf).map((value) => formatJson(value)));
-  /** Versions that each process has seen, and those that somebody replaced who had seen them. */
-  const seen = new Map<number, Set<string>>();
+/** Returns the versions of a page that a client had seen before it saved another. */
+function knowinglyReplaced(page: readonly Operation[]): ReadonlySet<string> {
+  const seenByProcess = new Map<number, Set<string>>();
   const replaced = new Set<string>();
-  /** Versions that processes had seen that got no answer. Others go on in their place, and may know them. */
+  // After an indeterminate operation, a new process takes over for the client and may know what it had seen.
   const inherited = new Set<string>();
-  for (const operation of about) {
+  for (const operation of page) {
     const { process, f, type, input } = operation;
-    const known = seen.get(process) ?? new Set(inherited);
-    seen.set(process, known);
-    if (f === OPEN) {
-      if (type === 'ok') for (const value of versionsOf(operation)) known.add(formatJson(value));
-    } else if (type !== 'fail') {
-      for (const value of known) replaced.add(value);
-      known.clear();
-      known.add(formatJson(input));
+    const seen = seenByProcess.get(process) ?? new Set(inherited);
+    seenByProcess.set(process, seen);
+    if (f === 'open' && type === 'ok') for (const version of versionsOf(operation)) seen.add(version);
+    if (f === 'save' && type !== 'fail') {
+      for (const version of seen) replaced.add(version);
+      seen.clear();
+      seen.add(formatJson(input));
     }
-    if (type === 'info') for (const value of known) inherited.add(value);
+    if (type === 'info') for (const version of seen) inherited.add(version);
   }
-  const gone = about.filter(
-    ({ f, type, input, completedIndex }) =>
-      f === SAVE &&
-      type === 'ok' &&
-      completedIndex < (first?.index ?? Infinity) &&
-      !shown.has(formatJson(input)),
-  );
-  if (last.length === 0) return { anomalies: [], checked: 0, isSilent: gone.length > 0 };
-  const final = last.at(-1) as Operation;
-  const winner = about.find(({ f, input }) => f === SAVE && shown.has(formatJson(input)));
-  return {
-    anomalies: gone
-      .filter(({ input }) => !replaced.has(formatJson(input)))
-      .map((save): Anomaly =>
-        new Witness().add(save, winner, final).anomaly({
-          kind: 'uninformed-overwrite',
-          guarantee: 'informed-overwrites',
-          ...(save.key !== undefined && { key: save.key }),
-          facts: {},
-        }),
-      ),
-    checked: gone.length,
-    isSilent: false,
-  };
+  return replaced;
 }
 
-const versionsOf = ({ output }: Operation): readonly Value[] =>
-  isList(output) ? output : output === null ? [] : [output];
+function versionsOf({ output }: Operation): readonly string[] {
+  if (output === null) return [];
+  return (isList(output) ? output : [output]).map((version) => formatJson(version));
+}

@@ -1,140 +1,134 @@
-import type { Anomaly, AnomalyKind } from '../../api/anomaly.js';
+// Defines checkers of registers, and builds the anomalies that several of them share.
+
+import type { Anomaly, AnomalyKind, FactsOf } from '../../api/anomaly.js';
 import {
+  type Checker,
   type CheckerDefinition,
   type CheckSettings,
   defineChecker,
-  type Checker,
   type Findings,
-  type Guarantee,
   type Parameters,
   type ValuesOf,
 } from '../../api/checker.js';
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { isOlder, type Register, type Registers, registersOf, type Version } from './registers.js';
+import { isOlder, type Read, type Registers, registersOf, type Version } from './registers.js';
 
-/** Names of the operations on registers. `inspect` asks a replica for its own state. */
-export const registerOperations = ['read', 'write', 'multi-read', 'inspect'] as const;
-
-/** A checker of registers, which are extracted from a history once for all such checkers. */
-export interface RegisterCheckerDefinition<
-  Kind extends AnomalyKind = AnomalyKind,
-  Known extends Parameters = Parameters,
-> extends Omit<CheckerDefinition<Kind, Known>, 'find' | 'operations' | 'about'> {
-  readonly find: (registers: Registers, settings: CheckSettings & ValuesOf<Known>) => Findings;
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts {
+    'thin-air-read': { returned: Value };
+    'failed-write-visible': { returned: Value };
+    'read-from-the-future': { returned: Value };
+    /** `staleForMs` is a lower bound on how long the value had been overwritten when the read began. */
+    'stale-read': MissedVersionFacts & { staleForMs: number };
+  }
 }
 
-/** Makes a checker of registers. */
+/** The value that a read returned, and the newer one that it missed. */
+export type MissedVersionFacts = { returned: Value; expected: Value };
+
+/** The operations on registers. `inspect` returns the local state of a replica. */
+export const registerOperations = ['read', 'write', 'multi-read', 'inspect'] as const;
+
+/** The definition of a checker that searches the register index instead of the raw history. */
+export interface RegisterCheckerDefinition<
+  Kind extends AnomalyKind = AnomalyKind,
+  Params extends Parameters = Parameters,
+> extends Omit<CheckerDefinition<Kind, Params>, 'find' | 'operations' | 'dataTypes'> {
+  readonly find: (registers: Registers, settings: CheckSettings & ValuesOf<Params>) => Findings;
+}
+
+/** Defines a checker of registers. */
 export function defineRegisterChecker<
   Kind extends AnomalyKind = never,
-  Known extends Parameters = Record<never, never>,
->({ find, ...draft }: RegisterCheckerDefinition<Kind, Known>): Checker {
-  return defineChecker<Kind, Known>({
-    ...draft,
+  Params extends Parameters = Parameters,
+>(definition: RegisterCheckerDefinition<Kind, Params>): Checker {
+  return defineChecker<Kind, Params>({
+    ...definition,
     operations: registerOperations,
     dataTypes: ['register'],
-    find: (history, settings) => find(registersOf(history), settings),
+    find: (history, settings) => definition.find(registersOf(history), settings),
   });
 }
 
-/**
- * Makes a checker for a guarantee that restricts which version a read may return. A read whose value no write can
- * have produced returns no version at all, so it violates the guarantee too. `find` only has to examine the others.
- */
-export function defineReadChecker<
-  Kind extends AnomalyKind = never,
-  Known extends Parameters = Record<never, never>,
->({ find, ...draft }: RegisterCheckerDefinition<Kind, Known>): Checker {
-  return defineRegisterChecker<Kind, Known>({
-    ...draft,
+/** Defines a guarantee that restricts which versions reads may return. Impossible reads violate it automatically. */
+export function defineReadChecker<Kind extends AnomalyKind = never, Params extends Parameters = Parameters>(
+  definition: RegisterCheckerDefinition<Kind, Params>,
+): Checker {
+  return defineRegisterChecker<Kind, Params>({
+    ...definition,
     find(registers, settings) {
-      const found = find(registers, settings);
-      const impossible = registers.reads
-        .filter(({ version }) => !version)
-        .map(({ operation, register, value, write }) =>
-          impossibleRead(draft.guarantee, operation, register, value, write),
-        );
-      return {
-        ...found,
-        anomalies: found.anomalies.concat(impossible),
-        count: (found.count ?? found.anomalies.length) + impossible.length,
-      };
+      const { anomalies, count = anomalies.length, ...findings } = definition.find(registers, settings);
+      const impossible = impossibleReads(registers.reads);
+      return { ...findings, anomalies: anomalies.concat(impossible), count: count + impossible.length };
     },
   });
 }
 
-/**
- * Returns the anomaly of a read value that cannot have been there: no client wrote it, its write certainly failed, or
- * its write was invoked only after the read had ended.
- * @param write the write of this value, if there is one
- */
-export function impossibleRead(
-  guarantee: Guarantee,
-  read: Operation,
-  register: Register,
-  value: Value,
-  write: Operation | undefined,
-): Anomaly {
-  const facts = { returned: value };
-  if (!write) return new Witness().add(read).anomaly({ kind: 'thin-air-read', guarantee, register, facts });
-  if (write.type === 'fail') {
-    return new Witness()
-      .add(write, read)
-      .relate(write, read, 'wr')
-      .anomaly({ kind: 'failed-write-visible', guarantee, register, facts });
-  }
-  return new Witness()
-    .add(read, write)
-    .relate(read, write, 'real time')
-    .relate(write, read, 'wr')
-    .anomaly({ kind: 'read-from-the-future', guarantee, register, facts });
+/** Returns the anomaly of a read whose value was never written, or whose write failed or began after the read ended. */
+export function impossibleRead({ operation: read, register, value }: Omit<Read, 'version'>): Anomaly {
+  const write = register.find(value)?.write;
+  const fields = { register, facts: { returned: value } };
+  const witness = new Witness();
+  if (!write) return witness.add(read).anomaly({ kind: 'thin-air-read', ...fields });
+  if (write.type === 'fail') witness.add(write, read);
+  else witness.add(read, write).relate(read, write, 'real time');
+  const kind = write.type === 'fail' ? 'failed-write-visible' : 'read-from-the-future';
+  return witness.relate(write, read, 'wr').anomaly({ kind, ...fields });
 }
 
-const NS_PER_MS = 1e6;
+/** Returns an anomaly for each read that returned no valid version. */
+export const impossibleReads = (reads: readonly Read[]): Anomaly[] =>
+  reads.filter(({ version }) => !version).map(impossibleRead);
 
-/**
- * Returns the anomaly of a read that returned a version although the write of a newer one had been acknowledged before
- * the read began. The fact `staleForMs` is the minimum time for which the version had been overwritten by then.
- */
-function staleRead(guarantee: Guarantee, read: Operation, returned: Version, overwrite: Version): Anomaly {
-  const staleForNs = read.invokedAt - (overwrite.write?.completedAt ?? read.invokedAt);
-  return new Witness()
-    .older(returned, overwrite)
-    .add(read)
-    .relate(overwrite.write, read, 'real time')
-    .relate(returned.write, read, 'wr')
-    .relate(read, overwrite.write, 'rw')
-    .anomaly({
-      kind: 'stale-read',
-      guarantee,
-      register: returned.register,
-      versionOrder: 'real time',
-      facts: { returned: returned.value, expected: overwrite.value, staleForMs: staleForNs / NS_PER_MS },
-    });
-}
-
-/** A read that returned a version although the write of a newer one had been acknowledged. */
-export interface StaleRead {
+/** A read that returned a version although it should have seen a newer one. */
+export interface MissedVersion {
   readonly read: Operation;
   readonly returned: Version;
-  readonly overwrite: Version;
+  readonly newer: Version;
+  /** An earlier read of the newer version, if that is why `read` should have seen it. Otherwise its write is. */
+  readonly observer?: Operation | undefined;
 }
 
-/** Returns the number of operations that prove a stale read; see `Witness.older`. */
-const sizeOf = ({ returned, overwrite }: StaleRead): number =>
-  !returned.write ? 2 : isOlder(returned, overwrite) ? 3 : 4;
+/**
+ * Returns the anomaly of a missed version: a cycle with one anti-dependency.
+ * @param order why the newer version's write or observer precedes the read
+ */
+export function missedVersion<const Kind extends AnomalyKind>(
+  kind: Kind,
+  { read, returned, newer, observer }: MissedVersion,
+  order: 'real time' | 'session order',
+  facts: FactsOf<Kind>,
+): Anomaly {
+  return new Witness()
+    .older(returned, newer)
+    .add(observer, read)
+    .relate(newer.write, observer, 'wr')
+    .relate(observer ?? newer.write, read, order)
+    .relate(returned.write, read, 'wr')
+    .relate(read, observer ?? newer.write, 'rw')
+    .anomaly({ kind, register: returned.register, versionOrder: 'real time', facts });
+}
 
-/** Counts stale reads, and returns the anomalies of those that a verdict keeps: the smallest, and of these the first. */
-export function smallestStaleReads(
-  guarantee: Guarantee,
-  found: readonly StaleRead[],
-  maxAnomalies: number,
-): Required<Pick<Findings, 'anomalies' | 'count'>> {
-  const anomalies = found
-    .map((one) => ({ one, size: sizeOf(one), index: one.read.index }))
+/** Returns the two values of a missed version. */
+export const valuesOf = ({ returned, newer }: MissedVersion): MissedVersionFacts => ({
+  returned: returned.value,
+  expected: newer.value,
+});
+
+/** Returns the anomalies of the `max` stale reads with the smallest proofs, earliest first. */
+export function smallestStaleReads(stale: readonly MissedVersion[], max: number): Anomaly[] {
+  const proofSize = ({ returned, newer }: MissedVersion): number => {
+    if (!returned.write) return 2;
+    return isOlder(returned, newer) ? 3 : 4;
+  };
+  return stale
+    .map((miss) => ({ miss, size: proofSize(miss), index: miss.read.index }))
     .sort((a, b) => a.size - b.size || a.index - b.index)
-    .slice(0, maxAnomalies)
-    .map(({ one }) => staleRead(guarantee, one.read, one.returned, one.overwrite));
-  return { anomalies, count: found.length };
+    .slice(0, max)
+    .map(({ miss }) => {
+      const staleForMs = (miss.read.invokedAt - (miss.newer.write as Operation).completedAt) / 1e6;
+      return missedVersion('stale-read', miss, 'real time', { ...valuesOf(miss), staleForMs });
+    });
 }

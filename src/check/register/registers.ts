@@ -1,81 +1,79 @@
-import { lowerBound } from '../../base/binary-search.js';
+// Indexes a history of read/write registers, once for all register checkers.
+//
+// Every value is written at most once per key, so a read identifies the write that it observed. Each write creates a
+// version. Its zone (Gibbons and Korach, "Testing shared memories", SIAM J. Comput. 1997) extends from the first
+// completion to the last invocation among the write and its reads. Times are event indexes, so they never tie.
+//
+// Reading order: this file, `register-checker.ts`, then `regular-register.ts`, `linearizability.ts` and `integrity.ts`.
+// `../session/`, `../replication/`, `../causal/` and `../staleness/` use the same index.
+
+import { lowerBound, upperBound } from '../../base/binary-search.js';
 import { memoize } from '../../base/memoize.js';
 import { describePosition, HistoryError, positionOf, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
-import { fieldsOf, type Inspection, inspectionsOf } from '../core/inspection.js';
+import { type Inspection, inspectionsOf, outputByKey } from '../core/inspection.js';
 import { contentOf } from '../core/values.js';
 
-/** A map whose keys are values of a history. Lists and maps with the same content are the same key. */
+/** A map keyed by history values, in which collections with the same content are the same key. */
 export class ByValue<Item> {
-  /** Numbers that were greater than all before them, as most that clients write are. They need no hash table. */
-  readonly #rising: number[] = [];
-  readonly #ofRising: Item[] = [];
+  /** Numeric keys that were added in ascending order, as most written values are. They need no hash table. */
+  readonly #ascending: number[] = [];
+  readonly #ascendingItems: Item[] = [];
   readonly #scalars = new Map<Value, Item>();
-  /** Items of lists and maps, by their text. */
-  #composites: Map<string, Item> | undefined;
+  #collections: Map<string, Item> | undefined;
 
   get #greatest(): number {
-    return this.#rising.at(-1) ?? -Infinity;
+    return this.#ascending.at(-1) ?? -Infinity;
   }
 
-  /** Returns the item of a value; undefined if it has none. */
   get(value: Value): Item | undefined {
-    if (typeof value === 'object' && value !== null) return this.#composites?.get(contentOf(value));
+    if (typeof value === 'object' && value !== null) return this.#collections?.get(contentOf(value));
     if (typeof value !== 'number') return this.#scalars.get(value);
     if (value > this.#greatest) return undefined;
-    const index = lowerBound(this.#rising, value);
-    return this.#rising[index] === value ? this.#ofRising[index] : this.#scalars.get(value);
+    const index = lowerBound(this.#ascending, value);
+    return this.#ascending[index] === value ? this.#ascendingItems[index] : this.#scalars.get(value);
   }
 
-  /** Adds the item of a value that has none yet. */
+  /** Adds an item for a value that has none yet. */
   add(value: Value, item: Item): void {
     if (typeof value === 'object' && value !== null)
-      (this.#composites ??= new Map()).set(contentOf(value), item);
+      (this.#collections ??= new Map()).set(contentOf(value), item);
     else if (typeof value === 'number' && value > this.#greatest) {
-      this.#rising.push(value);
-      this.#ofRising.push(item);
+      this.#ascending.push(value);
+      this.#ascendingItems.push(item);
     } else this.#scalars.set(value, item);
   }
 }
 
-/**
- * Thrown when a value is written to a register a second time, because a read's value then does not identify the write
- * that it has seen.
- */
-export class RepeatedValueError extends HistoryError {}
+class RepeatedValueError extends HistoryError {}
 
-/**
- * A value of a register: its initial one, or one that a write gave it. All times are indexes of events, which decide
- * the order of operations.
- */
+/** The initial value of a register, or a value that was written to it. */
 export interface Version {
   readonly register: Register;
-  /** The write; undefined for the initial value. */
+  /** The write, or undefined for the initial value. */
   readonly write: Operation | undefined;
   readonly value: Value;
-  /** Index among the versions of all registers, in order of invocation; -1 for the initial value and failed writes. */
+  /** The index in `Registers.versions`, or -1 for the initial value and failed writes. */
   place: number;
-  /** Time at which the write was invoked; -Infinity for the initial value. */
+  /** When the write was invoked; -Infinity for the initial value. */
   readonly invoked: number;
-  /** Time at which the write was acknowledged; -Infinity for the initial value, Infinity if it never was. */
+  /** When the write was acknowledged; -Infinity for the initial value, Infinity if it never was. */
   readonly acknowledged: number;
-  /**
-   * Time at which the write had certainly taken effect: it was acknowledged, or a read that returned its value ended.
-   */
+  /** The first completion among the write and its reads. The write had taken effect by then. */
   firstSeen: number;
-  /** The read that ended at `firstSeen`; undefined if the write was acknowledged then. */
+  /** The read that completed at `firstSeen`, unless the write did. */
   firstReader: Operation | undefined;
-  /** The last invocation among the write and the reads that returned its value. */
+  /** The last invocation among the write and its reads. */
   lastAsked: number;
-  /** The read that was invoked at `lastAsked`, if it is a read. */
+  /** The read that was invoked last, unless the write was. */
   lastReader: Operation | undefined;
 }
 
-/** First value of the times of a version. In a field that has held only numbers, Infinity makes V8 store each one separately. */
+/** A placeholder for times. If a field has only ever held numbers, Infinity makes V8 box every one of its values. */
 const UNSET = undefined as unknown as number;
 
-/** Makes a version. V8 learns that such literals live long, whereas it would copy each instance of a class twice. */
+/** Uses an object literal, because V8 pretenures long-lived literals but would copy each class instance twice. */
 function newVersion(register: Register, write: Operation | undefined): Version {
   const version = {
     register,
@@ -94,8 +92,7 @@ function newVersion(register: Register, write: Operation | undefined): Version {
   return version;
 }
 
-/** Records a read that returned a version. Reads must come in order of invocation. */
-export function noteRead(version: Version, read: Operation): void {
+function recordRead(version: Version, read: Operation): void {
   if (read.completedIndex < version.firstSeen) {
     version.firstSeen = read.completedIndex;
     version.firstReader = read;
@@ -107,44 +104,33 @@ export function noteRead(version: Version, read: Operation): void {
 }
 
 /**
- * Returns whether `a` is older than `b` in every order of writes that respects real time: the write of `a` was
- * acknowledged before that of `b` was invoked.
+ * Returns whether `a` precedes `b` in every write order that respects real time.
  *
- * A write of unknown outcome may take effect at any time after its invocation, so its value is not older than any
- * other, even if a client has read it. A store without write-back may show such a value, lose it, and show it again
- * after a write that never met it. (If that is forbidden too, see `tookEffectBefore`.)
- *
- * The system's own order, for example by skewed clocks, may differ from real time; then it violates real time.
+ * An indeterminate write is not older than any other, even after a client has read it. A store without read repair may
+ * return such a value, lose it, and return it again after a later write. `tookEffectBefore` rules that out.
  */
-export function isOlder(a: Version, b: Version): boolean {
-  return a.acknowledged < b.invoked;
-}
+export const isOlder = (a: Version, b: Version): boolean => a.acknowledged < b.invoked;
 
-/**
- * Returns whether the write of `a` must have taken effect before that of `b`, given that a write takes effect once, for
- * all readers: `a` had been acknowledged, or returned by a read, before the write of `b` was invoked.
- */
-export function tookEffectBefore(a: Version, b: Version): boolean {
-  return a.firstSeen < b.invoked;
-}
+/** Returns whether `a` must precede `b`, assuming that each write takes effect once, for all readers. */
+export const tookEffectBefore = (a: Version, b: Version): boolean => a.firstSeen < b.invoked;
 
-/** Number of versions on each side of the last answer among which a search begins. */
+/** The number of nearby versions that lookups try first. */
 const NEAR = 4;
 
-/** One key with all its versions. */
+/** One key and its versions. */
 export class Register {
   readonly key: string | undefined;
-  /** Index among the registers of the history. */
+  /** The index among the history's registers. */
   readonly number: number;
   readonly initial: Version = newVersion(this, undefined);
-  /** Versions of writes that may have taken effect, in order of invocation, without the initial one. */
+  /** The versions of acknowledged and indeterminate writes, in invocation order. */
   readonly versions: Version[] = [];
-  /** Versions by value, including those of failed writes. */
   readonly #byValue = new ByValue<Version>();
-  /** Times at which the writes of `versions` were invoked. */
+  /** `Version.invoked` of each of `versions`. */
   readonly #invoked: number[] = [];
   #lastCount = 0;
-  #earliest: { acknowledged: Version[]; seen: Version[] } | undefined;
+  #earliestAcknowledged: Version[] | undefined;
+  #earliestSeen: Version[] | undefined;
 
   constructor(key: string | undefined, number: number) {
     this.key = key;
@@ -152,14 +138,14 @@ export class Register {
     this.#byValue.add(null, this.initial);
   }
 
-  /** Returns the version with this value, even if its write failed. */
+  /** Returns the version with a value, even if its write failed. */
   find(value: Value): Version | undefined {
     return this.#byValue.get(value);
   }
 
-  /** Returns the same as `find`, and sooner if the value is that of one of the last writes invoked up to a time, as most that are read are. */
-  findRecent(value: Value, moment: number): Version | undefined {
-    const count = this.invokedUpTo(moment);
+  /** Like `find`, but faster if the value was written shortly before `time`, as most values that are read were. */
+  findRecent(value: Value, time: number): Version | undefined {
+    const count = this.invokedUpTo(time);
     for (let i = count - 1; i >= 0 && i >= count - NEAR; i--) {
       if ((this.versions[i] as Version).value === value) return this.versions[i];
     }
@@ -167,18 +153,20 @@ export class Register {
   }
 
   /**
-   * Adds a write. Writes must come in order of invocation.
-   * @throws RepeatedValueError when its value was written before
+   * Adds a write. Writes must be added in invocation order.
+   * @throws HistoryError if the value was written before
    */
   write(operation: Operation): Version {
     const { input } = operation;
-    const other = this.find(input);
-    if (other) {
+    const earlier = this.find(input);
+    if (earlier) {
+      const name = this.key === undefined ? 'the register' : formatJson(this.key);
+      const conflict = earlier.write
+        ? `also written on ${describePosition(positionOf(earlier.write))}`
+        : 'its initial value';
       throw new RepeatedValueError(
         positionOf(operation),
-        `this write gives ${this.key === undefined ? 'the register' : formatJson(this.key)} the value ${formatJson(input)}, which is ${
-          other.write ? `also written on ${describePosition(positionOf(other.write))}` : 'its initial value'
-        }. Reads are matched with writes by their values, so each value must be written only once per key.`,
+        `this write gives ${name} the value ${formatJson(input)}, which is ${conflict}. Reads are matched to writes by value, so each value must be written only once per key.`,
       );
     }
     const version = newVersion(this, operation);
@@ -189,92 +177,70 @@ export class Register {
     return version;
   }
 
-  /**
-   * Of the versions whose writes were invoked after a time, returns the one that was acknowledged first, if any was.
-   */
-  firstAcknowledgedAfter(moment: number): Version | undefined {
-    const found = this.#earliestFrom().acknowledged[this.invokedUpTo(moment)];
+  /** Returns the first version to be acknowledged among those invoked after a time, if any. */
+  firstAcknowledgedAfter(time: number): Version | undefined {
+    this.#earliestAcknowledged ??= suffixMinima(this.versions, ({ acknowledged }) => acknowledged);
+    const found = this.#earliestAcknowledged[this.invokedUpTo(time)];
     return found && found.acknowledged < Infinity ? found : undefined;
   }
 
-  /**
-   * Of the versions whose writes were invoked after a time, returns the one that had certainly taken effect first, if
-   * any had.
-   */
-  firstSeenAfter(moment: number): Version | undefined {
-    const found = this.#earliestFrom().seen[this.invokedUpTo(moment)];
+  /** Returns the first version known to have taken effect among those invoked after a time, if any. */
+  firstSeenAfter(time: number): Version | undefined {
+    this.#earliestSeen ??= suffixMinima(this.versions, ({ firstSeen }) => firstSeen);
+    const found = this.#earliestSeen[this.invokedUpTo(time)];
     return found && found.firstSeen < Infinity ? found : undefined;
   }
 
-  /** Returns the number of versions whose writes were invoked up to a time. */
-  invokedUpTo(moment: number): number {
+  /** Returns the number of versions invoked up to a time. */
+  invokedUpTo(time: number): number {
     const invoked = this.#invoked;
-    if (moment === -Infinity) return 0;
-    // Checkers go through time, so the answer is mostly close to the last one.
+    if (time === -Infinity) return 0;
+    // Checkers scan in time order, so the result is usually close to the previous one.
     let low = this.#lastCount - NEAR;
     let high = this.#lastCount + NEAR;
-    if (low <= 0 || (invoked[low - 1] as number) > moment) low = 0;
-    if (high >= invoked.length || (invoked[high] as number) <= moment) high = invoked.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((invoked[middle] as number) > moment) high = middle;
-      else low = middle + 1;
-    }
-    return (this.#lastCount = low);
-  }
-
-  /** Returns, for each index, the earliest of the versions from there to the end. */
-  #earliestFrom(): { acknowledged: Version[]; seen: Version[] } {
-    if (this.#earliest) return this.#earliest;
-    const acknowledged = [...this.versions];
-    const seen = [...this.versions];
-    for (let i = this.versions.length - 2; i >= 0; i--) {
-      const later = acknowledged[i + 1] as Version;
-      if (later.acknowledged < (acknowledged[i] as Version).acknowledged) acknowledged[i] = later;
-      const laterSeen = seen[i + 1] as Version;
-      if (laterSeen.firstSeen < (seen[i] as Version).firstSeen) seen[i] = laterSeen;
-    }
-    this.#earliest = { acknowledged, seen };
-    return this.#earliest;
+    if (low <= 0 || (invoked[low - 1] as number) > time) low = 0;
+    if (high >= invoked.length || (invoked[high] as number) <= time) high = invoked.length;
+    return (this.#lastCount = upperBound(invoked, time, low, high));
   }
 }
 
-/** The result of an acknowledged read for one key; a read of several keys has one for each of them. */
+/** Returns, for each index, the earliest version from there to the end. */
+function suffixMinima(versions: readonly Version[], timeOf: (version: Version) => number): Version[] {
+  const minima = [...versions];
+  for (let i = minima.length - 2; i >= 0; i--) {
+    const later = minima[i + 1] as Version;
+    if (timeOf(later) < timeOf(minima[i] as Version)) minima[i] = later;
+  }
+  return minima;
+}
+
+/** The result of a successful read for one key. A multi-key read has one per key. */
 export interface Read {
   readonly operation: Operation;
   readonly register: Register;
   readonly value: Value;
-  /** The version that was read; undefined if no write can have produced the value. Then `write` gives details. */
+  /** The version that was read, or undefined if no write can have produced the value. */
   readonly version: Version | undefined;
-  /** The write of this value, even if it failed or was invoked only after the read had ended. */
-  readonly write: Operation | undefined;
 }
 
-/** A history sorted by registers, from which all checkers of registers start. */
+/** A history indexed by register. All lists are in invocation order. */
 export interface Registers {
   readonly byKey: ReadonlyMap<string | undefined, Register>;
-  /**
-   * Versions that may exist, because their writes were acknowledged or have an unknown outcome, in order of invocation.
-   */
+  /** The versions of all acknowledged and indeterminate writes. */
   readonly versions: readonly Version[];
-  /** Reads in order of invocation. */
   readonly reads: readonly Read[];
-  /** Acknowledged inspections of the final phase, in order of invocation. */
   readonly inspections: readonly Inspection[];
-  /** All nodes to which clients spoke. */
+  /** The nodes that received requests. */
   readonly nodes: ReadonlySet<string>;
 }
 
 /**
- * Returns the registers of a history, which are built once for all checkers.
- *
- * Every written value must be unique within its key, and differ from the initial value `null`, because reads and writes
- * are matched by their values.
- * @throws HistoryError when a value is written twice, or a result does not have the form that its operation requires
+ * Returns the cached register index of a history.
+ * @throws HistoryError if a write repeats a value of its key, including the initial null, or a result is malformed
  */
 export const registersOf = memoize((history: History): Registers => buildRegisters(history.operations));
 
-/** Returns the registers of a history, or undefined if a value is written twice, so that reads do not tell of which write. */
+/** Like `registersOf`, but returns undefined if a value is repeated. */
 export function uniqueValueRegisters(history: History): Registers | undefined {
   try {
     return registersOf(history);
@@ -284,67 +250,45 @@ export function uniqueValueRegisters(history: History): Registers | undefined {
   }
 }
 
-/** Returns the registers of operations, which must be in order of invocation. */
+/** Indexes operations, which must be in invocation order. */
 export function buildRegisters(operations: readonly Operation[]): Registers {
-  const builder = new Builder();
-  for (const operation of operations) builder.addWrites(operation);
-  for (const operation of operations) builder.addReads(operation);
-  builder.addInspections(inspectionsOf(operations));
-  return builder;
-}
-
-class Builder implements Registers {
-  readonly byKey = new Map<string | undefined, Register>();
-  readonly versions: Version[] = [];
-  readonly reads: Read[] = [];
-  readonly inspections: Inspection[] = [];
-  readonly nodes = new Set<string>();
-
-  addWrites(operation: Operation): void {
-    if (operation.node !== undefined) this.nodes.add(operation.node);
-    if (operation.f !== 'write') return;
-    const version = this.#register(operation.key).write(operation);
-    if (operation.type === 'fail') return;
-    version.place = this.versions.length;
-    this.versions.push(version);
-  }
-
-  addReads(operation: Operation): void {
-    const { f, type } = operation;
-    switch (f) {
-      case 'write':
-        return;
-      case 'read':
-        if (type === 'ok') this.#read(operation, operation.key, operation.output);
-        return;
-      case 'multi-read':
-        if (type !== 'ok') return;
-        for (const [key, value] of Object.entries(fieldsOf(operation))) this.#read(operation, key, value);
-        return;
-    }
-  }
-
-  addInspections(inspections: readonly Inspection[]): void {
-    this.inspections.push(...inspections);
-    for (const { values } of inspections) for (const key of values.keys()) this.#register(key);
-  }
-
-  #register(key: string | undefined): Register {
-    let register = this.byKey.get(key);
-    if (!register) {
-      register = new Register(key, this.byKey.size);
-      this.byKey.set(key, register);
-    }
+  const byKey = new Map<string | undefined, Register>();
+  const registerOf = (key: string | undefined): Register => {
+    let register = byKey.get(key);
+    if (!register) byKey.set(key, (register = new Register(key, byKey.size)));
     return register;
+  };
+
+  const nodes = new Set<string>();
+  const versions: Version[] = [];
+  for (const operation of operations) {
+    if (operation.node !== undefined) nodes.add(operation.node);
+    if (operation.f !== 'write') continue;
+    const version = registerOf(operation.key).write(operation);
+    if (operation.type !== 'fail') version.place = versions.push(version) - 1;
   }
 
-  #read(operation: Operation, key: string | undefined, value: Value): void {
-    const register = this.#register(key);
+  const reads: Read[] = [];
+  const addRead = (operation: Operation, key: string | undefined, value: Value): void => {
+    const register = registerOf(key);
     const found = register.findRecent(value, operation.index);
-    const write = found?.write;
-    const possible = !write || (write.type !== 'fail' && write.index < operation.completedIndex);
-    const version = possible ? found : undefined;
-    if (version) noteRead(version, operation);
-    this.reads.push({ operation, register, value, version, write });
+    const version = isVisibleTo(found?.write, operation) ? found : undefined;
+    if (version) recordRead(version, operation);
+    reads.push({ operation, register, value, version });
+  };
+  for (const operation of operations) {
+    if (operation.type !== 'ok') continue;
+    if (operation.f === 'read') addRead(operation, operation.key, operation.output);
+    else if (operation.f === 'multi-read') {
+      for (const [key, value] of Object.entries(outputByKey(operation))) addRead(operation, key, value);
+    }
   }
+
+  const inspections = inspectionsOf(operations);
+  for (const { values } of inspections) for (const key of values.keys()) registerOf(key);
+  return { byKey, versions, reads, inspections, nodes };
 }
+
+/** Returns whether a read could have observed a write, or the initial value if `write` is undefined. */
+export const isVisibleTo = (write: Operation | undefined, read: Operation): boolean =>
+  !write || (write.type !== 'fail' && write.index < read.completedIndex);

@@ -1,121 +1,93 @@
-import type { Anomaly } from '../../api/anomaly.js';
-import { companions, orderOfConclusion, returnedBy, theActor, withOrder } from '../../api/explainer.js';
+// Regular and safe registers (Lamport, "On interprocess communication", 1986). Both forbid this stale read:
+//
+//     p1  ├─ write x 1 ─┤
+//     p2                  ├─ read x: null ─┤
+
+import { actorName, explainMissedVersion, otherKeysOf } from '../../api/explainer.js';
 import { formatDuration } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import {
   defineReadChecker,
   defineRegisterChecker,
-  impossibleRead,
+  impossibleReads,
+  type MissedVersion,
   smallestStaleReads,
-  type StaleRead,
 } from './register-checker.js';
-import type { Register } from './registers.js';
+import type { Read, Register } from './registers.js';
 
 /**
- * Regular register, the weak form for many writers (Lamport, "On interprocess communication", 1986; Shao, Welch, Pierce
- * and Lee, "Multi-writer consistency conditions for shared memory registers", SIAM J. Comput. 2011): a read never
- * returns a value that had certainly been overwritten before the read was invoked, by a write that was acknowledged by
- * then. Two reads may still disagree about writes that are under way; linearizability excludes that.
- *
- *     p1  ├─ write x 1 ─┤
- *     p2                  ├─ read x: null ─┤
+ * Checks the weak multi-writer form of regularity (Shao, Welch, Pierce and Lee, "Multi-writer consistency conditions for
+ * shared memory registers", SIAM J. Comput. 2011). Unlike linearizability, it lets reads disagree about concurrent writes.
  */
 export const regularRegister = defineReadChecker({
   guarantee: 'regular-register',
   title: 'Regular register',
   position: [4, 1],
-  meaning: 'A read never returns what an acknowledged write had overwritten before it began.',
-  summary: 'a read never returns something older than a write acknowledged before it began',
+  meaning: 'A read never returns a value older than a write that was acknowledged before the read began.',
   implies: ['user-read-your-writes', 'safe-register'],
-  what: 'reads after an acknowledged write of the key',
+  what: 'reads after an acknowledged write to the key',
   find({ reads }, { maxAnomalies }) {
-    const stale: StaleRead[] = [];
-    let checked = 0;
-    for (const { operation, register, version } of reads) {
-      const first = register.firstAcknowledgedAfter(-Infinity);
-      if (!first || first.acknowledged > operation.index) continue;
-      checked++;
-      const overwrite = version && register.firstAcknowledgedAfter(version.acknowledged);
-      if (overwrite && overwrite.acknowledged < operation.index) {
-        stale.push({ read: operation, returned: version, overwrite });
-      }
-    }
-    return { ...smallestStaleReads('regular-register', stale, maxAnomalies), checked };
+    const checked = reads.filter(
+      ({ operation, register }) =>
+        (register.firstAcknowledgedAfter(-Infinity)?.acknowledged ?? Infinity) < operation.index,
+    );
+    const stale = staleReads(checked);
+    return {
+      anomalies: smallestStaleReads(stale, maxAnomalies),
+      count: stale.length,
+      checked: checked.length,
+    };
   },
   anomalies: {
-    /** A read returned a value that an acknowledged write had overwritten before the read began. */
     'stale-read': {
       headline: (key) => `Stale read of ${key}`,
-      explain(explainer) {
-        const { conclusion } = explainer;
-        if (!conclusion) return undefined;
-        const { read, newer: write } = conclusion;
-        const { key } = explainer.anomaly;
-        const staleForMs = explainer.fact('staleForMs');
-        const lateness =
-          typeof staleForMs === 'number' && staleForMs > 0
-            ? `, ${formatDuration(staleForMs * 1e6)} earlier`
-            : '';
-        const got = returnedBy(read, key);
-        const old = explainer.sourceOf(read)
-          ? say`${strong('what it got had already been overwritten.')}`
-          : say`${strong('it got the initial value, as if nobody had written.')}`;
-        return {
-          sentence: say`At ${explainer.at(read.invokedAt)} ${theActor(read)} began to read ${explainer.key}${companions(read, key)} and got ${explainer.pair(got, read)}. But ${explainer.whose(write)} had been ${explainer.acknowledged(write)}${lateness}: ${old}`,
-          ...withOrder(orderOfConclusion(explainer)),
-        };
-      },
+      explain: (explainer) =>
+        explainMissedVersion(explainer, (read, write) => {
+          const { staleForMs } = explainer.facts;
+          const delay = staleForMs > 0 ? `, ${formatDuration(staleForMs * 1e6)} earlier` : '';
+          const conclusion = explainer.sourceOf(read)
+            ? 'The value had already been overwritten.'
+            : 'The read returned the initial value.';
+          return say`At ${explainer.at(read.invokedAt)}, ${actorName(read)} began a read of ${explainer.key}${otherKeysOf(read, explainer.anomaly.key)} that returned ${explainer.returned(read)}, but ${explainer.whose(write)} had been ${explainer.acknowledged(write)}${delay}. ${strong(conclusion)}`;
+        }),
     },
   },
 });
 
-/**
- * Safe register, for one writer or many (Lamport, "On interprocess communication", 1986): a read that overlaps no write
- * of its key returns the value that was written last. While a write is under way, a read may return anything. A write
- * of unknown outcome is under way for ever.
- *
- *     p1  ├─ write x 1 ─┤
- *     p2                  ├─ read x: null ─┤
- */
+/** Checks safety, which allows any result for a read that overlaps a write. An indeterminate write never ends. */
 export const safeRegister = defineRegisterChecker({
   guarantee: 'safe-register',
   title: 'Safe register',
   position: [5, 4],
-  meaning: 'A read while nobody writes returns what was written last.',
-  summary: 'a read that overlaps no write returns what was written last',
-  what: 'reads after an acknowledged write of the key that overlap no write',
-  find({ reads }, { maxAnomalies }) {
-    const stale: StaleRead[] = [];
-    const impossible: Anomaly[] = [];
+  meaning: 'A read that overlaps no write returns the most recently written value.',
+  what: 'reads after an acknowledged write to the key that overlap no write',
+  find({ byKey, reads }, { maxAnomalies }) {
+    const latestEnds = Array.from(byKey.values(), latestEndsOf);
     let checked = 0;
-    const latestEnds = new Map<Register, Float64Array>();
-    for (const { operation, register, value, version, write } of reads) {
-      let ends = latestEnds.get(register);
-      if (!ends) latestEnds.set(register, (ends = latestEndsOf(register)));
-      const invoked = register.invokedUpTo(operation.completedIndex);
-      if (invoked > 0 && (ends[invoked - 1] as number) > operation.index) continue;
-      if (!version) impossible.push(impossibleRead('safe-register', operation, register, value, write));
-      if (invoked > 0) checked++;
-      const overwrite = version && register.firstAcknowledgedAfter(version.acknowledged);
-      if (overwrite && overwrite.acknowledged < operation.index) {
-        stale.push({ read: operation, returned: version, overwrite });
-      }
-    }
-    const { anomalies } = smallestStaleReads('safe-register', stale, maxAnomalies);
-    return { anomalies: anomalies.concat(impossible), count: stale.length + impossible.length, checked };
+    const isolated = reads.filter(({ operation, register }) => {
+      const lastEnd = latestEnds[register.number]?.[register.invokedUpTo(operation.completedIndex) - 1];
+      if (lastEnd === undefined) return true;
+      if (lastEnd < operation.index) checked++;
+      return lastEnd < operation.index;
+    });
+    const stale = staleReads(isolated);
+    const impossible = impossibleReads(isolated);
+    const anomalies = smallestStaleReads(stale, maxAnomalies).concat(impossible);
+    return { anomalies, count: stale.length + impossible.length, checked };
   },
 });
 
-/**
- * Returns, for each version, the time at which its write and all that were invoked before it had been acknowledged;
- * Infinity if one never was.
- */
-function latestEndsOf({ versions }: Register): Float64Array {
-  const ends = new Float64Array(versions.length);
-  let latest = -Infinity;
-  for (const [index, { acknowledged }] of versions.entries()) {
-    latest = Math.max(latest, acknowledged);
-    ends[index] = latest;
+function staleReads(reads: readonly Read[]): MissedVersion[] {
+  const stale: MissedVersion[] = [];
+  for (const { operation: read, register, version } of reads) {
+    const newer = version && register.firstAcknowledgedAfter(version.acknowledged);
+    if (newer && newer.acknowledged < read.index) stale.push({ read, returned: version, newer });
   }
-  return ends;
+  return stale;
+}
+
+/** Returns, for each version, the time by which its write and all earlier ones had been acknowledged. */
+function latestEndsOf({ versions }: Register): Float64Array {
+  let latest = -Infinity;
+  return new Float64Array(versions.map(({ acknowledged }) => (latest = Math.max(latest, acknowledged))));
 }

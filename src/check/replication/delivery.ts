@@ -9,7 +9,7 @@ const queuesAndLogs = {
   dataTypes: ['queue', 'unordered-queue', 'offset-log'],
 } as const;
 
-/** Checks queues and logs for lost messages and for messages that nobody sent. Duplicates and any order are allowed. */
+/** Checks queues and logs for lost messages and for messages that were never sent. Duplicates and any order are allowed. */
 export const atLeastOnce = defineChecker({
   guarantee: 'at-least-once',
   title: 'At-least-once delivery',
@@ -20,7 +20,7 @@ export const atLeastOnce = defineChecker({
   find: (history) => (isLogHistory(history) ? findLogLosses(history) : findQueueLosses(history)),
 });
 
-/** Checks queues and logs for duplicates and for messages that nobody sent. Loss and any order are allowed. */
+/** Checks queues and logs for duplicates and for messages that were never sent. Loss and any order are allowed. */
 export const atMostOnce = defineChecker({
   guarantee: 'at-most-once',
   title: 'At-most-once delivery',

@@ -1,214 +1,178 @@
 import { z } from 'zod';
 import type { Anomaly } from '../../api/anomaly.js';
-import {
-  olderByRealTime,
-  openingActor,
-  orderOfConclusion,
-  returnedBy,
-  theActor,
-  withOrder,
-} from '../../api/explainer.js';
+import { actorName, capitalizedActor, explainMissedVersion, olderByRealTime } from '../../api/explainer.js';
 import { pluralize } from '../../base/format.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
-import { showValue } from '../../history/describe.js';
+import type { Value } from '../../history/event.js';
+import { INSPECT } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
-import { defineRegisterChecker } from '../register/register-checker.js';
-import type { Version } from '../register/registers.js';
-import {
-  type FinalObservation,
-  finalReads,
-  impossibleAmong,
-  inspectedVersions,
-  lacks,
-  lastCandidates,
-  nodesNotInspected,
-} from './final-versions.js';
+import { defineRegisterChecker, impossibleReads, missedVersion } from '../register/register-checker.js';
+import { isOlder, type Read, Register, type Version } from '../register/registers.js';
+import { finalReads, inspectedVersions, nodesNotInspected, unknownNodes } from './final-state.js';
+
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts {
+    /** `remains` is the newest value that any of the `finalReads` returned. */
+    'lost-write': { lost: Value; remains: Value; finalReads: number };
+    /** Of the `inspected` replicas, `held` store the write, but `copies` should. */
+    'under-replicated-write': { written: Value; copies: number; held: number; inspected: number };
+  }
+}
 
 /**
- * Durability: after healing, an acknowledged write is still there, or a version that is not older. It is lost if every
- * final read and every replica shows an older version or garbage. A write that another acknowledged one certainly overwrote is not
- * expected to survive; if both are gone, the newer one counts as lost.
+ * Checks that each acknowledged write, or a version that is not older, survives on some replica or in some final read. If
+ * a write and the one that overwrote it are both gone, only the newer one counts as lost.
  *
  *     p1  ├─ write x 1 ─┤
  *     p2                  ├─ final read x: null ─┤
  */
 export const durability = defineRegisterChecker({
   guarantee: 'durability',
-  title: 'Durability',
   needsQuiescence: true,
-  meaning: 'An acknowledged write is still there after everything has healed.',
-  summary: 'an acknowledged write that nothing overwrote is still there after healing',
-  what: 'final looks at acknowledged, not overwritten writes',
+  meaning: 'An acknowledged write that was not overwritten is still present after all faults heal.',
+  what: 'final reads of acknowledged writes that were not overwritten',
   find(registers) {
     const anomalies: Anomaly[] = [];
     let checked = 0;
-    const inspected = registers.inspections.length > 0;
-    const missing = inspected ? nodesNotInspected(registers) : [];
-    const reads = finalReads(registers);
-    let suspects = 0;
+    const readsByRegister = finalReads(registers);
     for (const register of registers.byKey.values()) {
-      const sights = [...inspectedVersions(registers, register), ...(reads.get(register) ?? [])];
-      if (sights.length === 0) continue;
-      for (const version of lastCandidates(register)) {
-        // A read or inspection before the end of the write proves nothing about it.
-        if (sights.some(({ operation }) => operation.index < version.acknowledged)) continue;
-        checked += sights.length;
-        if (!sights.every((sight) => lacks(sight, version))) continue;
-        if (missing.length > 0) suspects++;
-        else anomalies.push(impossibleAmong('durability', register, sights) ?? loss(version, sights));
+      const reads = [...inspectedVersions(registers, register), ...(readsByRegister.get(register) ?? [])];
+      if (reads.length === 0) continue;
+      for (const version of expectedSurvivors(register, reads)) {
+        checked += reads.length;
+        if (reads.every((read) => lacks(read, version)))
+          anomalies.push(impossibleReads(reads)[0] ?? lostWrite(version, reads));
       }
     }
-    if (suspects === 0) return { anomalies, checked };
-    const why = `${suspects} acknowledged writes look lost, but may still be held by ${missing.join(', ')}, which did not answer in the final phase.`;
-    return { anomalies, checked, why };
+    const missing = registers.inspections.length > 0 ? nodesNotInspected(registers) : [];
+    if (anomalies.length === 0 || missing.length === 0) return { anomalies, checked };
+    const why = `${pluralize(anomalies.length, 'acknowledged write')} may be lost or may survive on ${missing.join(', ')}, which did not respond in the final phase.`;
+    return { anomalies: [], checked, why };
   },
   anomalies: {
-    /** After all faults had healed, no read returned an acknowledged write any more. */
     'lost-write': {
-      headline: (key) => `Acknowledged write to ${key} lost`,
-      explain(explainer) {
-        const { conclusion } = explainer;
-        if (!conclusion) return undefined;
-        const { read: look, newer: write } = conclusion;
-        const looks = explainer.fact('looks');
-        const how =
-          typeof looks === 'number' && looks > 1
-            ? say`all ${pluralize(looks, 'final look')} at ${explainer.key} found something older; the newest of them, by ${theActor(look)}, found`
-            : say`at ${explainer.at(look.invokedAt)} ${theActor(look)} found only`;
-        return {
-          sentence: say`${openingActor(write)}'s ${explainer.what(write)} was ${explainer.acknowledged(write)}, and no acknowledged write that began later overwrote it. After every fault had healed, ${how} ${explainer.pair(explainer.fact('remains'), look)}: ${strong('the acknowledged write is lost.')}`,
-          ...withOrder(orderOfConclusion(explainer)),
-        };
-      },
+      headline: (key) => `Lost write to ${key}`,
+      explain: (explainer) =>
+        explainMissedVersion(explainer, (read, write) => {
+          const { finalReads: count, remains } = explainer.facts;
+          const result =
+            count > 1
+              ? say`all ${count} final reads of ${explainer.key} returned older values. The newest, from ${actorName(read)}, was`
+              : say`at ${explainer.at(read.invokedAt)}, ${actorName(read)} returned`;
+          return say`${capitalizedActor(write)}'s ${explainer.what(write)} was ${explainer.acknowledged(write)}, and no later acknowledged write overwrote it. After all faults had healed, ${result} ${explainer.pair(remains, read)}. ${strong('The acknowledged write was lost.')}`;
+        }),
     },
   },
 });
 
-function loss(lost: Version, sights: readonly FinalObservation[]): Anomaly {
-  const age = (sight: FinalObservation): number => sight.version?.acknowledged ?? -Infinity;
-  const newest = sights.reduce((a, b) => (age(b) > age(a) ? b : a));
-  const remains = newest.version ?? lost.register.initial;
-  return new Witness()
-    .older(remains, lost)
-    .add(newest.operation)
-    .relate(lost.write, newest.operation, 'real time')
-    .relate(remains.write, newest.operation, 'wr')
-    .relate(newest.operation, lost.write, 'rw')
-    .anomaly({
-      kind: 'lost-write',
-      guarantee: 'durability',
-      register: lost.register,
-      versionOrder: 'real time',
-      facts: { lost: lost.value, remains: remains.value, looks: sights.length },
-    });
-}
-
-/**
- * Write quorum: at the end at least `copies` replicas hold an acknowledged write or a version that is not older. All
- * replicas are inspected, because a read would hide how many of them hold its value.
- */
+/** Checks the number of replicas that store each write. It needs inspections, because a read hides that number. */
 export const writeQuorum = defineRegisterChecker({
   guarantee: 'write-quorum',
-  title: 'Write quorum',
   needsQuiescence: true,
-  meaning: 'As many replicas as promised hold every acknowledged write.',
-  summary: 'as many replicas as promised hold an acknowledged write, or something that is not older',
+  meaning: 'Every acknowledged write, or a newer version, is stored on the claimed number of replicas.',
   parameters: {
     copies: {
       schema: z.int().nonnegative(),
       option: '--copies <count>',
       notation: 'count',
-      help: 'copies that an acknowledged write must have',
+      help: 'number of replicas that must store an acknowledged write',
     },
   },
-  what: 'replicas asked about acknowledged, not overwritten writes',
+  what: 'replica inspections for acknowledged writes that were not overwritten',
   find(registers, { copies }) {
-    const nothing = { anomalies: [], checked: 0 };
-    if (copies === undefined) {
-      return { ...nothing, why: 'Nobody said how many copies an acknowledged write must have.' };
-    }
-    if (registers.inspections.length === 0) {
-      return { ...nothing, why: 'No replica was asked in the final phase what it holds.' };
-    }
-    const missing = nodesNotInspected(registers);
-    if (missing.length > 0) {
-      return { ...nothing, why: `${missing.join(', ')} did not say in the final phase what they hold.` };
-    }
     const anomalies: Anomaly[] = [];
     let checked = 0;
+    if (copies === undefined)
+      return { anomalies, checked, why: 'The number of replicas is not set. Use --copies.' };
+    if (registers.inspections.length === 0) {
+      return { anomalies, checked, why: 'No replica was inspected in the final phase.' };
+    }
+    const missing = nodesNotInspected(registers);
+    if (missing.length > 0) return { anomalies, checked, ...unknownNodes(missing) };
+
     for (const register of registers.byKey.values()) {
       if (register.key === undefined) continue;
-      const sights = latestOfEachNode(inspectedVersions(registers, register));
-      for (const version of lastCandidates(register)) {
-        if (sights.some(({ operation }) => operation.index < version.acknowledged)) continue;
-        checked += sights.length;
-        const lacking = sights.filter((sight) => lacks(sight, version));
-        if (sights.length - lacking.length < copies) {
-          anomalies.push(
-            impossibleAmong('write-quorum', register, lacking) ??
-              shortage(version, lacking, sights.length, copies),
-          );
-        }
+      // Only the last inspection of each node counts.
+      const byNode = new Map(
+        inspectedVersions(registers, register).map((read) => [read.operation.node, read]),
+      );
+      const replicas = [...byNode.values()];
+      for (const version of expectedSurvivors(register, replicas)) {
+        checked += replicas.length;
+        const lacking = replicas.filter((read) => lacks(read, version));
+        if (replicas.length - lacking.length >= copies) continue;
+        anomalies.push(
+          impossibleReads(lacking)[0] ?? underReplicated(version, lacking, replicas.length, copies),
+        );
       }
     }
     return { anomalies, checked };
   },
   anomalies: {
-    /** At the end fewer replicas hold an acknowledged write than promised. */
     'under-replicated-write': {
-      headline: (key) => `Too few replicas hold an acknowledged write to ${key}`,
+      headline: (key) => `Under-replicated write to ${key}`,
       explain(explainer) {
-        const write =
-          explainer.operations.find(({ f, input }) => f === 'write' && input === explainer.fact('written')) ??
-          explainer.operations.find(({ f }) => f === 'write');
+        const { written, copies, held, inspected } = explainer.facts;
+        const writes = explainer.operations.filter(({ f }) => f === 'write');
+        const write = writes.find(({ input }) => input === written) ?? writes[0];
         if (!write) return undefined;
-        const figure = (name: string): string => showValue(explainer.fact(name));
-        const { key } = explainer.anomaly;
-        const lacking = explainer.operations.filter(({ f }) => f === 'inspect');
-        const others = lacking
+        const lacking = explainer.operations.filter(({ f }) => f === INSPECT);
+        const states = lacking
           .slice(0, 5)
-          .map(
-            (replica) => say`${theActor(replica)} held ${explainer.pair(returnedBy(replica, key), replica)}`,
-          );
-        const more = lacking.length > 5 ? ` and ${lacking.length - 5} more held something older` : '';
+          .map((replica) => say`${actorName(replica)} had ${explainer.returned(replica)}`);
+        if (lacking.length > 5) states.push(say`${lacking.length - 5} more had older values`);
         const sources = [...new Set(lacking.map((replica) => explainer.sourceOf(replica)))];
         return {
-          sentence: say`${openingActor(write)}'s ${explainer.what(write)} was ${explainer.acknowledged(write)}, so ${figure('copies')} of ${figure('asked')} replicas ought to hold it or something newer. Asked in the end, ${strong(`only ${figure('held')} did`)}: ${enumerate(others)}${more}.`,
-          ...(sources.length === 1 && withOrder(olderByRealTime(explainer, sources[0], write))),
-          ...(sources.length > 1 && {
-            order: say`The order of versions comes from real time: each write that these replicas hold had been acknowledged before ${explainer.whose(write)} began.`,
-          }),
+          sentence: say`${capitalizedActor(write)}'s ${explainer.what(write)} was ${explainer.acknowledged(write)}, so ${copies} of ${inspected} replicas should store it or a newer version. At the end, ${strong(`only ${held} did`)}: ${enumerate(states)}.`,
+          order:
+            sources.length > 1
+              ? say`Real time orders the versions: each write that these replicas store was acknowledged before ${explainer.whose(write)} began.`
+              : olderByRealTime(explainer, sources[0], write),
         };
       },
     },
   },
 });
 
-/** Returns the latest answer of each node, so that a node that was asked twice counts once. */
-function latestOfEachNode(sights: readonly FinalObservation[]): FinalObservation[] {
-  return [...new Map(sights.map((sight) => [sight.operation.node, sight])).values()];
+/** Returns the acknowledged versions that no acknowledged write overwrote, and that precede all of the final `reads`. */
+function expectedSurvivors({ versions }: Register, reads: readonly Read[]): Version[] {
+  const acknowledged = versions.filter((version) => version.acknowledged < Infinity);
+  const newest = acknowledged.at(-1)?.invoked ?? Infinity;
+  return acknowledged
+    .filter((version) => version.acknowledged > newest || version.invoked === newest)
+    .filter((version) => reads.every(({ operation }) => operation.index > version.acknowledged));
 }
 
-function shortage(
+/** Returns whether a final read returned an impossible value or one older than `version`. */
+const lacks = (read: Read, version: Version): boolean => !read.version || isOlder(read.version, version);
+
+function lostWrite(lost: Version, reads: readonly Read[]): Anomaly {
+  const recency = ({ version }: Read): number => version?.acknowledged ?? -Infinity;
+  const newest = reads.reduce((a, b) => (recency(b) > recency(a) ? b : a));
+  const returned = newest.version ?? lost.register.initial;
+  const facts = { lost: lost.value, remains: returned.value, finalReads: reads.length };
+  return missedVersion('lost-write', { read: newest.operation, returned, newer: lost }, 'real time', facts);
+}
+
+function underReplicated(
   version: Version,
-  lacking: readonly FinalObservation[],
-  asked: number,
+  lacking: readonly Read[],
+  inspected: number,
   copies: number,
 ): Anomaly {
   const witness = new Witness().add(version.write);
-  for (const { version: held } of lacking) if (held) witness.older(held, version);
-  for (const { operation, version: held } of lacking) {
+  for (const { version: stored } of lacking) if (stored) witness.older(stored, version);
+  for (const { operation, version: stored } of lacking) {
     witness
       .add(operation)
       .relate(version.write, operation, 'real time')
-      .relate(held?.write, operation, 'wr')
+      .relate(stored?.write, operation, 'wr')
       .relate(operation, version.write, 'rw');
   }
   return witness.anomaly({
     kind: 'under-replicated-write',
-    guarantee: 'write-quorum',
     register: version.register,
     versionOrder: 'real time',
-    facts: { written: version.value, copies, held: asked - lacking.length, asked },
+    facts: { written: version.value, copies, held: inspected - lacking.length, inspected },
   });
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Anomaly } from '../../api/anomaly.js';
-import { companions, orderOfConclusion, returnedBy, theActor, withOrder } from '../../api/explainer.js';
+import { actorName, explainVersionOrder, otherKeysOf, returnedBy, withOrder } from '../../api/explainer.js';
 import { formatDuration, pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
@@ -81,7 +81,7 @@ export const boundedStaleness = defineReadChecker({
           explainer.fact('maxStaleVersions'),
         ];
         const missed = Number(explainer.fact('missed'));
-        const opening = say`At ${explainer.at(read.invokedAt)} ${theActor(read)} began to read ${explainer.key}${companions(read, key)} and got ${explainer.pair(returnedBy(read, key), read)}.`;
+        const opening = say`At ${explainer.at(read.invokedAt)} ${actorName(read)} began to read ${explainer.key}${otherKeysOf(read, key)} and got ${explainer.pair(returnedBy(read, key), read)}.`;
         const late =
           allowedMs !== null
             ? strong(`that is stale for longer than the ${formatDuration(Number(allowedMs) * 1e6)} allowed.`)
@@ -90,7 +90,7 @@ export const boundedStaleness = defineReadChecker({
               );
         return {
           sentence: say`${opening} But ${explainer.whose(write)} had been ${explainer.acknowledged(write)}, ${formatDuration(read.invokedAt - write.completedAt)} earlier: ${late}`,
-          ...withOrder(orderOfConclusion(explainer)),
+          ...withOrder(explainVersionOrder(explainer)),
         };
       },
     },

@@ -2,37 +2,39 @@ import { defineChecker } from '../../api/checker.js';
 import { showText } from '../../base/escape.js';
 import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
+import type { LogMatch } from '../../history/operation.js';
+import { Witness } from '../core/witness.js';
 
-/** Clean logs: no node logs a line that matches a forbidden pattern. The controller records matches in the history. */
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts {
+    'forbidden-log-line': LogMatch;
+  }
+}
+
+/** Checks node logs for forbidden lines. The controller scans the logs and records the matches in the history. */
 export const cleanLogs = defineChecker({
   guarantee: 'clean-logs',
-  title: 'Clean logs',
-  meaning: 'No node logs a line that matches a pattern of --fail-on-log.',
+  meaning: 'No node logs a line that matches a --fail-on-log pattern.',
   appliesTo: ({ logScan }) => logScan !== undefined,
-  what: 'operations while the logs were watched',
+  what: 'operations covered by the log scan',
   find({ logScan, operations }) {
     if (!logScan) {
       const why =
-        'No logs were searched: that takes --fail-on-log, a run that finishes, and nodes that splitbrain starts itself.';
+        'No logs were scanned. That requires --fail-on-log, a completed run, and nodes started by splitbrain.';
       return { anomalies: [], checked: 0, why };
     }
-    return {
-      anomalies: logScan.matches.map((facts) => ({ kind: 'forbidden-log-line', operations: [], facts })),
-      checked: operations.length,
-      facts: { lines: logScan.lines },
-    };
+    const anomalies = logScan.matches.map((facts) =>
+      new Witness().anomaly({ kind: 'forbidden-log-line', facts }),
+    );
+    return { anomalies, checked: operations.length, facts: { lines: logScan.lines } };
   },
   anomalies: {
-    /** A node logged a line that matches a forbidden pattern. */
     'forbidden-log-line': {
       headline: () => 'Forbidden log line',
-      explain(explainer) {
-        const [node, pattern, line] = ['node', 'pattern', 'line'].map((name) => explainer.fact(name));
-        if (typeof node !== 'string' || typeof pattern !== 'string' || typeof line !== 'string')
-          return undefined;
-        const count = pluralize(Number(explainer.fact('count')), 'line');
+      explain({ facts: { node, pattern, line, count } }) {
+        if (!line) return undefined;
         return {
-          sentence: say`Node ${showText(node, 40)} logged ${count} matching /${showText(pattern, 100)}/, the first: ${strong(showText(line, 400))}`,
+          sentence: say`Node ${showText(node, 40)} logged ${pluralize(count, 'line')} matching /${showText(pattern, 100)}/. First match: ${strong(showText(line, 400))}`,
         };
       },
     },

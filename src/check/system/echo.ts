@@ -1,51 +1,43 @@
-import { defineChecker, type Findings } from '../../api/checker.js';
-import { theActor } from '../../api/explainer.js';
+import { defineChecker } from '../../api/checker.js';
+import { actorName } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
-import type { Value } from '../../history/event.js';
-import type { History } from '../../history/operation.js';
-import { isFields, scalarOf } from '../core/values.js';
+import { isMap, type Value } from '../../history/event.js';
+import { isSameValue } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 
-/** Returns what was echoed: the field `echo` if the history has whole answers, like Maelstrom's own. */
-const returned = (output: Value): Value => (isFields(output) ? (output['echo'] ?? output) : output);
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts {
+    'wrong-echo': { sent: Value; returned: Value };
+  }
+}
 
-/**
- * A message that is sent to be echoed comes back unchanged.
- *
- *     p1  ├─ echo a: b ─┤
- */
+/** Checks Maelstrom's echo workload. */
 export const echo = defineChecker({
   guarantee: 'echo',
-  title: 'Echo',
-  meaning: 'What is sent to be echoed comes back as it was.',
+  meaning: 'An echo request returns the value that was sent.',
   operations: ['echo'],
   dataTypes: ['echo'],
   what: 'echoes',
-  find({ operations }: History): Findings {
-    const answered = operations.filter(({ type }) => type === 'ok');
-    const wrong = answered.filter(
-      ({ input, output }) => ![output, returned(output)].some((one) => scalarOf(one) === scalarOf(input)),
-    );
-    return {
-      checked: answered.length,
-      anomalies: wrong.map((operation) =>
-        new Witness().add(operation).anomaly({
-          kind: 'wrong-echo',
-          guarantee: 'echo',
-          facts: { sent: operation.input, returned: returned(operation.output) },
-        }),
-      ),
-    };
+  find({ operations }) {
+    const echoes = operations.filter(({ type }) => type === 'ok');
+    const anomalies = echoes.flatMap((operation) => {
+      const { input: sent, output } = operation;
+      // Maelstrom's own histories contain the whole response body.
+      const returned = isMap(output) ? (output['echo'] ?? output) : output;
+      if (isSameValue(sent, output) || isSameValue(sent, returned)) return [];
+      return [new Witness().add(operation).anomaly({ kind: 'wrong-echo', facts: { sent, returned } })];
+    });
+    return { anomalies, checked: echoes.length };
   },
   anomalies: {
-    /** An echo did not return the text that was sent. */
     'wrong-echo': {
-      headline: () => 'Something else came back than was sent',
+      headline: () => 'Echo mismatch',
       explain(explainer) {
         const [operation] = explainer.operations;
         if (!operation) return undefined;
+        const { sent, returned } = explainer.facts;
         return {
-          sentence: say`At ${explainer.at(operation.invokedAt)} ${theActor(operation)} sent ${explainer.value(explainer.fact('sent'))} to be echoed, and got ${explainer.value(explainer.fact('returned'))}: ${strong('that is something else.')}`,
+          sentence: say`At ${explainer.at(operation.invokedAt)}, ${actorName(operation)} sent ${explainer.value(sent)}, ${strong('but the echo was')} ${explainer.value(returned)}.`,
         };
       },
     },

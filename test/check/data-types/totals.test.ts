@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { asWritesOfTotals, showsTotals } from '../../../src/check/data-types/normalize.js';
+import { asWritesOfTotals, totalsIdentifyWrites } from '../../../src/check/data-types/normalize.js';
 import { isolationCheckers } from '../../../src/check/transaction/checkers.js';
 import { fromLines } from './from-lines.js';
 
@@ -66,7 +66,7 @@ test.each([
   // Zero may be the first total, or this one.
   [false, [one, '1 txn [[:inc :x -1] [:r :x nil]] → [[:inc :x -1] [:r :x 0]]']],
 ])('totals show who made them: %s', (expected, lines) => {
-  expect(showsTotals(fromLines(...lines))).toBe(expected);
+  expect(totalsIdentifyWrites(fromLines(...lines))).toBe(expected);
 });
 
 test('a lost update is one, and levels that allow it hold', () => {

@@ -21,7 +21,7 @@ describe('durability', () => {
       kind: 'lost-write',
       key: 'x',
       operations: [0, 2, 4],
-      facts: { lost: 2, remains: 1, looks: 3 },
+      facts: { lost: 2, remains: 1, finalReads: 3 },
     });
   });
 

@@ -26,7 +26,7 @@ describe('write-quorum', () => {
         kind: 'under-replicated-write',
         key: 'x',
         operations: [2, 0, 6, 8],
-        facts: { written: 2, copies: 2, held: 1, asked: 3 },
+        facts: { written: 2, copies: 2, held: 1, inspected: 3 },
       },
     ]);
   });

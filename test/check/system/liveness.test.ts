@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';
-import { liveness } from '../../../src/check/system/liveness.js';
+import { liveness } from '../../../src/check/system/availability.js';
 import type { HistoryEvent } from '../../../src/history/event.js';
 import { pair } from '../../../src/history/pair.js';
 import { type Draft, eventsOf } from '../make-history.js';

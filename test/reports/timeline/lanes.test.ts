@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { lanesOf } from '../../../reports/timeline/lanes.js';
-import { theActor } from '../../../src/api/explainer.js';
+import { actorName } from '../../../src/api/explainer.js';
 import { builtIn } from '../../../src/cli/builtins.js';
 import { actorOf } from '../../../src/history/describe.js';
 import { QUORUM_READERS } from '../../../src/history/event.js';
@@ -67,7 +67,7 @@ describe('lanesOf', () => {
     for (const { operation, lane } of ofQuorum) {
       expect(lane).toEqual({ label: `quorum ${operation.node}`, final: true });
       expect(actorOf(operation)).toBe(`quorum reader ${operation.node}`);
-      expect(theActor(operation)).toBe(`the quorum reader at ${operation.node}`);
+      expect(actorName(operation)).toBe(`the quorum reader at ${operation.node}`);
     }
     const clients = lanes.filter(({ label }) => label.startsWith('client '));
     expect(clients).toHaveLength(plan.clients.length);
