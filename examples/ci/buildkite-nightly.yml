@@ -1,10 +1,10 @@
-# Buildkite numbers parallel jobs itself (BUILDKITE_PARALLEL_JOB, BUILDKITE_PARALLEL_JOB_COUNT). `$$` is a `$` that the job reads,
-# not the upload of this file.
+# Buildkite numbers parallel jobs itself (BUILDKITE_PARALLEL_JOB, BUILDKITE_PARALLEL_JOB_COUNT). `$$` defers
+# interpolation from the pipeline upload to the job.
 steps:
   - label: torture
     key: torture
     parallelism: 8
-    # A shard that found a failure has done its work: 0, 1 and 2 are verdicts, and the merged campaign says which.
+    # Exit codes 0, 1 and 2 are verdicts, not errors. The merged campaign reports the overall verdict.
     command: |
       npm ci
       npx splitbrain torture --seed $$BUILDKITE_BUILD_ID --budget 30m --workers 2 --canary amnesia --shrink-budget 0 --store shards/$$BUILDKITE_PARALLEL_JOB || [ $$? -le 2 ]

@@ -1,4 +1,4 @@
-# Copy to .github/workflows/nightly.yml. Eight machines torture for half an hour, and a ninth puts together what they found.
+# Copy to .github/workflows/nightly.yml. Eight shards run for 30 minutes, and a ninth job merges their results.
 name: nightly torture
 on:
   schedule:
@@ -19,7 +19,7 @@ jobs:
         with:
           node-version: 20
       - run: npm ci
-      # All shards need the same seed; a failed one must not keep the others' blobs from being merged.
+      # All shards need the same seed. A shard that finds a failure must not prevent the merge.
       - run: >-
           npx splitbrain torture --seed nightly-${{ github.run_id }} --shard ${{ matrix.shard }}/8
           --budget 30m --workers 2 --canary amnesia --shrink-budget 0 --store store || [ $? -le 2 ]
@@ -31,7 +31,7 @@ jobs:
 
   report:
     needs: torture
-    # A shard that broke off must not hide what the others found.
+    # A shard that crashed must not hide the results of the others.
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
@@ -44,15 +44,15 @@ jobs:
         with:
           pattern: shard-*
           path: shards
-      # What earlier nights came to: of each its blob.json, which is all that the trend needs. The first night there is none.
+      # The blob.json of each earlier nightly run, for the trend. The cache is empty on the first run.
       - uses: actions/cache/restore@v4
         with:
           path: nights
           key: nights-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: nights-
-      # Writes the job's summary, annotates failures, and fails when one was found.
+      # Writes the job summary, annotates failures, and fails if there are any.
       - run: npx splitbrain merge shards/*/* --out nightly --store nights
-      - name: Keep this night for the next one, and the last ninety
+      - name: Save this run for the trend, and keep the last 90
         if: ${{ !cancelled() }}
         run: |
           mkdir -p nights/campaigns/$GITHUB_RUN_ID

@@ -7,7 +7,7 @@ torture:
   parallel: 8
   script:
     - npm ci
-    # A shard that found a failure has done its work: 0, 1 and 2 are verdicts, and the merged campaign says which.
+    # Exit codes 0, 1 and 2 are verdicts, not errors. The merged campaign reports the overall verdict.
     - >-
       npx splitbrain torture --seed $CI_PIPELINE_ID --budget 30m --workers 2 --canary amnesia
       --shrink-budget 0 --store shards/$CI_NODE_INDEX || [ $? -le 2 ]
@@ -25,7 +25,7 @@ report:
       when: always
   script:
     - npm ci
-    # The trend needs of each earlier night its blob.json, which the cache keeps. The first night there is none.
+    # The cache keeps the blob.json of each earlier nightly run, for the trend. It is empty on the first run.
     - npx splitbrain merge shards/*/campaigns/* --out nightly --store nights || verdict=$?
     - mkdir -p nights/campaigns/$CI_PIPELINE_ID && cp nightly/blob.json nights/campaigns/$CI_PIPELINE_ID/
     - exit ${verdict:-0}

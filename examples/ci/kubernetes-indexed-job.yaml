@@ -1,13 +1,13 @@
-# Sixteen pods, each a shard: JOB_COMPLETION_INDEX says which. They need no coordinator; each leaves its blob on the volume,
-# and a pod that is started again goes on where it was. Every job has a name of its own, which is its seed and its folder:
+# Sixteen pods, one per shard (JOB_COMPLETION_INDEX). There is no coordinator: each pod writes its blob to the volume, and a
+# restarted pod resumes where it stopped. Every job has a unique name, which is its seed and its directory:
 #
 #     kubectl create -f kubernetes-indexed-job.yaml
 #
-# When all are done, with the job's name in $NIGHT and the volume at /campaigns:
+# When all pods have finished, with the job's name in $NIGHT and the volume at /campaigns:
 #
 #     npx splitbrain merge /campaigns/$NIGHT/campaigns/* --out /campaigns/all/campaigns/$NIGHT --store /campaigns/all
 #
-# Nights that were merged into /campaigns/all are found there: the page compares them.
+# The report compares the run with earlier ones that were merged into /campaigns/all.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -16,14 +16,14 @@ spec:
   completionMode: Indexed
   completions: 16
   parallelism: 16
-  # A shard that found a failure has done its work: 0, 1 and 2 are verdicts, not crashes.
+  # Exit codes 0, 1 and 2 are verdicts, so only crashes are retried.
   backoffLimit: 4
   template:
     spec:
       restartPolicy: Never
       containers:
         - name: shard
-          # An image with the project, built and installed, as its working folder.
+          # An image whose working directory contains the built project.
           image: registry.example/your-project:latest
           command: ['sh', '-c']
           args:

@@ -4,12 +4,12 @@ import { textReplica } from './text-replica.js';
 
 type Memo = { text: string };
 
-/** The empty text, which must be the same everywhere: texts that were made apart would not be merged. */
+/** The initial document. All replicas must share it, because independently created texts would not merge. */
 const empty = Automerge.change(Automerge.init<Memo>({ actor: '00' }), { time: 0 }, (memo) => {
   memo.text = '';
 });
 
-/** Texts of Automerge. */
+/** Collaborative text with the Automerge CRDT. */
 export default defineTarget({
   name: 'automerge',
   operations: ['read', 'type', 'erase', 'inspect'],
@@ -17,13 +17,15 @@ export default defineTarget({
   start: (host) =>
     textReplica(host, (author) => {
       let memo = Automerge.clone(empty, { actor: author.toString(16).padStart(8, '0') });
-      const splice = (at: number, length: number, letters?: string): void => {
-        memo = Automerge.change(memo, (draft) => Automerge.splice(draft, ['text'], at, length, letters));
+      const splice = (index: number, length: number, characters?: string): void => {
+        memo = Automerge.change(memo, (draft) =>
+          Automerge.splice(draft, ['text'], index, length, characters),
+        );
       };
       return {
         read: () => memo.text,
-        type: (at, letters) => splice(at, 0, letters),
-        erase: (at, length) => splice(at, length),
+        type: (index, characters) => splice(index, 0, characters),
+        erase: (index, length) => splice(index, length),
         save: () => Buffer.from(Automerge.save(memo)).toString('base64'),
         merge: (saved) => {
           memo = Automerge.loadIncremental(memo, Buffer.from(saved, 'base64'));

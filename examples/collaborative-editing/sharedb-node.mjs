@@ -1,4 +1,4 @@
-// A node on which users edit texts with ShareDB. Each runs ShareDB's server, and all of them use that of the first one.
+// A node for editing text with ShareDB. Every node runs a ShareDB server, but all clients connect to the first node's.
 import { createServer } from 'node:http';
 import WebSocketJSONStream from '@teamwork/websocket-json-stream';
 import ShareDB from 'sharedb';
@@ -19,8 +19,8 @@ const open = () => {
 };
 const connection = new Connection(open());
 connection.on('error', () => {});
-// ShareDB 7.0.0 takes any refusal for that of the edit which is on its way, and undoes that edit in this copy alone. So a
-// refusal is dropped if ShareDB has already given up what it is about, such as a creation that another node was first with.
+// ShareDB 7.0.0 attributes any rejection to the edit in flight, and rolls that edit back locally. So drop rejections of
+// operations that ShareDB has already abandoned, such as a create that lost a race with another node.
 connection.on('receive', (message) => {
   const { a: action, c: collection, d: key, seq, error } = message.data;
   if (action === 'op' && error && seq !== connection.get(collection, key).inflightOp?.seq)
@@ -30,19 +30,19 @@ setInterval(() => {
   if (connection.state === 'disconnected') connection.bindToSocket(open());
 }, 200);
 
-/** Returns a text of which this node has a copy; waits for the server the first time. */
+/** The local copy of each document. The first access waits for the server. */
 const texts = new Map();
 function textOf(key) {
   let text = texts.get(key);
   if (!text) {
     text = new Promise((resolve, reject) => {
       const document = connection.get('texts', key);
-      // Edits are acknowledged before the server has them, so only the log can tell that one was undone.
+      // Edits are acknowledged before the server has them, so only the log can show that one was rolled back.
       document.on('error', (error) => console.error(`${key}: ${error.message}`));
       document.subscribe((error) => {
         if (error) reject(new Error(`no text ${key}`, { cause: error }));
         else if (document.type) resolve(document);
-        // Another node may create it at the same moment.
+        // Another node may create it concurrently.
         else document.create({ text: '' }, () => resolve(document));
       });
     });
@@ -51,7 +51,7 @@ function textOf(key) {
   return text;
 }
 
-async function answer({ type, key, value }) {
+async function handle({ type, key, value }) {
   const document = await textOf(key);
   const { text } = document.data;
   if (type === 'read') return text;
@@ -60,10 +60,10 @@ async function answer({ type, key, value }) {
     type === 'type'
       ? Math.round(value.at * words.length)
       : Math.min(words.length - 1, Math.floor(value.at * words.length));
-  const place = words.slice(0, before).join('').length;
+  const offset = words.slice(0, before).join('').length;
   const word = type === 'type' ? value.text : words[before];
   if (word === undefined) return null;
-  document.submitOp([{ p: ['text', place], [type === 'type' ? 'si' : 'sd']: word }]);
+  document.submitOp([{ p: ['text', offset], [type === 'type' ? 'si' : 'sd']: word }]);
   return word;
 }
 
@@ -71,7 +71,7 @@ createServer(async (request, response) => {
   let body = '';
   for await (const chunk of request) body += chunk;
   try {
-    response.end(JSON.stringify(await answer(JSON.parse(body))));
+    response.end(JSON.stringify(await handle(JSON.parse(body))));
   } catch (error) {
     response.writeHead(500).end(JSON.stringify(String(error)));
   }

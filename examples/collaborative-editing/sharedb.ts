@@ -1,8 +1,8 @@
 import { defineTarget, Refused, server } from 'splitbrain';
 
 /**
- * Texts of ShareDB, which puts edits in order on a server (operational transformation). Its own storage in memory does not
- * survive the end of the first node.
+ * Collaborative text with ShareDB, which orders edits on a server (operational transformation). Its in-memory storage does
+ * not survive a restart of the first node.
  */
 export default defineTarget({
   name: 'sharedb',
@@ -17,17 +17,21 @@ export default defineTarget({
     ],
   }),
   client: ({ url }) => {
-    const ask = async (type: string, key: string, value: unknown, signal: AbortSignal): Promise<unknown> => {
-      const answer = await fetch(url, { method: 'POST', body: JSON.stringify({ type, key, value }), signal });
-      const body: unknown = await answer.json();
-      if (!answer.ok) throw new Error(String(body));
+    const send = async (type: string, key: string, value: unknown, signal: AbortSignal): Promise<unknown> => {
+      const response = await fetch(url, {
+        method: 'POST',
+        body: JSON.stringify({ type, key, value }),
+        signal,
+      });
+      const body: unknown = await response.json();
+      if (!response.ok) throw new Error(String(body));
       if (type === 'erase' && body === null) throw new Refused('there is nothing to erase');
       return body;
     };
     return {
-      read: (key, value, { signal }) => ask('read', key, value, signal),
-      type: (key, value, { signal }) => ask('type', key, value, signal),
-      erase: (key, value, { signal }) => ask('erase', key, value, signal),
+      read: (key, value, { signal }) => send('read', key, value, signal),
+      type: (key, value, { signal }) => send('type', key, value, signal),
+      erase: (key, value, { signal }) => send('erase', key, value, signal),
     };
   },
 });

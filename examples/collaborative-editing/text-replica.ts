@@ -1,44 +1,43 @@
 import { type Body, type Host, type Replica, withGlobalsOf } from 'splitbrain';
 
-/** A text of a library that merges what several people type. */
+/** A text document in a CRDT library. */
 export interface SharedText {
   read(): string;
-  /** Types letters at a position. */
-  type(at: number, letters: string): void;
-  /** Erases letters from a position on. */
-  erase(at: number, length: number): void;
-  /** Returns everything that a copy elsewhere, or one after a crash, needs. */
+  /** Inserts characters at an index. */
+  type(index: number, characters: string): void;
+  /** Deletes characters, starting at an index. */
+  erase(index: number, length: number): void;
+  /** Serializes the full state, for gossip and for crash recovery. */
   save(): string;
-  /** Merges what another copy has saved. */
+  /** Merges a state that `save` returned. */
   merge(saved: string): void;
 }
 
-/** Time between two messages in which a node tells another one what it has, in milliseconds. */
-const TELL_MS = 50;
+/** Interval between two gossip messages, in milliseconds. */
+const GOSSIP_INTERVAL_MS = 50;
 
 /**
- * A node on which users edit texts with a library. It keeps what it has on disk, and tells it one other node after the
- * other.
- * @param make makes an empty text; `author` is a number that no other copy has
+ * Starts a replica that persists its documents and periodically gossips them to a random peer.
+ * @param create creates an empty document; `author` is a unique replica ID
  */
-export function textReplica(host: Host, make: (author: number) => SharedText): Replica {
-  // The libraries use the time of day and random numbers, which must be those of the host for a run to be repeated.
-  const replica = withGlobalsOf(host, () => start(host, make));
+export function textReplica(host: Host, create: (author: number) => SharedText): Replica {
+  // The libraries read the clock and random numbers, which must come from the host for a run to be reproducible.
+  const replica = withGlobalsOf(host, () => start(host, create));
   return { receive: (from, body) => withGlobalsOf(host, () => replica.receive(from, body)) };
 }
 
-function start(host: Host, make: (author: number) => SharedText): Replica {
+function start(host: Host, create: (author: number) => SharedText): Replica {
   const texts = new Map<string, SharedText>();
   const textOf = (key: string): SharedText => {
-    const known = texts.get(key) ?? make(Math.floor(host.random() * 2 ** 31));
+    const known = texts.get(key) ?? create(Math.floor(host.random() * 2 ** 31));
     texts.set(key, known);
     return known;
   };
-  const keep = (key: string): void =>
+  const persist = (key: string): void =>
     host.disk.append('texts', `${JSON.stringify([key, textOf(key).save()])}\n`);
 
   const lines = host.disk.read('texts').split('\n');
-  // A crash may have cut off the last line.
+  // A crash may have truncated the last line.
   const torn = lines.pop() ?? '';
   if (torn !== '') host.disk.truncate('texts', lines.join('\n').length + (lines.length > 0 ? 1 : 0));
   for (const line of lines) {
@@ -47,17 +46,17 @@ function start(host: Host, make: (author: number) => SharedText): Replica {
   }
 
   const others = host.nodes.filter((node) => node !== host.id);
-  const tell = (): void => {
-    const other = others[Math.floor(host.random() * others.length)];
+  const gossip = (): void => {
+    const peer = others[Math.floor(host.random() * others.length)];
     const saved = [...texts].map(([key, text]) => [key, text.save()]);
-    if (other !== undefined) host.send(other, { type: 'texts', texts: saved });
-    host.after(TELL_MS, () => withGlobalsOf(host, tell));
+    if (peer !== undefined) host.send(peer, { type: 'texts', texts: saved });
+    host.after(GOSSIP_INTERVAL_MS, () => withGlobalsOf(host, gossip));
   };
-  tell();
+  gossip();
 
   return {
     receive(from, body) {
-      const reply = (answer: Body): void => host.send(from, { ...answer, in_reply_to: body.msg_id });
+      const reply = (response: Body): void => host.send(from, { ...response, in_reply_to: body.msg_id });
       const key = body['key'] as string;
       if (body.type === 'texts') {
         for (const [name, saved] of body['texts'] as [string, string][]) textOf(name).merge(saved);
@@ -68,7 +67,7 @@ function start(host: Host, make: (author: number) => SharedText): Replica {
         reply({ type: 'inspect_ok', value });
       } else {
         const value = edit(textOf(key), body);
-        keep(key);
+        persist(key);
         host.disk.sync('texts', () =>
           reply(
             value === undefined
@@ -81,7 +80,7 @@ function start(host: Host, make: (author: number) => SharedText): Replica {
   };
 }
 
-/** Types or erases a word where a share `at` of the words is before it. Returns the word; undefined if there is none. */
+/** Types or erases a word at the relative position `at`. Returns the word, or undefined if there is nothing to erase. */
 function edit(text: SharedText, { type, value }: Body): string | undefined {
   const { at, text: typed = '' } = value as { at: number; text?: string };
   const words = text.read().match(/[^ ]+ ?| /g) ?? [];
@@ -89,12 +88,12 @@ function edit(text: SharedText, { type, value }: Body): string | undefined {
     type === 'type'
       ? Math.round(at * words.length)
       : Math.min(words.length - 1, Math.floor(at * words.length));
-  const place = words.slice(0, before).join('').length;
+  const offset = words.slice(0, before).join('').length;
   if (type === 'type') {
-    text.type(place, typed);
+    text.type(offset, typed);
     return typed;
   }
   const word = words[before];
-  if (word !== undefined) text.erase(place, word.length);
+  if (word !== undefined) text.erase(offset, word.length);
   return word;
 }

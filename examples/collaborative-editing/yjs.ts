@@ -2,7 +2,7 @@ import { defineTarget } from 'splitbrain';
 import * as Y from 'yjs';
 import { textReplica } from './text-replica.js';
 
-/** Texts of Yjs. */
+/** Collaborative text with the Yjs CRDT. */
 export default defineTarget({
   name: 'yjs',
   operations: ['read', 'type', 'erase', 'inspect'],
@@ -14,8 +14,8 @@ export default defineTarget({
       const text = document.getText();
       return {
         read: () => text.toJSON(),
-        type: (at, letters) => text.insert(at, letters),
-        erase: (at, length) => text.delete(at, length),
+        type: (index, characters) => text.insert(index, characters),
+        erase: (index, length) => text.delete(index, length),
         save: () => Buffer.from(Y.encodeStateAsUpdate(document)).toString('base64'),
         merge: (saved) => Y.applyUpdate(document, Buffer.from(saved, 'base64')),
       };

@@ -4,6 +4,6 @@ export default defineConfig({
   target: './store.ts',
   workload: './workload.ts',
   nodes: 3,
-  // With this bug nodes answer reads from their own copies, which splitbrain finds. Without it the store keeps its promise.
+  // With this bug, backups serve stale reads, which splitbrain detects. Without it, the store is linearizable.
   bugs: ['stale-read'],
 });

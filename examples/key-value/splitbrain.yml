@@ -1,4 +1,4 @@
-# A hundred seeds for each change. What fails is made small, and its report kept.
+# Runs 100 seeds for every change, shrinks any failures, and uploads their reports.
 name: splitbrain
 on: [push, pull_request]
 

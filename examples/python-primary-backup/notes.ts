@@ -1,11 +1,11 @@
 import { defineTarget, Refused, server, z } from 'splitbrain';
 
-async function ask(url: string, request: RequestInit): Promise<unknown> {
-  const answer = await fetch(url, request);
-  const body: unknown = await answer.json();
-  // The primary was down when a backup asked it: nothing was written.
-  if (answer.status === 503) throw new Refused(String(body));
-  if (!answer.ok) throw new Error(`HTTP ${answer.status}: ${String(body)}`);
+async function send(url: string, request: RequestInit): Promise<unknown> {
+  const response = await fetch(url, request);
+  const body: unknown = await response.json();
+  // The backup could not connect to the primary, so nothing was written.
+  if (response.status === 503) throw new Refused(String(body));
+  if (!response.ok) throw new Error(`HTTP ${response.status}: ${String(body)}`);
   return body;
 }
 
@@ -21,9 +21,9 @@ export default defineTarget({
     packages: ['python3'],
   }),
   client: ({ url }) => ({
-    read: (key, _, { signal }) => ask(`${url}/${key}`, { signal }),
+    read: (key, _, { signal }) => send(`${url}/${key}`, { signal }),
     write: async (key, value, { signal }) => {
-      await ask(`${url}/${key}`, { method: 'PUT', body: JSON.stringify(value), signal });
+      await send(`${url}/${key}`, { method: 'PUT', body: JSON.stringify(value), signal });
     },
   }),
 });

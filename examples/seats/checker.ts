@@ -1,6 +1,6 @@
 import { defineChecker, type FoundAnomaly, type Operation } from 'splitbrain';
 
-/** Looks for seats that two passengers were told to be theirs. */
+/** Finds seats that were confirmed to two different passengers. */
 export default defineChecker({
   guarantee: 'one-passenger-a-seat',
   summary: 'No seat is sold to two passengers.',

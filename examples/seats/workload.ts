@@ -1,16 +1,17 @@
 import { defineWorkload, fc, z } from 'splitbrain';
 
-/** Passengers who book seats at any office. The answer says whose the seat is. */
+/** Passengers book seats at any office. The response names the owner of the seat. */
 export default defineWorkload({
   name: 'booking',
   summary: 'passengers who book seats, each at any office',
   operations: ['book'],
   guarantees: ['one-passenger-a-seat'],
-  options: z.strictObject({ keys: z.int().min(1).default(300).describe('how many seats there are') }),
+  options: z.strictObject({ keys: z.int().min(1).default(300).describe('number of seats') }),
   // 1A to 1F, 2A to 2F, and so on.
-  keyNames: (plain) => plain.map((_, index) => `${Math.floor(index / 6) + 1}${'ABCDEF'.charAt(index % 6)}`),
+  keyNames: (defaults) =>
+    defaults.map((_, index) => `${Math.floor(index / 6) + 1}${'ABCDEF'.charAt(index % 6)}`),
   step: ({ nodeCount, keys }) =>
     fc
       .record({ key: fc.constantFrom(...keys), node: fc.nat({ max: nodeCount - 1 }) })
-      .map((place) => ({ ...place, f: 'book', value: (passenger: number) => passenger })),
+      .map((destination) => ({ ...destination, f: 'book', value: (passenger: number) => passenger })),
 });

@@ -1,4 +1,4 @@
-# A machine as many have them: a service, a packet filter, and SSH to look after both.
+# A typical server: a service, a firewall, and SSH for administering both.
 FROM debian:trixie-slim
 RUN apt-get update \
  && apt-get install -y --no-install-recommends iptables openssh-server procps python3 \

@@ -3,12 +3,12 @@ import { defineTarget, existing, Refused } from 'splitbrain';
 const options = ['-i', 'key', '-o', 'StrictHostKeyChecking=no', '-o', 'UserKnownHostsFile=/dev/null', '-q'];
 const ssh = (host: string, command: string) => ['ssh', ...options, `root@${host}`, command];
 
-async function ask(url: string, request: RequestInit): Promise<unknown> {
-  const answer = await fetch(url, request);
-  // The primary was down when a backup asked it: nothing was written.
-  if (answer.status === 503) throw new Refused(await answer.text());
-  if (!answer.ok) throw new Error(`HTTP ${answer.status}`);
-  return answer.json();
+async function send(url: string, request: RequestInit): Promise<unknown> {
+  const response = await fetch(url, request);
+  // The backup could not connect to the primary, so nothing was written.
+  if (response.status === 503) throw new Refused(await response.text());
+  if (!response.ok) throw new Error(`HTTP ${response.status}`);
+  return response.json();
 }
 
 export default defineTarget({
@@ -26,9 +26,9 @@ export default defineTarget({
     },
   }),
   client: ({ url }) => ({
-    read: (key, _, { signal }) => ask(`${url}/${key}`, { signal }),
+    read: (key, _, { signal }) => send(`${url}/${key}`, { signal }),
     write: async (key, value, { signal }) => {
-      await ask(`${url}/${key}`, { method: 'PUT', body: JSON.stringify(value), signal });
+      await send(`${url}/${key}`, { method: 'PUT', body: JSON.stringify(value), signal });
     },
   }),
 });

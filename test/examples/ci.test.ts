@@ -6,11 +6,11 @@ import { readYaml, type Yaml } from './read-yaml.js';
 const root = join(import.meta.dirname, '..', '..');
 const read = (path: string): Yaml => readYaml(readFileSync(join(root, path), 'utf8'));
 
-/** The value at a path of keys and numbers. */
+/** Returns the value at a path of keys and indexes. */
 function at(yaml: Yaml, ...path: readonly (string | number)[]): Yaml {
   return path.reduce<Yaml>((value, key) => (value as Record<string | number, Yaml>)[key] ?? '', yaml);
 }
-/** Every text in it. */
+/** Returns all strings in a value. */
 function texts(yaml: Yaml): string[] {
   return typeof yaml === 'string' ? [yaml] : Object.values(yaml).flatMap(texts);
 }
@@ -34,7 +34,7 @@ test.each(workflows)('%s has jobs, each with steps that use or run something', (
   }
 });
 
-describe('each example runs all its shards, of one seed, and merges them', () => {
+describe('each example runs all shards with the same seed, and merges them', () => {
   test('GitHub', () => {
     const workflow = read('examples/ci/github-nightly.yml');
     const shards = at(workflow, 'jobs', 'torture', 'strategy', 'matrix', 'shard') as string[];

@@ -10,20 +10,17 @@ const cwd = packedProjectFolder(Object.fromEntries(files));
 const program = join(cwd, 'node_modules', 'splitbrain', 'bin', 'splitbrain.js');
 const run = (words: string) => splitbrain(words.split(' '), { cwd, program });
 
-test.each(['yjs', 'automerge'])(
-  'texts of %s agree in simulation, and a run can be repeated',
-  async (name) => {
-    const { code, out, err } = await run(
-      `test --target ./${name}.ts --workload text --nodes 3 --time-limit 3s --seed 1`,
-    );
-    expect(code, `${out}\n${err}`).toBe(0);
-    expect((await run(`replay store/latest --target ./${name}.ts`)).out).toContain(
-      'The history is identical, byte for byte',
-    );
-  },
-);
+test.each(['yjs', 'automerge'])('%s converges in simulation, and its runs are reproducible', async (name) => {
+  const { code, out, err } = await run(
+    `test --target ./${name}.ts --workload text --nodes 3 --time-limit 3s --seed 1`,
+  );
+  expect(code, `${out}\n${err}`).toBe(0);
+  expect((await run(`replay store/latest --target ./${name}.ts`)).out).toContain(
+    'The history is identical, byte for byte',
+  );
+});
 
-test('texts of ShareDB are served by real processes', async () => {
+test('ShareDB runs in real processes', async () => {
   const { code, out, err } = await run('test --target ./sharedb.ts --nodes 3 --time-limit 3s --seed 1');
   expect(code, `${out}\n${err}`).toBe(0);
   expect(out).toContain('sharedb · text · processes');

@@ -12,7 +12,7 @@ import { projectFolder } from './project-folder.js';
 const page = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'servers.md'), 'utf8');
 const [, shown = ''] = /^```ts\n\/\/ staging\.ts\n([\s\S]*?)^```/m.exec(page) ?? [];
 
-// Other systems have one loopback address alone.
+// Other systems have only one loopback address.
 const why =
   process.platform !== 'linux'
     ? 'needs Linux'
@@ -28,7 +28,7 @@ const freePort = (): Promise<number> =>
     });
   });
 
-describe.runIf(why === '')(`a cluster that is there already, over ssh${why && ` (${why})`}`, () => {
+describe.runIf(why === '')(`an existing cluster, over SSH${why && ` (${why})`}`, () => {
   let folder: string;
   let cwd: string;
   let env: NodeJS.ProcessEnv;
@@ -100,7 +100,7 @@ describe.runIf(why === '')(`a cluster that is there already, over ssh${why && ` 
     );
   });
 
-  test('that cannot be healed is said with the commands to type', async () => {
+  test('prints the commands to run if it cannot be healed', async () => {
     writeFileSync(join(folder, 'deeds'), '');
     const { code, err } = await run(
       '--faults pause --fault-interval 100ms --fault-duration 300ms',

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { splitbrain } from '../cli/splitbrain.js';
 import { projectFolder } from './project-folder.js';
 
-test('a new project finds the planted bug at once, and keeps its promise without it', async () => {
+test('a new project finds the planted bug immediately, and passes without it', async () => {
   const cwd = projectFolder({});
   const made = await splitbrain(['init'], { cwd });
   expect(made.code, made.err).toBe(0);
@@ -27,13 +27,13 @@ test('a new project finds the planted bug at once, and keeps its promise without
 test.each([
   ['node_modules', 'node_modules\n/store/\n'],
   ['store/\n*.log\n', 'store/\n*.log\n'],
-])('what Git ignores is added to: %j', async (before, after) => {
+])('.gitignore is extended: %j', async (before, after) => {
   const cwd = projectFolder({ '.gitignore': before });
   await splitbrain(['init'], { cwd });
   expect(readFileSync(join(cwd, '.gitignore'), 'utf8')).toBe(after);
 });
 
-test('files that are there are not replaced', async () => {
+test('existing files are not overwritten', async () => {
   const cwd = projectFolder({ 'store.ts': 'mine' });
   const { code, err } = await splitbrain(['init'], { cwd });
   expect(code).toBe(254);

@@ -12,13 +12,13 @@ test('it is short', () => {
   expect(store.trimEnd().split('\n').length).toBeLessThanOrEqual(60);
 });
 
-test.each(['simulation', 'processes'])('it keeps its promise: %s', async (cluster) => {
+test.each(['simulation', 'processes'])('it satisfies its claim: %s', async (cluster) => {
   const { code, out } = await splitbrain([...asked, '--cluster', cluster, '--time-limit', '4s'], { cwd });
   expect(out).toMatch(/PASS +Every promise held/);
   expect(code).toBe(0);
 });
 
-test('its planted bug is found, made small and replayed', async () => {
+test('its planted bug is found, shrunk and replayed', async () => {
   const words = ['torture', '--target', './store.ts', '--bug', 'stale-read', '--seeds', '3', '--seed', 't'];
   const { code, out } = await splitbrain([...words, '--shrink-budget', '10s'], { cwd });
   expect(code).toBe(1);
@@ -29,7 +29,7 @@ test('its planted bug is found, made small and replayed', async () => {
   expect(again.out).toContain('The history is identical, byte for byte');
 });
 
-test('a campaign in parts is put together', async () => {
+test('a sharded campaign is merged', async () => {
   const words = ['torture', '--target', './store.ts', '--bug', 'stale-read', '--seeds', '2', '--seed', 'm'];
   const brief = ['--time-limit', '500ms', '--shrink-budget', '0', '--store', 'parts'];
   for (const part of ['1/2', '2/2']) await splitbrain([...words, ...brief, '--shard', part], { cwd });
@@ -42,7 +42,7 @@ test('a campaign in parts is put together', async () => {
   expect(code).toBe(1);
 });
 
-test('a plan whose module is not there says so', async () => {
+test('a plan whose module is missing reports an error', async () => {
   const file = join(cwd, 'plan.json');
   await splitbrain(['test', '--dry-run', ...asked.slice(1), '--time-limit', '100ms', '--out', file], { cwd });
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({

@@ -12,7 +12,7 @@ const hasPython = spawnSync('python3', ['--version']).status === 0;
 describe.skipIf(!hasPython)('nodes in Python (needs python3)', () => {
   const cwd = packedProjectFolder({ 'node.py': read('examples/lost-broadcast/node.py') });
 
-  test('the broadcast that a partition stops is found, and its messages are drawn', async () => {
+  test('a broadcast that a partition drops is detected, and its messages are drawn', async () => {
     const [, command = ''] =
       /^ {4}npx splitbrain (test .*--seed.*)$/m.exec(read('examples/lost-broadcast/README.md')) ?? [];
     const { code, out, err } = await splitbrain(wordsOf(command), { cwd });
@@ -23,7 +23,7 @@ describe.skipIf(!hasPython)('nodes in Python (needs python3)', () => {
     expect(report).toContain('lost: a partition stopped it');
   });
 
-  test('every command of the page does what it says', async () => {
+  test('every command in the README behaves as documented', async () => {
     const commands = [...read('docs/maelstrom.md').matchAll(/^npx splitbrain (.*) # exit code (\d+)$/gm)];
     expect(commands.length).toBeGreaterThan(3);
     for (const [, words = '', code] of commands) {

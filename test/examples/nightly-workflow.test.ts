@@ -23,7 +23,7 @@ const { jobs } = readYaml(readFileSync(join(root, '.github/workflows/nightly.yml
 const folder = projectFolder({});
 const artifacts = join(folder, 'artifacts');
 
-/** Runs a job's splitbrain commands on a machine of its own, and moves artifacts as GitHub's actions do. */
+/** Runs a job's splitbrain commands in a separate directory, and moves artifacts as GitHub's actions do. */
 async function runJob({ steps }: Job, machine: string, shard = ''): Promise<void> {
   const cwd = join(folder, machine);
   cpSync(join(root, '.github'), join(cwd, '.github'), { recursive: true });

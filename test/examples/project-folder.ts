@@ -16,7 +16,7 @@ const root = join(import.meta.dirname, '..', '..');
 const made: string[] = [];
 afterAll(() => made.forEach((folder) => rmSync(folder, { recursive: true, force: true })));
 
-/** A project of somebody who has installed the package, with these files; gone when the tests have ended. */
+/** Creates a user's project with these files and the package installed. It is removed after the tests. */
 export function projectFolder(files: Readonly<Record<string, string>>): string {
   const folder = emptyFolder();
   mkdirSync(join(folder, 'node_modules'));
@@ -24,7 +24,7 @@ export function projectFolder(files: Readonly<Record<string, string>>): string {
   return withFiles(folder, files);
 }
 
-/** The same with the package as it is published, which has only what `files` in package.json names. */
+/** The same, but with the package as published, which contains only the `files` of package.json. */
 export function packedProjectFolder(files: Readonly<Record<string, string>>): string {
   const folder = emptyFolder();
   const modules = join(folder, 'node_modules');

@@ -44,8 +44,8 @@ test.each([
   ['a: 1\n\tb: 2', 'Line 2: a tab'],
   ['a: 1\n   b: 2', 'Line 2: indented too far'],
   ['a:\n    b: 2\n  c: 3', 'Line 3: '],
-  ['a: 1\na: 2', 'Line 2: a key that is there already'],
+  ['a: 1\na: 2', 'Line 2: duplicate key'],
   ['a\nb: 1', 'Line 1: neither'],
-])('%j is refused', (text, why) => {
+])('%j is rejected', (text, why) => {
   expect(() => readYaml(text)).toThrow(why);
 });

@@ -8,9 +8,9 @@ interface Line {
 }
 
 /**
- * Reads the YAML that CI systems' files are written in: block and flow maps and lists, quoted and plain words, folded and
- * literal text. Words stay text (`20` and `true` too); anchors, tags and several documents are not read.
- * @throws Error that names the line that is not understood
+ * Parses the subset of YAML that CI files use: block and flow collections, and quoted, plain, folded and literal scalars.
+ * All scalars are strings, including `20` and `true`. Anchors, tags and multiple documents are not supported.
+ * @throws Error with the number of the offending line
  */
 export function readYaml(text: string): Yaml {
   return new YamlReader(text).read();
@@ -18,7 +18,7 @@ export function readYaml(text: string): Yaml {
 
 class YamlReader {
   readonly #lines: Line[];
-  #at = 0;
+  #position = 0;
 
   constructor(text: string) {
     this.#lines = text.split('\n').map((line, index) => {
@@ -35,10 +35,11 @@ class YamlReader {
     return value;
   }
 
-  /** The next line that says something; it is still to be taken. */
+  /** Returns the next line that is neither blank nor a comment, without consuming it. */
   #next(): Line | undefined {
-    while (this.#at < this.#lines.length && /^(#|$)/.test(this.#lines[this.#at]?.text ?? '')) this.#at++;
-    return this.#lines[this.#at];
+    while (this.#position < this.#lines.length && /^(#|$)/.test(this.#lines[this.#position]?.text ?? ''))
+      this.#position++;
+    return this.#lines[this.#position];
   }
 
   #block(least: number): Yaml {
@@ -53,11 +54,11 @@ class YamlReader {
       const inside = line.text.slice(1).trimStart();
       const at = indent + line.text.length - inside.length;
       if (isEntry(inside) || inside === '') {
-        // An item that is a map begins on the line of its dash.
-        this.#lines[this.#at] = { ...line, indent: at, text: inside };
+        // A map item starts on the line of its dash.
+        this.#lines[this.#position] = { ...line, indent: at, text: inside };
         items.push(this.#block(at));
       } else {
-        this.#at++;
+        this.#position++;
         items.push(this.#scalar(inside, indent, line));
       }
     }
@@ -70,12 +71,12 @@ class YamlReader {
       const [, key = '', rest = ''] = entry.exec(line.text) ?? [];
       if (key === '') throw this.#wrong(line, 'neither a list nor `key: value`');
       const name = word(key);
-      if (entries.has(name)) throw this.#wrong(line, 'a key that is there already');
-      this.#at++;
+      if (entries.has(name)) throw this.#wrong(line, 'duplicate key');
+      this.#position++;
       const value = withoutComment(rest);
       if (value !== '') entries.set(name, this.#scalar(value, indent, line));
       else {
-        // A list may stand as far left as its key.
+        // A list may have the same indentation as its key.
         const next = this.#next();
         const isList = next?.indent === indent && next.text.startsWith('- ');
         entries.set(name, this.#block(isList ? indent : indent + 1));
@@ -90,14 +91,14 @@ class YamlReader {
     const value = withoutComment(text);
     if (/^[|>]-?$/.test(value)) return this.#text(value.startsWith('>'), indent);
     if (value.startsWith('[') || (value.startsWith('{') && !value.startsWith('{{'))) return flow(value);
-    if (/^[&*!%@`]/.test(value)) throw this.#wrong(line, 'more YAML than is read here');
+    if (/^[&*!%@`]/.test(value)) throw this.#wrong(line, 'unsupported YAML syntax');
     return word(value);
   }
 
   #text(isFolded: boolean, indent: number): string {
     const lines: string[] = [];
-    for (; this.#at < this.#lines.length; this.#at++) {
-      const line = this.#lines[this.#at] as Line;
+    for (; this.#position < this.#lines.length; this.#position++) {
+      const line = this.#lines[this.#position] as Line;
       if (line.text !== '' && line.indent <= indent) break;
       lines.push(line.text);
     }

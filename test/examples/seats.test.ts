@@ -11,13 +11,13 @@ const cwd = packedProjectFolder(Object.fromEntries(files));
 const program = join(cwd, 'node_modules', 'splitbrain', 'bin', 'splitbrain.js');
 const run = (words: string) => splitbrain(words.split(' '), { cwd, program });
 
-const STORY = /Seat (\w+) was sold to passenger \d+ at n\d, and to passenger \d+ at n\d\./;
+const EXPLANATION = /Seat (\w+) was sold to passenger \d+ at n\d, and to passenger \d+ at n\d\./;
 
-test('a seat that is sold twice is told in words, everywhere', async () => {
+test('a seat that is sold twice is explained in every report format', async () => {
   const { code, out, err } = await run('test --seed 1 --verbose');
   expect(code, err).toBe(1);
   expect(out).toMatch(/One passenger a seat +broken ×\d+ +[\d,]+ bookings of a seat that was sold before/);
-  const [explanation = '', seat = ''] = STORY.exec(out) ?? [];
+  const [explanation = '', seat = ''] = EXPLANATION.exec(out) ?? [];
   expect(out).toContain(`✗ Seat sold twice: ${seat}`);
   expect(out.match(/├─ book /g)).toHaveLength(2);
   const read = (name: string): string => readFileSync(join(cwd, 'store/latest', name), 'utf8');
@@ -44,7 +44,7 @@ test('an office that waits for the first one sells no seat twice', async () => {
   expect(code).toBe(0);
 });
 
-test('a campaign makes it small, and keeps it as a regression', async () => {
+test('a campaign shrinks the failure, and saves it as a regression', async () => {
   const { code, out } = await run('torture --seeds 2 --seed t --shrink-budget 10s');
   expect(code).toBe(1);
   expect(out).toContain('seat-sold-twice (one passenger a seat)');

@@ -22,7 +22,7 @@ test('the page shows the example’s adapter, which is short', () => {
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
 test.runIf(hasPython)(
-  `a server in Python is found to answer stale reads, from the packed package${hasPython ? '' : ' (python3 is missing)'}`,
+  `a server in Python is found to serve stale reads, from the packed package${hasPython ? '' : ' (python3 is missing)'}`,
   async () => {
     const cwd = packedProjectFolder(files);
     const program = join(cwd, 'node_modules', 'splitbrain', 'bin', 'splitbrain.js');

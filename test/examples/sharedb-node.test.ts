@@ -21,11 +21,11 @@ async function freePort(): Promise<number> {
 }
 
 /**
- * Starts ShareDB's server, on which a rival creates the text `x` just before the node does. The node's creation is handled
- * only when its first edit has come, as it happens on a busy machine.
+ * Starts ShareDB's server, on which a rival creates the text `x` just before the node does. The node's create is handled
+ * only after its first edit has arrived, as can happen on a busy machine.
  */
 async function slowServer() {
-  // It would print the refusal.
+  // ShareDB would log the rejection.
   ShareDB.logger.setMethods({ info() {} });
   const backend = new ShareDB();
   const rival = backend.connect().get('texts', 'x');
@@ -53,7 +53,7 @@ async function slowServer() {
   return { rival, address: `${host}:${(sockets.address() as AddressInfo).port}` };
 }
 
-test('a node of ShareDB keeps its edit when the refusal of an earlier creation comes late', async () => {
+test('a ShareDB node keeps its edit when the rejection of an earlier create arrives late', async () => {
   const { rival, address } = await slowServer();
   const port = await freePort();
   const node = execa('node', [script, host, `${port}`, '0', address], { reject: false });
@@ -67,7 +67,7 @@ test('a node of ShareDB keeps its edit when the refusal of an earlier creation c
 
   await ask('type', { text: 'milk ', at: 1 });
   await vi.waitFor(() => expect(rival.data).toEqual({ text: 'milk ' }), patience);
-  // The node learns of this edit after all answers to its own.
+  // The node learns of this edit after all responses to its own edits.
   rival.submitOp([{ p: ['text', 0], si: 'eggs ' }]);
   await vi.waitFor(async () => expect(await ask('read')).toContain('eggs'), patience);
   expect(await ask('read')).toBe('eggs milk ');

@@ -19,7 +19,7 @@ const page = files['ssh-containers/README.md'] ?? '';
 const [setUp = '', cleanUp = ''] = [...page.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, text]) => text);
 
 const lacks = (command: string): boolean => spawnSync(command, ['--version']).error !== undefined;
-// Elsewhere containers have no address that this machine reaches.
+// On other platforms, the host cannot reach container addresses.
 const canRun =
   process.platform === 'linux' &&
   !['docker', 'ssh', 'ssh-keygen'].some(lacks) &&
@@ -37,7 +37,7 @@ describe.runIf(canRun)('containers that were started by hand, over ssh (needs Do
     sh(cleanUp);
   });
 
-  test('are tested as the page says, and run on, healed', async () => {
+  test('are tested as documented, and are left running and healed', async () => {
     const [, words = ''] = /^ {4}npx splitbrain (.*)$/m.exec(page) ?? [];
     const { code, out, err } = await splitbrain(words.split(' '), { cwd });
     expect(code, `${out}\n${err}`).toBe(0);

@@ -12,7 +12,7 @@ const blocks = [...page.matchAll(/^```(ts|sh)\n([\s\S]*?)^```/gm)].map(([, kind,
   text,
 }));
 
-test('every snippet does what the page says, from an empty folder on', async () => {
+test('every snippet behaves as documented, starting from an empty directory', async () => {
   const cwd = projectFolder({});
   const files: string[] = [];
   let commands = 0;
@@ -29,14 +29,15 @@ test('every snippet does what the page says, from an empty folder on', async () 
       const ended = await splitbrain(typed, { cwd });
       expect(ended.code, `${words}\n${ended.err}\n${ended.out}`).toBe(Number(code));
       if (words.startsWith('torture')) expect(ended.out).toMatch(/shrunk to [12] operations?/);
-      if (words.includes('prompt')) expect(ended.out).toContain('✗ Prompt answers violated');
-      if (words === 'list guarantees') expect(ended.out).toMatch(/prompt-answers +Every answer comes/);
+      if (words.includes('latency.ts') || words.includes('fast-responses'))
+        expect(ended.out).toContain('✗ Fast responses violated');
+      if (words === 'list guarantees') expect(ended.out).toMatch(/fast-responses +Every response arrives/);
       if (words.startsWith('replay')) expect(ended.out).toContain('The history is identical, byte for byte');
     }
   }
-  expect(files).toEqual(['store.ts', 'prompt.ts', 'splitbrain.config.ts']);
+  expect(files).toEqual(['store.ts', 'latency.ts', 'splitbrain.config.ts']);
   expect(commands).toBe(page.match(/^npx splitbrain/gm)?.length);
-  // The public types are enough for it.
+  // The snippets compile against the public types.
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
   const strict = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--target', 'es2023'];
   execFileSync(process.execPath, [tsc, ...strict, '--types', '', ...files], { cwd, stdio: 'inherit' });

@@ -1,4 +1,4 @@
-"""Prints the list of packages that image/install.py installs: what is wanted, and all that it needs.
+"""Prints the list of packages that image/install.py installs: the requested packages and their dependencies.
 
     pip install py-rattler
     python3 list-packages.py 'mongodb 8.0.*' >image/mongodb-8.0.sha256

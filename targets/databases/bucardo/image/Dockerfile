@@ -1,5 +1,5 @@
-# PostgreSQL and Bucardo from Debian's packages, with a database that a node only has to copy. The first steps are those of PostgreSQL's
-# own image, so that they are done once for both.
+# PostgreSQL and Bucardo from Debian, with a template data directory that each node copies. The first steps are the same as
+# in the postgres image, so that both share those layers.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN command -v initdb || { \
@@ -16,7 +16,7 @@ RUN install -d -o postgres -g postgres /opt/empty \
 RUN apt-get update \
  && apt-get install -y --no-install-recommends bucardo postgresql-plperl-17 tini \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
-# Bucardo's own database is part of it: to make that takes seconds, too.
+# The template includes Bucardo's own database, which also takes seconds to create.
 RUN mkdir -p /run/bucardo /var/log/bucardo \
  && printf 'dbhost=127.0.0.1\ndbuser=postgres\ndbname=bucardo\npiddir=/run/bucardo\n' > /etc/bucardorc \
  && as='setpriv --reuid=postgres --regid=postgres --clear-groups' \

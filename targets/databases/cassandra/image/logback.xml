@@ -1,4 +1,4 @@
-<!-- A node's log, to its standard output. -->
+<!-- Logs to standard output. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener" />
   <appender name="output" class="ch.qos.logback.core.ConsoleAppender">

@@ -1,4 +1,4 @@
-# MongoDB from conda-forge, without its router.
+# MongoDB from conda-forge, without mongos.
 ARG BASE=debian:trixie-slim
 
 FROM debian:trixie-slim AS files

@@ -1,8 +1,8 @@
-# Etherpad as its makers publish it on npm, on Debian's Node.js and SQLite.
+# Etherpad's official npm package, on Debian's Node.js and SQLite.
 ARG BASE=debian:trixie-slim
 
-# All packages are checked by checksum, so it does not matter by which certificate a proxy answers. The list has only those that this server
-# loads: half of what Etherpad names, most of which is for other databases.
+# All packages are verified by checksum, so a proxy's TLS certificate does not matter. The lock file lists only the packages
+# that this server loads, about half of Etherpad's dependencies; most of the others are database drivers.
 FROM debian:trixie-slim AS files
 RUN apt-get update && apt-get install -y --no-install-recommends npm
 WORKDIR /etherpad

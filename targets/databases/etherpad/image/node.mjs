@@ -1,8 +1,7 @@
-// Runs a node in the foreground: a browser on which each pad is open, and on the first node Etherpad's server as well.
-// Usage: node node.mjs FOLDER HOST PORT SERVER_PORT SERVER AFTER_CUT PAD…
-// SERVER is the address of Etherpad's server, which this node runs if DATABASE says what the server keeps pads in. AFTER_CUT is `reconnect`
-// or `reload`: what becomes of a page whose connection was lost.
-// Over HTTP, users ask for the text that they see, type words into it and erase some.
+// Runs a node in the foreground: an emulated browser with every pad open and, on the first node, the Etherpad server.
+// Usage: node node.mjs FOLDER HOST PORT SERVER_PORT SERVER ON_DISCONNECT PAD…
+// SERVER is the address of the Etherpad server. This node runs it if DATABASE is set to a storage backend.
+// ON_DISCONNECT is `reconnect` or `reload`. Clients read and edit the pads over HTTP.
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
@@ -10,7 +9,7 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Page } from './page.mjs';
 
-const [folder, host, port, serverPort, server, afterCut, ...pads] = process.argv.slice(2);
+const [folder, host, port, serverPort, server, onDisconnect, ...pads] = process.argv.slice(2);
 const url = `http://${server}`;
 
 if (process.env.DATABASE) {
@@ -24,15 +23,15 @@ if (process.env.DATABASE) {
   createServer().listen(serverPort, host);
 }
 
-/** Page of each pad, as it was loaded last. */
+/** The most recently loaded page of each pad. */
 const pages = new Map();
-/** Beginning of what Etherpad knows its authors by. */
+/** Prefix of the tokens by which Etherpad identifies authors. */
 const browser = `t.${randomBytes(10).toString('hex')}`;
 
-/** Maximum milliseconds until the server answers, before a user tries again to load a page. */
+/** Time to wait for the server before reloading a page, in milliseconds. */
 const LOADED_WITHIN_MS = 3000;
 
-/** Loads the page of a pad as soon as the server answers. */
+/** Loads the page of a pad as soon as the server responds. */
 async function load(pad) {
   const isThere = async () => {
     const signal = AbortSignal.timeout(LOADED_WITHIN_MS);
@@ -44,18 +43,18 @@ async function load(pad) {
     void load(pad);
   };
   const token = `${browser}-${pads.indexOf(pad)}`;
-  pages.set(pad, new Page({ url, pad, token, staysAfterCut: afterCut === 'reconnect', ended }));
+  pages.set(pad, new Page({ url, pad, token, reconnects: onDisconnect === 'reconnect', ended }));
 }
 for (const pad of pads) void load(pad);
 
-/** Returns the text that a user sees, without the end of the last line, which Etherpad always shows. */
+/** Returns the visible text, without the trailing newline that Etherpad always adds. */
 function textOf(pad) {
   const text = pages.get(pad)?.text;
   if (text === undefined) throw new Error('The page is loading');
   return text.slice(0, -1);
 }
 
-/** Types a text where a share `at` of the words ends, or erases the word there. Returns what was typed or erased. */
+/** Types or erases a word at the relative position `at`, and returns that word. */
 async function edit(pad, { text, at }) {
   const words = textOf(pad).match(/[^ ]+ ?| /g) ?? [];
   const before =
@@ -74,7 +73,7 @@ async function answer({ method, url }, content) {
   const pad = decodeURIComponent(url.slice(1));
   if (pad !== '') return method === 'GET' ? textOf(pad) : edit(pad, content);
   if (method === 'GET') return Object.fromEntries(pads.map((pad) => [pad, { value: textOf(pad) }]));
-  // Whoever asks so wants to know whether all pages are connected.
+  // This request asks whether all pages are connected.
   const open = pads.map((pad) => pages.get(pad)).filter((page) => page?.isOpen);
   await Promise.all(open.map((page) => page.hear()));
   return open.length === pads.length;

@@ -1,4 +1,4 @@
-// A page on which a user edits a pad: Etherpad's own code for browsers, with a string in place of the editor on the screen.
+// An emulated page for editing a pad: Etherpad's own client code, with a string in place of the editor widget.
 import { createRequire } from 'node:module';
 
 const require = createRequire('/opt/etherpad/src/static/js/');
@@ -7,20 +7,20 @@ const AttributePool = require('./AttributePool');
 const Changeset = require('./Changeset');
 const { makeChangesetTracker } = require('./changesettracker');
 
-// This code expects a browser's globals, and the chat, which needs a screen.
+// That code expects browser globals and the chat module, which needs a DOM.
 globalThis.window = { console };
 globalThis.clientVars = { colorPalette: [] };
 const chat = require.resolve('./chat');
 require.cache[chat] = { id: chat, filename: chat, loaded: true, exports: { chat: {} } };
 
-/** Returns a new copy of the function by which a page and the server tell each other edits. A copy remembers one page. */
+/** Loads a fresh instance of Etherpad's collaboration client module, which keeps the state of one page. */
 function collaboration() {
   const path = require.resolve('./collab_client');
   delete require.cache[path];
   return require(path).getCollabClient;
 }
 
-/** The text that a user sees, with the functions that Etherpad's code calls on its editor. */
+/** The visible text, with the editor interface that Etherpad's client code calls. */
 class Editor {
   #pool = new AttributePool();
   #author = '';
@@ -41,7 +41,7 @@ class Editor {
     return null;
   }
 
-  /** Returns the user's edits that are not sent yet. The author's name is looked for in the window around the editor. */
+  /** Returns the edits that have not been sent yet. Etherpad looks up the author in the parent window. */
   prepareUserChangeset() {
     globalThis.parent = { parent: { pad: { myUserInfo: { userId: this.#author } } } };
     return this.#tracker.prepareUserChangeset();
@@ -53,7 +53,7 @@ class Editor {
     if (name === 'userAuthor') this.#author = value;
   }
 
-  /** Erases letters and types others in their place. */
+  /** Replaces a range of characters. */
   replace(start, length, text) {
     const author = [['author', this.#author]];
     const changes = Changeset.makeSplice(this.text, start, length, text, author, this.#pool);
@@ -62,25 +62,25 @@ class Editor {
   }
 }
 
-/** A pad that is open in a browser. A lost connection is opened again, when and how Etherpad's own page does so. */
+/** A pad that is open in a browser. It reconnects with the same logic and timing as Etherpad's own page. */
 export class Page {
   #editor = new Editor();
   #hello;
   #socket;
   #collaboration;
   #ended;
-  /** Users whose edits the server has not accepted yet: those that wait to be sent, and those that were sent. */
+  /** Edits that the server has not accepted yet: those waiting to be sent, and those in flight. */
   #typed = [];
   #sent = [];
-  /** True if users can edit. While the page connects again they cannot. */
+  /** True if the page is editable. It is read-only while it reconnects. */
   isOpen = false;
 
   /**
-   * @param token what a browser is known by
-   * @param staysAfterCut false if users load the page again when its connection was lost
-   * @param ended called when the page has no connection any more, and would have to be loaded again
+   * @param token the author token of the browser
+   * @param reconnects false if the user reloads the page when its connection is lost
+   * @param ended called when the page is disconnected for good and must be reloaded
    */
-  constructor({ url, pad, token, staysAfterCut, ended }) {
+  constructor({ url, pad, token, reconnects, ended }) {
     this.#hello = { component: 'pad', type: 'CLIENT_READY', padId: pad, token, protocolVersion: 2 };
     this.#ended = ended;
     this.#socket = io(url, {
@@ -88,7 +88,7 @@ export class Page {
       ...{ reconnectionAttempts: 5, reconnectionDelay: 1000, reconnectionDelayMax: 5000 },
     });
     const reconnecting = () => {
-      if (!staysAfterCut) return this.#end('The page is loaded again');
+      if (!reconnects) return this.#end('The page is loaded again');
       this.#pause();
       this.#collaboration?.setChannelState('RECONNECTING');
     };
@@ -98,7 +98,7 @@ export class Page {
       .on('reconnecting', reconnecting)
       .on('reconnect_failed', () => this.#end('The page has given up'))
       .on('error', () => this.#pause())
-      .on('message', (message) => this.#hear(message))
+      .on('message', (message) => this.#onMessage(message))
       .on('disconnect', (reason) => {
         if (reason !== 'io server disconnect') return;
         reconnecting();
@@ -111,13 +111,13 @@ export class Page {
     return this.#collaboration && this.#editor.text;
   }
 
-  /** Edits the text as a user does, and waits until the server has accepted that. */
+  /** Edits the text like a user, and waits until the server has accepted the edit. */
   replace(start, length, text) {
     this.#editor.replace(start, length, text);
     return new Promise((resolve, reject) => this.#typed.push({ resolve, reject }));
   }
 
-  /** Waits until the server has answered, after all that it has told before. */
+  /** Waits for a round trip to the server, so that all earlier messages have arrived. */
   hear() {
     return new Promise((resolve) => {
       this.#socket.once('pong', resolve);
@@ -139,13 +139,13 @@ export class Page {
     });
   }
 
-  #hear(message) {
+  #onMessage(message) {
     if (message.disconnect) this.#end(`The server has ended the connection: ${message.disconnect}`);
     else if (this.#collaboration) this.#collaboration.handleMessageFromServer(message);
-    else if (message.type === 'CLIENT_VARS') this.#begin(message.data);
+    else if (message.type === 'CLIENT_VARS') this.#start(message.data);
   }
 
-  #begin({ userId, collab_client_vars: state }) {
+  #start({ userId, collab_client_vars: state }) {
     const pad = { socket: this.#socket, getUserId: () => userId };
     this.#collaboration = collaboration()(this.#editor, state, { userId }, {}, pad);
     this.#collaboration.setOnInternalAction((action) => {

@@ -1,7 +1,7 @@
-// Runs a node in the foreground: a clone of a repository whose files are logs. Over HTTP, users read them and append lines.
+// Runs a node in the foreground: a clone of a repository whose files are logs. Clients read and append to them over HTTP.
 // Usage: node clone.mjs FOLDER HOST PORT GIT_PORT MERGING URL…
-// MERGING is `hub` for a clone that moves its commits behind those of the hub at the URL, and pushes them there; or `anywhere` for one
-// that merges what it pulls from the clones at the URLs.
+// MERGING is `hub` to rebase onto the repository at the URL and push to it, or `anywhere` to fetch from the clones at the
+// URLs and merge.
 import { execFile, spawn } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -13,14 +13,14 @@ const [folder, host, port, gitPort, merging, ...urls] = process.argv.slice(2);
 const isWithHub = merging === 'hub';
 const clone = `${folder}/clone`;
 const remotes = urls.map((_, index) => `remote${index}`);
-/** Commit that users see. A clone of the hub shows only what the hub has. */
+/** The commit that clients see. With a hub, only pushed commits are visible. */
 const shown = isWithHub ? `${remotes[0]}/main` : 'main';
-/** Maximum milliseconds for an exchange with another repository, which would wait without end where the network is cut. */
+/** Timeout of a fetch or push, which would otherwise hang during a partition, in milliseconds. */
 const EXCHANGE_MS = 3000;
-/** Maximum milliseconds between two exchanges. */
+/** Maximum interval between two exchanges, in milliseconds. */
 const PAUSE_MS = 500;
 
-// The settings of whoever runs this play no part. Where a hook of Git does, they would even name another repository.
+// Ignore the user's Git settings. Inside a Git hook, they would even point to another repository.
 const env = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('GIT_'))),
   ...{ GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1', LC_ALL: 'C' },
@@ -36,19 +36,19 @@ const git = (...words) => gitWithin(0, ...words);
 async function make() {
   await git('config', 'gc.auto', '0');
   for (const [index, remote] of remotes.entries()) await git('remote', 'add', remote, urls[index]);
-  // Git’s own way to merge files to which everybody appends, such as lists of changes: the lines of both sides stay.
+  // Git's built-in merge driver for append-only files keeps the lines of both sides.
   writeFileSync(`${clone}/.gitattributes`, '*.log merge=union\n');
   await git('add', '.');
-  // All clones begin with the same commit, so it has the same time.
+  // A fixed date gives all clones the same root commit.
   Object.assign(env, { GIT_AUTHOR_DATE: '@0 +0000', GIT_COMMITTER_DATE: '@0 +0000' });
   await git('commit', '--quiet', '--message=Begin');
   delete env.GIT_AUTHOR_DATE;
   delete env.GIT_COMMITTER_DATE;
-  // Only that of the first node is used.
+  // Only the first node's is used.
   await git('clone', '--quiet', '--bare', '.', '../hub');
 }
 
-/** Removes what killed commands of git have left behind. Everything that was committed stays. */
+/** Cleans up after killed Git commands. Committed data is kept. */
 async function tidy() {
   for (const repository of [`${clone}/.git`, `${folder}/hub`])
     for (const path of readdirSync(repository, { recursive: true }))
@@ -58,13 +58,13 @@ async function tidy() {
 }
 
 let last = Promise.resolve();
-/** Does something to the files of the clone when all that was begun before has ended. */
+/** Runs an action on the working tree after all earlier actions have finished. */
 const inTurn = (work) => (last = last.catch(() => {}).then(work));
 
-/** Returns the values in all logs that users see, by name, or only those in one. */
+/** Returns the visible values of all logs by name, or of one log. */
 async function read(name = '*') {
   const found = await git('grep', '-e', '', shown, '--', `${name}.log`).catch((error) => {
-    // So it ends if there is no line.
+    // This is the exit status if no line matches.
     if (error.code === 1) return '';
     throw error;
   });
@@ -82,15 +82,15 @@ const append = (name, line) =>
     await git('commit', '--quiet', `--message=Append ${line} to ${name}`);
   });
 
-/** Fetches what another repository has, and brings it together with the clone's own commits. */
+/** Fetches from another repository and integrates its commits with the local ones. */
 async function exchange(remote) {
   await gitWithin(EXCHANGE_MS, 'fetch', '--quiet', remote);
   await inTurn(() => git(...(isWithHub ? ['rebase'] : ['merge', '--no-edit']), '--quiet', `${remote}/main`));
-  // This is refused if somebody else has pushed since.
+  // The push is rejected if another clone has pushed in the meantime.
   if (isWithHub) await gitWithin(EXCHANGE_MS, 'push', '--quiet', remote, 'main');
 }
 
-/** Those who wait until the hub has their commits. */
+/** Appends that are waiting for their commits to reach the hub. */
 let waiting = [];
 
 async function exchangeForever() {
@@ -109,7 +109,7 @@ async function exchangeForever() {
 async function answer({ method, url }, content) {
   if (url === '/') return { tree: await git('rev-parse', 'main^{tree}'), logs: await read() };
   const key = decodeURIComponent(url.slice(1));
-  // No name leads out of the clone.
+  // Prevent path traversal.
   const name = encodeURIComponent(key);
   if (method === 'GET') return (await read(name))[key] ?? [];
   await append(name, content);

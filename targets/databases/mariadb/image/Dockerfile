@@ -1,4 +1,4 @@
-# MariaDB and Galera from Debian's packages, with a database that a node only has to copy: to make one takes seconds.
+# MariaDB and Galera from Debian, with a template data directory that each node copies, because creating one takes seconds.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN apt-get update \

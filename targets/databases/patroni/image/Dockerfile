@@ -1,5 +1,5 @@
-# PostgreSQL, Patroni and etcd from Debian's packages, with an empty database that a node only has to copy. The first steps are those
-# of PostgreSQL's own image, so that they are done once for both.
+# PostgreSQL, Patroni and etcd from Debian, with a template data directory that each node copies. The first steps are the
+# same as in the postgres image, so that both share those layers.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN command -v initdb || { \

@@ -1,4 +1,4 @@
-# PostgreSQL from Debian's packages, unless the base has it, with an empty database that a node only has to copy: to make one takes seconds.
+# PostgreSQL from Debian, unless the base image has it, with a template data directory, because initdb takes seconds.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN command -v initdb || { \

@@ -1,4 +1,4 @@
-# Redis and Valkey from Debian's packages, unless the base has one of them. Each has a Sentinel in the same program.
+# Redis and Valkey from Debian, unless the base image has one of them. Each server binary includes Sentinel.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN command -v redis-server || command -v valkey-server || { \

@@ -1,4 +1,4 @@
-# ZooKeeper from Debian's packages. The package `zookeeper` would bring a desktop with it, so only the library is installed.
+# ZooKeeper from Debian. Only the library is installed, because the `zookeeper` package pulls in desktop dependencies.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN apt-get update \
