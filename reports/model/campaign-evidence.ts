@@ -1,14 +1,12 @@
 import { showText } from '../../src/base/escape.js';
 import { formatCount } from '../../src/base/format.js';
 import {
-  ACTIVITY,
   type Evidence,
+  faultEvidenceName,
   impliedIn,
   insufficientEvidence,
 } from '../../src/search/campaign/evidence.js';
 import type { Tally } from '../../src/search/campaign/tally.js';
-
-const UNDER = 'operations under ';
 
 /** Evidence for one promise over all cells of a campaign. */
 export interface EvidenceRow {
@@ -33,7 +31,7 @@ export interface FaultRow {
 /** Returns the evidence for each promise, the thinnest first, and those that follow from others last. */
 export function evidenceRows({ cells }: Tally): EvidenceRow[] {
   const rows = evidenceByName(cells).flatMap((row): EvidenceRow[] => {
-    if (row.name.startsWith(UNDER) || row.name.startsWith(ACTIVITY)) return [];
+    if (row.least.kind !== undefined) return [];
     const impliedBy = row.isThin ? undefined : impliedIn(cells[row.least.cell]?.evidence ?? {}, row.name);
     return [impliedBy === undefined ? row : { ...row, impliedBy }];
   });
@@ -49,8 +47,8 @@ export function gapSentences(cells: Tally['cells']): string[] {
       ...(firstUnknown ? [`Seed ${firstUnknown.seed} is unknown: ${firstUnknown.why}`] : []),
       ...Object.entries(evidence)
         .filter(
-          ([name, { observed: met, required: needed }]) =>
-            invalid === 0 && name.startsWith(ACTIVITY) && met < needed,
+          ([, { observed: met, required: needed, kind }]) =>
+            invalid === 0 && kind === 'activity' && met < needed,
         )
         .map(
           ([name, { observed: met, required: needed }]) =>
@@ -66,7 +64,7 @@ export function faultRows({ cells, faults }: Tally): FaultRow[] {
   const rows = Object.entries(faults).map(([kind, struck]) => ({
     kind,
     struck,
-    operations: operations.get(`${UNDER}${kind}`) ?? 0,
+    operations: operations.get(faultEvidenceName(kind)) ?? 0,
   }));
   return rows.sort((a, b) => a.struck - b.struck);
 }
@@ -82,10 +80,10 @@ function evidenceByName(cells: Tally['cells']): EvidenceRow[] {
   const rows = new Map<string, EvidenceRow>();
   for (const [cell, { evidence }] of Object.entries(cells)) {
     const thin = new Set(insufficientEvidence(evidence));
-    for (const [name, { observed: met, required: needed }] of Object.entries(evidence)) {
+    for (const [name, entry] of Object.entries(evidence)) {
+      const { observed: met } = entry;
       const known = rows.get(name);
-      const least =
-        known && known.least.observed <= met ? known.least : { cell, observed: met, required: needed };
+      const least = known && known.least.observed <= met ? known.least : { cell, ...entry };
       const isThin = thin.has(name) || (known?.isThin ?? false);
       rows.set(name, { name, all: (known?.all ?? 0) + met, least, isThin });
     }

@@ -3,49 +3,44 @@ import type { Guarantee } from './checker.js';
 import type { Regions } from './regions.js';
 import type { Requirements } from './verdict.js';
 
-/** One operation that a client will invoke. */
+/** An operation that a client will invoke. */
 export interface PlannedOperation {
-  /** Milliseconds after the start of the run; the operation is invoked later if its client is still busy. */
+  /** The invocation time, in milliseconds since the start of the run. A busy client invokes the operation later. */
   readonly atMs: number;
-  /** Name of the node that the client sends it to. */
+  /** The node to which the client sends the request. */
   readonly node: string;
   readonly f: string;
   readonly key?: string;
   readonly value: Value;
-  /**
-   * Present when the operation is skipped unless the client's previous one returned a result, as an answer needs a
-   * question.
-   */
+  /** If present, the operation is skipped unless the client's previous operation returned a value. */
   readonly ifFound?: true;
 }
 
-/** A client: a sequential caller. Its first process number is its position in the plan. */
+/** A client, which invokes one operation at a time. Its index in the plan is its first process number. */
 export interface PlannedClient {
-  /** Name of the user whose device the client is, where users have several. */
+  /** The user to whom the client belongs, in workloads where users have several devices. */
   readonly user?: string;
   readonly operations: readonly PlannedOperation[];
 }
 
-/** A round of the final phase: an operation that all nodes are asked at once. */
+/** A round of the final phase: an operation that is sent to all nodes concurrently. */
 export interface FinalRound {
   readonly f: string;
-  /** `key`: once for each key; `node`: once for each node. */
+  /** Whether each node receives the operation once per key, or only once. */
   readonly each: 'key' | 'node';
-  /** True to repeat each operation until it returns the same result twice, as a poll does at the end of a log. */
+  /** Repeats each operation until it returns the same result twice, as when polling to the end of a log. */
   readonly untilUnchanged?: true | undefined;
 }
 
-/**
- * The rounds of the final phase: first the state of each replica, before reads can repair it, then a read of every key.
- */
+/** The default final phase: inspect each replica's state before read repair can change it, then read every key. */
 export const defaultFinalRounds: readonly FinalRound[] = [
   { f: 'inspect', each: 'node' },
   { f: 'read', each: 'key' },
 ];
 
-/** A fault with its time and duration, and the fields of its kind. */
+/** A scheduled fault, with the fields that its kind defines. */
 export interface PlannedFault {
-  /** Unique name in the plan, such as `partition-2`. */
+  /** A name that is unique within the plan, such as `partition-2`. */
   readonly id: string;
   readonly kind: string;
   readonly atMs: number;
@@ -54,103 +49,102 @@ export interface PlannedFault {
 }
 
 /**
- * Distributions of the latency that is added to the minimum. None finds every bug soonest; each is the best for some.
- * - `uniform`: drawn for each message, up to twice the mean.
- * - `per-client`: like `uniform` between nodes, but each client has a mean of its own to and from each node.
- * - `per-link`: each directed link has a mean of its own.
- * - `heavy-tailed`: drawn for each message; most are fast, a few very slow (at most 22 times the mean).
+ * The distributions of the latency that is added to the minimum. Each one finds some bugs faster than the others.
+ * - `uniform`: random for each message, up to twice the mean.
+ * - `per-client`: `uniform` between nodes, with a separate mean for each direction between a client and a node.
+ * - `per-link`: a separate mean for each directed link.
+ * - `heavy-tailed`: most messages are fast, and a few take up to 22 times the mean.
  */
 export const latencyPolicies = ['uniform', 'per-client', 'per-link', 'heavy-tailed'] as const;
 
+/** The name of a latency distribution. */
 export type LatencyPolicy = (typeof latencyPolicies)[number];
 
-/** Behaviour of the simulated network. Real clusters use a real one. */
+/** The behavior of the simulated network. */
 export interface NetworkPlan {
-  /** Minimum latency of every message. */
   readonly minLatencyMs: number;
-  /** Mean of the latency that is added to the minimum. */
+  /** The mean of the latency that is added to the minimum. */
   readonly meanLatencyMs: number;
   readonly latency: LatencyPolicy;
-  /** Probabilities in [0, 1] that a message between nodes is lost, or delivered twice. */
+  /** The probability that a message between nodes is lost. */
   readonly loss: number;
+  /** The probability that a message between nodes is delivered twice. */
   readonly duplication: number;
-  /** True if messages on one link may overtake each other. */
+  /** Whether messages on the same link can be reordered. */
   readonly reordering: boolean;
 }
 
-/** A node's wall clock at the start of a simulation: its offset, and its drift in parts per million. */
+/** A simulated wall clock: its initial offset, and its drift in parts per million. */
 export interface ClockPlan {
   readonly offsetMs: number;
   readonly driftPpm: number;
 }
 
-/** Time that simulated disks take for a sync. */
+/** The range of fsync times of the simulated disks. */
 export interface DiskPlan {
   readonly minSyncMs: number;
   readonly maxSyncMs: number;
 }
 
-/** Settings from which a plan was drawn, beside its seed. Reports show them, and a run can be repeated with them. */
+/** The settings from which a plan's operations and faults were generated. */
 export interface PlanSettings {
-  /** Operations per second, all clients together. */
+  /** Operations per second, across all clients. */
   readonly rate: number;
   readonly concurrency: number;
-  /** Kinds of faults. */
+  /** The kinds of faults. */
   readonly faults: readonly string[];
-  /** Mean pause between two faults of one kind, and mean duration of a fault. */
+  /** The mean time between two faults of the same kind. */
   readonly faultIntervalMs: number;
+  /** The mean duration of a fault. */
   readonly faultDurationMs: number;
-  /** All of the workload's knobs with their values. */
+  /** The values of all workload options. */
   readonly workloadOptions: { readonly [name: string]: Value };
 }
 
-/** Everything random about a run, decided before it starts. */
+/** Everything that is random about a run, decided before it starts. */
 export interface Plan extends Requirements {
   readonly version: 1;
   readonly seed: string;
   readonly target: string;
   readonly workload: string;
-  /**
-   * Modules that target, workload and faults came from: paths relative to the working directory, or names of packages.
-   * Absent when all of them come with splitbrain.
-   */
+  /** The modules of custom plug-ins: paths relative to the working directory, or package names. */
   readonly modules?: readonly string[];
-  /** Names of the nodes, in order: `n1`, `n2`, … */
+  /** The names of the nodes, such as `n1` and `n2`. */
   readonly nodes: readonly string[];
-  /** Where the nodes are; absent if that makes no difference. */
+  /** Absent if all nodes are in the same location. */
   readonly regions?: Regions;
-  /** Number of messages that each node can process in a second; absent for no limit. Only simulations have one. */
+  /** The number of messages per second that each simulated node can process. Unlimited by default. */
   readonly capacity?: number;
-  /** All of the target's options with their values. */
+  /** The values of all target options. */
   readonly options: { readonly [name: string]: Value };
-  /** Names of the planted bugs that are active. */
+  /** The planted bugs that are enabled. */
   readonly bugs: readonly string[];
-  /** Time within which clients invoke operations and faults happen. */
+  /** How long clients invoke operations and faults are injected. */
   readonly timeLimitMs: number;
-  /** Time after which a client gives up waiting for an operation. */
+  /** How long a client waits for an operation to complete. */
   readonly operationTimeoutMs: number;
-  /** Pause between the end of all faults and the final reads. */
+  /** The time between healing the last fault and the final reads. */
   readonly quiescenceMs: number;
   /**
-   * True if the plan's time stops while the nemesis works, so that operations planned after a fault also come after it on
-   * a real cluster. In simulation the nemesis takes no time.
+   * Stops the plan's clock while the nemesis injects or heals a fault. On a real cluster, where that takes time,
+   * operations that are planned after a fault then also run after it.
    */
   readonly lockstep?: boolean;
-  /** Megabytes of memory that each container may use on the docker cluster; absent for the default. */
+  /** The memory limit of each Docker container, in megabytes. */
   readonly containerMemoryMb?: number | undefined;
-  /** Image on which those of the servers are built; absent for the target's own. */
+  /** A base image that replaces the target's default. */
   readonly image?: string | undefined;
-  /** Version of the servers, one of those that the target offers; absent for its default. */
+  /** A database version that replaces the target's default. */
   readonly targetVersion?: string | undefined;
-  /** Minimum number of chances to fail that a guarantee needs before it counts as kept. */
+  /** The minimum number of operations that must have been checked for a guarantee to pass. */
   readonly minEvidence: number;
-  /** Guarantees whose violation is a failure even if the target does not promise them; absent when there are none. */
+  /** Guarantees that must hold even if the target does not claim them. */
   readonly required?: readonly Guarantee[];
-  /** Claims that need not be checked if the workload cannot check them; absent when there are none. */
+  /** Claims that may go unchecked if the workload cannot check them. */
   readonly allowUnchecked?: readonly Guarantee[];
-  /** The keys that are read in the final phase. */
+  /** The keys that the final phase reads. */
   readonly keys: readonly string[];
-  /** Rounds of the final phase, in plans that were made before all workloads used `askedInTheEnd`. */
+  /** The rounds of the final phase. Default: `defaultFinalRounds`. */
   readonly final?: readonly FinalRound[];
   readonly clients: readonly PlannedClient[];
   readonly faults: readonly PlannedFault[];

@@ -1,14 +1,16 @@
-/** Where nodes and clients are, and how far apart. */
+import { groupBy } from '../base/collections.js';
+
+/** The geographic locations of nodes and clients, and the latencies between them. */
 export interface Regions {
-  /** The place of each node. */
+  /** The region of each node. */
   readonly nodes: { readonly [node: string]: string };
-  /** The places of the clients, in the order of the clients. */
+  /** The region of each client, by client index. */
   readonly clients: readonly string[];
-  /** Milliseconds that a message takes from one place to another. */
-  readonly distancesMs: { readonly [place: string]: { readonly [other: string]: number } };
+  /** The one-way latency from each region to every other one, in milliseconds. */
+  readonly distancesMs: { readonly [from: string]: { readonly [to: string]: number } };
 }
 
-/** Latitude and longitude, in degrees, of a city with large data centres in each place. */
+/** The latitude and longitude, in degrees, of a city with large data centers in each region. */
 const cities = {
   eu: [50.1, 8.7],
   uk: [51.5, -0.1],
@@ -22,21 +24,21 @@ const cities = {
   australia: [-33.9, 151.2],
 } as const satisfies Readonly<Record<string, readonly [latitude: number, longitude: number]>>;
 
-type Place = keyof typeof cities;
+type Region = keyof typeof cities;
 
-/** Names of the places that nodes can have. */
-export const regionNames = Object.keys(cities) as readonly Place[];
+/** The names of the available regions. */
+export const regionNames = Object.keys(cities) as readonly Region[];
 
 const EARTH_RADIUS_KM = 6_371;
-/** Distance in kilometres that light travels in a glass fibre in a millisecond. */
+/** The speed of light in optical fiber. */
 const KM_PER_MS = 200;
-/** Length of the cables between two cities, compared with the shortest way. */
+/** The length of a cable route relative to the great-circle distance. */
 const DETOUR = 1.4;
 
-/** Returns the milliseconds that light takes from one place to another through cables, rounded to tenths. */
-function distanceMs(one: Place, other: Place): number {
+/** Returns the one-way propagation delay between two regions, rounded to a tenth of a millisecond. */
+function latencyMs(from: Region, to: Region): number {
   const radians = (degrees: number): number => (degrees * Math.PI) / 180;
-  const [[lat1, lon1], [lat2, lon2]] = [cities[one], cities[other]];
+  const [[lat1, lon1], [lat2, lon2]] = [cities[from], cities[to]];
   const [phi1, phi2, lambda] = [lat1, lat2, lon2 - lon1].map(radians) as [number, number, number];
   const cosine = Math.sin(phi1) * Math.sin(phi2) + Math.cos(phi1) * Math.cos(phi2) * Math.cos(lambda);
   const km = EARTH_RADIUS_KM * Math.acos(Math.min(1, cosine));
@@ -44,50 +46,38 @@ function distanceMs(one: Place, other: Place): number {
 }
 
 /**
- * Returns places with the given numbers of nodes. The nodes are called by their places: `eu1`, `eu2`, `us1`. Clients are at
- * the places of the nodes, one after the other.
+ * Returns regions with the given numbers of nodes. Nodes are named after their region (`eu1`, `eu2`, `us1`), and
+ * clients are assigned to the regions of the nodes in round-robin order.
  */
-export function regionsWith(counts: { readonly [place in Place]?: number }, clients: number): Regions {
-  const chosen = regionNames.filter((place) => counts[place] !== undefined);
-  const nodes = Object.entries(counts).flatMap(([place, count]) =>
-    Array.from({ length: count }, (_, index) => [`${place}${index + 1}`, place] as const),
+export function regionsWith(counts: { readonly [region in Region]?: number }, clients: number): Regions {
+  const used = regionNames.filter((region) => counts[region] !== undefined);
+  const nodes = Object.entries(counts).flatMap(([region, count]) =>
+    Array.from({ length: count }, (_, index) => [`${region}${index + 1}`, region] as const),
   );
+  const latenciesFrom = (from: Region) =>
+    Object.fromEntries(used.filter((to) => to !== from).map((to) => [to, latencyMs(from, to)]));
   return {
     nodes: Object.fromEntries(nodes),
     clients: Array.from({ length: clients }, (_, index) => nodes[index % nodes.length]?.[1] ?? ''),
-    distancesMs: Object.fromEntries(
-      chosen.map((one) => [
-        one,
-        Object.fromEntries(
-          chosen.filter((other) => other !== one).map((other) => [other, distanceMs(one, other)]),
-        ),
-      ]),
-    ),
+    distancesMs: Object.fromEntries(used.map((from) => [from, latenciesFrom(from)])),
   };
 }
 
-/** Returns the longest time, in milliseconds, that a message and its answer take because of distances. */
+/** Returns the longest round-trip time between two regions, in milliseconds. */
 export function longestRoundTripMs({ distancesMs }: Regions): number {
   return 2 * Math.max(0, ...Object.values(distancesMs).flatMap((row) => Object.values(row)));
 }
 
-/** Returns the nodes of each place. */
+/** Returns the nodes of each region. */
 export function nodesByRegion({ nodes }: Regions): readonly (readonly string[])[] {
-  return [...new Set(Object.values(nodes))].map((place) =>
-    Object.keys(nodes).filter((node) => nodes[node] === place),
-  );
+  return [...groupBy(Object.keys(nodes), (node) => nodes[node]).values()];
 }
 
 /**
- * Returns the milliseconds that a message takes because of the distance between a node and another one, or a client. Clients
- * of the final phase are wherever they ask.
- * @param one name of a node, or that of a client, such as `c3`
+ * Returns the inter-region latency between two nodes or clients (such as `c3`), in milliseconds. The clients of the
+ * final phase have no region, and so no added latency.
  */
-export function distanceBetween(
-  { nodes, clients, distancesMs }: Regions,
-  one: string,
-  other: string,
-): number {
-  const placeOf = (end: string): string => nodes[end] ?? clients[Number(end.slice(1))] ?? '';
-  return distancesMs[placeOf(one)]?.[placeOf(other)] ?? 0;
+export function distanceBetween({ nodes, clients, distancesMs }: Regions, from: string, to: string): number {
+  const regionOf = (name: string): string => nodes[name] ?? clients[Number(name.slice(1))] ?? '';
+  return distancesMs[regionOf(from)]?.[regionOf(to)] ?? 0;
 }

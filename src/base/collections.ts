@@ -69,3 +69,8 @@ export function compareNames(a: string, b: string): number {
  * comparisons that simulations and checkers make for every operation.
  */
 export const interned = (name: string): string => Object.keys({ [name]: true })[0] as string;
+
+/** Returns the fields of an object that are not undefined, for spreading into an object with optional fields. */
+export function definedFields<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
+}

@@ -72,7 +72,7 @@ export async function rerunRegression({
 
 /** Converts the outcome of a regression to a verdict. */
 export const validOf = ({ outcome }: Pick<RegressionResult, 'outcome'>): boolean | 'unknown' =>
-  outcome === 'unknown' ? 'unknown' : outcome === 'gone';
+  outcome === 'unknown' ? 'unknown' : outcome === 'fixed';
 
 /**
  * Returns a regression that requires these guarantees instead of the recorded ones, in both its plan and fresh plans.
@@ -107,7 +107,7 @@ export async function bisect(path: string, given: GivenTrust): Promise<number> {
     const stored = regressionAt(path, catalog);
     const { knownFailures } = await loadConfigFile(given.config);
     const { outcome, text } = await rerunRegression({ regression: stored, catalog, knownFailures });
-    return reportStep({ back: BAD, gone: GOOD, other: SKIP, unknown: SKIP }[outcome], text);
+    return reportStep({ reproduced: BAD, fixed: GOOD, other: SKIP, unknown: SKIP }[outcome], text);
   } catch (error) {
     return reportStep(SKIP, (error as Error).message);
   }

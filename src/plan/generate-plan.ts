@@ -1,3 +1,13 @@
+// A plan fixes everything random about a run before it starts: operations, faults, and the parameters of the simulated
+// network, clocks and disks. As in property-based testing, plans are generated from a seed with fast-check's
+// arbitraries, and a failing plan is shrunk to a small counterexample.
+//
+// Invariant: the same request always yields the same plan. Each client and each kind of fault has its own random
+// stream, so adding one does not change the others. Renaming a stream or reordering its draws changes every seed.
+//
+// Reading order: this file; parse-plan.ts and migrate.ts, which read stored plans; edit-plan.ts, the basic edits; and
+// reductions.ts and simplifications.ts, the candidates that src/search/campaign/shrink.ts tries.
+
 import fc, { type Arbitrary } from 'fast-check';
 import type { Fault, KnownFaults } from '../api/fault.js';
 import {
@@ -9,29 +19,47 @@ import {
   type PlannedClient,
   type PlannedFault,
   type PlannedOperation,
-  type PlanSettings,
 } from '../api/plan.js';
 import { nodesByRegion } from '../api/regions.js';
-import { requirementsIn } from '../api/verdict.js';
 import type { OperationDraft, StepDraft } from '../api/workload.js';
 import { stream } from '../base/random.js';
 
-/** The input of `generatePlan`: everything in a plan that is not drawn, and how to draw operations. */
-export interface PlanRequest
-  extends
-    PlanSettings,
-    Omit<Plan, 'version' | 'clients' | 'faults' | 'network' | 'clocks' | 'disk' | 'settings'> {
-  /** Minimum number of nodes with which the target keeps working; undefined where it does not say. */
-  readonly quorum?: number;
-  /** Where faults are looked up; by default among those that come with splitbrain. */
+/** The input of `generatePlan`: the fields of a plan that are not random, and the generators of the rest. */
+export interface PlanRequest extends Omit<
+  Plan,
+  'version' | 'clients' | 'faults' | 'network' | 'clocks' | 'disk'
+> {
+  /** The minimum number of nodes with which the target keeps working, if it declares one. */
+  readonly quorum?: number | undefined;
   readonly known: KnownFaults;
-  /** Draws the next step of a client. */
+  /** Returns the arbitrary that generates a client's steps. */
   readonly step: (client: number) => Arbitrary<StepDraft>;
-  /** Names the user whose device a client is; absent where clients do not belong to users. */
-  readonly userOf?: (client: number) => string;
+  /** Returns the user to whom a client belongs, in workloads that have users. */
+  readonly userOf?: ((client: number) => string) | undefined;
 }
 
-/** Returns a random stream of its own for a part of the plan, so that the part does not depend on other draws. */
+/** Generates the random parts of a plan. */
+export function generatePlan(request: PlanRequest): Plan {
+  const { quorum: _quorum, known: _known, step: _step, userOf: _userOf, ...fixed } = request;
+  const { seed, nodes, settings } = request;
+  const clock = clockPlan(settings.faults.includes('clock'));
+  // fast-check creates half of its records without a prototype, which V8 reads slowly, so they are copied.
+  const drawRecord = <T>(arbitrary: Arbitrary<T>, label: string): T => ({
+    ...draw(arbitrary, randomFor(seed, label)),
+  });
+  return {
+    version: 1,
+    ...fixed,
+    network: drawRecord(networkPlan, 'network'),
+    clocks: Object.fromEntries(nodes.map((node) => [node, drawRecord(clock, `clock/${node}`)])),
+    disk: drawRecord(diskPlan, 'disk'),
+    faults: settings.faults
+      .flatMap((kind) => drawFaults(request, kind))
+      .sort((a, b) => a.atMs - b.atMs || (a.id < b.id ? -1 : 1)),
+    clients: Array.from({ length: settings.concurrency }, (_, client) => drawClient(request, client)),
+  };
+}
+
 const randomFor = (seed: string, label: string): fc.Random =>
   new fc.Random(stream(seed, `plan/${label}`).generator);
 
@@ -39,43 +67,41 @@ const draw = <T>(arbitrary: Arbitrary<T>, random: fc.Random): T =>
   arbitrary.generate(random, undefined).value;
 
 /**
- * Draws one thing after the other, until there are `most` or `take` returns false. The draws are those of an array of
- * records of fast-check, so that seeds keep their plans: one for the length, and one after each record. But nothing is
- * drawn that comes after the end of the run.
+ * Calls `drawNext` up to `max` times, until it returns false. For compatibility with existing seeds, it consumes random
+ * numbers as `fc.array(fc.record(…))` does: one for the length, and one after each element.
  */
-function drawSeveral(random: fc.Random, most: number, take: () => boolean): void {
-  random.nextInt(most, most);
-  for (let count = 0; count < most && take(); count++) random.nextInt(0, 1);
+function drawSequence(random: fc.Random, max: number, drawNext: () => boolean): void {
+  random.nextInt(max, max);
+  for (let count = 0; count < max && drawNext(); count++) random.nextInt(0, 1);
 }
 
-const isSeveral = (step: StepDraft): step is readonly OperationDraft[] => Array.isArray(step);
+const isSequence = (step: StepDraft): step is readonly OperationDraft[] => Array.isArray(step);
 
 function drawClient(request: PlanRequest, client: number): PlannedClient {
-  const { seed, timeLimitMs, concurrency, nodes, rate } = request;
-  // Pauses are uniform, with the mean that gives the requested rate, and in whole microseconds, so that times in the plan
-  // stay short.
+  const { seed, timeLimitMs, nodes } = request;
+  const { concurrency, rate } = request.settings;
+  // Gaps are uniformly distributed around the mean that yields the requested rate, in whole microseconds.
   const meanUs = Math.max(1, Math.round((concurrency / rate) * 1e6));
   const endUs = timeLimitMs * 1000;
   const random = randomFor(seed, `client/${client}`);
   const steps = request.step(client);
   const operations: PlannedOperation[] = [];
   let atUs = 0;
-  drawSeveral(random, Math.ceil(endUs / meanUs), () => {
+  drawSequence(random, Math.ceil(endUs / meanUs), () => {
     const gapUs = random.nextInt(0, 2 * meanUs);
     const step = draw(steps, random);
-    const drafts = isSeveral(step) ? step : [step];
-    // A step of several operations gets the time of as many.
+    const drafts = isSequence(step) ? step : [step];
+    // A step of n operations takes n gaps, which preserves the rate.
     atUs += gapUs * drafts.length;
-    for (const { f, key, node, value = null, afterMs = 0, ifFound } of drafts) {
+    for (const draft of drafts) {
+      const { f, key, value: argument = null, afterMs = 0, ifFound } = draft;
       atUs += afterMs * 1000;
       if (atUs >= endUs) return false;
       const unique = operations.length * concurrency + client + 1;
-      const given = typeof value === 'function' ? value(unique) : value;
-      const [atMs, name] = [atUs / 1000, nodes[node] as string];
-      const operation =
-        key === undefined
-          ? { atMs, node: name, f, value: given }
-          : { atMs, node: name, f, key, value: given };
+      const value = typeof argument === 'function' ? argument(unique) : argument;
+      const atMs = atUs / 1000;
+      const node = nodes[draft.node] as string;
+      const operation = key === undefined ? { atMs, node, f, value } : { atMs, node, f, key, value };
       operations.push(ifFound ? { ...operation, ifFound } : operation);
     }
     return true;
@@ -83,137 +109,70 @@ function drawClient(request: PlanRequest, client: number): PlannedClient {
   return { ...(request.userOf && { user: request.userOf(client) }), operations };
 }
 
-/** Returns the nodes of each place; undefined if they have none. */
-const placed = ({ regions }: PlanRequest): readonly (readonly string[])[] | undefined =>
-  regions && nodesByRegion(regions);
-
-/** Draws a fault that strikes once, when the clients have finished; none where the target needs all of its nodes. */
-function drawLastFault(request: PlanRequest, kind: string, durationMs: number): PlannedFault[] {
-  const { seed, nodes, timeLimitMs: atMs, quorum = nodes.length, known } = request;
-  if (quorum >= nodes.length) return [];
-  const fields = draw(
-    known.fault(kind).draw(nodes, quorum, placed(request)),
-    randomFor(seed, `faults/${kind}`),
-  );
-  return [{ id: `${kind}-1`, kind, atMs, durationMs, ...fields }];
-}
-
-/** The last arbitrary of each fault, and the nodes that it is for. The seeds of a campaign share it. */
-const lastMade = new WeakMap<
-  object,
-  { readonly where: string; readonly fields: ReturnType<Fault['draw']> }
+/** The most recent arbitrary of each fault. The seeds of a campaign have the same nodes, and so can share it. */
+const arbitraryCache = new WeakMap<
+  Fault,
+  { readonly key: string; readonly fields: ReturnType<Fault['draw']> }
 >();
 
-function fieldsOf(
-  fault: Fault,
-  nodes: readonly string[],
-  regions: ReturnType<typeof placed>,
-): ReturnType<Fault['draw']> {
-  const where = JSON.stringify([nodes, regions]);
-  let made = lastMade.get(fault);
-  if (made?.where !== where)
-    lastMade.set(fault, (made = { where, fields: fault.draw(nodes, undefined, regions) }));
-  return made.fields;
-}
-
-/** Draws the faults of one kind, one after the other. Faults of different kinds may overlap. */
+/** Generates the faults of one kind. They never overlap each other, but may overlap faults of other kinds. */
 function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
-  const { seed, nodes, timeLimitMs, faultIntervalMs, faultDurationMs, known } = request;
-  const { atEnd } = known.fault(kind);
-  if (atEnd) return drawLastFault(request, kind, atEnd.durationMs);
+  const { seed, nodes, timeLimitMs, quorum = nodes.length } = request;
+  const { faultIntervalMs, faultDurationMs } = request.settings;
+  const fault = request.known.fault(kind);
+  const regions = request.regions && nodesByRegion(request.regions);
   const random = randomFor(seed, `faults/${kind}`);
+  if (fault.atEnd) {
+    // This kind is injected once, after the workload, and only if the target can do without some nodes.
+    if (quorum >= nodes.length) return [];
+    const fields = draw(fault.draw(nodes, quorum, regions), random);
+    return [{ id: `${kind}-1`, kind, atMs: timeLimitMs, durationMs: fault.atEnd.durationMs, ...fields }];
+  }
+  const key = JSON.stringify([nodes, regions]);
+  let cached = arbitraryCache.get(fault);
+  if (cached?.key !== key)
+    arbitraryCache.set(fault, (cached = { key, fields: fault.draw(nodes, undefined, regions) }));
+  const { fields } = cached;
   const around = (mean: number): number => random.nextInt(Math.round(mean / 5), Math.round((mean * 9) / 5));
-  const details = fieldsOf(known.fault(kind), nodes, placed(request));
-  const most = Math.ceil(timeLimitMs / ((faultIntervalMs + faultDurationMs) / 5)) + 1;
+  const max = Math.ceil(timeLimitMs / ((faultIntervalMs + faultDurationMs) / 5)) + 1;
   const faults: PlannedFault[] = [];
   let atMs = 0;
-  drawSeveral(random, most, () => {
+  drawSequence(random, max, () => {
     atMs += around(faultIntervalMs);
     if (atMs >= timeLimitMs) return false;
-    const durationMs = around(faultDurationMs);
-    const lastsMs = Math.min(durationMs, timeLimitMs - atMs);
-    const fields = draw(details, random);
-    faults.push({ id: `${kind}-${faults.length + 1}`, kind, atMs, durationMs: lastsMs, ...fields });
-    atMs += durationMs;
+    const lengthMs = around(faultDurationMs);
+    const durationMs = Math.min(lengthMs, timeLimitMs - atMs);
+    faults.push({ id: `${kind}-${faults.length + 1}`, kind, atMs, durationMs, ...draw(fields, random) });
+    atMs += lengthMs;
     return true;
   });
   return faults;
 }
 
-/** Copies a record. fast-check leaves half of them without a prototype, and V8 reads those slowly. */
-const plain = <Fields extends object>(record: Fields): Fields => ({ ...record });
+/** A probability that is zero half of the time, and otherwise up to 3%. */
+const smallProbability = fc.oneof(
+  fc.constant(0),
+  fc.nat({ max: 30 }).map((thousandths) => thousandths / 1000),
+);
 
-const network: Arbitrary<NetworkPlan> = fc.record({
+const networkPlan: Arbitrary<NetworkPlan> = fc.record({
   minLatencyMs: fc.integer({ min: 1, max: 10 }).map((tenths) => tenths / 10),
   meanLatencyMs: fc.integer({ min: 2, max: 40 }).map((tenths) => tenths / 10),
   latency: fc.constantFrom(...latencyPolicies),
-  loss: fc.oneof(
-    fc.constant(0),
-    fc.nat({ max: 30 }).map((thousandths) => thousandths / 1000),
-  ),
-  duplication: fc.oneof(
-    fc.constant(0),
-    fc.nat({ max: 30 }).map((thousandths) => thousandths / 1000),
-  ),
+  loss: smallProbability,
+  duplication: smallProbability,
   reordering: fc.boolean(),
 });
 
-const disk: Arbitrary<DiskPlan> = fc
+const diskPlan: Arbitrary<DiskPlan> = fc
   .record({ min: fc.integer({ min: 1, max: 10 }), more: fc.integer({ min: 0, max: 100 }) })
   .map(({ min, more }) => ({ minSyncMs: min / 10, maxSyncMs: (min + more) / 10 }));
 
-/** Draws clocks. They are never quite right; where clock faults are tested, they also begin with larger offsets. */
-function clockPlan(underTest: boolean): Arbitrary<ClockPlan> {
-  const offset = underTest ? 50 : 2;
+/** Clocks are always slightly off. They start with larger offsets if the run includes clock faults. */
+function clockPlan(hasClockFaults: boolean): Arbitrary<ClockPlan> {
+  const offset = hasClockFaults ? 50 : 2;
   return fc.record({
     offsetMs: fc.integer({ min: -offset, max: offset }),
     driftPpm: fc.integer({ min: -100, max: 100 }),
   });
-}
-
-/** Decides everything random about a run. The same request always gives the same plan. */
-export function generatePlan(request: PlanRequest): Plan {
-  const { seed, nodes, rate, concurrency, faultIntervalMs, faultDurationMs, workloadOptions } = request;
-  const clocks = clockPlan(request.faults.includes('clock'));
-  return {
-    version: 1,
-    seed,
-    target: request.target,
-    workload: request.workload,
-    ...(request.modules && { modules: request.modules }),
-    nodes,
-    ...(request.regions && { regions: request.regions }),
-    ...(request.capacity !== undefined && { capacity: request.capacity }),
-    options: request.options,
-    bugs: request.bugs,
-    timeLimitMs: request.timeLimitMs,
-    operationTimeoutMs: request.operationTimeoutMs,
-    quiescenceMs: request.quiescenceMs,
-    ...(request.containerMemoryMb !== undefined && { containerMemoryMb: request.containerMemoryMb }),
-    ...(request.image !== undefined && { image: request.image }),
-    ...(request.targetVersion !== undefined && { targetVersion: request.targetVersion }),
-    minEvidence: request.minEvidence,
-    ...requirementsIn(request),
-    ...(request.required && { required: request.required }),
-    ...(request.allowUnchecked && { allowUnchecked: request.allowUnchecked }),
-    keys: request.keys,
-    ...(request.final && { final: request.final }),
-    settings: {
-      rate,
-      concurrency,
-      faults: request.faults,
-      faultIntervalMs,
-      faultDurationMs,
-      workloadOptions,
-    },
-    network: plain(draw(network, randomFor(seed, 'network'))),
-    clocks: Object.fromEntries(
-      nodes.map((node) => [node, plain(draw(clocks, randomFor(seed, `clock/${node}`)))]),
-    ),
-    disk: draw(disk, randomFor(seed, 'disk')),
-    faults: request.faults
-      .flatMap((kind) => drawFaults(request, kind))
-      .sort((a, b) => a.atMs - b.atMs || (a.id < b.id ? -1 : 1)),
-    clients: Array.from({ length: concurrency }, (_, client) => drawClient(request, client)),
-  };
 }

@@ -32,7 +32,7 @@ export const renamedFields = {
     places: 'sourcePositions',
   },
   environment: { truthHash: 'groundTruthHash', figures: 'statistics' },
-  explanation: {},
+  explanation: { futures: 'forks', cutOffBy: 'stoppedBy' },
   schedule: {},
   regression: { seen: 'failureRate', 'origin.seen': 'failureRate' },
   failure: { again: 'reruns', cutOffBy: 'stoppedBy', seen: 'failureRate' },

@@ -7,13 +7,13 @@ import { distinctFileNamesSchema, fileNameSchema } from '../base/file-name.js';
 import { parseJson } from '../history/parser.js';
 import { migrate } from './migrate.js';
 
-/** Thrown when a file is not a plan; the message names the fields that are wrong. */
+/** Thrown if a file is not a valid plan. The message lists the invalid fields. */
 export class PlanError extends Error {
   override readonly name = 'PlanError';
 }
 
 const ms = z.number().nonnegative();
-const chance = z.number().min(0).max(1);
+const probability = z.number().min(0).max(1);
 const anyJson = z.json();
 
 const operation = z.strictObject({
@@ -27,8 +27,8 @@ const operation = z.strictObject({
 
 const fault = z.looseObject({ id: z.string(), kind: z.string(), atMs: ms, durationMs: ms });
 
-/** Returns the reason why a fault's fields do not fit its kind; undefined where they do. */
-function whyUnknown(
+/** Returns why a fault does not match the schema of its kind, or undefined if it does. */
+function faultProblem(
   { id: _id, kind, atMs: _at, durationMs: _duration, ...fields }: z.infer<typeof fault>,
   known: KnownFaults,
 ): string | undefined {
@@ -40,94 +40,79 @@ function whyUnknown(
   }
 }
 
-const schema = z
-  .strictObject({
-    version: z.literal(1),
-    seed: z.string(),
-    target: fileNameSchema,
-    workload: fileNameSchema,
-    modules: z.array(z.string()).optional(),
-    nodes: distinctFileNamesSchema.min(1),
-    regions: z
-      .strictObject({
-        nodes: z.record(z.string(), z.string()),
-        clients: z.array(z.string()),
-        distancesMs: z.record(z.string(), z.record(z.string(), ms)),
-      })
-      .optional(),
-    capacity: z.number().positive().optional(),
-    options: z.record(z.string(), anyJson),
-    bugs: z.array(z.string()),
-    timeLimitMs: ms,
-    operationTimeoutMs: z.number().positive(),
-    quiescenceMs: ms,
-    lockstep: z.boolean().optional(),
-    containerMemoryMb: z.int().positive().optional(),
-    image: z.string().optional(),
-    targetVersion: z
-      .string()
-      .regex(/^\w[\w.+-]*$/)
-      .optional(),
-    minEvidence: z.int().nonnegative(),
-    ...requirementSchemas,
-    required: z.array(z.string()).optional(),
-    allowUnchecked: z.array(z.string()).optional(),
-    keys: z.array(z.string()),
-    final: z
-      .array(
-        z.strictObject({
-          f: z.string(),
-          each: z.enum(['key', 'node']),
-          untilUnchanged: z.literal(true).optional(),
-        }),
-      )
-      .optional(),
-    settings: z.strictObject({
-      rate: z.number().positive(),
-      concurrency: z.int().positive(),
-      faults: z.array(z.string()),
-      faultIntervalMs: ms,
-      faultDurationMs: ms,
-      workloadOptions: z.record(z.string(), anyJson),
-    }),
-    network: z.strictObject({
-      minLatencyMs: ms,
-      meanLatencyMs: ms,
-      latency: z.enum(latencyPolicies),
-      loss: chance,
-      duplication: chance,
-      reordering: z.boolean(),
-    }),
-    clocks: z.record(z.string(), z.strictObject({ offsetMs: z.number(), driftPpm: z.number() })),
-    disk: z.strictObject({ minSyncMs: ms, maxSyncMs: ms }),
-    faults: z.array(fault),
-    clients: z.array(z.strictObject({ user: z.string().optional(), operations: z.array(operation) })),
-  })
-  .superRefine((plan, context) => {
-    const known = new Set(plan.nodes);
-    for (const [client, { operations }] of plan.clients.entries()) {
-      for (const [position, { node }] of operations.entries()) {
-        if (!known.has(node)) {
-          context.addIssue({
-            code: 'custom',
-            path: ['clients', client, 'operations', position, 'node'],
-            message: `there is no node ${node}; nodes: ${plan.nodes.join(', ')}`,
-          });
-        }
-      }
-    }
-  });
+const schema = z.strictObject({
+  version: z.literal(1),
+  seed: z.string(),
+  target: fileNameSchema,
+  workload: fileNameSchema,
+  modules: z.array(z.string()).optional(),
+  nodes: distinctFileNamesSchema.min(1),
+  regions: z
+    .strictObject({
+      nodes: z.record(z.string(), z.string()),
+      clients: z.array(z.string()),
+      distancesMs: z.record(z.string(), z.record(z.string(), ms)),
+    })
+    .optional(),
+  capacity: z.number().positive().optional(),
+  options: z.record(z.string(), anyJson),
+  bugs: z.array(z.string()),
+  timeLimitMs: ms,
+  operationTimeoutMs: z.number().positive(),
+  quiescenceMs: ms,
+  lockstep: z.boolean().optional(),
+  containerMemoryMb: z.int().positive().optional(),
+  image: z.string().optional(),
+  targetVersion: z
+    .string()
+    .regex(/^\w[\w.+-]*$/)
+    .optional(),
+  minEvidence: z.int().nonnegative(),
+  ...requirementSchemas,
+  required: z.array(z.string()).optional(),
+  allowUnchecked: z.array(z.string()).optional(),
+  keys: z.array(z.string()),
+  final: z
+    .array(
+      z.strictObject({
+        f: z.string(),
+        each: z.enum(['key', 'node']),
+        untilUnchanged: z.literal(true).optional(),
+      }),
+    )
+    .optional(),
+  settings: z.strictObject({
+    rate: z.number().positive(),
+    concurrency: z.int().positive(),
+    faults: z.array(z.string()),
+    faultIntervalMs: ms,
+    faultDurationMs: ms,
+    workloadOptions: z.record(z.string(), anyJson),
+  }),
+  network: z.strictObject({
+    minLatencyMs: ms,
+    meanLatencyMs: ms,
+    latency: z.enum(latencyPolicies),
+    loss: probability,
+    duplication: probability,
+    reordering: z.boolean(),
+  }),
+  clocks: z.record(z.string(), z.strictObject({ offsetMs: z.number(), driftPpm: z.number() })),
+  disk: z.strictObject({ minSyncMs: ms, maxSyncMs: ms }),
+  faults: z.array(fault),
+  clients: z.array(z.strictObject({ user: z.string().optional(), operations: z.array(operation) })),
+});
 
-/** The faults and guarantees that a plan may name; default: those of splitbrain. */
+/** The faults and guarantees that a plan may refer to. A `Catalog` provides them. */
 export type KnownToPlans = KnownFaults & {
   readonly checkers: readonly Pick<Checker, 'guarantee'>[];
-  /** If modules were not loaded, unknown faults and guarantees may be theirs. Such a plan can be read, but not run. */
+  /** Unknown faults and guarantees may belong to modules that are not loaded. Such a plan can be read, but not run. */
   readonly trust?: { readonly unloaded: readonly string[] };
 };
 
 /**
- * Reads a plan from the text of `plan.json`.
- * @throws PlanError when the text is not JSON or not a plan of this version
+ * Parses the text of `plan.json`, migrating an old one.
+ * @throws PlanError if the text is not JSON or not a valid plan
  */
 export function parsePlan(text: string, known: KnownToPlans): Plan {
   let json: unknown;
@@ -137,21 +122,34 @@ export function parsePlan(text: string, known: KnownToPlans): Plan {
     throw new PlanError(`A plan must be JSON: ${(error as Error).message}`);
   }
   const result = schema
-    .superRefine(({ faults, required = [] }, context) => {
-      const names: readonly string[] = known.checkers.map(({ guarantee }) => guarantee);
-      const isPartial = Boolean(known.trust?.unloaded.length);
-      const position = required.findIndex((name) => !names.includes(name));
-      if (position !== -1 && !isPartial) {
-        const message = `there is no such guarantee; there are: ${names.join(', ')}`;
-        context.addIssue({ code: 'custom', path: ['required', position], message });
+    .superRefine(({ nodes, clients, faults, required = [] }, context) => {
+      const report = (message: string, ...path: (string | number)[]): void =>
+        context.addIssue({ code: 'custom', path, message });
+      for (const [client, { operations }] of clients.entries()) {
+        for (const [index, { node }] of operations.entries()) {
+          if (nodes.includes(node)) continue;
+          report(
+            `unknown node ${node}; nodes: ${nodes.join(', ')}`,
+            'clients',
+            client,
+            'operations',
+            index,
+            'node',
+          );
+        }
       }
-      for (const [position, one] of faults.entries()) {
-        if (isPartial && !known.faults.some(({ kind }) => kind === one.kind)) continue;
-        const message = whyUnknown(one, known);
-        if (message !== undefined) context.addIssue({ code: 'custom', path: ['faults', position], message });
+      const guarantees = known.checkers.map(({ guarantee }) => guarantee);
+      const isPartial = Boolean(known.trust?.unloaded.length);
+      const unknown = isPartial ? -1 : required.findIndex((name) => !guarantees.includes(name));
+      if (unknown !== -1)
+        report(`unknown guarantee; available: ${guarantees.join(', ')}`, 'required', unknown);
+      for (const [index, planned] of faults.entries()) {
+        if (isPartial && !known.faults.some(({ kind }) => kind === planned.kind)) continue;
+        const problem = faultProblem(planned, known);
+        if (problem !== undefined) report(problem, 'faults', index);
       }
     })
     .safeParse(json);
-  if (!result.success) throw new PlanError(`This is not a plan:\n${z.prettifyError(result.error)}`);
+  if (!result.success) throw new PlanError(`Invalid plan:\n${z.prettifyError(result.error)}`);
   return result.data as unknown as Plan;
 }

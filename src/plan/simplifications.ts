@@ -1,54 +1,50 @@
+// Simplifications make a plan easier to read once nothing more can be removed: a reliable network, exact clocks, small
+// values and round times. The remaining numbers are then shrunk one at a time by fast-check.
+
 import fc, { type Arbitrary } from 'fast-check';
 import type { KnownFaults } from '../api/fault.js';
-import type { Plan, PlannedFault, PlannedOperation } from '../api/plan.js';
-import { type Edit, mapOperations } from './edit-plan.js';
+import type { Plan, PlannedClient, PlannedFault } from '../api/plan.js';
+import { isList, type Value } from '../history/event.js';
+import { type Edit, mapOperations, operationsOf, withoutOperations } from './edit-plan.js';
 
-/** Suggests edits that remove nothing but make the rest of a plan easier to follow, the most effective first. */
+/** Generates the simplifications of a plan, the most effective first. */
 export function* simplifications({ nodes }: Plan): Iterable<Edit> {
-  yield (plan) =>
-    calm({ loss: 0, duplication: 0, reordering: false, latency: 'uniform' })(rightClocks(plan, nodes));
-  yield calm({ loss: 0 });
-  yield calm({ duplication: 0 });
-  yield calm({ reordering: false });
-  yield calm({ latency: 'uniform' });
-  yield (plan) => rightClocks(plan, nodes);
-  for (const node of nodes) yield (plan) => rightClocks(plan, [node]);
+  const reliable = [{ loss: 0 }, { duplication: 0 }, { reordering: false }, { latency: 'uniform' }] as const;
+  yield (plan) => reliable.reduce(withNetwork, withExactClocks(plan, nodes));
+  for (const change of reliable) yield (plan) => withNetwork(plan, change);
+  yield (plan) => withExactClocks(plan, nodes);
+  for (const node of nodes) yield (plan) => withExactClocks(plan, [node]);
   yield (plan) => ({ ...plan, disk: { ...plan.disk, maxSyncMs: plan.disk.minSyncMs } });
-  yield smallValues;
-  for (const stepMs of [100, 10, 1]) yield (plan) => roundTimes(plan, stepMs);
+  yield withSmallValues;
+  for (const stepMs of [100, 10, 1]) yield (plan) => withRoundTimes(plan, stepMs);
 }
 
-const calm =
-  (network: Partial<Plan['network']>): Edit =>
-  (plan) => ({ ...plan, network: { ...plan.network, ...network } });
+function withNetwork(plan: Plan, change: Partial<Plan['network']>): Plan {
+  return { ...plan, network: { ...plan.network, ...change } };
+}
 
-function rightClocks(plan: Plan, nodes: readonly string[]): Plan {
-  const right = nodes
+function withExactClocks(plan: Plan, nodes: readonly string[]): Plan {
+  const exact = nodes
     .filter((node) => plan.clocks[node])
     .map((node) => [node, { offsetMs: 0, driftPpm: 0 }] as const);
-  return { ...plan, clocks: { ...plan.clocks, ...Object.fromEntries(right) } };
+  return { ...plan, clocks: { ...plan.clocks, ...Object.fromEntries(exact) } };
 }
 
-/** Replaces the numbers that are written by 1, 2, 3, … in their order, so that different numbers stay different. */
-function smallValues(plan: Plan): Plan | undefined {
-  // Numbers inside other values, such as the arguments of a compare-and-set, could collide with the new ones.
-  const isNested = ({ value }: PlannedOperation): boolean => typeof value === 'object' && value !== null;
-  if (plan.clients.some(({ operations }) => operations.some(isNested))) return undefined;
-  const numbers = new Set<number>();
-  mapOperations(plan, (operation) => {
-    if (typeof operation.value === 'number') numbers.add(operation.value);
-    return operation;
-  });
-  const small = new Map([...numbers].sort((a, b) => a - b).map((number, index) => [number, index + 1]));
-  return mapOperations(plan, (operation) =>
-    typeof operation.value === 'number'
-      ? { ...operation, value: small.get(operation.value) as number }
-      : operation,
-  );
+/** Replaces the written numbers with their ranks 1, 2, 3 and so on, which keeps distinct numbers distinct. */
+function withSmallValues(plan: Plan): Plan | undefined {
+  const values = operationsOf(plan).map(({ value }) => value);
+  // Nested numbers, such as the arguments of a compare-and-set, could collide with the new ones.
+  if (values.some((value) => typeof value === 'object' && value !== null)) return undefined;
+  const numbers = [...new Set(values.filter((value) => typeof value === 'number'))].sort((a, b) => a - b);
+  const ranks = new Map<Value, number>(numbers.map((number, index) => [number, index + 1]));
+  return mapOperations(plan, (operation) => ({
+    ...operation,
+    value: ranks.get(operation.value) ?? operation.value,
+  }));
 }
 
-/** Rounds times to multiples of a step, which are shorter to read. Faults never become shorter by it. */
-function roundTimes(plan: Plan, stepMs: number): Plan {
+/** Rounds times to multiples of a step, without shortening any fault. */
+function withRoundTimes(plan: Plan, stepMs: number): Plan {
   const down = (ms: number): number => Math.floor(ms / stepMs) * stepMs;
   const up = (ms: number): number => Math.ceil(ms / stepMs) * stepMs;
   return {
@@ -62,119 +58,92 @@ function roundTimes(plan: Plan, stepMs: number): Plan {
   };
 }
 
-/** A part of a plan with an arbitrary that could have drawn it, so that fast-check can shrink it. */
+/** A part of a plan, with an arbitrary that could have generated it, so that fast-check can shrink it. */
 export interface PlanPart<T = unknown> {
   readonly arbitrary: Arbitrary<T>;
   readonly value: T;
-  /** Returns the plan with another value for this part; undefined where that is not a valid plan. */
+  /** Returns the plan with a new value for this part, or undefined if that plan would be invalid. */
   readonly put: (plan: Plan, value: T) => Plan | undefined;
 }
 
-/** Hides the type of the value: whoever shrinks a part only passes its values back to it. */
-const part = <T>(one: PlanPart<T>): PlanPart => one as unknown as PlanPart;
+/** Erases the type of the value, which callers only pass back to `put`. */
+const part = <T>(arbitrary: Arbitrary<T>, value: T, put: PlanPart<T>['put']): PlanPart =>
+  ({ arbitrary, value, put }) as unknown as PlanPart;
 
-/**
- * Lists every part of a plan that fast-check can shrink: first which faults and operations there are, then every number.
- */
+/** Returns the integers from `min` to a value or, for a negative value, from that value to 0. */
+const integerUpTo = (value: number, min = 0): Arbitrary<number> =>
+  fc.integer(value < 0 ? { min: value, max: 0 } : { min: Math.min(min, value), max: value });
+
+/** Lists the parts of a plan that fast-check can shrink: first the lists of faults and operations, then every number. */
 export function planParts(plan: Plan, known: KnownFaults): PlanPart[] {
   return [
-    part({
-      arbitrary: fc.subarray([...plan.faults]),
-      value: [...plan.faults],
-      put: (now, faults) => ({ ...now, faults }),
-    }),
+    part(fc.subarray([...plan.faults]), [...plan.faults], (current, faults) => ({ ...current, faults })),
     ...plan.clients.map(({ operations }, client) =>
-      part({
-        arbitrary: fc.subarray([...operations], { minLength: 1 }),
-        value: [...operations],
-        put: (now, kept) => {
-          const own = new Set(now.clients[client]?.operations);
-          return mapOperations(now, (operation) =>
-            own.has(operation) && !kept.includes(operation) ? undefined : operation,
-          );
-        },
+      part(fc.subarray([...operations], { minLength: 1 }), [...operations], (current, kept) => {
+        const removed = current.clients[client]?.operations.filter((operation) => !kept.includes(operation));
+        return withoutOperations(current, new Set(removed));
       }),
     ),
     ...plan.faults.flatMap((fault) => faultParts(fault, known)),
-    ...plan.clients.flatMap((_, client) => operationTimes(plan, client)),
-    lengthPart(plan, known),
+    ...plan.clients.flatMap(timeParts),
+    timeLimitPart(plan, known),
     networkPart(plan),
     ...clockParts(plan),
     diskPart(plan),
   ];
 }
 
-const withClient = (plan: Plan, client: number, operations: Plan['clients'][number]['operations']): Plan => ({
-  ...plan,
-  clients: plan.clients.map((one, index) => (index === client ? { ...one, operations } : one)),
-});
-
-function withFault(plan: Plan, id: string, change: object, known: KnownFaults): Plan | undefined {
-  const before = plan.faults.find((fault) => fault.id === id);
-  if (!before) return undefined;
-  const fault = { ...before, ...change };
-  const { id: _id, kind, atMs: _at, durationMs: _duration, ...fields } = fault;
-  if (!known.fault(kind).fields.safeParse(fields).success) return undefined;
-  return { ...plan, faults: plan.faults.map((one) => (one === before ? fault : one)) };
-}
-
-/** Lists the parts of a fault: its time and duration, the nodes that it affects, and its own numbers. */
-function faultParts(fault: PlannedFault, known: KnownFaults): PlanPart[] {
-  const { id, kind: _kind, ...fields } = fault;
-  return Object.entries(fields).flatMap(([name, value]): PlanPart[] => {
-    const put = (plan: Plan, next: unknown): Plan | undefined => withFault(plan, id, { [name]: next }, known);
+/** Lists a fault's integers, including its time and duration, and its lists of nodes. */
+function faultParts({ id, kind, ...parts }: PlannedFault, known: KnownFaults): PlanPart[] {
+  return Object.entries(parts).flatMap(([name, value]) => {
+    const put = (plan: Plan, next: Value): Plan | undefined => {
+      const before = plan.faults.find((fault) => fault.id === id);
+      if (!before) return undefined;
+      const changed = { ...before, [name]: next };
+      const { id: _id, kind: _kind, atMs: _atMs, durationMs: _durationMs, ...fields } = changed;
+      if (!known.fault(kind).fields.safeParse(fields).success) return undefined;
+      return { ...plan, faults: plan.faults.map((fault) => (fault === before ? changed : fault)) };
+    };
     if (typeof value === 'number' && Number.isInteger(value)) {
-      return [part({ arbitrary: wholeNumber(value, name === 'durationMs' ? 1 : 0), value, put })];
+      return [part(integerUpTo(value, name === 'durationMs' ? 1 : 0), value, put)];
     }
-    // Only flat lists of nodes: the members of nested lists depend on each other.
-    if (Array.isArray(value) && value.every((one) => typeof one === 'string')) {
-      return [part({ arbitrary: fc.subarray([...value], { minLength: 1 }), value: [...value], put })];
-    }
-    return [];
+    // Nested lists are skipped, because their elements depend on each other.
+    const isFlat = isList(value) && value.every((element) => typeof element === 'string');
+    return isFlat ? [part(fc.subarray([...value], { minLength: 1 }), [...value], put)] : [];
   });
 }
 
-/** Lists the times at which a client invokes its operations; none may come before the previous one. */
-function operationTimes({ clients }: Plan, client: number): PlanPart[] {
-  const { operations } = clients[client] as Plan['clients'][number];
-  return operations.flatMap(({ atMs }, position) => {
-    const least = Math.ceil(operations[position - 1]?.atMs ?? 0);
-    if (!Number.isInteger(atMs) || atMs <= least) return [];
-    return part({
-      arbitrary: fc.integer({ min: least, max: atMs }),
-      value: atMs,
-      put: (plan, next) => {
-        const now = plan.clients[client]?.operations;
-        if (!now?.[position] || next < (now[position - 1]?.atMs ?? 0)) return undefined;
-        return withClient(
-          plan,
-          client,
-          now.map((operation, index) => (index === position ? { ...operation, atMs: next } : operation)),
-        );
-      },
+/** Lists the invocation times of a client. An operation never moves before its predecessor. */
+function timeParts({ operations }: PlannedClient, client: number): PlanPart[] {
+  return operations.flatMap(({ atMs }, index) => {
+    const min = Math.ceil(operations[index - 1]?.atMs ?? 0);
+    if (!Number.isInteger(atMs) || atMs <= min) return [];
+    return part(fc.integer({ min, max: atMs }), atMs, (plan, next) => {
+      const current = plan.clients[client];
+      const operation = current?.operations[index];
+      if (!operation || next < (current.operations[index - 1]?.atMs ?? 0)) return undefined;
+      const moved = current.operations.with(index, { ...operation, atMs: next });
+      return { ...plan, clients: plan.clients.with(client, { ...current, operations: moved }) };
     });
   });
 }
 
-/** The length of the run. The quiescence period after it is a precondition of claims about the final state, and stays. */
-function lengthPart({ timeLimitMs }: Plan, known: KnownFaults): PlanPart {
-  return part({
-    arbitrary: wholeNumber(Math.ceil(timeLimitMs), 1),
-    value: Math.ceil(timeLimitMs),
-    put: (plan, limit) => {
-      const faults = plan.faults.map((fault) =>
-        known.fault(fault.kind).atEnd
-          ? { ...fault, atMs: limit }
-          : { ...fault, durationMs: Math.min(fault.durationMs, limit - fault.atMs) },
-      );
-      const isLate = plan.clients.some(({ operations }) => operations.some(({ atMs }) => atMs >= limit));
-      if (isLate || faults.some(({ durationMs }) => durationMs <= 0)) return undefined;
-      return { ...plan, timeLimitMs: limit, faults };
-    },
+/** The quiescence period that follows the time limit is never shrunk, because claims about the final state need it. */
+function timeLimitPart({ timeLimitMs }: Plan, known: KnownFaults): PlanPart {
+  return part(integerUpTo(Math.ceil(timeLimitMs), 1), Math.ceil(timeLimitMs), (plan, limitMs) => {
+    const faults = plan.faults.map((fault) =>
+      known.fault(fault.kind).atEnd
+        ? { ...fault, atMs: limitMs }
+        : { ...fault, durationMs: Math.min(fault.durationMs, limitMs - fault.atMs) },
+    );
+    const isTooShort =
+      operationsOf(plan).some(({ atMs }) => atMs >= limitMs) ||
+      faults.some(({ durationMs }) => durationMs <= 0);
+    return isTooShort ? undefined : { ...plan, timeLimitMs: limitMs, faults };
   });
 }
 
-/** The network's latencies in tenths of a millisecond and its probabilities in thousandths, as they are drawn. */
+/** Uses the units of the generator: tenths of a millisecond, and thousandths for probabilities. */
 function networkPart({ network }: Plan): PlanPart {
   const value = {
     loss: Math.round(network.loss * 1000),
@@ -182,53 +151,44 @@ function networkPart({ network }: Plan): PlanPart {
     mean: Math.round(network.meanLatencyMs * 10),
     min: Math.round(network.minLatencyMs * 10),
   };
-  return part({
-    arbitrary: fc.record({
-      loss: wholeNumber(value.loss),
-      duplication: wholeNumber(value.duplication),
-      mean: wholeNumber(value.mean, 1),
-      min: wholeNumber(value.min, 1),
-    }),
-    value,
-    put: (plan, { loss, duplication, mean, min }) => ({
-      ...plan,
-      network: {
-        ...plan.network,
-        loss: loss / 1000,
-        duplication: duplication / 1000,
-        meanLatencyMs: mean / 10,
-        minLatencyMs: min / 10,
-      },
-    }),
+  const arbitrary = fc.record({
+    loss: integerUpTo(value.loss),
+    duplication: integerUpTo(value.duplication),
+    mean: integerUpTo(value.mean, 1),
+    min: integerUpTo(value.min, 1),
   });
+  return part(arbitrary, value, (plan, { loss, duplication, mean, min }) =>
+    withNetwork(plan, {
+      loss: loss / 1000,
+      duplication: duplication / 1000,
+      meanLatencyMs: mean / 10,
+      minLatencyMs: min / 10,
+    }),
+  );
 }
 
 function clockParts({ clocks }: Plan): PlanPart[] {
   return Object.entries(clocks).map(([node, { offsetMs, driftPpm }]) => {
     const value = { offsetMs: Math.round(offsetMs), driftPpm: Math.round(driftPpm) };
-    return part({
-      arbitrary: fc.record({ offsetMs: wholeNumber(value.offsetMs), driftPpm: wholeNumber(value.driftPpm) }),
-      value,
-      put: (plan, clock) =>
-        plan.clocks[node] ? { ...plan, clocks: { ...plan.clocks, [node]: clock } } : undefined,
+    const arbitrary = fc.record({
+      offsetMs: integerUpTo(value.offsetMs),
+      driftPpm: integerUpTo(value.driftPpm),
     });
+    return part(arbitrary, value, (plan, clock) =>
+      plan.clocks[node] ? { ...plan, clocks: { ...plan.clocks, [node]: clock } } : undefined,
+    );
   });
 }
 
-/** The disk's sync times, in tenths of a millisecond. */
+/** Uses tenths of a millisecond, like the generator. */
 function diskPart({ disk }: Plan): PlanPart {
   const value = {
     min: Math.round(disk.minSyncMs * 10),
     more: Math.round((disk.maxSyncMs - disk.minSyncMs) * 10),
   };
-  return part({
-    arbitrary: fc.record({ min: wholeNumber(value.min, 1), more: wholeNumber(value.more) }),
-    value,
-    put: (plan, { min, more }) => ({ ...plan, disk: { minSyncMs: min / 10, maxSyncMs: (min + more) / 10 } }),
-  });
-}
-
-/** Returns the whole numbers between `least` and a value; for negative values those between the value and 0. */
-function wholeNumber(value: number, least = 0): Arbitrary<number> {
-  return fc.integer(value < 0 ? { min: value, max: 0 } : { min: Math.min(least, value), max: value });
+  const arbitrary = fc.record({ min: integerUpTo(value.min, 1), more: integerUpTo(value.more) });
+  return part(arbitrary, value, (plan, { min, more }) => ({
+    ...plan,
+    disk: { minSyncMs: min / 10, maxSyncMs: (min + more) / 10 },
+  }));
 }

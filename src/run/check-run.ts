@@ -1,12 +1,9 @@
-import {
-  type Checker,
-  ContradictionError,
-  type Deadline,
-  type Guarantee,
-  type ParameterValues,
-} from '../api/checker.js';
+// Connects a run to the checking pipeline, by deriving the pipeline's options from the plan and the catalog.
+
+import { ContradictionError, type Deadline, type Guarantee, type ParameterValues } from '../api/checker.js';
 import { defaultFinalRounds, type Plan } from '../api/plan.js';
 import { type Cause, type Claim, outcomeOf, type Verdict } from '../api/verdict.js';
+import { definedFields } from '../base/collections.js';
 import { stream } from '../base/random.js';
 import { usableGroundTruth } from '../check/ground-truth/cross-check.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
@@ -19,91 +16,97 @@ import { HistoryError } from '../history/event.js';
 import type { GroundTruthEvent } from '../history/ground-truth.js';
 import type { History } from '../history/operation.js';
 import { pair } from '../history/pair.js';
+import { faultKindsOf } from '../plan/edit-plan.js';
 import type { Catalog } from './catalog.js';
-import { claimsOf, suspendClaims, whyUnsupported, withRequired } from './claims.js';
+import { claimsOf, requiredClaim, suspendClaims, whyUnsupported, withRequired } from './claims.js';
 import { firstFinalProcess } from './controller/session.js';
-import { simulate, type SimulatedRun } from './controller/simulate.js';
+import { simulate, type SimulatedRun, type SimulateOptions } from './controller/simulate.js';
 import { startTimeout } from './deadline.js';
 import { withAllOptions } from './draw-plan.js';
 import { checkersAllowingForLag } from './quiescence.js';
 import type { Stalls } from './stalls.js';
 import { missingDefinitions, unloadedNotice } from './trust.js';
 
-/** Maximum number of anomalies that a verdict contains for each guarantee: enough to see the pattern. */
+/** The maximum number of anomalies per guarantee in a verdict. */
 const MAX_ANOMALIES = 20;
 
+/** The options of `checkRun`. */
 export interface CheckRunOptions extends Pick<PipelineOptions, 'claimedOnly' | 'deadline'> {
-  /** The only promise to judge, when a known failure is looked for. */
-  readonly only?: Guarantee;
-  /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
   readonly catalog: Catalog;
-  /** Standstills of processes, because the machine of a real cluster was too busy. */
+  /** The only claim to check, when reproducing a known failure. */
+  readonly only?: Guarantee;
+  /** The process stalls that occurred on a real cluster. */
   readonly stalls?: Stalls | undefined;
 }
 
 /**
- * Judges a history by the promises of the plan's target, the required guarantees, and those that the workload can test.
- * @param revealed revelations of simulated replicas
- * @throws ContradictionError, with the seed, if the checkers contradict each other or the truth
+ * Checks a history against the target's claims, the required guarantees, and the other guarantees of the workload.
+ * @param recorded the ground truth of a simulation
+ * @throws ContradictionError if the checkers contradict each other or the ground truth
  */
 export function checkRun(
   history: History,
-  given: Plan,
-  revealed: readonly GroundTruthEvent[] | undefined,
+  stored: Plan,
+  recorded: readonly GroundTruthEvent[] | undefined,
   { claimedOnly = false, only, catalog, stalls = {}, deadline }: CheckRunOptions,
 ): Verdict {
-  const groundTruth = usableGroundTruth(history, revealed);
-  const plan = withAllOptions(given, catalog);
-  const target = catalog.target(plan.target);
+  const groundTruth = usableGroundTruth(history, recorded);
+  const plan = withAllOptions(stored, catalog);
   const workload = catalog.workload(plan.workload);
-  const { checkable, claims, unchecked } = claimsOf(plan, groundTruth !== undefined, catalog);
-  // Without a promised bound, none can be broken.
-  const isLookedFor = (guarantee: Guarantee): boolean =>
-    guarantee !== 'bounded-staleness' && workload.guarantees.includes(guarantee);
-  const quorum = target.quorum?.(plan.options, plan.nodes.length);
-  const faultKinds = [...new Set(plan.faults.map(({ kind }) => kind))];
-  const counting = suspendClaims(
-    claims,
+  const quorum = catalog.target(plan.target).quorum?.(plan.options, plan.nodes.length);
+  const faultKinds = faultKindsOf(plan);
+  const { checkable, claims: stated, unchecked } = claimsOf(plan, groundTruth !== undefined, catalog);
+  const { claims: active, suspended } = suspendClaims(
+    stated,
     faultKinds.map((kind) => catalog.fault(kind)),
   );
-  const promises = withCounterparts(withRequired(counting.claims, plan.required ?? []), checkable).filter(
-    ({ guarantee }) => only === undefined || guarantee === only,
-  );
+  const isSelected = ({ guarantee }: Claim): boolean => only === undefined || guarantee === only;
+  const claims = withCounterparts(withRequired(active, plan.required), checkable).filter(isSelected);
+  const operational = operationalClaims(plan).filter(isSelected);
+  const claimed = new Set([...stated, ...claims].map(({ guarantee }) => guarantee));
+  // Bounded staleness cannot be checked without a claim, which provides the bound.
+  const isChecked = (name: Guarantee): boolean =>
+    claimed.has(name) || (name !== 'bounded-staleness' && workload.guarantees.includes(name));
   const options: PipelineOptions = {
-    suspended: counting.suspended,
-    claims: promises,
-    guarantees: checkable.filter(
-      (name) => isLookedFor(name) || [...claims, ...promises].some(({ guarantee }) => guarantee === name),
-    ),
+    suspended,
+    claims: [...operational, ...claims],
+    guarantees: [...checkable.filter(isChecked), ...operational.map(({ guarantee }) => guarantee)],
     whyUnsupported: (claim) => whyUnsupported(claim, plan, catalog),
     checkers: checkersAllowingForLag(history, plan, catalog, stalls),
     model: workload.model,
-    ...(workload.notCheckable !== undefined && { notCheckable: workload.notCheckable }),
     claimedOnly,
     deadline,
     skipImplied: claimedOnly && only === undefined,
-    // The search for one failure does not need guarantees that hold.
+    // Reproducing one failure does not need evidence for the guarantees that hold.
     directEvidenceOnly: only !== undefined,
     minEvidence: plan.minEvidence,
     maxAnomalies: MAX_ANOMALIES,
     faultKinds,
-    ...(groundTruth && { groundTruth }),
-    ...(quorum && { quorum: { ...quorum, random: stream(plan.seed, 'predicted staleness').unit } }),
+    ...definedFields({
+      notCheckable: workload.notCheckable,
+      groundTruth,
+      quorum: quorum && { ...quorum, random: stream(plan.seed, 'predicted staleness').unit },
+    }),
   };
   try {
-    const verdict = {
-      ...checkClaims(history, withOperationalClaims(options, plan, only)),
-      ...(unchecked.length > 0 && { unchecked }),
-    };
-    return only === undefined ? withEvidence(verdict, history, plan, expectedOf(plan)) : verdict;
+    const verdict = { ...checkClaims(history, options), ...(unchecked.length > 0 && { unchecked }) };
+    return only === undefined ? withEvidence(verdict, history, plan, expectationsOf(plan)) : verdict;
   } catch (error) {
     if (!(error instanceof ContradictionError)) throw error;
     throw new ContradictionError(`Seed ${plan.seed} (${plan.target}, ${plan.workload}): ${error.message}`);
   }
 }
 
-/** Returns what a complete run of a plan does. Conditional operations do not count, because they may rightly be skipped. */
-export function expectedOf(plan: Plan): PlanExpectations {
+/** Returns the claims for `--min-availability` and `--fail-on-log`, which apply to every workload and every fault. */
+function operationalClaims({ minAvailability, failOnLog = [] }: Plan): Claim[] {
+  return [
+    ...(minAvailability === undefined ? [] : [{ ...requiredClaim('availability'), minAvailability }]),
+    ...(failOnLog.length === 0 ? [] : [requiredClaim('clean-logs')]),
+  ];
+}
+
+/** Returns what a complete run of a plan does. Conditional operations are not counted, because they may be skipped. */
+function expectationsOf(plan: Plan): PlanExpectations {
   const { clients, keys, final = defaultFinalRounds } = plan;
   let operations = 0;
   for (const client of clients) for (const { ifFound } of client.operations) if (!ifFound) operations++;
@@ -114,55 +117,42 @@ export function expectedOf(plan: Plan): PlanExpectations {
   };
 }
 
-/**
- * Adds the guarantees for which a plan's minimum availability and log patterns stand. Every workload can check them, and
- * no fault suspends them.
- * @param only the only guarantee to check; undefined for all
- */
-export function withOperationalClaims(
-  options: PipelineOptions,
-  { minAvailability, failOnLog = [] }: Plan,
-  only: Guarantee | undefined,
-): PipelineOptions {
-  const required = { because: 'this run requires it', required: true } as const;
-  const claims: Claim[] = [
-    ...(minAvailability === undefined ? [] : [{ guarantee: 'availability', minAvailability, ...required }]),
-    ...(failOnLog.length === 0 ? [] : [{ guarantee: 'clean-logs', ...required }]),
-  ].filter(({ guarantee }) => only === undefined || guarantee === only);
-  if (claims.length === 0) return options;
-  return {
-    ...options,
-    claims: [...claims, ...options.claims],
-    guarantees: [...options.guarantees, ...claims.map(({ guarantee }) => guarantee)],
-  };
-}
-
-/** Result of a plan that was simulated and judged in memory. */
+/** A plan that was simulated and checked in memory. */
 export interface CheckedSimulation {
   readonly run: SimulatedRun;
   readonly history: History;
   readonly verdict: Verdict;
 }
 
-/** Options for checking a simulated run. */
+/** The options of `checkSimulated`. */
 export interface SimulatedCheckOptions extends Pick<CheckRunOptions, 'claimedOnly' | 'catalog'> {
-  /** Time limit for the checkers, in milliseconds from the end of the simulation; absent for no limit. */
+  /** The time limit for the checkers, in milliseconds. */
   readonly checkTimeoutMs?: number | undefined;
 }
 
+/** Simulates a plan with the plug-ins of a catalog. */
+export function simulatePlan(
+  plan: Plan,
+  catalog: Catalog,
+  options: SimulateOptions = {},
+): Promise<SimulatedRun> {
+  return simulate(withAllOptions(plan, catalog), catalog.target(plan.target), {
+    ...options,
+    faults: catalog,
+  });
+}
+
 /**
- * Simulates a plan, judges its history, and compares the verdict with the truth of the simulation.
- * @throws ContradictionError, with the seed, if a checker contradicts another or the truth
- * @throws Error, with the seed, if the target or the harness itself fails; the reason is its cause
+ * Simulates a plan and checks its history. Errors name the seed.
+ * @throws ContradictionError if the checkers contradict each other or the ground truth
+ * @throws Error if the target or the harness throws
  */
 export async function checkSimulated(
   plan: Plan,
   { checkTimeoutMs, ...options }: SimulatedCheckOptions,
 ): Promise<CheckedSimulation> {
-  const { catalog } = options;
   try {
-    const target = catalog.target(plan.target);
-    const run = await simulate(withAllOptions(plan, catalog), target, { faults: catalog });
+    const run = await simulatePlan(plan, options.catalog);
     const history = pair(run.events);
     const deadline = startTimeout(checkTimeoutMs);
     return { run, history, verdict: checkRun(history, plan, run.groundTruth, { ...options, deadline }) };
@@ -173,8 +163,8 @@ export async function checkSimulated(
 }
 
 /**
- * Checks a run whose modules were not loaded, with the built-in checkers. The claims come from the stored verdict and the
- * plan. A violation of one fails the run; otherwise the result is unknown, because only the modules know all claims.
+ * Checks a run whose modules are not loaded, with the built-in checkers and the claims in its stored verdict or plan.
+ * The result is a failure or unknown, but never a pass, because only the modules know all claims.
  */
 export function checkWithoutModules(
   history: History,
@@ -183,48 +173,41 @@ export function checkWithoutModules(
   catalog: Catalog,
   deadline?: Deadline,
 ): Verdict {
-  const { minEvidence } = plan;
-  // Only the target knows how long replicas may lag, so a claim that was left undecided for such a reason stays so.
-  const isTimeless = (name: string): boolean =>
-    checkers.some(({ guarantee, needsQuiescence }: Checker) => guarantee === name && !needsQuiescence);
+  // Only the target knows how long replicas may lag, so claims that depend on it, or were unknown, stay undecided.
+  const ignoresLag = (name: string): boolean =>
+    checkers.some(({ guarantee, needsQuiescence }) => guarantee === name && !needsQuiescence);
   const claims = stored
     ? stored.results.flatMap(({ guarantee, claim, holds }) =>
         claim && holds !== 'unknown' && isBuiltIn(guarantee) ? [{ ...claim, guarantee }] : [],
       )
-    : withRequired([], plan.required?.filter(isTimeless) ?? []);
+    : withRequired([], plan.required?.filter(ignoresLag));
+  const guarantees = claims.map(({ guarantee }) => guarantee);
+  const limits = { minEvidence: plan.minEvidence, deadline };
   const workload = catalog.workloads.find(({ name }) => name === plan.workload);
-  const checkByWorkload = (): Verdict =>
+
+  function checkAsDetectedType(): Verdict | undefined {
+    try {
+      const parameters = parametersIn(Object.assign({}, ...claims) as ParameterValues);
+      return checkHistory(history, { guarantees, ...limits, ...parameters }).verdict;
+    } catch (error) {
+      if (error instanceof AmbiguousHistoryError || error instanceof HistoryError) return undefined;
+      throw error;
+    }
+  }
+
+  const verdict =
+    (!workload && claims.length > 0 ? checkAsDetectedType() : undefined) ??
     checkClaims(history, {
       claims: workload ? claims : [],
-      guarantees: claims
-        .map(({ guarantee }) => guarantee)
-        .filter((name) => workload?.guarantees.includes(name)),
+      guarantees: guarantees.filter((name) => workload?.guarantees.includes(name)),
       model: workload?.model,
-      minEvidence,
-      maxAnomalies: 20,
-      deadline,
+      maxAnomalies: MAX_ANOMALIES,
+      ...limits,
     });
-  let verdict: Verdict;
-  try {
-    // Without the workload, the data type is detected as for any other history.
-    verdict =
-      workload || claims.length === 0
-        ? checkByWorkload()
-        : checkHistory(history, {
-            guarantees: claims.map(({ guarantee }) => guarantee),
-            minEvidence,
-            deadline,
-            ...parametersIn(Object.assign({}, ...claims) as ParameterValues),
-          }).verdict;
-  } catch (error) {
-    if (workload || !(error instanceof AmbiguousHistoryError || error instanceof HistoryError)) throw error;
-    verdict = checkByWorkload();
-  }
-  const missing = missingDefinitions(plan, catalog);
   const notLoaded: Cause = {
     valid: 'unknown',
     kind: 'not-loaded',
-    text: `Only built-in checkers ran, without the ${missing.join(', ')}. ${unloadedNotice(catalog) ?? ''}`,
+    text: `Only built-in checkers ran, without the ${missingDefinitions(plan, catalog).join(', ')}. ${unloadedNotice(catalog) ?? ''}`,
   };
   const causes = verdict.causes.filter(({ kind }) => kind !== 'nothing-checked');
   return { ...verdict, ...outcomeOf([notLoaded, ...causes]) };

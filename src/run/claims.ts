@@ -1,7 +1,6 @@
-/**
- * Decides which of a target's claims and of the required guarantees a run checks. The same answer is printed before
- * the run and recorded in its verdict.
- */
+// Decides which of a target's claims, and which required guarantees, a run checks. The same decision is printed before
+// the run and recorded in its verdict.
+
 import { type Checker, type Guarantee, supportsOperation } from '../api/checker.js';
 import type { Fault, MayBreak } from '../api/fault.js';
 import type { Plan } from '../api/plan.js';
@@ -14,41 +13,48 @@ import { guaranteesNamed, isBuiltIn } from '../check/pipeline/registry.js';
 import { checkerFor } from '../check/pipeline/run-checkers.js';
 import type { Catalog } from './catalog.js';
 
-/** Minimum operation timeout for checking liveness, in milliseconds. With less, clients may give up before any system could respond. */
+/** The minimum operation timeout for checking liveness. With less, clients may give up before any system can respond. */
 const MIN_LIVENESS_TIMEOUT_MS = 300;
 
-/** Guarantees that every workload can check, if the plan has the setting that defines them. */
+/** Guarantees that every workload can check, provided that the plan has the setting that defines them. */
 const DEFINED_BY: Readonly<Record<Guarantee, { readonly setting: keyof Plan; readonly option: string }>> = {
   availability: { setting: 'minAvailability', option: '--min-availability' },
   'clean-logs': { setting: 'failOnLog', option: '--fail-on-log' },
 };
 
-/** The claims of a run, divided by what its workload can check. */
+/** Guarantees that can be checked only in simulation, which records the writes that each replica receives. */
+export const needsGroundTruth: ReadonlySet<Guarantee> = new Set([
+  'strong-eventual-consistency',
+  ...guaranteesNamed(['terry']),
+]);
+
+/** The claims of a run, divided according to what its workload can check. */
 export interface Claims {
-  /** Guarantees that the run can check. */
+  /** The guarantees that the run can check. */
   readonly checkable: readonly Guarantee[];
-  /** Claims that count. One that is not checkable and has no counterpart makes the run unknown. */
+  /** The claims that apply. One that is neither checkable nor has a checkable counterpart makes the verdict unknown. */
   readonly claims: readonly Claim[];
-  /** Claims that the run cannot check and does not have to, without those that follow from others among them. */
+  /** The claims that the run cannot and need not check, excluding those that other claims imply. */
   readonly unchecked: readonly Guarantee[];
 }
 
 /**
  * Returns the claims of a plan's target under the plan's workload.
- * @param plan a plan with all options of its target
- * @param hasGroundTruth true if replicas record the versions that they hold, which they do only in simulation
+ * @param plan a plan with all options filled in
  */
 export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalog: Catalog): Claims {
   const workload = catalog.workload(plan.workload);
-  const suitsOperations = (guarantee: Guarantee): boolean => {
-    // If no user has several devices, it means the same as read your writes.
+  const appliesToWorkload = (guarantee: Guarantee): boolean => {
+    // Unless users have several devices, this is the same as read-your-writes.
     if (guarantee === 'user-read-your-writes' && workload.devices === undefined) return false;
+    // Only a minority that stays down until the end tests liveness.
+    if (guarantee === 'liveness' && !plan.faults.some(({ kind }) => kind === 'minority')) return false;
     const checker = checkerFor(guarantee, workload.model, undefined, catalog.checkers);
     return workload.operations.every((f) => supportsOperation(checker, f));
   };
   const checkable = checkableGuarantees(workload, catalog).filter(
     (guarantee) =>
-      (hasGroundTruth || !needsTruth.has(guarantee)) &&
+      (hasGroundTruth || !needsGroundTruth.has(guarantee)) &&
       (guarantee !== 'liveness' || plan.operationTimeoutMs >= MIN_LIVENESS_TIMEOUT_MS),
   );
   const claims: Claim[] = [];
@@ -65,12 +71,10 @@ export function claimsOf(plan: Plan, hasGroundTruth: boolean, catalog: Catalog):
         !withCounterparts([claim], checkable).every((mapped) => checkable.includes(mapped.guarantee));
       if (isWaived) unchecked.push(guarantee);
       else claims.push(claim);
-    } else if (suitsOperations(guarantee)) {
-      // Liveness is tested only by a minority of nodes that stays broken to the end.
-      if (guarantee === 'liveness' && !plan.faults.some(({ kind }) => kind === 'minority')) continue;
+    } else if (appliesToWorkload(guarantee)) {
       if (checkable.includes(guarantee) && !workload.optionalGuarantees?.includes(guarantee))
         claims.push(claim);
-      // A required guarantee is checked, or makes the run unknown, whatever the target claims.
+      // A required guarantee is never waived, whatever the target claims.
       else if (!plan.required?.includes(guarantee)) unchecked.push(guarantee);
     }
   }
@@ -89,7 +93,7 @@ export function whyUnsupported({ guarantee, required }: Claim, plan: Plan, catal
   const definition = DEFINED_BY[guarantee];
   if (definition) return `It needs ${definition.option}. Set that, or ${waiver}.`;
   if (catalog.workload(plan.workload).guarantees.includes(guarantee)) {
-    return needsTruth.has(guarantee)
+    return needsGroundTruth.has(guarantee)
       ? `It needs replicas that record ground truth. Use --cluster simulation, or ${waiver}.`
       : `Operations time out too soon. Use --operation-timeout ${MIN_LIVENESS_TIMEOUT_MS}ms or more, or ${waiver}.`;
   }
@@ -103,41 +107,33 @@ export function whyUnsupported({ guarantee, required }: Claim, plan: Plan, catal
   const advice =
     others.length > 0
       ? `Use a workload that can (${others.map(({ name }) => name).join(', ')}), or ${waiver}.`
-      : `No workload with the operations of this target can; ${waiver}.`;
+      : `No workload that this target supports can; ${waiver}.`;
   return `Workload ${plan.workload} cannot check it. ${advice}`;
 }
 
 /**
- * Returns what to say before a run, a sentence each: names that are mapped to counterparts, and claims that the run
- * cannot check.
- * @param plan a plan with all options of its target
+ * Returns the notices to print before a run: claims that are checked through a counterpart, and those that it cannot check.
+ * @param plan a plan with all options filled in
  */
 export function claimNotices(plan: Plan, isSimulated: boolean, catalog: Catalog): string[] {
   const { checkable, claims, unchecked } = claimsOf(plan, isSimulated, catalog);
-  const notices = withCounterparts(withRequired(claims, plan.required ?? []), checkable).flatMap((claim) => {
+  const notices = withCounterparts(withRequired(claims, plan.required), checkable).flatMap((claim) => {
     const { guarantee, mappedFrom } = claim;
     if (mappedFrom) return `Workload ${plan.workload} checks ${mappedFrom.join(', ')} as ${guarantee}.`;
     const setting = DEFINED_BY[guarantee]?.setting;
     if (checkable.includes(guarantee) || (setting && plan[setting] !== undefined)) return [];
-    return `${guarantee} will not be checked, so the result cannot be a pass. ${whyUnsupported(claim, plan, catalog)}`;
+    return `${guarantee} will not be checked, so the run cannot pass. ${whyUnsupported(claim, plan, catalog)}`;
   });
-  if (unchecked.length > 0)
-    notices.push(
-      `Claims of ${plan.target} that this run of workload ${plan.workload} cannot check: ${unchecked.join(', ')}.`,
-    );
-  return notices;
+  if (unchecked.length === 0) return notices;
+  return [
+    ...notices,
+    `Claims of ${plan.target} that this run of workload ${plan.workload} cannot check: ${unchecked.join(', ')}.`,
+  ];
 }
 
-/** Guarantees that only a simulation can test, because only there the messages that replicas receive are known. */
-export const needsTruth: ReadonlySet<Guarantee> = new Set<Guarantee>([
-  'strong-eventual-consistency',
-  ...guaranteesNamed(['terry']),
-]);
-
 /**
- * Returns a plan that requires these guarantees in place of those that it required before; the same plan if no names are
- * given.
- * @throws UnknownNameError that lists all names
+ * Replaces a plan's required guarantees, unless `names` is undefined.
+ * @throws UnknownNameError if a guarantee is unknown
  */
 export function withRequiredGuarantees(
   plan: Plan,
@@ -150,34 +146,39 @@ export function withRequiredGuarantees(
   return required.length > 0 ? { ...rest, required } : rest;
 }
 
-/** Returns the promises that count in a run, together with required guarantees that the target does not promise. */
-export function withRequired(claims: readonly Claim[], required: readonly Guarantee[]): readonly Claim[] {
-  const beside = required.filter((name) => !claims.some(({ guarantee }) => guarantee === name));
-  return [
-    ...claims,
-    ...beside.map((guarantee) => ({ guarantee, because: 'this run requires it', required: true as const })),
-  ];
+/** Returns the claim that stands for a required guarantee. */
+export const requiredClaim = (guarantee: Guarantee): Claim => ({
+  guarantee,
+  because: 'this run requires it',
+  required: true,
+});
+
+/** Appends the required guarantees that the target does not claim. */
+export function withRequired(
+  claims: readonly Claim[],
+  required: readonly Guarantee[] = [],
+): readonly Claim[] {
+  const unclaimed = required.filter((name) => !claims.some(({ guarantee }) => guarantee === name));
+  return [...claims, ...unclaimed.map(requiredClaim)];
 }
 
-/** Returns the guarantees that a workload can test: those that it names, and a project's own that suit all of its operations. */
+/** Returns the guarantees that a workload lists, and the custom ones whose checkers support all of its operations. */
 export function checkableGuarantees(
-  {
-    guarantees: checks,
-    optionalGuarantees = [],
-    operations,
-  }: Pick<Workload, 'guarantees' | 'optionalGuarantees' | 'operations'>,
+  workload: Pick<Workload, 'guarantees' | 'optionalGuarantees' | 'operations'>,
   { checkers }: Pick<Catalog, 'checkers'>,
 ): readonly Guarantee[] {
-  const others = checkers.filter(({ guarantee }) => !isBuiltIn(guarantee) && !checks.includes(guarantee));
-  const able = others.filter((checker) => operations.every((f) => supportsOperation(checker, f)));
-  return [...checks, ...optionalGuarantees, ...able.map(({ guarantee }) => guarantee)];
+  const { guarantees, optionalGuarantees = [], operations } = workload;
+  const custom = checkers
+    .filter(({ guarantee }) => !isBuiltIn(guarantee) && !guarantees.includes(guarantee))
+    .filter((checker) => operations.every((f) => supportsOperation(checker, f)));
+  return [...guarantees, ...optionalGuarantees, ...custom.map(({ guarantee }) => guarantee)];
 }
 
 /**
- * Returns a project's own checkers that a run may need, because its workload can test or its target promises the guarantee.
+ * Returns the custom checkers that a run may need, for its workload or for its target's claims.
  * @throws UnknownNameError if a guarantee has no checker
  */
-export function ownCheckersOf(
+export function customCheckersOf(
   { options, nodes }: Pick<Plan, 'options' | 'nodes'>,
   target: Target,
   workload: Workload,
@@ -188,31 +189,23 @@ export function ownCheckersOf(
   return [...names].filter((name) => !isBuiltIn(name)).map((name) => catalog.checker(name));
 }
 
-/**
- * Divides a target's promises, including implied ones, into those that count in a run with these faults, and those that one
- * of the faults may break.
- */
+/** Separates the claims that still apply under some faults from those that the faults are allowed to violate. */
 export function suspendClaims(
   claims: readonly Claim[],
   faults: readonly Pick<Fault, 'kind' | 'mayBreak'>[],
 ): { claims: readonly Claim[]; suspended: readonly SuspendedClaims[] } {
-  const breaking = faults.flatMap(({ kind, mayBreak }) => (mayBreak ? [{ kind, mayBreak }] : []));
-  if (breaking.length === 0) return { claims, suspended: [] };
-  const suspended = breaking
-    .map(({ kind, mayBreak }) => ({
-      fault: kind,
-      guarantees: claims.map(({ guarantee }) => guarantee).filter((guarantee) => breaks(mayBreak, guarantee)),
-      because: mayBreak.because,
-    }))
-    .filter(({ guarantees }) => guarantees.length > 0);
-  return {
-    claims: claims.filter(({ guarantee }) => !breaking.some(({ mayBreak }) => breaks(mayBreak, guarantee))),
-    suspended,
-  };
+  const suspended = faults.flatMap(({ kind, mayBreak }) => {
+    if (!mayBreak) return [];
+    const guarantees = claims.map(({ guarantee }) => guarantee).filter((name) => isAffected(name, mayBreak));
+    return guarantees.length > 0 ? [{ fault: kind, guarantees, because: mayBreak.because }] : [];
+  });
+  const names = new Set(suspended.flatMap(({ guarantees }) => guarantees));
+  return { claims: claims.filter(({ guarantee }) => !names.has(guarantee)), suspended };
 }
 
-function breaks({ guarantees }: MayBreak, guarantee: Guarantee): boolean {
-  if (guarantees === 'all' || guarantees.includes(guarantee)) return true;
-  const weaker = weakerThan(guarantee);
-  return guarantees.some((broken) => weaker.has(broken));
+/** A fault that may violate a guarantee may also violate every stronger one. */
+function isAffected(guarantee: Guarantee, { guarantees }: MayBreak): boolean {
+  return (
+    guarantees === 'all' || guarantees.some((name) => name === guarantee || weakerThan(guarantee).has(name))
+  );
 }

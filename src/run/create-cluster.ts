@@ -1,3 +1,5 @@
+// Selects and configures the cluster implementation for a target. Real clusters are imported on demand.
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -5,7 +7,7 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Cluster, ClusterKind } from '../api/cluster.js';
 import { isExisting } from '../api/existing.js';
-import type { NetworkPlan, Plan } from '../api/plan.js';
+import type { Plan } from '../api/plan.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
 import { compiledFile, dist } from '../base/compiled-file.js';
@@ -18,54 +20,42 @@ import { topologyOf } from '../cluster/maelstrom/topologies.js';
 import { type Revealed, Simulation } from '../cluster/simulation/simulation.js';
 import { ModuleError, type Source } from './catalog.js';
 
-/** The run for which a cluster is made. */
+/** The run that a cluster is created for. */
 export interface ClusterRequest {
   readonly kind: ClusterKind;
   readonly plan: Plan;
   readonly target: Target;
-  /** Module of the target; undefined if it comes with splitbrain. */
+  /** The target's module, unless it is built in. */
   readonly source: Source | undefined;
-  /** Folder of the run, for the data of nodes on this machine. */
+  /** The run's directory, which also stores the data of local nodes. */
   readonly dir: string;
-  /** True if disks with faults are needed; see `needsFaultyDisks`. */
+  /** See `needsFaultyDisks`. */
   readonly hasFaultyDisks: boolean;
   /** Called for each line that a node logs, unless the cluster writes the logs itself. */
-  readonly onLog: (node: string, atMs: number, text: string) => void;
-  /** Called for each revelation of a simulated replica. */
-  readonly onGroundTruth: (revealed: Revealed) => void;
-  /** Called for each message and its fate, if the cluster carries messages in real time. */
+  readonly onLog: (node: string, atMs: number, quote: string) => void;
+  /** Called for each write that a simulated replica records. */
+  readonly onGroundTruth: (event: Revealed) => void;
+  /** Called for each message that passes through the harness in real time, with its outcome. */
   readonly onMessage: (carried: Carried) => void;
-  /** Called with notes about long steps before the nodes are ready, such as building an image for the first time. */
-  readonly onNote: (text: string) => void;
+  /** Called with a description of each slow startup step, such as building an image. */
+  readonly onNote: (quote: string) => void;
 }
 
-/** Creates a cluster without starting it. Modules that only one kind needs are loaded only for that kind. */
+/** Creates a cluster without starting it. */
 export async function createCluster(request: ClusterRequest): Promise<Cluster> {
   const cluster = await clusterOf(request);
   const { regions } = request.plan;
   return regions && request.kind !== 'simulation' ? atDistance(cluster, regions) : cluster;
 }
 
-async function clusterOf({
-  kind,
-  plan,
-  target,
-  source,
-  dir,
-  hasFaultyDisks,
-  onLog,
-  onGroundTruth,
-  onMessage,
-  onNote,
-}: ClusterRequest): Promise<Cluster> {
+async function clusterOf(request: ClusterRequest): Promise<Cluster> {
+  const { kind, plan, target, source, dir, hasFaultyDisks, onLog, onGroundTruth, onNote } = request;
   if (kind === 'simulation') return new Simulation(plan, target.start, { onLog, onGroundTruth });
-  if (target.nodes?.form === 'maelstrom') {
-    return maelstromCluster(plan, dir, onMessage);
-  }
+  if (target.nodes?.form === 'maelstrom') return maelstromCluster(request);
   const inContainers = { memoryMb: plan.containerMemoryMb, hasFaultyDisks, note: onNote };
   if (isServer(target.nodes) || isExisting(target.nodes)) {
     const { client } = target;
-    if (!client) throw new ModuleError(`The target ${target.name} has nodes, but no client.`);
+    if (!client) throw new ModuleError(`Target ${target.name} has nodes, but no client.`);
     const { nodes, options, bugs, keys } = plan;
     const cwd = source ? dirname(source.file) : process.cwd();
     const common = { client, nodes, options, keys, dir: resolve(dir), cwd };
@@ -100,76 +90,57 @@ async function clusterOf({
     : import('../cluster/docker/docker-cluster.js').then(({ createDockerCluster }) =>
         createDockerCluster({ ...replicas, ...inContainers }),
       ));
-  return {
-    ...cluster,
-    async stop() {
-      try {
-        await cluster.stop();
-      } finally {
-        await remove();
-      }
-    },
-  };
+  return { ...cluster, stop: () => cluster.stop().finally(remove) };
 }
 
-/** Workload whose nodes receive a list of their neighbours. */
-const WITH_TOPOLOGY = 'broadcast';
-
-/** Creates the cluster of a plan whose nodes speak Maelstrom's protocol. */
-export function maelstromCluster(plan: Plan, dir: string, onCarried: (carried: Carried) => void): Cluster {
-  const options = plan.options as unknown as MaelstromOptions;
-  const { bin, topology } = options;
+function maelstromCluster({ plan, dir, onMessage }: ClusterRequest): Cluster {
+  const { bin, topology, latency, loss, duplication } = plan.options as unknown as MaelstromOptions;
+  const fixedLatency = latency === null ? {} : { minLatencyMs: latency, meanLatencyMs: 0 };
   return createMaelstromCluster({
     program: findProgram(bin),
     nodes: plan.nodes,
     seed: plan.seed,
-    network: networkOf(plan.network, options),
-    ...(plan.workload === WITH_TOPOLOGY && { topology: topologyOf(topology, plan.nodes) }),
+    // As in Maelstrom, messages are lost or duplicated only on request.
+    network: { ...plan.network, ...fixedLatency, loss, duplication },
+    ...(plan.workload === 'broadcast' && { topology: topologyOf(topology, plan.nodes) }),
     dir,
-    onCarried,
+    onCarried: onMessage,
   });
 }
 
-/** Returns the plan's network without loss and duplication, because Maelstrom's has neither by default. */
-function networkOf(network: NetworkPlan, { latency, loss, duplication }: MaelstromOptions): NetworkPlan {
-  const fixed = latency === null ? {} : { minLatencyMs: latency, meanLatencyMs: 0 };
-  return { ...network, ...fixed, loss, duplication };
-}
-
-/** The module that runs on real clusters. It exports `start`. */
-export interface ReplicaModule {
+/** The module that replica processes load, which exports `start`, and a function that removes its temporary files. */
+interface ReplicaModule {
   readonly module: URL;
-  /** Removes the temporary files that were made for it. */
   readonly remove: () => Promise<void>;
 }
 
-/** Defines `require`, with which CommonJS packages load Node's modules. */
+/** Defines `require`, which bundled CommonJS packages use to load Node's built-in modules. */
 const REQUIRE = `import { createRequire as _createRequire } from 'node:module'; const require = _createRequire(import.meta.url);`;
 
 /**
- * Returns the target's module for replicas if it names one. Otherwise bundles the module from which the target was loaded,
- * with all packages that it uses, into one file.
- * @throws ModuleError if the target was not loaded from a module, or that cannot be bundled
+ * Returns the target's replica module if it has one. Otherwise bundles the target's source module and its
+ * dependencies.
+ * @throws ModuleError if the target has no source module, or bundling fails
  */
-export async function replicaModule(target: Target, source: Source | undefined): Promise<ReplicaModule> {
+async function replicaModule(target: Target, source: Source | undefined): Promise<ReplicaModule> {
   if (target.module) return { module: target.module, remove: () => Promise.resolve() };
   if (!source) {
     throw new ModuleError(
-      `Real clusters run the replicas of ${target.name} in processes of their own: let its "module" name the module that exports "start", or load the target from a file.`,
+      `Real clusters run the replicas of ${target.name} in separate processes. Set its "module" to the module that exports "start", or load the target from a file.`,
     );
   }
   const folder = await mkdtemp(join(tmpdir(), 'splitbrain-replica-'));
   const remove = (): Promise<void> => rm(folder, { recursive: true, force: true });
   const outfile = join(folder, 'replica.mjs');
-  const own = (path: string): string => compiledFile(new URL(path, import.meta.url));
-  const text = JSON.stringify;
+  const definitions = compiledFile(new URL('./definitions.js', import.meta.url));
+  const quote = JSON.stringify;
   try {
     const { build } = await import('esbuild');
     await build({
       stdin: {
-        contents: `import * as exported from ${text(source.file)};
-import { definitionsIn } from ${text(own('./definitions.js'))};
-export const { start } = definitionsIn(exported).targets.find(({ name }) => name === ${text(target.name)});`,
+        contents: `import * as exported from ${quote(source.file)};
+import { definitionsIn } from ${quote(definitions)};
+export const { start } = definitionsIn(exported).targets.find(({ name }) => name === ${quote(target.name)});`,
         resolveDir: dirname(source.file),
       },
       outfile,
@@ -182,9 +153,10 @@ export const { start } = definitionsIn(exported).targets.find(({ name }) => name
       plugins: [
         {
           name: 'splitbrain',
-          // The unbundled modules of this installation, which the user's project need not have installed.
-          setup: (building) =>
-            building.onResolve({ filter: /^splitbrain(\/|$)/ }, ({ path }) => ({
+          // Use the unbundled modules of this installation, because the user's project may not have splitbrain
+          // installed.
+          setup: (bundler) =>
+            bundler.onResolve({ filter: /^splitbrain(\/|$)/ }, ({ path }) => ({
               path: createRequire(join(dist, 'package.json')).resolve(path),
             })),
         },

@@ -5,8 +5,8 @@ import type { Deadline } from '../api/checker.js';
 const MAX_TIMEOUT_MS = 2 ** 32 - 1;
 
 /**
- * Returns a deadline this many milliseconds from now: `judge(history, { deadline: deadlineIn(5_000) })`. It uses the
- * watchdog of `node:vm`, which terminates synchronous code wherever it is, and which that code cannot catch.
+ * Returns a deadline for checking, such as `check(history, { deadline: deadlineIn(5_000) })`. It uses the watchdog of
+ * `node:vm`, which can terminate synchronous code at any point and cannot be caught by it.
  */
 export function deadlineIn(timeoutMs: number): Deadline {
   const script = new Script('work()');
@@ -33,6 +33,6 @@ export function deadlineIn(timeoutMs: number): Deadline {
   };
 }
 
-/** Starts an optional time limit for checkers. Returns undefined if there is none. */
+/** Starts the checkers' time limit, if there is one. */
 export const startTimeout = (timeoutMs: number | undefined): Deadline | undefined =>
   timeoutMs === undefined ? undefined : deadlineIn(timeoutMs);

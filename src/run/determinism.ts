@@ -1,3 +1,5 @@
+// Detects nondeterminism in a target, by comparing two simulations of the same plan.
+
 import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
 import { type Checkpoint, EVENTS_PER_CHECKPOINT } from '../cluster/simulation/timeline.js';
@@ -8,13 +10,13 @@ import { withAllOptions } from './draw-plan.js';
 
 /** The first difference between two runs of one plan. */
 export interface Divergence {
-  /** Number of the first event that differs, from 0. */
+  /** The index of the first event that differs. */
   readonly number: number;
   readonly one: TracedEvent | undefined;
   readonly other: TracedEvent | undefined;
 }
 
-/** Simulates a plan twice and compares every event. Returns undefined if the runs are equal. */
+/** Simulates a plan twice and compares every event. Returns undefined if the runs are identical. */
 export async function verifyDeterminism(
   plan: Plan,
   {
@@ -30,22 +32,29 @@ export async function verifyDeterminism(
 
 /** Describes a divergence in a sentence. */
 export function describeDivergence({ number, one, other }: Divergence): string {
-  const words = (event: TracedEvent | undefined): string =>
-    event
-      ? `${[event.kind, event.type, event.from && `from ${event.from}`, event.place && `at ${event.place}`].filter(Boolean).join(' ')} at ${(event.at / 1e6).toFixed(6)} ms`
-      : 'nothing, because the run had ended';
-  return `The two runs differ from event ${number} on: the first had ${words(one)}; the second had ${words(other)}.`;
+  return `The two runs diverge at event ${number}: the first had ${describeEvent(one)}; the second had ${describeEvent(other)}.`;
 }
 
-/** Describes between which events two runs first differ, by their checkpoints; undefined if these are equal. */
+function describeEvent(event: TracedEvent | undefined): string {
+  if (!event) return 'nothing, because the run had ended';
+  const parts = [
+    event.kind,
+    event.type,
+    event.from && `from ${event.from}`,
+    event.place && `at ${event.place}`,
+  ];
+  return `${parts.filter(Boolean).join(' ')} at ${(event.at / 1e6).toFixed(6)} ms`;
+}
+
+/** Describes the range of events in which two runs diverge. Returns undefined if their checkpoints match. */
 export function describeCheckpointMismatch(
-  one: readonly Checkpoint[],
-  other: readonly Checkpoint[],
+  expected: readonly Checkpoint[],
+  actual: readonly Checkpoint[],
 ): string | undefined {
-  const index = one.findIndex(({ hash }, place) => hash !== other[place]?.hash);
+  const index = expected.findIndex(({ hash }, position) => hash !== actual[position]?.hash);
   if (index < 0) return undefined;
-  const ms = (place: number): string => `${((one[place]?.at ?? 0) / 1e6).toFixed(3)} ms`;
-  if (index === 0) return 'They differ from the first event on.';
+  const ms = (position: number): string => `${((expected[position]?.at ?? 0) / 1e6).toFixed(3)} ms`;
+  if (index === 0) return 'They diverge at the first event.';
   const first = (index - 1) * EVENTS_PER_CHECKPOINT;
-  return `They begin to differ between events ${first} and ${first + EVENTS_PER_CHECKPOINT}, from ${ms(index - 1)} to ${ms(index)}.`;
+  return `They diverge between events ${first} and ${first + EVENTS_PER_CHECKPOINT}, from ${ms(index - 1)} to ${ms(index)}.`;
 }

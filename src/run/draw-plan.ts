@@ -1,73 +1,195 @@
+// Turns settings into a plan, and checks that a stored plan can run.
+
 import type { Arbitrary } from 'fast-check';
-import type { z } from 'zod';
 import type { ClusterKind } from '../api/cluster.js';
 import { defaultFinalRounds, type Plan } from '../api/plan.js';
-import { longestRoundTripMs } from '../api/regions.js';
-import type { ConvergenceBound, Target } from '../api/target.js';
+import { longestRoundTripMs, regionsWith } from '../api/regions.js';
+import type { Target } from '../api/target.js';
 import { requirementsIn } from '../api/verdict.js';
-import { type StepDraft, userName, type Workload, type WorkloadContext } from '../api/workload.js';
-import { findNamed, interned } from '../base/collections.js';
+import {
+  type OperationDraft,
+  type StepDraft,
+  userName,
+  type Workload,
+  type WorkloadContext,
+} from '../api/workload.js';
+import { definedFields, findNamed, interned } from '../base/collections.js';
+import { pluralize } from '../base/format.js';
 import { guaranteesNamed } from '../check/pipeline/registry.js';
+import { faultKindsOf } from '../plan/edit-plan.js';
 import { generatePlan } from '../plan/generate-plan.js';
 import { type Catalog, modulesOf } from './catalog.js';
-import { ownCheckersOf } from './claims.js';
+import { customCheckersOf } from './claims.js';
 import { type RunSettings, SettingsError } from './settings.js';
-import { requireFaults, requirePlaces } from './supported-faults.js';
+import { requireFaults } from './supported-faults.js';
 import { scaleReplicaTimeouts } from './timeouts.js';
 import { requireTrusted } from './trust.js';
-import {
-  optionProblems,
-  placesOf,
-  requireCapacity,
-  requireCluster,
-  requireContainers,
-  requireMeasure,
-  requireNodes,
-  requireService,
-  requireStartable,
-} from './validate-settings.js';
+import { parseOptions, requireCluster, requireVersion, validateSettings } from './validate-settings.js';
 
-/** Returns names of keys: `x`, `y`, `z`, then `k4`, `k5`, … A few keys then read well. */
-function keyNames(count: number): string[] {
-  return Array.from({ length: count }, (_, index) => ['x', 'y', 'z'][index] ?? interned(`k${index + 1}`));
-}
-
-/** Returns the rounds of a workload's final phase that the clients of a target support. */
-function askedOf(
-  { operations }: Target,
-  { final: wanted = defaultFinalRounds }: Workload,
-): { final?: Plan['final'] & {} } {
-  const final = wanted.filter(({ f }) => operations.includes(f));
-  return wanted === defaultFinalRounds && final.length === wanted.length ? {} : { final };
-}
-
-function parsed<T>(schema: z.ZodType<T>, given: unknown, whose: string): T {
-  const result = schema.safeParse(given);
-  if (result.success) return result.data;
-  throw new SettingsError([`${whose}:`, ...optionProblems(schema, given)].join('\n  '));
-}
+/** The longest quiescence period, in milliseconds, that a target's convergence bound can impose. */
+const MAX_QUIESCENCE_MS = 60_000;
 
 /**
- * Returns a plan with a value for every option of its target. Plans that are older than an option get its default, which
- * is the behaviour from before the option.
- * @throws SettingsError if the target no longer has an option of the plan, or no longer takes its value
+ * Generates the plan for some settings and their seed.
+ * @throws SettingsError or UnknownNameError if the settings are inconsistent or contain an unknown name
+ */
+export function drawPlan(settings: RunSettings, catalog: Catalog): Plan {
+  const { seed, bugs, timeLimitMs, operationTimeoutMs, minEvidence } = settings;
+  const { rate, concurrency, faults: kinds, faultIntervalMs, faultDurationMs } = settings;
+  const target = catalog.target(settings.target);
+  const workload = catalog.workload(settings.workload);
+  validateSettings(settings, target, workload, catalog);
+  const faults = kinds.map((kind) => catalog.fault(kind));
+  const planted = bugs.map((bug) =>
+    findNamed(`planted bug of ${target.name}`, target.bugs, bug, ({ name }) => name),
+  );
+  const givenOptions = parseOptions(
+    target.options(settings.nodes),
+    Object.assign({}, ...planted.map((bug) => bug.options), settings.options),
+    `Invalid options for ${target.name} on ${pluralize(settings.nodes, 'node')}`,
+  );
+  const plantedHere = planted.filter((bug) => bug.workload === workload.name);
+  const workloadOptions = parseOptions(
+    workload.options,
+    Object.assign({}, ...plantedHere.map((bug) => bug.workloadOptions), settings.workloadOptions),
+    `Invalid options for workload ${workload.name}`,
+  );
+  const regions = settings.regions && regionsWith(settings.regions, concurrency);
+  const nodes = regions ? Object.keys(regions.nodes) : nodeNames(target, settings.nodes);
+  const adminCommands = faults.flatMap(({ adminCommand }) => adminCommand ?? []);
+  const problem = target.validate?.(givenOptions, nodes, adminCommands, workload.operations);
+  if (problem !== undefined) throw new SettingsError(problem);
+
+  const hasFinalReads = workload.final?.length !== 0;
+  const boundMs = (hasFinalReads && target.convergenceBound?.(givenOptions, kinds).withinMs) || 0;
+  const quiescenceMs = Math.max(settings.quiescenceMs, boundMs <= MAX_QUIESCENCE_MS ? boundMs : 0);
+  const roundTripMs = regions && longestRoundTripMs(regions);
+  const scaled = scaleReplicaTimeouts(target, { nodes, options: givenOptions, quiescenceMs }, roundTripMs);
+  const options = { ...givenOptions, ...scaled?.timeouts };
+  if (!scaled) parsedOptions.set(options, { target, nodeCount: nodes.length, options });
+
+  const checkers = customCheckersOf({ options, nodes }, target, workload, catalog);
+  const keys = keyNames(workload, workloadOptions);
+  const { devices } = workload;
+  // The order of the fields is that of plan.json.
+  return generatePlan({
+    seed,
+    target: target.name,
+    workload: workload.name,
+    ...definedFields({ modules: nonEmpty(modulesOf(catalog, [target, workload, ...faults, ...checkers])) }),
+    nodes,
+    ...definedFields({ regions, capacity: settings.capacity }),
+    options,
+    bugs,
+    timeLimitMs,
+    operationTimeoutMs,
+    quiescenceMs: scaled?.quiescenceMs ?? quiescenceMs,
+    ...definedFields({
+      containerMemoryMb: settings.containerMemoryMb,
+      image: settings.image,
+      targetVersion: settings.targetVersion,
+    }),
+    minEvidence,
+    ...requirementsIn(settings),
+    ...definedFields({
+      required: nonEmpty(guaranteesNamed(settings.require ?? [], catalog.checkers)),
+      allowUnchecked: nonEmpty(guaranteesNamed(settings.allowUnchecked ?? [], catalog.checkers)),
+    }),
+    keys,
+    ...finalRounds(target, workload),
+    settings: { rate, concurrency, faults: kinds, faultIntervalMs, faultDurationMs, workloadOptions },
+    quorum: target.quorumSize?.(options, nodes.length),
+    known: catalog,
+    userOf: devices === undefined ? undefined : (client) => userName(client, devices),
+    step: (client) =>
+      validatedSteps(workload, { client, nodeCount: nodes.length, keys, options: workloadOptions }),
+  });
+}
+
+const nonEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
+
+function nodeNames({ nodes }: Target, count: number): string[] {
+  const { names, nameOf = (index: number) => names?.[index] ?? `n${index + 1}` } = nodes ?? {};
+  return Array.from({ length: count }, (_, index) => interned(nameOf(index)));
+}
+
+/** Returns `x`, `y`, `z`, `k4`, `k5` and so on, unless the workload renames them. A single-object workload has none. */
+function keyNames(workload: Workload, { keys = 0 }: { readonly keys?: number }): readonly string[] {
+  const names = Array.from(
+    { length: keys },
+    (_, index) => ['x', 'y', 'z'][index] ?? interned(`k${index + 1}`),
+  );
+  return workload.keyNames?.(names) ?? names;
+}
+
+/** Returns the workload's final rounds that the target supports, unless they are the default ones. */
+function finalRounds(target: Target, { final: rounds = defaultFinalRounds }: Workload): Pick<Plan, 'final'> {
+  const final = rounds.filter(({ f }) => target.operations.includes(f));
+  return rounds === defaultFinalRounds && final.length === rounds.length ? {} : { final };
+}
+
+/** Thrown if a workload generates an invalid operation. */
+export class WorkloadError extends Error {
+  override readonly name = 'WorkloadError';
+}
+
+/** Returns the arbitrary of a client's steps, which throws a `WorkloadError` when it generates an invalid one. */
+function validatedSteps<Options extends object>(
+  workload: Workload<Options>,
+  context: WorkloadContext<Options>,
+): Arbitrary<StepDraft> {
+  const { name, operations } = workload;
+  const { nodeCount } = context;
+  const steps = workload.step(context) as Arbitrary<StepDraft> | undefined;
+  if (typeof steps?.map !== 'function' || typeof steps.generate !== 'function') {
+    throw new WorkloadError(
+      `step() of workload ${name} must return a fast-check arbitrary, such as fc.constant({ f: 'read', key: keys[0], node: 0 }).`,
+    );
+  }
+  const invalid = (draft: unknown, rule: string): WorkloadError =>
+    new WorkloadError(`Workload ${name} generated ${JSON.stringify(draft)}, but ${rule}.`);
+  return steps.map((step) => {
+    for (const draft of Array.isArray(step) ? (step as readonly unknown[]) : [step]) {
+      const { f, node } = (draft ?? {}) as OperationDraft;
+      if (!operations.includes(f))
+        throw invalid(draft, `f must be one of its operations: ${operations.join(', ')}`);
+      if (!Number.isInteger(node) || node < 0 || node >= nodeCount) {
+        throw invalid(
+          draft,
+          `node must be an index from 0 to ${nodeCount - 1}, because there are ${nodeCount} nodes`,
+        );
+      }
+    }
+    return step;
+  });
+}
+
+/** A cache: the thousands of candidates of a shrink share their options, and parsing takes a tenth of a short run. */
+const parsedOptions = new WeakMap<
+  Plan['options'],
+  { readonly target: Target; readonly nodeCount: number; readonly options: Plan['options'] }
+>();
+
+/**
+ * Fills in the defaults of target options that were added after the plan was written.
+ * @throws SettingsError if the target no longer accepts one of the plan's options
  */
 export function withAllOptions(plan: Plan, catalog: Catalog): Plan {
   const target = catalog.target(plan.target);
   const nodeCount = plan.nodes.length;
-  let known = completed.get(plan.options);
-  if (known?.target !== target || known.nodeCount !== nodeCount) {
-    const whose = `Options of ${target.name} in the plan of seed ${plan.seed}`;
-    known = { target, nodeCount, options: parsed(target.options(nodeCount), plan.options, whose) };
-    completed.set(plan.options, known);
+  let cached = parsedOptions.get(plan.options);
+  if (cached?.target !== target || cached.nodeCount !== nodeCount) {
+    const heading = `Invalid options for ${target.name} in the plan of seed ${plan.seed}`;
+    cached = { target, nodeCount, options: parseOptions(target.options(nodeCount), plan.options, heading) };
+    parsedOptions.set(plan.options, cached);
   }
-  return { ...plan, options: known.options };
+  return { ...plan, options: cached.options };
 }
 
 /**
- * Returns a plan with a value for every option, after checking that the cluster can run it.
- * @throws SettingsError or UnknownNameError if it names something unknown, or something that the cluster cannot do
- * @throws UntrustedError if it comes from a file, and needs code that the user has not named
+ * Checks that a plan can run on a cluster, and returns it with all options filled in.
+ * @throws SettingsError or UnknownNameError if it needs something unknown, or something that the cluster lacks
+ * @throws UntrustedError if it was read from a file and needs code that the user has not allowed
  */
 export function runnablePlan(plan: Plan, cluster: ClusterKind, catalog: Catalog): Plan {
   requireTrusted(plan, catalog);
@@ -75,163 +197,12 @@ export function runnablePlan(plan: Plan, cluster: ClusterKind, catalog: Catalog)
   const target = catalog.target(plan.target);
   catalog.workload(plan.workload);
   requireCluster(target, cluster);
-  requireContainers({ cluster, targetVersion: plan.targetVersion }, target);
-  requireStartable(target, complete.options);
-  const kinds = [...new Set(plan.faults.map(({ kind }) => kind))];
-  requireFaults(kinds, cluster, target, catalog);
-  return complete;
-}
-
-/** Completed options. Thousands of plans share them while one is made smaller, and completing them takes a tenth of a short run. */
-const completed = new WeakMap<
-  Plan['options'],
-  { readonly target: Target; readonly nodeCount: number; readonly options: Plan['options'] }
->();
-
-/** Maximum time, in milliseconds, that a run waits by default for its replicas to settle. */
-const LONGEST_QUIET_MS = 60_000;
-
-/** Returns the pause before the final reads: that of the settings, or a longer one if the target's options need it. */
-function quietFor({ quiescenceMs }: RunSettings, settling: ConvergenceBound | undefined): number {
-  const needed = settling?.withinMs ?? 0;
-  return needed <= LONGEST_QUIET_MS ? Math.max(quiescenceMs, needed) : quiescenceMs;
-}
-
-/**
- * Draws a plan from settings and their seed.
- * @throws SettingsError if something in them does not exist or does not fit
- */
-export function drawPlan(settings: RunSettings, catalog: Catalog): Plan {
-  const target = catalog.target(settings.target);
-  const workload = catalog.workload(settings.workload);
-  requireCluster(target, settings.cluster);
-  requireNodes(target, settings.nodes);
-  requireMeasure(settings);
-  requireCapacity(settings);
-  requireContainers(settings, target);
-  requireService(target, workload, catalog);
-  requireFaults(settings.faults, settings.cluster, target, catalog);
-  const regions = placesOf(settings, target);
-  requirePlaces(settings.faults, regions, catalog);
-  const planted = settings.bugs.map((bug) =>
-    findNamed(`planted bug of ${target.name}`, target.bugs, bug, ({ name }) => name),
-  );
-  const given = parsed(
-    target.options(settings.nodes),
-    Object.assign({}, ...planted.map((bug) => bug.options), settings.options),
-    `Options of ${target.name} on ${settings.nodes} ${settings.nodes === 1 ? 'node' : 'nodes'}`,
-  );
-  const workloadOptions = parsed(
-    workload.options,
-    Object.assign(
-      {},
-      ...planted.map((bug) => (bug.workload === workload.name ? bug.workloadOptions : {})),
-      settings.workloadOptions,
-    ),
-    `Knobs of the workload ${workload.name}`,
-  );
-  const { names, nameOf = (at: number) => names?.[at] ?? `n${at + 1}` } = target.nodes ?? {};
-  const nodes = regions
-    ? Object.keys(regions.nodes)
-    : Array.from({ length: settings.nodes }, (_, index) => interned(nameOf(index)));
-  const orders = settings.faults.flatMap((kind) => catalog.fault(kind).adminCommand ?? []);
-  const refused = target.validate?.(given, nodes, orders, workload.operations);
-  if (refused !== undefined) throw new SettingsError(refused);
-  // The only object of some workloads has no name.
-  const plain = keyNames((workloadOptions as { readonly keys?: number }).keys ?? 0);
-  const keys = workload.keyNames?.(plain) ?? plain;
-  // Replicas that are far apart need longer timeouts.
-  const hasFinalReads = workload.final?.length !== 0;
-  const usualMs = quietFor(
-    settings,
-    hasFinalReads ? target.convergenceBound?.(given, settings.faults) : undefined,
-  );
-  const patience = scaleReplicaTimeouts(
-    target,
-    { nodes, options: given, quiescenceMs: usualMs },
-    regions && longestRoundTripMs(regions),
-  );
-  const options = { ...given, ...patience?.timeouts };
-  if (!patience) completed.set(options, { target, nodeCount: nodes.length, options });
-  const quorum = target.quorumSize?.(options, nodes.length);
-  const { devices } = workload;
-  const required = guaranteesNamed(settings.require ?? [], catalog.checkers);
-  const allowUnchecked = guaranteesNamed(settings.allowUnchecked ?? [], catalog.checkers);
-  const faults = settings.faults.map((kind) => catalog.fault(kind));
-  const modules = modulesOf(catalog, [
-    target,
-    workload,
-    ...faults,
-    ...ownCheckersOf({ options, nodes }, target, workload, catalog),
-  ]);
-  return generatePlan({
-    seed: settings.seed,
-    target: target.name,
-    workload: workload.name,
-    ...(modules.length > 0 && { modules }),
-    nodes,
-    ...(regions && { regions }),
-    ...(settings.capacity !== undefined && { capacity: settings.capacity }),
-    options,
-    bugs: settings.bugs,
-    timeLimitMs: settings.timeLimitMs,
-    operationTimeoutMs: settings.operationTimeoutMs,
-    quiescenceMs: patience?.quiescenceMs ?? usualMs,
-    ...(settings.containerMemoryMb !== undefined && { containerMemoryMb: settings.containerMemoryMb }),
-    ...(settings.image !== undefined && { image: settings.image }),
-    ...(settings.targetVersion !== undefined && { targetVersion: settings.targetVersion }),
-    minEvidence: settings.minEvidence,
-    ...requirementsIn(settings),
-    ...(required.length > 0 && { required }),
-    ...(allowUnchecked.length > 0 && { allowUnchecked }),
-    keys,
-    ...askedOf(target, workload),
-    ...(quorum !== undefined && { quorum }),
-    rate: settings.rate,
-    concurrency: settings.concurrency,
-    faults: settings.faults,
-    faultIntervalMs: settings.faultIntervalMs,
-    faultDurationMs: settings.faultDurationMs,
-    workloadOptions,
-    known: catalog,
-    ...(devices !== undefined && { userOf: (client) => userName(client, devices) }),
-    step: (client) => stepOf(workload, { client, nodeCount: nodes.length, keys, options: workloadOptions }),
-  });
-}
-
-/** Thrown if a workload draws an impossible operation. The message shows a possible one. */
-export class WorkloadError extends Error {
-  override readonly name = 'WorkloadError';
-}
-
-/**
- * Returns the arbitrary from which a client's steps are drawn. Each step is checked.
- * @throws WorkloadError at once if the workload returns no arbitrary, and while drawing if an operation is impossible
- */
-export function stepOf<Options extends object>(
-  workload: Workload<Options>,
-  context: WorkloadContext<Options>,
-): Arbitrary<StepDraft> {
-  const { name, operations } = workload;
-  const { nodeCount } = context;
-  const drawn = workload.step(context) as Arbitrary<StepDraft> | undefined;
-  if (typeof drawn?.map !== 'function' || typeof drawn.generate !== 'function') {
-    throw new WorkloadError(
-      `The function step of the workload ${name} must return an arbitrary of fast-check, such as fc.constant({ f: 'read', key: keys[0], node: 0 }).`,
-    );
+  requireVersion(target, cluster, plan.targetVersion);
+  try {
+    target.nodes?.checkPrerequisites?.(complete.options);
+  } catch (error) {
+    throw new SettingsError((error as Error).message);
   }
-  return drawn.map((step) => {
-    for (const draft of Array.isArray(step) ? (step as readonly unknown[]) : [step]) {
-      const { f, node } = (draft ?? {}) as { readonly f?: unknown; readonly node?: unknown };
-      const why = !operations.includes(f as string)
-        ? `f must be one of its operations: ${operations.join(', ')}`
-        : !Number.isInteger(node) || (node as number) < 0 || (node as number) >= nodeCount
-          ? `node must be a position from 0 to ${nodeCount - 1}, as there are ${nodeCount} nodes`
-          : undefined;
-      if (why !== undefined) {
-        throw new WorkloadError(`The workload ${name} drew ${JSON.stringify(draft)}, but ${why}.`);
-      }
-    }
-    return step;
-  });
+  requireFaults(faultKindsOf(plan), cluster, target, catalog);
+  return complete;
 }

@@ -1,201 +1,179 @@
-import type { ClusterKind } from '../api/cluster.js';
+// This folder executes one plan and stores the result: settings → plan → cluster → history → verdict → reports.
+//
+// Invariants: the cluster is always torn down; the history on disk is complete up to the moment when the run stopped;
+// and every stage can be repeated from the files of the stage before it.
+//
+// Reading order: settings.ts and catalog.ts (the inputs); draw-plan.ts; this file and controller/ (execution);
+// claims.ts and check-run.ts (the verdict); stages.ts and record.ts (reporting); run-folder.ts and trust.ts (files).
+
+import type { Cluster, ClusterKind } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
+import { definedFields } from '../base/collections.js';
 import { LineWriter } from '../base/files.js';
 import { discardNodeFiles } from '../cluster/log-file.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
-import type { Checkpoint } from '../cluster/simulation/timeline.js';
 import type { HistoryEvent } from '../history/event.js';
 import { hashFile, HistoryWriter } from '../history/formats/jsonl.js';
 import { formatGroundTruthEvent, type GroundTruthEvent } from '../history/ground-truth.js';
 import { formatJson } from '../history/json.js';
+import { faultKindsOf } from '../plan/edit-plan.js';
 import type { Catalog } from './catalog.js';
 import { scannerFor } from './controller/log-scanner.js';
 import { type Progress, runPlan } from './controller/run-plan.js';
 import { createCluster } from './create-cluster.js';
 import { runnablePlan } from './draw-plan.js';
-import { FigureCount, MessageFile } from './message-log.js';
-import { NodeLogs, readNodeLogs, scanLogFiles } from './node-logs.js';
+import { MessageLog } from './message-log.js';
+import { NodeLogWriter, readNodeLogs, scanLogFiles } from './node-logs.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
-import { type Stall, type Stalls, stallsOf, watchController } from './stalls.js';
+import { stallsOf, watchController } from './stalls.js';
 import { needsFaultyDisks } from './supported-faults.js';
-import {
-  type ClientPatience,
-  type ReplicaPatience,
-  scaleClientTimeout,
-  scaleReplicaTimeouts,
-} from './timeouts.js';
+import { scaleClientTimeout, scaleReplicaTimeouts } from './timeouts.js';
 import { version } from './version.js';
 
+/** The options of `executeRun`. */
 export interface ExecuteOptions {
   readonly plan: Plan;
-  /** Catalogue of the plan's target, workload and faults; default: that of splitbrain. */
   readonly catalog: Catalog;
   readonly cluster: ClusterKind;
   readonly folder: RunFolder;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: (progress: Progress) => void;
-  /** Called when the nodes are ready, with the time that it took in milliseconds. */
+  /** Called when the nodes are ready, with the startup time in milliseconds. */
   readonly onReady?: (ms: number) => void;
-  /** Called with notes about long steps before the nodes are ready. */
+  /** Called with a description of each slow startup step. */
   readonly onNote?: (text: string) => void;
 }
 
 /**
- * Runs a plan on a cluster and records the history. Whatever happens, the cluster is removed in the end, and the history
- * contains everything up to then. Rejects with the signal's reason if it is aborted, and with the error if a file cannot be
- * written.
+ * Runs a plan on a cluster and records it in a directory. Rejects with the signal's reason if it is aborted, and with
+ * the I/O error if a file cannot be written.
  */
 export async function executeRun(options: ExecuteOptions): Promise<RunEnvironment> {
-  const { folder, catalog, onProgress, onReady } = options;
-  const plan = runnablePlan(options.plan, options.cluster, catalog);
+  const { folder, catalog, cluster: kind, onProgress, onReady, onNote = () => {} } = options;
+  const plan = runnablePlan(options.plan, kind, catalog);
   const target = catalog.target(plan.target);
-  const startedAt = new Date();
-  const began = performance.now();
+  const isSimulated = kind === 'simulation';
+  const startedAt = new Date().toISOString();
+  const startMs = performance.now();
   folder.writePlan(plan);
-  const logs = new NodeLogs(folder.logs);
-  const writer = new HistoryWriter(folder.historyFile, { batch: options.cluster === 'simulation' });
-  const groundTruth =
-    options.cluster === 'simulation' ? new LineWriter(folder.groundTruthFile, { batch: true }) : undefined;
-  const messages = new MessageFile(folder.messagesFile);
-  const count = new FigureCount();
-  const recording = new Recording();
-  const signal = AbortSignal.any([recording.signal, ...(options.signal ? [options.signal] : [])]);
-  // The logs of an existing cluster hold only the output of its commands.
-  const scanner = options.cluster === 'existing' ? undefined : scannerFor(plan.failOnLog);
+  const logs = new NodeLogWriter(folder.logs);
+  const history = new HistoryWriter(folder.historyFile, { batch: isSimulated });
+  const groundTruth = isSimulated ? new LineWriter(folder.groundTruthFile, { batch: true }) : undefined;
+  const messages = new MessageLog(folder.messagesFile);
+  // The logs of an existing cluster contain only the output of its commands.
+  const scanner = kind === 'existing' ? undefined : scannerFor(plan.failOnLog);
+
+  // An I/O error aborts the run instead of being thrown, so that a full disk is not blamed on a replica that logs.
+  const ioFailure = new AbortController();
+  const signal = AbortSignal.any([ioFailure.signal, ...(options.signal ? [options.signal] : [])]);
+  function record(write: () => void): void {
+    try {
+      if (!ioFailure.signal.aborted) write();
+    } catch (error) {
+      ioFailure.abort(error);
+    }
+  }
+
+  const newCluster = (clusterPlan: Plan): Promise<Cluster> =>
+    createCluster({
+      kind,
+      plan: clusterPlan,
+      target,
+      source: catalog.sources.get(target),
+      dir: folder.path,
+      hasFaultyDisks: faultKindsOf(plan).some((fault) =>
+        needsFaultyDisks(catalog.fault(fault), kind, target),
+      ),
+      onLog(node, atMs, text) {
+        scanner?.add(node, text);
+        record(() => logs.add(node, atMs, text));
+      },
+      onGroundTruth: (event) =>
+        record(() => groundTruth?.appendLine(formatGroundTruthEvent(event as GroundTruthEvent))),
+      onMessage: (message) => record(() => messages.add(message)),
+      onNote,
+    });
+
+  const observed: { -readonly [Field in keyof RunEnvironment]?: RunEnvironment[Field] } = {};
   let lastEvent: HistoryEvent | undefined;
-  let interrupted: string | undefined;
-  let eventHash: string | undefined;
-  let checkpoints: readonly Checkpoint[] | undefined;
-  let patience: ClientPatience | undefined;
-  let slower: ReplicaPatience | undefined;
-  let controllerStood: (() => Stall | undefined) | undefined;
-  let stalls: Stalls | undefined;
-  try {
-    const create = (own: Plan) =>
-      createCluster({
-        kind: options.cluster,
-        plan: own,
-        target,
-        source: catalog.sources.get(target),
-        dir: folder.path,
-        hasFaultyDisks: own.faults.some(({ kind }) =>
-          needsFaultyDisks(catalog.fault(kind), options.cluster, target),
-        ),
-        onLog(node, atMs, text) {
-          scanner?.add(node, text);
-          recording.write(() => logs.add(node, atMs, text));
-        },
-        onGroundTruth: (one) =>
-          recording.write(() => groundTruth?.appendLine(formatGroundTruthEvent(one as GroundTruthEvent))),
-        onMessage(carried) {
-          count.carried(carried);
-          recording.write(() => messages.add(carried));
-        },
-        onNote: (text) => options.onNote?.(text),
-      });
-    let cluster = await create(plan);
+
+  async function runOnCluster(): Promise<void> {
+    let cluster = await newCluster(plan);
+    let stopWatching: ReturnType<typeof watchController> | undefined;
     try {
       await cluster.start(signal);
-      patience = await scaleClientTimeout(cluster, plan);
-      const { operationTimeoutMs, roundTripMs } = patience;
-      slower = scaleReplicaTimeouts(target, plan, roundTripMs);
-      let paced = plan;
-      if (slower) {
-        const { timeouts, quiescenceMs } = slower;
-        options.onNote?.(
-          `Nodes answer only within ${roundTripMs} ms, so they start again with longer timeouts: ${formatJson(timeouts)}`,
+      const { roundTripMs, operationTimeoutMs } = await scaleClientTimeout(cluster, plan);
+      if (roundTripMs !== undefined) Object.assign(observed, { roundTripMs, operationTimeoutMs });
+      let scaledPlan = plan;
+      const scaled = scaleReplicaTimeouts(target, plan, roundTripMs);
+      if (scaled) {
+        const { timeouts, quiescenceMs } = scaled;
+        onNote(
+          `A round trip takes ${roundTripMs} ms. Restarting the nodes with longer timeouts: ${formatJson(timeouts)}`,
         );
-        paced = { ...plan, quiescenceMs, options: { ...plan.options, ...timeouts } };
+        observed.timeouts = timeouts;
+        scaledPlan = { ...plan, quiescenceMs, options: { ...plan.options, ...timeouts } };
         await cluster.stop();
-        // Nothing that the discarded cluster logged or stored is evidence about this run.
+        // The logs and data of the discarded cluster are not evidence about this run.
         discardNodeFiles(folder.path);
-        cluster = await create(paced);
+        cluster = await newCluster(scaledPlan);
         await cluster.start(signal);
       }
-      onReady?.(performance.now() - began);
-      if (options.cluster !== 'simulation') controllerStood = watchController();
+      onReady?.(performance.now() - startMs);
+      if (!isSimulated) stopWatching = watchController();
       await runPlan({
-        plan: { ...paced, operationTimeoutMs },
+        plan: { ...scaledPlan, operationTimeoutMs },
         cluster,
         target,
         faults: catalog,
         onEvent(event) {
           lastEvent = event;
-          count.happened(event);
-          recording.write(() => writer.append(event));
+          messages.observe(event);
+          record(() => history.append(event));
         },
-        onProgress: (progress) => {
-          recording.write(() => {
-            writer.flush();
-            groundTruth?.flush();
-          });
+        onProgress(progress) {
+          for (const file of [history, groundTruth]) record(() => file?.flush());
           onProgress?.(progress);
         },
         signal,
       });
-      if (cluster instanceof Simulation) ({ hash: eventHash, checkpoints } = cluster);
+      if (cluster instanceof Simulation) {
+        Object.assign(observed, { eventHash: cluster.hash, checkpoints: cluster.checkpoints });
+      }
     } finally {
-      const controller = controllerStood?.();
+      const controllerStall = stopWatching?.();
       await cluster.stop();
-      if (controllerStood) stalls = stallsOf(controller, readNodeLogs(folder.logs));
+      if (stopWatching) observed.stalls = stallsOf(controllerStall, readNodeLogs(folder.logs));
     }
-    if (
-      scanner &&
-      (options.cluster === 'simulation' || (await scanLogFiles(scanner, folder.path, plan.nodes)))
-    ) {
-      recording.write(() => writer.append(scanner.eventAfter(lastEvent)));
+  }
+
+  const environment = (): RunEnvironment => ({
+    cluster: kind,
+    splitbrain: version,
+    node: process.version,
+    platform: `${process.platform}-${process.arch}`,
+    startedAt,
+    wallMs: Math.round(performance.now() - startMs),
+    historyHash: hashFile(folder.historyFile),
+    ...definedFields({
+      groundTruthHash: groundTruth && hashFile(folder.groundTruthFile),
+      statistics: messages.statistics(),
+    }),
+    ...observed,
+  });
+
+  try {
+    await runOnCluster();
+    if (scanner && (isSimulated || (await scanLogFiles(scanner, folder.path, plan.nodes)))) {
+      record(() => history.append(scanner.eventAfter(lastEvent)));
     }
   } catch (error) {
-    interrupted = (error as Error).message;
+    observed.interrupted = (error as Error).message;
     throw error;
   } finally {
-    for (const file of [writer, groundTruth, logs, messages]) recording.write(() => file?.close());
-    recording.write(() => folder.write(folder.environmentFile, environment()));
+    for (const file of [history, groundTruth, logs, messages]) record(() => file?.close());
+    record(() => folder.write(folder.environmentFile, environment()));
   }
-  recording.signal.throwIfAborted();
+  ioFailure.signal.throwIfAborted();
   return environment();
-
-  function environment(): RunEnvironment {
-    const { figures } = count;
-    return {
-      cluster: options.cluster,
-      splitbrain: version,
-      node: process.version,
-      platform: `${process.platform}-${process.arch}`,
-      startedAt: startedAt.toISOString(),
-      wallMs: Math.round(performance.now() - began),
-      historyHash: hashFile(folder.historyFile),
-      ...(patience?.roundTripMs !== undefined && patience),
-      ...(slower && { timeouts: slower.timeouts }),
-      ...(stalls && { stalls }),
-      ...(figures && { statistics: figures }),
-      ...(groundTruth && { groundTruthHash: hashFile(folder.groundTruthFile) }),
-      ...(eventHash !== undefined && { eventHash }),
-      ...(checkpoints && { checkpoints }),
-      ...(interrupted !== undefined && { interrupted }),
-    };
-  }
-}
-
-/**
- * Writes the events of a run to files. The first error of a file ends the run, but is not thrown to the caller: a simulated
- * replica that logs a line must not be blamed for a full disk.
- */
-export class Recording {
-  readonly #failed = new AbortController();
-
-  /** Aborted with the error if something cannot be written. */
-  get signal(): AbortSignal {
-    return this.#failed.signal;
-  }
-
-  /** Calls `write`, unless an earlier call has failed. */
-  write(write: () => void): void {
-    if (this.#failed.signal.aborted) return;
-    try {
-      write();
-    } catch (error) {
-      this.#failed.abort(error);
-    }
-  }
 }

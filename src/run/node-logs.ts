@@ -1,3 +1,7 @@
+// The logs of a run's nodes, in `logs/<node>.log`. A simulated node's lines start with the run's time. A real node's
+// lines start with its own uptime, and are interleaved with the controller's notes (`--- started at 12 ms`), from which
+// they are converted to the run's time when they are read.
+
 import {
   closeSync,
   createReadStream,
@@ -19,123 +23,105 @@ import { fileNameFor } from '../base/file-name.js';
 import { logFileOf } from '../cluster/log-file.js';
 import { OPERATIONS_BEGIN } from '../cluster/real-time.js';
 import type { LogScanner } from './controller/log-scanner.js';
+import type { NodeLog } from './record.js';
 
-/** Formats a line of a log: milliseconds, then the text of the node. */
-export function logLine(atMs: number, text: string): string {
-  return `${atMs.toFixed(3)} ${text}`;
-}
+/** Formats a log line. */
+export const logLine = (atMs: number, text: string): string => `${atMs.toFixed(3)} ${text}`;
 
-/** Writes the log lines of simulated nodes to `logs/<node>.log`, each with its virtual time. */
-export class NodeLogs {
-  readonly #dir: string;
-  readonly #files = new Map<string, number>();
+/** Writes the logs of simulated nodes. */
+export class NodeLogWriter {
+  readonly #directory: string;
+  readonly #descriptors = new Map<string, number>();
 
-  constructor(dir: string) {
-    this.#dir = dir;
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
   add(node: string, atMs: number, text: string): void {
-    let file = this.#files.get(node);
-    if (file === undefined) {
-      mkdirSync(this.#dir, { recursive: true });
-      file = openSync(join(this.#dir, `${fileNameFor(node)}.log`), 'w');
-      this.#files.set(node, file);
+    let descriptor = this.#descriptors.get(node);
+    if (descriptor === undefined) {
+      mkdirSync(this.#directory, { recursive: true });
+      descriptor = openSync(join(this.#directory, `${fileNameFor(node)}.log`), 'w');
+      this.#descriptors.set(node, descriptor);
     }
-    writeSync(file, `${logLine(atMs, text)}\n`);
+    writeSync(descriptor, `${logLine(atMs, text)}\n`);
   }
 
   close(): void {
-    for (const file of this.#files.values()) closeSync(file);
-    this.#files.clear();
+    for (const descriptor of this.#descriptors.values()) closeSync(descriptor);
+    this.#descriptors.clear();
   }
 }
 
-const note = /^--- (.*) at (\d+(?:\.\d+)?) ms$/;
-const said = /^(\d+(?:\.\d+)?) (.*)$/s;
+const CONTROLLER_NOTE = /^--- (.*) at (\d+(?:\.\d+)?) ms$/;
+const NODE_LINE = /^(\d+(?:\.\d+)?) (.*)$/s;
 
-/** Returns whether the controller wrote a line of a real node's log, and not the node. */
-export const isControllerNote = (line: string): boolean => note.test(line);
-
-/** Returns the time at which operations began, if the line is the controller's note of it. */
-export function beginningIn(line: string): number | undefined {
-  const [, what, ms] = note.exec(line) ?? [];
-  return what === OPERATIONS_BEGIN ? Number(ms) : undefined;
+/** Returns when the workload started, by the controller's clock. Undefined if the log does not say. */
+function workloadStartIn(lines: Iterable<string>): number | undefined {
+  for (const line of lines) {
+    const [, event, ms] = CONTROLLER_NOTE.exec(line) ?? [];
+    if (event === OPERATIONS_BEGIN) return Number(ms);
+  }
+  return undefined;
 }
 
-/**
- * Returns a function that converts the lines of a real node's log to the run's time, in the format of a simulation:
- * `<milliseconds> <text>`. Servers count from their own start, and the controller's notes from the creation of the
- * cluster. Lines from before the first operation get time 0. Logs without the note that operations begin stay as they are.
- * @param beganMs time at which operations began, by the clock of the controller's notes
- */
-export function lineAligner(beganMs: number | undefined): (line: string) => string {
-  if (beganMs === undefined) return (line) => line;
-  let startedMs: number | undefined;
-  const at = (ms: number): string => Math.max(0, ms - beganMs).toFixed(3);
+/** Returns a function that converts successive lines to the run's time. Lines before the workload get time 0. */
+function lineAligner(workloadStartMs: number | undefined): (line: string) => string {
+  if (workloadStartMs === undefined) return (line) => line;
+  const aligned = (ms: number, text: string): string => logLine(Math.max(0, ms - workloadStartMs), text);
+  let nodeStartMs: number | undefined;
   return (line) => {
-    const [, what, ms] = note.exec(line) ?? [];
-    if (what !== undefined) {
-      if (what === 'started') startedMs = Number(ms);
-      return `${at(Number(ms))} --- ${what}`;
-    }
-    const [, own, words] = said.exec(line) ?? [];
-    return own === undefined || startedMs === undefined ? line : `${at(startedMs + Number(own))} ${words}`;
+    const [, event, ms] = CONTROLLER_NOTE.exec(line) ?? [];
+    if (event === 'started') nodeStartMs = Number(ms);
+    if (event !== undefined) return aligned(Number(ms), `--- ${event}`);
+    const [, uptimeMs, text = ''] = NODE_LINE.exec(line) ?? [];
+    return uptimeMs === undefined || nodeStartMs === undefined
+      ? line
+      : aligned(nodeStartMs + Number(uptimeMs), text);
   };
 }
 
-/** Converts a whole log to the run's time; see `lineAligner`. */
+/** Converts a whole log to the run's time. */
 export function alignLog(text: string): string {
   const lines = text.split('\n');
-  const began = lines.map(beginningIn).find((ms) => ms !== undefined);
-  return lines.map(lineAligner(began)).join('\n');
+  return lines.map(lineAligner(workloadStartIn(lines))).join('\n');
 }
 
-/** Maximum size, in bytes, of a log that is read as a whole. */
-const MAX_WHOLE = 8_000_000;
+/** A span of the run's time. */
+export type Span = readonly [fromMs: number, toMs: number];
+
+/** Logs above this size are shortened. */
+const MAX_FULL_LOG_BYTES = 8_000_000;
 
 /**
- * Reads the logs of all nodes from `logs/<node>.log`, in the order of their names and with the run's time. The middle of long
- * logs is left out, except for the given spans of time. Links are ignored, because the report would then show a file from
- * elsewhere.
+ * Reads the logs of all nodes, sorted by name and converted to the run's time. A long log is shortened, except within
+ * the given spans. Symbolic links are ignored, so that a report cannot be made to include other files.
  */
-export function readNodeLogs(
-  folder: string,
-  spans: readonly Span[] = [],
-): readonly { readonly node: string; readonly text: string }[] {
-  if (!existsSync(folder)) return [];
-  return readdirSync(folder, { withFileTypes: true })
+export function readNodeLogs(directory: string, spans: readonly Span[] = []): readonly NodeLog[] {
+  if (!existsSync(directory)) return [];
+  return readdirSync(directory, { withFileTypes: true })
     .filter((entry) => entry.isFile() && entry.name.endsWith('.log'))
     .map(({ name }) => name)
     .sort(compareNames)
     .map((name) => {
-      const file = join(folder, name);
-      const isShort = statSync(file).size <= MAX_WHOLE;
+      const file = join(directory, name);
+      const isShort = statSync(file).size <= MAX_FULL_LOG_BYTES;
       const text = isShort ? alignLog(readFileSync(file, 'utf8')) : shortenLog(file, spans);
       return { node: basename(name, '.log'), text };
     });
 }
 
-/** Maximum numbers of characters that are kept of a log: at its beginning, at its end, around moments, and of lines for programs. */
-const KEPT = 1_000_000;
-const MAX_LINE = 2_000;
-const CHUNK = 1 << 20;
+/** The number of characters kept for each part of a shortened log: head, tail, spans and structured records. */
+const PART_LENGTH = 1_000_000;
+const MAX_LINE_LENGTH = 2_000;
+const CHUNK_BYTES = 1 << 20;
 
-/** A span of the run's time: its beginning and end, in milliseconds. */
-export type Span = readonly [fromMs: number, toMs: number];
-
-/**
- * Shortens a log of any size, with the run's time. The beginning and end, the lines within the given spans, and the lines that
- * programs read are kept. Elsewhere a line says how many were left out.
- */
-export function shortenLog(file: string, spans: readonly Span[]): string {
-  const align = lineAligner(findBeginning(file));
+/** Shortens a log in constant memory. Each gap is replaced with the number of omitted lines. */
+function shortenLog(file: string, spans: readonly Span[]): string {
+  const align = lineAligner(workloadStartIn(linesOf(file)));
   const kept: string[] = [];
-  const budget = { beginning: KEPT, spans: KEPT, programs: KEPT };
-  // The newest lines. The oldest of them are removed when there are too many.
-  let end: string[] = [];
-  let endBegins = 0;
-  let endSize = 0;
-  let leftOut = 0;
+  const budget = { head: PART_LENGTH, spans: PART_LENGTH, records: PART_LENGTH };
+  let omitted = 0;
 
   const spend = (part: keyof typeof budget, line: string): boolean => {
     if (budget[part] < line.length) return false;
@@ -143,89 +129,76 @@ export function shortenLog(file: string, spans: readonly Span[]): string {
     return true;
   };
   const keep = (line: string): void => {
-    if (leftOut > 0) kept.push(formatOmittedLines(leftOut));
-    leftOut = 0;
+    if (omitted > 0) kept.push(formatOmittedLines(omitted));
+    omitted = 0;
     kept.push(line);
   };
-  const passBy = (line: string): void => {
+  const keepIfRelevant = (line: string): void => {
     const ms = Number.parseFloat(line);
-    const isWanted = spans.some(([from, to]) => ms >= from && ms <= to) && spend('spans', line);
-    if (isWanted || (isForPrograms(line) && spend('programs', line))) keep(line);
-    else leftOut++;
+    const isInSpan = spans.some(([from, to]) => ms >= from && ms <= to) && spend('spans', line);
+    if (isInSpan || (isStructured(line) && spend('records', line))) keep(line);
+    else omitted++;
   };
+
+  // A queue of the latest lines, which starts at `tailStart`.
+  let tail: string[] = [];
+  let tailStart = 0;
+  let tailLength = 0;
   for (const raw of linesOf(file)) {
     const line = align(raw);
-    if (budget.beginning > 0) {
-      budget.beginning -= line.length + 1;
+    if (budget.head > 0) {
+      budget.head -= line.length + 1;
       kept.push(line);
       continue;
     }
-    end.push(line);
-    endSize += line.length + 1;
-    while (endSize > KEPT) {
-      const oldest = end[endBegins++] as string;
-      endSize -= oldest.length + 1;
-      passBy(oldest);
+    tail.push(line);
+    tailLength += line.length + 1;
+    while (tailLength > PART_LENGTH) {
+      const oldest = tail[tailStart++] as string;
+      tailLength -= oldest.length + 1;
+      keepIfRelevant(oldest);
     }
-    if (endBegins > 100_000) {
-      end = end.slice(endBegins);
-      endBegins = 0;
-    }
+    if (tailStart > 100_000) [tail, tailStart] = [tail.slice(tailStart), 0];
   }
-  for (const line of end.slice(endBegins)) keep(line);
+  for (const line of tail.slice(tailStart)) keep(line);
   return kept.join('\n');
 }
 
-function isForPrograms(line: string): boolean {
+/** Returns whether a line is a note of the controller or a structured record, which reports parse. */
+function isStructured(line: string): boolean {
   const text = line.slice(line.indexOf(' ') + 1);
   return text.startsWith('--- ') || parseLogRecord(text) !== undefined;
 }
 
-function findBeginning(file: string): number | undefined {
-  for (const line of linesOf(file)) {
-    const ms = line.startsWith('--- ') ? beginningIn(line) : undefined;
-    if (ms !== undefined) return ms;
-  }
-  return undefined;
-}
-
-/** Yields the lines of a file, each cut to a readable length. */
+/** Yields the lines of a file, truncated to a readable length. */
 function* linesOf(file: string): Generator<string> {
   const descriptor = openSync(file, 'r');
   const decoder = new StringDecoder('utf8');
-  const chunk = Buffer.alloc(CHUNK);
-  let rest = '';
-  let cut = 0;
-  const whole = (line: string): string => {
-    const missing = cut + Math.max(0, line.length - MAX_LINE);
-    cut = 0;
-    return missing > 0 ? `${line.slice(0, MAX_LINE)}… ${missing} more characters` : line;
+  const chunk = Buffer.alloc(CHUNK_BYTES);
+  let partial = '';
+  let dropped = 0;
+  const truncated = (line: string): string => {
+    const excess = dropped + Math.max(0, line.length - MAX_LINE_LENGTH);
+    dropped = 0;
+    return excess > 0 ? `${line.slice(0, MAX_LINE_LENGTH)}… ${excess} more characters` : line;
   };
   try {
-    for (;;) {
-      const length = readSync(descriptor, chunk);
-      if (length === 0) break;
-      const lines = decoder.write(chunk.subarray(0, length)).split('\n');
-      lines[0] = rest + (lines[0] as string);
-      rest = lines.pop() as string;
-      for (const line of lines) yield whole(line);
-      // A line may be as long as the file.
-      if (rest.length > MAX_LINE) {
-        cut += rest.length - MAX_LINE;
-        rest = rest.slice(0, MAX_LINE);
-      }
+    for (let size = readSync(descriptor, chunk); size > 0; size = readSync(descriptor, chunk)) {
+      const lines = (partial + decoder.write(chunk.subarray(0, size))).split('\n');
+      partial = lines.pop() as string;
+      for (const line of lines) yield truncated(line);
+      // A single line may be as long as the whole file.
+      dropped += Math.max(0, partial.length - MAX_LINE_LENGTH);
+      partial = partial.slice(0, MAX_LINE_LENGTH);
     }
-    if (rest !== '') yield whole(rest);
+    if (partial !== '') yield truncated(partial);
   } finally {
     closeSync(descriptor);
   }
 }
 
-/** The time that splitbrain puts before a line of a replica or server. */
-const TIMESTAMP = /^\d+\.\d{3} /;
-
 /**
- * Passes every line that the nodes of a real cluster logged to a scanner, in full and without splitbrain's additions.
+ * Passes every line that a real cluster's nodes logged to a scanner, without the controller's notes and timestamps.
  * Returns false if a node has no log.
  */
 export async function scanLogFiles(
@@ -237,7 +210,7 @@ export async function scanLogFiles(
   for (const node of logged) {
     const input = createReadStream(logFileOf(dir, node));
     for await (const line of createInterface({ input, crlfDelay: Infinity })) {
-      if (!isControllerNote(line)) scanner.add(node, line.replace(TIMESTAMP, ''));
+      if (!CONTROLLER_NOTE.test(line)) scanner.add(node, line.replace(/^\d+\.\d{3} /, ''));
     }
   }
   return logged.length === nodes.length;

@@ -1,4 +1,4 @@
-// Final reads prove that something is lost or has diverged only if the replicas had time to catch up before them.
+// Final reads prove that data was lost or that replicas diverged only if the replicas had time to catch up first.
 import type { AnomalyKind } from '../api/anomaly.js';
 import type { Checker } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
@@ -7,12 +7,13 @@ import type { ConvergenceBound } from '../api/target.js';
 import { logAnomalies } from '../check/log/anomalies.js';
 import { QUORUM_READERS } from '../history/event.js';
 import type { History } from '../history/operation.js';
+import { faultKindsOf } from '../plan/edit-plan.js';
 import type { Catalog } from './catalog.js';
 import { firstFinalProcess } from './controller/session.js';
 import { defaultSettings } from './settings.js';
 import type { Stalls } from './stalls.js';
 
-/** Anomalies that replication lag cannot explain, so that waiting longer would not have removed them. */
+/** The anomalies that replication lag cannot explain. */
 const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
   'duplicate-element',
   'failed-write-visible',
@@ -22,7 +23,7 @@ const PERMANENT_ANOMALIES: ReadonlySet<AnomalyKind> = new Set([
   'thin-air-read',
   'unexpected-element',
   'unexpected-item',
-  // In a log, only the end can lag.
+  // Only the tail of a log can lag.
   ...Object.keys(logAnomalies).filter((kind) => kind !== 'unseen-message' && kind !== 'torn-transaction'),
 ]);
 
@@ -32,24 +33,21 @@ export function convergenceBound(plan: Plan, catalog: Catalog): ConvergenceBound
     const because = `nodes process only ${plan.capacity} messages per second, and more may still be queued`;
     return { withinMs: Infinity, because };
   }
-  const kinds = [...new Set(plan.faults.map(({ kind }) => kind))];
-  return (
-    catalog
-      .target(plan.target)
-      .convergenceBound?.(plan.options, kinds, plan.regions && longestRoundTripMs(plan.regions)) ??
-    defaultBound(plan, catalog)
-  );
+  const roundTripMs = plan.regions && longestRoundTripMs(plan.regions);
+  const declared = catalog
+    .target(plan.target)
+    .convergenceBound?.(plan.options, faultKindsOf(plan), roundTripMs);
+  return declared ?? defaultBound(plan, catalog);
 }
 
-/** Returns the convergence bound for a target that declares none. */
 function defaultBound({ workload }: Plan, catalog: Catalog): ConvergenceBound {
   return {
     withinMs: catalog.workload(workload).quiescenceMs || defaultSettings.quiescenceMs,
-    because: 'the target declares no bound of its own (settling)',
+    because: 'the target declares no convergenceBound',
   };
 }
 
-/** Returns the milliseconds between healing and the final reads, including polling; undefined without final reads. */
+/** Returns the time from healing to the final reads, including polling. Undefined if there were no final reads. */
 function waitedMs({ operations }: History, plan: Plan): number | undefined {
   const firstFinal = operations.find(({ final }) => final);
   if (!firstFinal) return undefined;
@@ -58,8 +56,8 @@ function waitedMs({ operations }: History, plan: Plan): number | undefined {
   return plan.quiescenceMs + Math.max(0, firstFinal.invokedAt - (firstPoll ?? firstFinal).invokedAt) / 1e6;
 }
 
-/** Returns why lag may explain what the final reads saw, if they came before the convergence bound. */
-function whyTooEarly(
+/** Explains that lag may account for the final reads, if they took place before the convergence bound. */
+function earlyReadsReason(
   history: History,
   plan: Plan,
   { withinMs, because }: ConvergenceBound,
@@ -69,24 +67,23 @@ function whyTooEarly(
   const need = Number.isFinite(withinMs)
     ? `may need ${withinMs} ms, because ${because}. Use --quiescence ${withinMs}ms to decide`
     : `may never catch up, because ${because}`;
-  return `The final reads began ${Math.round(waited)} ms after healing and found replicas that were behind, but they ${need}.`;
+  return `The final reads started ${Math.round(waited)} ms after healing and found replicas that were behind, but they ${need}.`;
 }
 
-/** Minimum duration, in milliseconds, of a stall after which a system may not catch up within the run. */
+/** The minimum length of a stall after which a system may not catch up within the run. */
 const LONG_STALL_MS = 1_000;
 
-/** Returns why a busy machine may explain that a system was late, if processes stalled for long. */
-function whyStalled({ controller, nodes = {} }: Stalls): string | undefined {
+/** Explains that an overloaded machine may account for a delay, if a process stalled for long. */
+function stallReason({ controller, nodes = {} }: Stalls): string | undefined {
   const stalls = [controller, ...Object.values(nodes)];
   const longestMs = Math.max(0, ...stalls.map((stall) => stall?.longestMs ?? 0));
   if (longestMs < LONG_STALL_MS) return undefined;
-  return `It appears violated, but the machine was too busy: processes stalled for up to ${(longestMs / 1000).toFixed(1)} s. Run it again with less load.`;
+  return `It appears violated, but the machine was overloaded: processes stalled for up to ${(longestMs / 1000).toFixed(1)} s. Run it again with less load.`;
 }
 
 /**
- * Returns the catalogue's checkers for a run. If its final reads came before the convergence bound, or the machine stalled,
- * the checkers that depend on time report unknown instead of anomalies that a delay can explain. No claim is dropped: one
- * that holds, or is violated in a way that no delay explains, stays so.
+ * Returns the checkers for a run. If the final reads preceded the convergence bound or the machine stalled, checkers
+ * that depend on time report unknown instead of anomalies that a delay can explain. All other results are unchanged.
  */
 export function checkersAllowingForLag(
   history: History,
@@ -94,26 +91,26 @@ export function checkersAllowingForLag(
   catalog: Catalog,
   stalls: Stalls = {},
 ): readonly Checker[] {
-  const stalled = whyStalled(stalls);
+  const stalled = stallReason(stalls);
   const bound = convergenceBound(plan, catalog);
-  const behind = whyTooEarly(history, plan, bound) ?? stalled;
-  // That a design may never converge is no excuse when the user requires that it does: the default bound applies.
+  const behind = earlyReadsReason(history, plan, bound) ?? stalled;
+  // If the user requires convergence of a design that may never converge, the default bound applies.
   const mayNeverConverge = bound.withinMs === Infinity && plan.capacity === undefined;
   const behindRequirement = mayNeverConverge
-    ? (whyTooEarly(history, plan, defaultBound(plan, catalog)) ?? stalled)
+    ? (earlyReadsReason(history, plan, defaultBound(plan, catalog)) ?? stalled)
     : behind;
   const overloaded =
     plan.capacity === undefined
       ? undefined
       : `It appears violated, but nodes process only ${plan.capacity} messages per second, and requests may have been queued.`;
-  const excuseFor = ({ guarantee, needsQuiescence }: Checker): string | undefined => {
+  const delayReasonFor = ({ guarantee, needsQuiescence }: Checker): string | undefined => {
     if (guarantee === 'liveness') return stalled ?? overloaded;
     if (guarantee === 'availability') return stalled;
     return needsQuiescence && (plan.required?.includes(guarantee) ? behindRequirement : behind);
   };
   if (behind === undefined && overloaded === undefined) return catalog.checkers;
   return catalog.checkers.map((checker): Checker => {
-    const why = excuseFor(checker);
+    const why = delayReasonFor(checker);
     if (why === undefined) return checker;
     return {
       ...checker,

@@ -21,7 +21,7 @@ import { type FileKind, migrate } from '../plan/migrate.js';
 import { OLD_GROUND_TRUTH_FILE } from '../plan/old-terminology.js';
 import { type KnownToPlans, parsePlan } from '../plan/parse-plan.js';
 import { type Explanation, explanationSchema } from './explanation.js';
-import type { Figures } from './message-log.js';
+import type { RunStatistics } from './message-log.js';
 import { summarizeRun } from './run-summary.js';
 import type { SavedSchedule } from './schedule.js';
 import type { Stalls } from './stalls.js';
@@ -53,7 +53,7 @@ export interface RunEnvironment {
   /** Process stalls caused by an overloaded machine (real clusters only). */
   readonly stalls?: Stalls;
   /** Message counts, latencies and availability, if the harness routed the messages. */
-  readonly statistics?: Figures;
+  readonly statistics?: RunStatistics;
   /** The reason why the run stopped early. */
   readonly interrupted?: string;
 }

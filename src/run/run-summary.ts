@@ -1,3 +1,5 @@
+// `summary.json` contains what listings of the store show about a run, so that they need not parse its other files.
+
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Target } from '../api/target.js';
@@ -5,51 +7,38 @@ import type { Target } from '../api/target.js';
 const nameSchema = z.union([z.string(), z.number().transform(String)]);
 const countSchema = z.number().catch(0);
 
-/** Schema of the part of a verdict that lists of runs show. */
 const outcomeSchema = z.object({
   valid: z.union([z.boolean(), z.literal('unknown')]),
-  /** Kinds of the anomalies that broke promises. */
+  /** The kinds of anomalies that violated a claim. */
   broken: z.array(z.string()),
-  /** Kinds of the anomalies that broke no promise. */
+  /** The kinds of anomalies that violated no claim. */
   allowed: z.array(z.string()),
   operations: z.object({ ok: z.number(), fail: z.number(), info: z.number() }),
-  /** Kinds of the faults that struck. */
+  /** The kinds of faults that were injected. */
   faults: z.array(z.string()),
 });
 
-/** Schema of `summary.json` in a run's folder: everything that lists of runs show. */
+/** The schema of `summary.json`. */
 export const summarySchema = z.object({
   version: z.literal(1),
   target: z.string(),
   workload: z.string(),
   seed: z.string(),
-  /** Number of nodes. */
   nodes: z.number(),
-  /** Options of the target. */
   options: z.record(z.string(), z.unknown()),
-  /** Names of the options that differ from the target's defaults; all of them where the target is unknown. */
-  chosen: z.array(z.string()),
-  /** Names of the planted bugs. */
+  /** The options that differ from the target's defaults, or all of them if the target is unknown. */
+  nonDefaultOptions: z.array(z.string()),
   bugs: z.array(z.string()),
-  /** Kind of the cluster. */
   cluster: z.string(),
-  /** Time at which the run began, in ISO 8601; absent where unknown. */
+  /** The start time, in ISO 8601. */
   startedAt: z.string().optional(),
-  /** Milliseconds of real time that the run took; absent where unknown. */
   wallMs: z.number().optional(),
-  /** Absent if the run was not judged. */
+  /** Absent if the run has not been checked. */
   verdict: outcomeSchema.optional(),
 });
 
-/** Summary of a run, made of its plan, environment and verdict. */
+/** The summary of a run. */
 export type Summary = z.infer<typeof summarySchema>;
-
-/** Files of a run, as parsed JSON. Anybody may have written them, so fields may be missing or of another type. */
-export interface SummarizedFiles {
-  readonly plan: unknown;
-  readonly environment?: unknown;
-  readonly verdict?: unknown;
-}
 
 const planSchema = z.object({
   target: nameSchema.catch('?'),
@@ -80,12 +69,15 @@ const verdictSchema = z.object({
 });
 
 /**
- * Summarises a run. Missing and damaged parts of its files are left out.
- * @param targets among them the run's target, if it is known
- * @throws ZodError when the plan is not an object
+ * Summarizes the parsed files of a run, which are untrusted. Missing and damaged parts are omitted.
+ * @throws ZodError if the plan is not an object
  */
 export function summarizeRun(
-  { plan, environment = {}, verdict }: SummarizedFiles,
+  {
+    plan,
+    environment = {},
+    verdict,
+  }: { readonly plan: unknown; readonly environment?: unknown; readonly verdict?: unknown },
   targets: readonly Target[] = [],
 ): Summary {
   const { nodes, ...planned } = planSchema.parse(plan);
@@ -95,31 +87,27 @@ export function summarizeRun(
     version: 1,
     ...planned,
     nodes: nodes.length,
-    chosen: nonDefaultOptions(target, nodes.length, planned.options),
+    nonDefaultOptions: nonDefaultOptions(target, nodes.length, planned.options),
     ...environmentSchema.catch({ cluster: 'unknown' }).parse(environment),
     ...(checked && { verdict: outcomeOf(checked) }),
   };
 }
 
-/** Returns the names of the options that differ from a target's defaults; all of them where the target is unknown. */
+/** Returns the names of the options that differ from a target's defaults, or all of them if the target is unknown. */
 export function nonDefaultOptions(
   target: Target | undefined,
   nodes: number,
   options: Readonly<Record<string, unknown>>,
 ): string[] {
-  const parsed = target?.options(nodes).safeParse({});
-  const defaults = parsed?.success ? (parsed.data as Record<string, unknown>) : {};
+  const defaults: Readonly<Record<string, unknown>> = target?.options(nodes).safeParse({}).data ?? {};
   return Object.keys(options).filter((name) => !isDeepStrictEqual(defaults[name], options[name]));
 }
 
 function outcomeOf({ valid, results, operations, faults }: z.infer<typeof verdictSchema>) {
-  const kinds = (claimed: boolean): string[] => [
-    ...new Set(
-      results
-        .filter(({ claim }) => (claim !== undefined) === claimed)
-        .flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)),
-    ),
-  ];
+  const kinds = (isClaimed: boolean): string[] => {
+    const matching = results.filter(({ claim }) => (claim !== undefined) === isClaimed);
+    return [...new Set(matching.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)))];
+  };
   const broken = kinds(true);
   return {
     valid,

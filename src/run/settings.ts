@@ -1,3 +1,6 @@
+// The settings of a run. Each is defined once, and its type, its schema in files and its command-line option are all
+// derived from that definition.
+
 import { z } from 'zod';
 import { clusterKinds } from '../api/cluster.js';
 import { regionNames } from '../api/regions.js';
@@ -7,15 +10,15 @@ import { thresholdOptions } from '../check/pipeline/evidence.js';
 import { DEFAULT_MEMORY_MB, MIN_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import type { Value } from '../history/event.js';
 
-/** Thrown if settings contradict each other, or name something that does not exist. The message lists what is possible. */
+/** Thrown if settings are inconsistent or contain an unknown name. The message says what to change. */
 export class SettingsError extends Error {
   override readonly name = 'SettingsError';
 }
 
 /**
- * Notation of a value on the command line: `250ms` for a duration, `a,b` for a list, `w=2` for an assignment. A count
- * is a whole number from 1, `whole` one from 0, and `counts` are several with names: `eu=3,us=2`. A share is `0.9` or `90%`,
- * and `patterns` are regular expressions, one for each use of the option.
+ * The syntax of a value on the command line: `share` (`0.9` or `90%`), `patterns` (one regular expression per use of
+ * the option), `whole` (an integer from 0), `count` (an integer from 1), `counts` (`eu=3,us=2`), `duration`
+ * (`250ms`), `list` (`a,b`) or `assignment` (`w=2`).
  */
 export type Notation =
   | 'share'
@@ -29,17 +32,14 @@ export type Notation =
   | 'list'
   | 'assignment';
 
-/** The definition of a setting: files, the command line, its help and the types of `RunSettings` come from it. */
 interface Setting {
   readonly schema: z.ZodType;
-  /** The option of the command line, with its placeholder. */
+  /** The command-line flags, with a placeholder for the value. */
   readonly option: string;
   readonly notation: Notation;
-  /** Choices for the value; absent if there are too many to list. */
   readonly choices?: readonly string[];
-  /** Description for `--help`. */
   readonly help: string;
-  /** Description of the default where it depends on other settings. */
+  /** Describes a default that depends on other settings. */
   readonly defaultHelp?: string;
 }
 
@@ -48,7 +48,7 @@ const names = z.array(z.string()).readonly();
 const value: z.ZodType<Value> = z.json();
 const values = z.record(z.string(), value).readonly();
 
-/** All settings of a run, each defined once. */
+/** The definitions of all run settings. */
 export const settings = {
   target: {
     schema: fileNameSchema,
@@ -61,8 +61,8 @@ export const settings = {
     option: '-c, --cluster <kind>',
     notation: 'text',
     choices: clusterKinds,
-    help: 'where the target runs; existing is a cluster that is there already',
-    defaultHelp: 'simulation, if the target allows it',
+    help: 'where the target runs; "existing" is a cluster that is already running',
+    defaultHelp: 'simulation, if the target supports it',
   },
   nodes: {
     schema: z.int().positive(),
@@ -74,39 +74,39 @@ export const settings = {
     schema: z.partialRecord(z.enum(regionNames), z.int().positive()).readonly().optional(),
     option: '--regions <counts>',
     notation: 'counts',
-    help: `number of nodes in each place, such as eu=3,us=2; messages between them take as long as in cables. There are ${regionNames.join(', ')}`,
+    help: `nodes per region, such as eu=3,us=2; adds inter-region latency. Regions: ${regionNames.join(', ')}`,
   },
   capacity: {
     schema: z.number().positive().optional(),
     option: '--capacity <number>',
     notation: 'number',
-    help: 'messages per second that a node can process, in simulation',
+    help: 'messages per second that each simulated node can process',
     defaultHelp: 'no limit',
   },
   workload: {
     schema: fileNameSchema,
     option: '-w, --workload <workload>',
     notation: 'text',
-    help: 'operations that clients invoke, or a module that exports a workload',
+    help: 'workload to run, or a module that exports one',
   },
   faults: {
     schema: names,
     option: '-f, --faults <kinds>',
     notation: 'list',
     help: 'kinds of faults to inject, or "none"',
-    defaultHelp: 'all that the cluster can do and that break no promise',
+    defaultHelp: 'all that the cluster supports and the target’s claims tolerate',
   },
   timeLimitMs: {
     schema: ms,
     option: '--time-limit <duration>',
     notation: 'duration',
-    help: 'time during which clients invoke operations and faults happen',
+    help: 'how long clients invoke operations and faults are injected',
   },
   rate: {
     schema: z.number().positive(),
     option: '--rate <number>',
     notation: 'number',
-    help: 'operations per second of all clients together',
+    help: 'operations per second, across all clients',
   },
   concurrency: {
     schema: z.int().positive(),
@@ -118,7 +118,7 @@ export const settings = {
     schema: ms,
     option: '--fault-interval <duration>',
     notation: 'duration',
-    help: 'mean pause between faults of one kind',
+    help: 'mean time between faults of the same kind',
   },
   faultDurationMs: {
     schema: ms,
@@ -130,107 +130,107 @@ export const settings = {
     schema: ms,
     option: '--operation-timeout <duration>',
     notation: 'duration',
-    help: 'time that a client waits for an answer',
+    help: 'how long a client waits for a response',
   },
   quiescenceMs: {
     schema: ms,
     option: '--quiescence <duration>',
     notation: 'duration',
-    help: 'quiescence period between healing and the final reads; replicas that still disagree then are polled',
+    help: 'time between healing and the final reads; replicas that still disagree are then polled',
   },
   containerMemoryMb: {
     schema: z.int().min(MIN_MEMORY_MB).optional(),
     option: '--container-memory <MB>',
     notation: 'count',
-    help: `megabytes of memory that each container of the docker cluster may use, from ${MIN_MEMORY_MB} on`,
+    help: `memory limit of each Docker container in megabytes, at least ${MIN_MEMORY_MB}`,
     defaultHelp: String(DEFAULT_MEMORY_MB),
   },
   image: {
     schema: z.string().min(1).optional(),
     option: '--image <name>',
     notation: 'text',
-    help: 'image with another version of the database, such as postgres:16, for the nodes of the docker cluster',
-    defaultHelp: 'the one that the target builds',
+    help: 'Docker image of the database, such as postgres:16',
+    defaultHelp: 'built by the target',
   },
   targetVersion: {
     schema: z.string().min(1).optional(),
     option: '--target-version <version>',
     notation: 'text',
-    help: 'version of the database, where its packages offer a choice',
+    help: 'database version, if the target offers several',
     defaultHelp: 'the newest',
   },
   minEvidence: {
     schema: z.int().nonnegative(),
     option: '--min-evidence <count>',
     notation: 'whole',
-    help: 'chances to fail that a guarantee needs to count as kept',
+    help: 'minimum number of operations that must be checked for a guarantee to pass',
   },
   minAvailability: {
     schema: requirementSchemas.minAvailability,
     option: '--min-availability <share>',
     notation: 'share',
-    help: 'share of operations that must be served, such as 0.9 or 90%; less is a failure',
+    help: 'fail unless this fraction of operations is served, such as 0.9 or 90%',
   },
   failOnLog: {
     schema: requirementSchemas.failOnLog,
     option: '--fail-on-log <regex>',
     notation: 'patterns',
-    help: 'fail if a node logs a line that matches, such as "panic|assertion failed"; may be repeated',
+    help: 'fail if a node logs a matching line, such as "panic|assertion failed"; may be repeated',
   },
   ...thresholdOptions,
   seed: {
     schema: z.string(),
     option: '-s, --seed <seed>',
     notation: 'text',
-    help: 'seed of everything random; the same seed gives the same plan',
-    defaultHelp: 'a random one',
+    help: 'random seed; the same seed generates the same plan',
+    defaultHelp: 'random',
   },
   options: {
     schema: values,
     option: '-o, --option <name=value...>',
     notation: 'assignment',
-    help: 'options of the target; may be repeated',
+    help: 'target option; may be repeated',
   },
   workloadOptions: {
     schema: values,
     option: '-O, --workload-option <name=value...>',
     notation: 'assignment',
-    help: 'knobs of the workload; may be repeated',
+    help: 'workload option; may be repeated',
   },
   require: {
     schema: names.optional(),
     option: '--require <names>',
     notation: 'list',
-    help: 'guarantees whose violation is a failure whatever the target promises, or the groups "session", "causal", "quorum" and "terry"',
+    help: 'guarantees that must hold even if the target does not claim them, or the groups "session", "causal", "quorum" and "terry"',
   },
   allowUnchecked: {
     schema: names.optional(),
     option: '--allow-unchecked <names>',
     notation: 'list',
-    help: 'claims of the target that need not be checked if the workload cannot check them; otherwise such a run is unknown',
+    help: 'claims that may go unchecked if the workload cannot check them; otherwise the verdict is UNKNOWN',
   },
   bugs: {
     schema: names,
     option: '-b, --bug <names>',
     notation: 'list',
-    help: 'planted bugs to activate',
+    help: 'planted bugs to enable',
   },
 } as const satisfies { readonly [name: string]: Setting };
 
-/** Name of a setting, as in config files and plans. */
+/** The name of a setting in config files. */
 export type SettingName = keyof typeof settings;
 
 const schemas = Object.fromEntries(
   Object.entries(settings).map(([name, { schema }]) => [name, schema]),
 ) as unknown as { readonly [name in SettingName]: (typeof settings)[name]['schema'] };
 
-/** Schema of a run's settings in a file. */
+/** The schema of run settings in a file. */
 export const settingsSchema = z.looseObject(schemas);
 
-/** All settings of a run. Times are in milliseconds. */
+/** The settings of a run. Times are in milliseconds. */
 export type RunSettings = Readonly<z.infer<z.ZodObject<typeof schemas, z.core.$strip>>>;
 
-/** Default values; seed, faults, and some others for certain targets, depend on other settings. */
+/** The default settings. The seed and the faults have no fixed default, and a target may override others. */
 export const defaultSettings = {
   target: 'leaderless',
   cluster: 'simulation',

@@ -1,75 +1,60 @@
+// A stall is a period in which a process did not run although no fault paused it, usually because the machine was
+// overloaded. A long stall can explain an anomaly that depends on time; see quiescence.ts.
+
 import { parseLogRecord } from '../api/node-log.js';
 import { startHeartbeat } from '../cluster/replica/heartbeat.js';
+import type { NodeLog } from './record.js';
 
-/** Duration of the standstills of a process that nobody had paused, in milliseconds, while clients invoked operations. */
-export type Stall = {
-  readonly longestMs: number;
-  readonly totalMs: number;
-};
+/** The stalls of one process during the workload. */
+export type Stall = { readonly longestMs: number; readonly totalMs: number };
 
-/** Processes that stood still during a run, if any. */
-export type Stalls = {
-  readonly controller?: Stall;
-  /** Standstills of the nodes, by name. */
-  readonly nodes?: Readonly<Record<string, Stall>>;
-};
+/** The processes that stalled during a run. */
+export type Stalls = { readonly controller?: Stall; readonly nodes?: Readonly<Record<string, Stall>> };
 
-function sumUp(gaps: readonly number[]): Stall | undefined {
+/** Shorter gaps are ignored, because a process needs a moment to resume after a pause. */
+const MIN_STALL_MS = 200;
+
+function summarize(gaps: readonly number[]): Stall | undefined {
   if (gaps.length === 0) return undefined;
   return { longestMs: Math.max(...gaps), totalMs: gaps.reduce((sum, ms) => sum + ms, 0) };
 }
 
-/** Measures how long this process stands still, until the returned function is called. */
+/** Measures the stalls of this process until the returned function is called. */
 export function watchController(): () => Stall | undefined {
   const gaps: number[] = [];
-  const end = startHeartbeat((ms) => gaps.push(ms));
+  const stop = startHeartbeat((ms) => gaps.push(ms));
   return () => {
-    end();
-    return sumUp(gaps);
+    stop();
+    return summarize(gaps);
   };
 }
 
-/**
- * Returns how long a real node stood still, from its log in the run's time. Pauses by the nemesis, and the time before the
- * first operation, do not count.
- */
+/** Returns the stalls in a real node's aligned log, excluding pause faults and the time before the workload. */
 export function stallInLog(log: string): Stall | undefined {
-  const paused: { from: number; to: number }[] = [];
-  const stood: { from: number; to: number }[] = [];
+  const pauses: { from: number; to: number }[] = [];
+  const stalls: { from: number; to: number }[] = [];
   for (const line of log.split('\n')) {
     const [, ms, text = ''] = /^(\d+(?:\.\d+)?) (.*)$/.exec(line) ?? [];
     if (ms === undefined) continue;
-    const at = Number(ms);
-    const open = paused.at(-1);
+    const time = Number(ms);
+    const lastPause = pauses.at(-1);
     const record = parseLogRecord(text);
-    if (record?.type === 'stall') stood.push({ from: Math.max(0, at - record.data.ms), to: at });
-    else if (text === '--- paused') paused.push({ from: at, to: Infinity });
-    else if (open?.to === Infinity && /^--- (resumed|ended|started)/.test(text)) open.to = at;
+    if (record?.type === 'stall') stalls.push({ from: Math.max(0, time - record.data.ms), to: time });
+    else if (text === '--- paused') pauses.push({ from: time, to: Infinity });
+    else if (lastPause?.to === Infinity && /^--- (resumed|ended|started)/.test(text)) lastPause.to = time;
   }
-  const gaps = stood.map(({ from, to }) => {
-    const meant = paused.reduce(
-      (sum, pause) => sum + Math.max(0, Math.min(to, pause.to) - Math.max(from, pause.from)),
-      0,
-    );
-    return Math.round(to - from - meant);
+  const gaps = stalls.map(({ from, to }) => {
+    const overlaps = pauses.map((pause) => Math.max(0, Math.min(to, pause.to) - Math.max(from, pause.from)));
+    return Math.round(to - from - overlaps.reduce((sum, ms) => sum + ms, 0));
   });
-  // A process needs a moment to recover from a pause.
-  return sumUp(gaps.filter((ms) => ms >= SLACK_MS));
+  return summarize(gaps.filter((ms) => ms >= MIN_STALL_MS));
 }
 
-const SLACK_MS = 200;
-
-/** Combines the standstills of the controller with those in the nodes' logs. */
-export function stallsOf(
-  controller: Stall | undefined,
-  logs: readonly { readonly node: string; readonly text: string }[],
-): Stalls {
+/** Combines the controller's stalls with those in the nodes' logs. */
+export function stallsOf(controller: Stall | undefined, logs: readonly NodeLog[]): Stalls {
   const nodes = logs.flatMap(({ node, text }) => {
-    const stood = stallInLog(text);
-    return stood ? [[node, stood] as const] : [];
+    const stall = stallInLog(text);
+    return stall ? [[node, stall] as const] : [];
   });
-  return {
-    ...(controller && { controller }),
-    ...(nodes.length > 0 && { nodes: Object.fromEntries(nodes) }),
-  };
+  return { ...(controller && { controller }), ...(nodes.length > 0 && { nodes: Object.fromEntries(nodes) }) };
 }

@@ -1,57 +1,56 @@
+// Creates directories in the store. Their names may come from untrusted files.
+
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileNameFor } from '../base/file-name.js';
 import { makeDirectory, resolveInside } from '../base/files.js';
 
-/** Thrown if a link would cause files to be written outside of their folder. */
+/** Thrown if a symbolic link would cause files to be written outside the store. */
 export class PathEscapeError extends Error {
-  override readonly name = 'OutsideError';
+  override readonly name = 'PathEscapeError';
+}
+
+/** Creates a directory, and returns false if the path already exists. */
+function createIfAbsent(path: string): boolean {
+  try {
+    mkdirSync(path);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    return false;
+  }
 }
 
 /**
- * Creates a folder inside another, with all folders on the way.
- * @param names one for each level; they may come from anybody
- * @throws OutsideError if one of them is a link that leads out
+ * Creates nested directories under a root, one per name, and returns the innermost one.
+ * @throws PathEscapeError if one of them is a symbolic link that leads out of the root
  */
 export function createFolderInside(root: string, ...names: readonly string[]): string {
   makeDirectory(root);
-  let inside = '';
-  for (const name of names.map(fileNameFor)) {
-    inside = inside === '' ? name : `${inside}/${name}`;
-    const path = join(root, inside);
-    try {
-      mkdirSync(path);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-    }
-    if (resolveInside(root, inside) === undefined) {
+  const segments: string[] = [];
+  for (const name of names) {
+    segments.push(fileNameFor(name));
+    const path = join(root, ...segments);
+    createIfAbsent(path);
+    if (resolveInside(root, segments.join('/')) === undefined) {
       throw new PathEscapeError(
-        `${path} is a link that leads out of ${root}, and nothing is written there: remove the link, or name the folder that it leads to.`,
+        `Refusing to write to ${path}, which is a link that leads out of ${root}. Remove the link, or pass its destination instead.`,
       );
     }
   }
-  return join(root, inside);
+  return join(root, ...segments);
 }
 
-/**
- * Creates a folder with this name or, if that exists, `<base>-2` and so on. Runs that begin in the same second then have
- * different folders.
- */
+/** Creates a new directory, with a suffix such as `-2` if the name is taken, as by a run that started in the same second. */
 export function createUniqueFolder(base: string): string {
   makeDirectory(dirname(base));
-  for (let copy = 1; ; copy++) {
-    const path = copy === 1 ? base : `${base}-${copy}`;
-    try {
-      mkdirSync(path);
-      return path;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-    }
-  }
+  let path = base;
+  for (let copy = 2; !createIfAbsent(path); copy++) path = `${base}-${copy}`;
+  return path;
 }
 
-/** Returns the name of a folder for something that began at a time with a seed, without spaces: `20261217-191530-<seed>`. */
-export function datedName(at: Date, seed: string): string {
-  const time = at.toISOString().replace(/[-:]/g, '').replace(/\..*/, '').replace('T', '-');
-  return `${time}-${fileNameFor(seed).replaceAll(' ', '_')}`;
+/** Returns a directory name such as `20261217-191530-<seed>`, without spaces. */
+export function datedName(time: Date, seed: string): string {
+  const timestamp = time.toISOString().replace(/[-:]/g, '').replace(/\..*/, '').replace('T', '-');
+  return `${timestamp}-${fileNameFor(seed).replaceAll(' ', '_')}`;
 }

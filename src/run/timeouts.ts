@@ -1,63 +1,44 @@
+// Scales timeouts for clusters with high latency, where the defaults would expire without any fault.
+
 import type { Cluster } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
 
-/**
- * Minimum number of round trips that a client waits for an answer. The plan's timeout of a second is meant for nodes that
- * answer within 10 ms.
- */
-const ROUND_TRIPS = 100;
+/** The minimum number of round trips that a client waits. The default timeout of 1 s assumes round trips of 10 ms. */
+const CLIENT_ROUND_TRIPS = 100;
 
-/** Maximum factor by which the plan's timeout is extended, however slow the nodes are. */
-const MAX_TIMES = 10;
+/** The longest round trip for which the default timeouts of replicas suffice: a tenth of an election timeout. */
+const MAX_ROUND_TRIP_MS = 30;
 
-/** The speed of a cluster, and the timeout of its clients. */
-export interface ClientPatience {
-  /** Absent in simulation, where the timeout is that of the plan. */
-  readonly roundTripMs?: number;
-  /** The plan's timeout, or a longer one if the nodes answer slowly. */
-  readonly operationTimeoutMs: number;
-}
+/** The maximum factor by which any timeout is scaled. */
+const MAX_FACTOR = 10;
 
-/** Measures how quickly the nodes of a real cluster answer, and returns a timeout in proportion. */
+/** Measures the round-trip time of a real cluster, and returns it with a proportionate client timeout. */
 export async function scaleClientTimeout(
   cluster: Pick<Cluster, 'roundTripMs'>,
   { operationTimeoutMs }: Pick<Plan, 'operationTimeoutMs'>,
-): Promise<ClientPatience> {
+): Promise<{ readonly roundTripMs?: number; readonly operationTimeoutMs: number }> {
   if (!cluster.roundTripMs) return { operationTimeoutMs };
   const roundTripMs = Number((await cluster.roundTripMs()).toFixed(3));
-  const needed = Math.min(Math.ceil(roundTripMs * ROUND_TRIPS), operationTimeoutMs * MAX_TIMES);
-  return { roundTripMs, operationTimeoutMs: Math.max(operationTimeoutMs, needed) };
+  const scaledMs = Math.min(Math.ceil(roundTripMs * CLIENT_ROUND_TRIPS), operationTimeoutMs * MAX_FACTOR);
+  return { roundTripMs, operationTimeoutMs: Math.max(operationTimeoutMs, scaledMs) };
 }
 
 /**
- * Longest round trip, in milliseconds, for which the default timeouts between replicas suffice: a tenth of an election's.
- * Longer ones than needed would leave a run without a leader for much of its time.
- */
-const LONGEST_ROUND_TRIP_MS = 30;
-
-/** Longer timeouts between replicas, and after the faults, for a slow cluster. */
-export interface ReplicaPatience {
-  /** Values for the target's `timeouts`. */
-  readonly timeouts: Readonly<Record<string, number>>;
-  readonly quiescenceMs: number;
-}
-
-/**
- * Returns timeouts in proportion to the round trip. Returns undefined if the nodes answer quickly, or if the plan has
- * another value than the default for any of the timeouts: they only work together.
+ * Returns the target's timeout options and the quiescence period, scaled to a round-trip time. Returns undefined if the
+ * nodes are fast enough, or if the plan overrides any of the timeouts, which are tuned to each other.
  */
 export function scaleReplicaTimeouts(
   { timeouts = [], options }: Pick<Target, 'timeouts' | 'options'>,
   plan: Pick<Plan, 'nodes' | 'options' | 'quiescenceMs'>,
   roundTripMs = 0,
-): ReplicaPatience | undefined {
-  const times = Math.min(roundTripMs / LONGEST_ROUND_TRIP_MS, MAX_TIMES);
-  if (times <= 1 || timeouts.length === 0) return undefined;
-  const usual = options(plan.nodes.length).parse({});
-  if (timeouts.some((name) => plan.options[name] !== usual[name])) return undefined;
+): { readonly timeouts: Readonly<Record<string, number>>; readonly quiescenceMs: number } | undefined {
+  const factor = Math.min(roundTripMs / MAX_ROUND_TRIP_MS, MAX_FACTOR);
+  if (factor <= 1 || timeouts.length === 0) return undefined;
+  const defaults = options(plan.nodes.length).parse({});
+  if (timeouts.some((name) => plan.options[name] !== defaults[name])) return undefined;
   return {
-    timeouts: Object.fromEntries(timeouts.map((name) => [name, Math.ceil(Number(usual[name]) * times)])),
-    quiescenceMs: Math.ceil(plan.quiescenceMs * times),
+    timeouts: Object.fromEntries(timeouts.map((name) => [name, Math.ceil(Number(defaults[name]) * factor)])),
+    quiescenceMs: Math.ceil(plan.quiescenceMs * factor),
   };
 }

@@ -1,3 +1,5 @@
+// A simulation does not store its messages. To show those around an anomaly, it is repeated with tracing enabled.
+
 import type { Plan } from '../api/plan.js';
 import {
   MessageTrace,
@@ -14,35 +16,34 @@ import { withAllOptions } from './draw-plan.js';
 import type { TracedMoments } from './record.js';
 import type { RunEnvironment } from './run-folder.js';
 
-/** Maximum number of events of a run that is repeated. It takes about ten seconds. */
+/** The maximum number of events to repeat, which take about ten seconds. */
 const MAX_EVENTS = 5_000_000;
 
-/** Time after the last moment in which a message may still arrive, in nanoseconds. */
-const AFTERMATH_NS = 50e6;
+/** How long tracing continues after the last moment, so that messages in flight can arrive. */
+const MARGIN_NS = 50e6;
 
 /**
- * Repeats a simulation up to the last of these moments, and returns its messages. Returns undefined if the run is different
- * with this version of the code, if it is too long, or if the signal is aborted.
- * @param recorded the hashes of the recorded run
+ * Repeats a simulation up to the last of the moments, and returns their messages. Returns none if the run no longer
+ * matches the recorded hashes, if it is too long, or if the signal is aborted.
  */
 export async function traceMessages(
-  given: Plan,
+  stored: Plan,
   moments: TracedMoments,
   { checkpoints = [], eventHash }: Pick<RunEnvironment, 'checkpoints' | 'eventHash'>,
   signal: AbortSignal | undefined,
   catalog: Catalog,
 ): Promise<readonly TracedMessage[]> {
-  const until = lastOf(moments) + AFTERMATH_NS;
-  // The first hash after the last moment, or that of the whole run, proves that all events before it are the same.
+  const until = lastTimeOf(moments) + MARGIN_NS;
+  // The first checkpoint after the last moment, or else the final hash, proves that all earlier events are identical.
   const later = checkpoints.findIndex(({ at }) => at > until);
-  const proof = later === -1 ? checkpoints : checkpoints.slice(0, later + 1);
-  const most = proof.length * EVENTS_PER_CHECKPOINT;
-  if (moments.operations.length === 0 || proof.length === 0 || most > MAX_EVENTS) return [];
-  const plan = withAllOptions(given, catalog);
+  const verified = later === -1 ? checkpoints : checkpoints.slice(0, later + 1);
+  const maxEvents = verified.length * EVENTS_PER_CHECKPOINT;
+  if (moments.operations.length === 0 || verified.length === 0 || maxEvents > MAX_EVENTS) return [];
+  const plan = withAllOptions(stored, catalog);
   const messages = new MessageTrace(wantedOf(moments, plan, until));
   const target = catalog.target(plan.target);
   const cluster = new Simulation(plan, target.start, { messages });
-  const enough = new AbortController();
+  const stop = new AbortController();
   await cluster.start();
   await runPlan({
     plan,
@@ -51,26 +52,22 @@ export async function traceMessages(
     faults: catalog,
     onEvent: () => {},
     onProgress: () => {
-      if (cluster.events > most || signal?.aborted) enough.abort();
+      if (cluster.events > maxEvents || signal?.aborted) stop.abort();
     },
-    signal: enough.signal,
+    signal: stop.signal,
   }).catch((error: unknown) => {
-    if (!enough.signal.aborted) throw error;
+    if (!stop.signal.aborted) throw error;
   });
   if (signal?.aborted) return [];
   const isSame =
-    describeCheckpointMismatch(proof, cluster.checkpoints) === undefined &&
+    describeCheckpointMismatch(verified, cluster.checkpoints) === undefined &&
     (later !== -1 || cluster.hash === eventHash);
   return isSame ? messages.messages : [];
 }
 
-function lastOf({ operations, arrivals }: TracedMoments): number {
-  let last = 0;
-  for (const { invokedAt, endedAt } of operations) {
-    last = Math.max(last, Number.isFinite(endedAt) ? endedAt : invokedAt);
-  }
-  for (const { at } of arrivals) last = Math.max(last, at);
-  return last;
+function lastTimeOf({ operations, arrivals }: TracedMoments): number {
+  const ends = operations.map(({ invokedAt, endedAt }) => (Number.isFinite(endedAt) ? endedAt : invokedAt));
+  return [...ends, ...arrivals.map((arrival) => arrival.at)].reduce((a, b) => Math.max(a, b), 0);
 }
 
 function wantedOf({ operations, arrivals }: TracedMoments, plan: Plan, until: number): WantedMessages {

@@ -1,9 +1,9 @@
-// Plans, regressions and campaigns are data, and anybody may have written them. They can name code: modules, the command of
-// Maelstrom nodes, a Docker image, and options that a target puts into its commands. None of it is used unless the command
+// Plans, regressions and campaigns are untrusted data. They can refer to code: modules, the command of Maelstrom
+// nodes, a Docker image, and options that a target interpolates into commands. None of it runs unless the command
 // line or the project's config file names it too.
 //
-// Modules: no name from a file ever reaches `loadCatalogue`. The names only say which option would load them.
-// Commands: the catalogue for a file carries a `Trust`, and `runnablePlan`, which precedes every run, checks the plan against it.
+// Modules: no name from a file ever reaches `loadCatalog`. The names are used only to suggest a `--load` option.
+// Commands: the catalog for a file carries a `Trust`, which `runnablePlan` enforces before every run.
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -18,12 +18,12 @@ import { parseJson } from '../history/parser.js';
 import { type Catalog, modulesOf, type Trust } from './catalog.js';
 import { isRunFile } from './run-folder.js';
 
-/** Thrown if a file needs a module or command that neither the command line nor the config file names. */
+/** Thrown if a file needs code that the user has not allowed. */
 export class UntrustedError extends Error {
   override readonly name = 'UntrustedError';
 }
 
-/** The fields of a plan, or of the settings of a campaign's cell, that refer to code. */
+/** The fields of a plan, or of a campaign cell's settings, that refer to code. */
 export interface CodeReferences extends Pick<Plan, 'target' | 'workload' | 'options' | 'bugs' | 'image'> {
   readonly nodes: readonly string[] | number;
   readonly faults: readonly (string | { readonly kind: string })[];
@@ -35,8 +35,9 @@ const namesSchema = z.object({ modules: z.array(z.string()).default([]), target:
 const fileSchema = z.union([z.object({ plan: namesSchema }).transform(({ plan }) => plan), namesSchema]);
 
 /**
- * Returns the modules and the target that a file names. A missing or damaged file names none; the error is reported when it is parsed.
- * @param path a plan, a regression, a run's folder or one of its files
+ * Returns the modules and the target that a file refers to. Errors are ignored here and reported when the file is
+ * parsed.
+ * @param path a plan, a regression, a run directory or one of its files
  */
 export function modulesNamedIn(path: string): {
   readonly modules: readonly string[];
@@ -52,10 +53,10 @@ export function modulesNamedIn(path: string): {
 }
 
 /**
- * Returns the catalogue with which a file is read and run. It loads nothing.
- * @param modules the modules that the file names
- * @param loaded everything that the command line and the config file have loaded
- * @param named the option values and images that they name
+ * Returns the catalog for reading and running a file. It does not load anything.
+ * @param modules the modules that the file refers to
+ * @param loaded the plug-ins from the command line and the config file
+ * @param named the option values and images from the same sources
  */
 export function catalogForFile(
   modules: readonly string[],
@@ -75,7 +76,7 @@ function realPath(path: string): string {
   }
 }
 
-/** Lists what a plan needs from modules that were not loaded, such as `target kv`. */
+/** Lists the plug-ins that a plan needs from modules that are not loaded, such as `target kv`. */
 export function missingDefinitions(plan: CodeReferences, catalog: Catalog): string[] {
   if (!catalog.trust?.unloaded.length) return [];
   const target = catalog.targets.find(({ name }) => name === plan.target);
@@ -103,7 +104,7 @@ export function missingDefinitions(plan: CodeReferences, catalog: Catalog): stri
 
 const nodeCountOf = ({ nodes }: CodeReferences): number => (typeof nodes === 'number' ? nodes : nodes.length);
 
-/** Text that cannot be a path, an option or a second word in a command, a config file or a query. */
+/** Text that cannot be interpreted as a path, a flag or several words in a command, a config file or a query. */
 const PLAIN_WORD = /^(?:\w[\w.+-]*)?$/;
 
 function isPlain(value: Value): boolean {
@@ -113,24 +114,24 @@ function isPlain(value: Value): boolean {
 }
 
 /**
- * Returns the command-line options that name the programs of a plan, without those that `named` has. If a target's nodes are
- * programs, any text among its options may end up in a command, so only defaults and plain words count as data.
+ * Returns the command-line arguments that allow a plan's programs, except those that are already allowed. If the
+ * nodes are external programs, any string option may end up in a command, so only defaults and plain words are safe.
  */
 function commandOptions(plan: CodeReferences, catalog: Catalog, named?: Trust): string[] {
   const target = catalog.targets.find(({ name }) => name === plan.target);
   const { image } = plan;
-  const words = image === undefined || named?.images.includes(image) ? [] : ['--image', image];
-  if (!target?.nodes) return words;
+  const args = image === undefined || named?.images.includes(image) ? [] : ['--image', image];
+  if (!target?.nodes) return args;
   const allowed = [target.options(nodeCountOf(plan)).safeParse({}).data ?? {}, ...(named?.options ?? [])];
   for (const [name, value] of Object.entries(plan.options)) {
     if (allowed.some((options) => isDeepStrictEqual(options[name], value))) continue;
-    if (target.nodes.form === 'maelstrom' && name === 'bin') words.push('--bin', optionText(value, false));
-    else if (!isPlain(value)) words.push('--option', `${name}=${optionText(value, true)}`);
+    if (target.nodes.form === 'maelstrom' && name === 'bin') args.push('--bin', optionText(value, false));
+    else if (!isPlain(value)) args.push('--option', `${name}=${optionText(value, true)}`);
   }
-  return words;
+  return args;
 }
 
-/** Formats a value for the command line, which reads it as JSON if `isParsed` and it looks like JSON. */
+/** Formats a value as an argument. If `isParsed`, the CLI reads the argument as JSON when it looks like JSON. */
 function optionText(value: Value, isParsed: boolean): string {
   const isBare = typeof value === 'string' && !(isParsed && /^\s*(?:["[{\d-]|true|false|null)/.test(value));
   return isBare ? value : formatJson(value);
@@ -139,48 +140,48 @@ function optionText(value: Value, isParsed: boolean): string {
 const loadOption = (modules: readonly string[] = []): string[] =>
   modules.length > 0 ? ['--load', modules.join(',')] : [];
 
-const typed = (words: readonly string[]): string => words.map(shellQuote).join(' ');
+const commandLine = (args: readonly string[]): string => args.map(shellQuote).join(' ');
 
-/** Returns the sentence that says which modules of a file were not loaded, and how to load them; undefined if all were. */
+/** Returns a notice about the modules of a file that were not loaded, or undefined if there are none. */
 export function unloadedNotice({ trust }: Catalog): string | undefined {
   if (!trust?.unloaded.length) return undefined;
-  return `This file uses modules that were not loaded, because neither the command line nor the config file names them. If you trust this code, add: ${typed(loadOption(trust.unloaded))}`;
+  return `This file uses modules that were not loaded, because neither the command line nor the config file names them. If you trust this code, add: ${commandLine(loadOption(trust.unloaded))}`;
 }
 
-/** Returns why a plan from a file may not run, with the options that would allow it; undefined if it may. */
+/** Returns why a plan from a file must not run and which options would allow it, or undefined if it may run. */
 export function untrustedReason(plan: CodeReferences, catalog: Catalog): string | undefined {
   const { trust } = catalog;
   if (!trust) return undefined;
   const missing = missingDefinitions(plan, catalog);
-  const words = [
+  const args = [
     ...(missing.length > 0 ? loadOption(trust.unloaded) : []),
     ...commandOptions(plan, catalog, trust),
   ];
-  if (words.length === 0) return undefined;
-  const what = missing.length > 0 ? ` (${missing.join(', ')})` : '';
-  return `The plan needs code that neither the command line nor the config file names${what}. If you trust this code, add: ${typed(words)}`;
+  if (args.length === 0) return undefined;
+  const details = missing.length > 0 ? ` (${missing.join(', ')})` : '';
+  return `The plan needs code that neither the command line nor the config file names${details}. If you trust this code, add: ${commandLine(args)}`;
 }
 
 /**
- * Checks that a plan from a file may run. Plans that were drawn from the user's own settings always may.
- * @throws UntrustedError with the options that would allow it, or with the name that no target could have produced
+ * Checks that a plan from a file may run. Plans generated from the user's own settings always pass.
+ * @throws UntrustedError if the plan needs code that is not allowed, or contains an unsafe name
  */
 export function requireTrusted(plan: Plan, catalog: Catalog): void {
-  const why = untrustedReason(plan, catalog);
-  if (why !== undefined) throw new UntrustedError(why);
+  const reason = untrustedReason(plan, catalog);
+  if (reason !== undefined) throw new UntrustedError(reason);
   const { nodes, bugs } = catalog.target(plan.target);
   if (!catalog.trust || !nodes) return;
-  // Servers get these names in their commands, config files and SQL.
-  const own = [...(nodes.names ?? []), ...bugs.map(({ name }) => name)];
-  const odd = [...plan.nodes, ...plan.bugs].find((name) => !isPlain(name) && !own.includes(name));
-  if (odd !== undefined) {
+  // Servers interpolate these names into commands, config files and SQL.
+  const declared = [...(nodes.names ?? []), ...bugs.map(({ name }) => name)];
+  const unsafe = [...plan.nodes, ...plan.bugs].find((name) => !isPlain(name) && !declared.includes(name));
+  if (unsafe !== undefined) {
     throw new UntrustedError(
-      `The plan names the node or bug ${JSON.stringify(odd)}, which ${plan.target} does not have. Expected a plain word, such as n1.`,
+      `The plan names the node or bug ${JSON.stringify(unsafe)}, which ${plan.target} does not have. Expected a plain word, such as n1.`,
     );
   }
 }
 
-/** Returns whether the user has loaded everything that a plan needs, but from other paths than the plan names. */
+/** Returns whether all plug-ins that a plan needs are loaded, but from different paths than the plan has. */
 export function hasMovedModules(plan: CodeReferences, catalog: Catalog): boolean {
   const { trust, sources } = catalog;
   return (
@@ -188,7 +189,7 @@ export function hasMovedModules(plan: CodeReferences, catalog: Catalog): boolean
   );
 }
 
-/** Returns the command that replays or checks a stored run, with the options that allow the code it needs. */
+/** Returns the command that replays or checks a stored run, including the options that allow its code. */
 export function commandForRun(
   command: 'replay' | 'check',
   path: string,
@@ -197,5 +198,5 @@ export function commandForRun(
 ): string {
   const programs = command === 'replay' ? commandOptions(plan, catalog) : [];
   const modules = hasMovedModules(plan, catalog) ? modulesOf(catalog) : plan.modules;
-  return typed(['npx', 'splitbrain', command, shortPath(path), ...loadOption(modules), ...programs]);
+  return commandLine(['npx', 'splitbrain', command, shortPath(path), ...loadOption(modules), ...programs]);
 }

@@ -1,90 +1,121 @@
+// Rejects settings that cannot run, with a message that says what to change.
+
 import { z } from 'zod';
 import type { ClusterKind } from '../api/cluster.js';
-import type { Plan } from '../api/plan.js';
-import { regionNames, type Regions, regionsWith } from '../api/regions.js';
+import { regionNames } from '../api/regions.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
+import { groupBy } from '../base/collections.js';
+import { formatCount } from '../base/format.js';
 import { MIN_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import { INSPECT } from '../history/operation.js';
 import type { Catalog } from './catalog.js';
 import { type RunSettings, SettingsError } from './settings.js';
-import { clustersFor } from './supported-faults.js';
+import { clustersFor, requireFaults } from './supported-faults.js';
 
-/** @throws SettingsError if a target cannot run on a cluster, with the reason and the clusters that can run it */
-export function requireCluster({ name, nodes }: Target, cluster: ClusterKind): void {
-  const able = clustersFor({ nodes });
-  if (able.includes(cluster)) return;
-  const why = nodes?.clusterRestriction ?? 'It is made of replicas, which are started for each run.';
-  throw new SettingsError(
-    `The target ${name} cannot run on the ${cluster} cluster. ${why} Use ${able.map((kind) => `--cluster ${kind}`).join(' or ')}.`,
-  );
-}
-
-/** @throws SettingsError if a target has fewer nodes than requested */
-export function requireNodes({ name, nodes }: Target, count: number): void {
-  const { names } = nodes ?? {};
-  if (!names || count <= names.length) return;
-  throw new SettingsError(
-    `The target ${name} has no ${count} nodes, but ${names.length}: ${names.join(', ')}. Use --nodes ${names.length} or fewer.`,
-  );
-}
-
-/**
- * Returns where the nodes are; undefined if no places were requested.
- * @throws SettingsError if there are no such places, or not as many nodes as requested
- */
-export function placesOf(
-  { regions, nodes: count, concurrency }: RunSettings,
-  { name, nodes }: Target,
-): Regions | undefined {
-  if (!regions) return undefined;
-  const strange = Object.keys(regions).find((place) => !(regionNames as readonly string[]).includes(place));
-  if (strange !== undefined) {
-    throw new SettingsError(`There is no place ${strange}. There are: ${regionNames.join(', ')}.`);
-  }
-  if (nodes?.names ?? nodes?.nameOf) {
-    throw new SettingsError(
-      `The nodes of the target ${name} have names of their own, so leave out --regions.`,
-    );
-  }
-  const placed = regionsWith(regions, concurrency);
-  const sum = Object.keys(placed.nodes).length;
-  if (sum === count) return placed;
-  throw new SettingsError(`--regions has ${sum} nodes, but --nodes ${count}. Leave out one of them.`);
-}
-
-/** Maximum number of operations in a plan, which is held in memory. */
+/** The maximum number of operations in a plan, which must fit in memory. */
 const MAX_OPERATIONS = 5_000_000;
 
-/** @throws SettingsError if there would be too many operations */
-export function requireMeasure({ rate, timeLimitMs }: RunSettings): void {
-  const count = (rate * timeLimitMs) / 1000;
-  if (count <= MAX_OPERATIONS) return;
-  const fits = (MAX_OPERATIONS * 1000) / timeLimitMs;
+/** @throws SettingsError if the target, workload, cluster, faults and sizes of a run do not fit together */
+export function validateSettings(
+  settings: RunSettings,
+  target: Target,
+  workload: Workload,
+  catalog: Catalog,
+): void {
+  const { cluster, rate, timeLimitMs, containerMemoryMb = MIN_MEMORY_MB } = settings;
+  const { name, nodes } = target;
+  requireCluster(target, cluster);
+  if (nodes?.names && settings.nodes > nodes.names.length) {
+    const { names } = nodes;
+    throw new SettingsError(
+      `Target ${name} has only ${names.length} nodes (${names.join(', ')}), not ${settings.nodes}. Use --nodes ${names.length} or fewer.`,
+    );
+  }
+  const operations = (rate * timeLimitMs) / 1000;
+  if (operations > MAX_OPERATIONS) {
+    const maxRate = Number(((MAX_OPERATIONS * 1000) / timeLimitMs).toPrecision(2));
+    throw new SettingsError(
+      `${rate} operations per second for ${timeLimitMs / 1000} s make ${formatCount(Math.round(operations))} operations, but the limit is ${formatCount(MAX_OPERATIONS)}. Use --rate ${maxRate} or less, or a shorter --time-limit.`,
+    );
+  }
+  if (settings.capacity !== undefined && cluster !== 'simulation') {
+    throw new SettingsError(
+      `--capacity applies only to simulated nodes, but the cluster is ${cluster}. Remove --capacity, or use --cluster simulation.`,
+    );
+  }
+  if (containerMemoryMb < MIN_MEMORY_MB) {
+    throw new SettingsError(
+      `A container needs at least ${MIN_MEMORY_MB} MB of memory, but --container-memory is ${containerMemoryMb}.`,
+    );
+  }
+  if (settings.image !== undefined && !(cluster === 'docker' && isServer(nodes))) {
+    throw new SettingsError(
+      isServer(nodes)
+        ? `--image applies only to containers, but the cluster is ${cluster}. Remove --image, or use --cluster docker.`
+        : `Target ${name} does not run a database image. Remove --image, or choose a database from \`splitbrain list targets\`.`,
+    );
+  }
+  requireVersion(target, cluster, settings.targetVersion);
+  requireWorkload(target, workload, catalog);
+  requireFaults(settings.faults, cluster, target, catalog);
+  requireRegions(settings, target, catalog);
+}
+
+/** @throws SettingsError if a target cannot run on a cluster */
+export function requireCluster(target: Target, cluster: ClusterKind): void {
+  const supported = clustersFor(target);
+  if (supported.includes(cluster)) return;
+  const reason = target.nodes?.clusterRestriction ?? 'Its replicas are started for each run.';
   throw new SettingsError(
-    `${rate} operations per second for ${timeLimitMs / 1000} s are ${Math.round(count).toLocaleString('en')}, and a run can have ${MAX_OPERATIONS.toLocaleString('en')}. Use --rate ${Number(fits.toPrecision(2))} or less, or a shorter --time-limit.`,
+    `Target ${target.name} cannot run on the ${cluster} cluster. ${reason} Use ${supported.map((kind) => `--cluster ${kind}`).join(' or ')}.`,
   );
 }
 
-/** @throws SettingsError if nodes of a real cluster are to have a limited capacity */
-export function requireCapacity({ capacity, cluster }: RunSettings): void {
-  if (capacity === undefined || cluster === 'simulation') return;
+/** @throws SettingsError if the target does not offer the requested version */
+export function requireVersion(
+  { name, nodes }: Target,
+  cluster: ClusterKind,
+  version: string | undefined,
+): void {
+  const versions = (cluster === 'docker' && isServer(nodes) && nodes.definition.versions) || [];
+  if (version === undefined || versions.includes(version)) return;
   throw new SettingsError(
-    `Only simulated nodes can have a capacity, and the cluster is ${cluster}. Leave out --capacity, or use --cluster simulation.`,
+    versions.length > 0
+      ? `Unknown version ${version} of target ${name}. Available versions: ${versions.join(', ')}.`
+      : `Target ${name} has no selectable versions on the ${cluster} cluster. Remove --target-version${isServer(nodes) ? ', or use an --image that contains the version' : ''}.`,
   );
 }
 
-/** @throws SettingsError if the target's nodes cannot be started on this machine */
-export function requireStartable({ nodes }: Target, options: Plan['options']): void {
-  try {
-    nodes?.checkPrerequisites?.(options);
-  } catch (error) {
-    throw new SettingsError((error as Error).message);
+function requireRegions(
+  { regions, nodes: count, faults }: RunSettings,
+  target: Target,
+  catalog: Catalog,
+): void {
+  if (!regions) {
+    const regional = faults.find((kind) => catalog.fault(kind).needsRegions);
+    if (regional === undefined) return;
+    throw new SettingsError(
+      `Fault "${regional}" affects whole regions, but none are configured. Add --regions eu=3,us=2, for example.`,
+    );
+  }
+  const unknown = Object.keys(regions).find((region) => !(regionNames as readonly string[]).includes(region));
+  if (unknown !== undefined) {
+    throw new SettingsError(`Unknown region "${unknown}". Available regions: ${regionNames.join(', ')}.`);
+  }
+  if (target.nodes?.names ?? target.nodes?.nameOf) {
+    throw new SettingsError(`Target ${target.name} names its own nodes, so it does not support --regions.`);
+  }
+  const total = Object.values(regions).reduce((sum, nodes) => sum + nodes, 0);
+  if (total !== count) {
+    throw new SettingsError(
+      `--regions has ${total} nodes, but --nodes is ${count}. Remove one of the two options.`,
+    );
   }
 }
 
-/** Returns whether the clients of a target support all operations of a workload. `inspect` is optional. */
+/** Returns whether a target's client supports all operations of a workload, except the optional `inspect`. */
 export function supportsWorkload(
   { name, operations }: Pick<Target, 'name' | 'operations'>,
   workload: Pick<Workload, 'operations' | 'onlyTarget'>,
@@ -93,131 +124,89 @@ export function supportsWorkload(
   return workload.operations.every((f) => f === INSPECT || operations.includes(f));
 }
 
-/** @throws SettingsError if the target's clients lack operations of the workload, with those that fit */
-export function requireService(target: Target, workload: Workload, { targets, workloads }: Catalog): void {
+function requireWorkload(target: Target, workload: Workload, catalog: Catalog): void {
   if (supportsWorkload(target, workload)) return;
-  const strange = workload.operations.filter((f) => f !== INSPECT && !target.operations.includes(f));
-  const served = workloads.filter((workload) => supportsWorkload(target, workload)).map(({ name }) => name);
-  const able = targets.filter((target) => supportsWorkload(target, workload)).map(({ name }) => name);
-  const why =
-    strange.length > 0
-      ? `its clients do not know ${strange.join(', ')}`
-      : 'its clients mean something else by the same operations';
+  const missing = workload.operations.filter((f) => f !== INSPECT && !target.operations.includes(f));
+  const workloads = catalog.workloads
+    .filter((other) => supportsWorkload(target, other))
+    .map(({ name }) => name);
+  const targets = catalog.targets
+    .filter((other) => supportsWorkload(other, workload))
+    .map(({ name }) => name);
+  const reason =
+    missing.length > 0
+      ? `its client does not implement ${missing.join(', ')}`
+      : 'its operations of the same names have different semantics';
   throw new SettingsError(
-    `The target ${target.name} cannot serve the workload ${workload.name}: ${why}. Workloads that it serves: ${served.join(', ')}. Targets that serve ${workload.name}: ${able.join(', ')}.`,
+    `Target ${target.name} does not support workload ${workload.name}: ${reason}. Supported workloads: ${workloads.join(', ')}. Targets that support ${workload.name}: ${targets.join(', ')}.`,
   );
 }
-
-type ContainerSettings = Pick<RunSettings, 'cluster' | 'containerMemoryMb' | 'image' | 'targetVersion'>;
 
 /**
- * Checks the settings that are about containers: their memory, image and version.
- * @throws SettingsError if one does not fit the target or the cluster
+ * Parses the options of a target or workload.
+ * @throws SettingsError with the heading, followed by one line per problem
  */
-export function requireContainers(settings: ContainerSettings, target: Target): void {
-  requireMemory(settings);
-  requireContained(settings, target);
-  requireVersion(settings, target);
-}
-
-/** @throws SettingsError if containers would have too little memory */
-function requireMemory({ containerMemoryMb: given = MIN_MEMORY_MB }: ContainerSettings): void {
-  if (given >= MIN_MEMORY_MB) return;
-  throw new SettingsError(
-    `A container needs at least ${MIN_MEMORY_MB} MB of memory, but --container-memory is ${given}.`,
-  );
-}
-
-/** @throws SettingsError if an image was chosen for nodes that are no servers in containers */
-function requireContained({ cluster, image }: ContainerSettings, { name, nodes }: Target): void {
-  if (image === undefined || (cluster === 'docker' && isServer(nodes))) return;
-  throw new SettingsError(
-    isServer(nodes)
-      ? `An image is for containers, and the cluster is ${cluster}. Leave out --image, or use --cluster docker.`
-      : `The nodes of ${name} are splitbrain’s own, which need no image. Leave out --image, or choose a database: splitbrain list targets.`,
-  );
-}
-
-/** @throws SettingsError if a version was chosen that the target does not offer */
-function requireVersion({ targetVersion, cluster }: ContainerSettings, { name, nodes }: Target): void {
-  const versions = (cluster === 'docker' && isServer(nodes) && nodes.definition.versions) || [];
-  if (targetVersion === undefined || versions.includes(targetVersion)) return;
-  throw new SettingsError(
-    versions.length > 0
-      ? `The target ${name} has no version ${targetVersion}. There are: ${versions.join(', ')}.`
-      : `The target ${name} offers no choice of versions on the ${cluster} cluster. Leave out --version${isServer(nodes) ? ', or name an --image that has another one' : ''}.`,
-  );
+export function parseOptions<T>(schema: z.ZodType<T>, given: unknown, heading: string): T {
+  const result = schema.safeParse(given);
+  if (result.success) return result.data;
+  throw new SettingsError([`${heading}:`, ...optionProblems(schema, given)].join('\n  '));
 }
 
 type Property = z.core.JSONSchema.JSONSchema;
 
-/** Kinds of zod's issues that a value has if it is not of the expected type or range. */
-const mismatches: ReadonlySet<string> = new Set([
+/** The codes of zod's issues for a value of the wrong type or out of range. */
+const MISMATCHES: readonly string[] = [
   'invalid_type',
   'invalid_value',
   'invalid_union',
   'too_small',
   'too_big',
-]);
+];
 
-/**
- * Returns a line for each thing that is wrong with the options of a target or the knobs of a workload: what was expected,
- * and what came. Messages that the schema has of its own are kept.
- */
+/** Describes each invalid option: what was expected, and what was found. The schema's custom messages are preserved. */
 export function optionProblems(schema: z.ZodType, given: unknown): string[] {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input' });
   const { error } = schema.safeParse(given, {
     error(issue) {
-      const [name, ...within] = issue.path ?? [];
+      const [name, ...nested] = issue.path ?? [];
       if (name === undefined && issue.code === 'unrecognized_keys') {
         const unknown = anyOf(issue.keys.map((key) => JSON.stringify(key)));
-        return `There is no ${unknown}. There are: ${Object.keys(properties).join(', ') || 'none'}.`;
+        return `Unknown option ${unknown}. Available options: ${Object.keys(properties).join(', ') || 'none'}.`;
       }
-      if (name === undefined || within.length > 0 || !mismatches.has(issue.code)) return undefined;
-      const expected = expectedOf(properties[String(name)]);
+      if (name === undefined || nested.length > 0 || !MISMATCHES.includes(issue.code)) return undefined;
+      const expected = describeValues(properties[String(name)]);
       return expected && `expected ${expected}, but got ${JSON.stringify(issue.input) ?? 'nothing'}.`;
     },
   });
-  // Further issues of an option mostly follow from its first.
-  const first = error?.issues.filter(
-    ({ path }, index, all) =>
-      path.length === 0 || all.findIndex((one) => one.path.join() === path.join()) === index,
+  // Only the first issue of an option is shown, because the others usually follow from it.
+  const problems = [...groupBy(error?.issues ?? [], ({ path }) => path.join('.'))].flatMap(([path, issues]) =>
+    path === '' ? issues.map(({ message }) => message) : `${path}: ${issues[0]?.message}`,
   );
-  return [
-    ...new Set(
-      first?.map(({ path, message }) => (path.length === 0 ? message : `${path.join('.')}: ${message}`)),
-    ),
-  ];
+  return [...new Set(problems)];
 }
 
-/** Describes the values that an option takes; undefined for those that a few words cannot describe, such as lists. */
-function expectedOf(property: Property | boolean | undefined): string | undefined {
+/** Describes the values that an option accepts. Returns undefined for complex types, such as lists. */
+function describeValues(property: Property | boolean | undefined): string | undefined {
   if (typeof property !== 'object') return undefined;
   if (property.enum) return anyOf(property.enum.map(String));
   if (property.const !== undefined) return String(property.const);
   if (property.anyOf) {
-    const each = property.anyOf.map(expectedOf);
-    return each.every((one) => one !== undefined) ? anyOf(each) : undefined;
+    const alternatives = property.anyOf.map(describeValues);
+    return alternatives.every((text) => text !== undefined) ? anyOf(alternatives) : undefined;
   }
-  switch (property.type) {
-    case 'integer':
-      return `a whole number${rangeOf(property)}`;
-    case 'number':
-      return `a number${rangeOf(property)}`;
-    case 'boolean':
-      return 'true or false';
-    case 'null':
-      return 'null';
-    case 'string':
-      return property.minLength === undefined && property.maxLength === undefined ? 'a text' : undefined;
-    default:
-      return undefined;
-  }
+  const descriptions: Readonly<Record<string, string | undefined>> = {
+    integer: `an integer${describeRange(property)}`,
+    number: `a number${describeRange(property)}`,
+    boolean: 'true or false',
+    null: 'null',
+    string: (property.minLength ?? property.maxLength) === undefined ? 'a string' : undefined,
+  };
+  return descriptions[String(property.type)];
 }
 
-/** Describes the bounds of a number, after a blank; empty if it has none. */
-function rangeOf({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: Property): string {
-  // Whole numbers without bounds get those of the safe integers from zod.
+/** Describes the bounds of a number, with a leading space. */
+function describeRange({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: Property): string {
+  // zod reports the safe integer range as the bounds of an unbounded integer.
   const isBound = (bound: unknown): bound is number =>
     typeof bound === 'number' && Math.abs(bound) < Number.MAX_SAFE_INTEGER;
   if (isBound(minimum) && isBound(maximum)) return ` from ${minimum} to ${maximum}`;
@@ -227,10 +216,10 @@ function rangeOf({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: Prope
     isBound(maximum) && ` of at most ${maximum}`,
     isBound(exclusiveMaximum) && ` below ${exclusiveMaximum}`,
   ]
-    .filter((words) => words !== false)
+    .filter((bound) => bound !== false)
     .join(' and');
 }
 
-/** Joins alternatives: `a, b or c`. */
-const anyOf = (words: readonly string[]): string =>
-  new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(words);
+/** Joins alternatives as in `a, b or c`. The British locale omits the serial comma. */
+const anyOf = (alternatives: readonly string[]): string =>
+  new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(alternatives);

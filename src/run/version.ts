@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { dist } from '../base/compiled-file.js';
 
-/** The root folder of this package, which contains `package.json` and `examples`. */
+/** The root directory of this package. */
 export const packageFolder = dirname(dist);
 
-/** Version of this package. */
-export const version = (
-  JSON.parse(readFileSync(join(packageFolder, 'package.json'), 'utf8')) as { version: string }
-).version;
+/** The version of this package. */
+export const { version } = JSON.parse(readFileSync(join(packageFolder, 'package.json'), 'utf8')) as {
+  version: string;
+};
 
-/** Returns the checked-out commit, with `-dirty` if files differ from it; undefined outside of a repository. */
+/** Returns the checked-out Git commit, with `-dirty` if there are local changes. Undefined outside a repository. */
 export function currentCommit(): string | undefined {
   const git = (...args: readonly string[]): string | undefined => {
     const { status, stdout } = spawnSync('git', args, {

@@ -84,14 +84,12 @@ test('faults of one kind follow each other and end within the time limit', () =>
 });
 
 test('operations of one step stay together and in order, and do not raise the rate', () => {
-  const { regions: _, capacity: _capacity, allowUnchecked: _allowed, ...unplaced } = settings;
+  const base = drawPlan(settings, builtIn);
   const request: PlanRequest = {
     known: builtIn,
-    ...drawPlan(settings, builtIn),
-    ...unplaced,
+    ...base,
     nodes: ['n1', 'n2'],
-    faults: [],
-    workloadOptions: {},
+    settings: { ...base.settings, faults: [], workloadOptions: {} },
     final: [{ f: 'read', each: 'key' }],
     step: () =>
       fc.constant([

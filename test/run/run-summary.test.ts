@@ -18,7 +18,7 @@ test('summarizeRun tells anomalies that broke promises from those that were allo
   expect(summarizeRun({ plan, environment: { cluster: 'docker', wallMs: 7 }, verdict })).toEqual({
     version: 1,
     ...plan,
-    chosen: ['w'],
+    nonDefaultOptions: ['w'],
     nodes: 2,
     cluster: 'docker',
     wallMs: 7,
@@ -26,9 +26,11 @@ test('summarizeRun tells anomalies that broke promises from those that were allo
   });
 });
 
-test('summarizeRun tells options that were chosen from defaults', () => {
+test('summarizeRun tells options that were nonDefaultOptions from defaults', () => {
   const given = { ...plan, target: 'leaderless', options: { w: 1, r: 2 } };
-  expect(summarizeRun({ plan: { ...given, nodes: ['n1', 'n2', 'n3'] } }, [leaderless]).chosen).toEqual(['w']);
+  expect(
+    summarizeRun({ plan: { ...given, nodes: ['n1', 'n2', 'n3'] } }, [leaderless]).nonDefaultOptions,
+  ).toEqual(['w']);
 });
 
 test('summarizeRun leaves out what is damaged', () => {
@@ -38,7 +40,7 @@ test('summarizeRun leaves out what is damaged', () => {
     seed: '7',
     nodes: 0,
     options: {},
-    chosen: [],
+    nonDefaultOptions: [],
     bugs: [],
     cluster: 'unknown',
   };

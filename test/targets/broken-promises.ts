@@ -5,7 +5,7 @@ import { builtIn } from '../../src/cli/builtins.js';
 import type { Value } from '../../src/history/event.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { supportsWorkload } from '../../src/run/validate-settings.js';
-import { checkedSeeds } from '../run/judged-seeds.js';
+import { checkedSeeds } from '../run/checked-seeds.js';
 
 /** Number of runs, each with its own options, workload and number of nodes. */
 const RUNS = Number(process.env['RUNS'] ?? 50);

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { PlantedBug } from '../../src/api/target.js';
 import type { RunSettings } from '../../src/run/settings.js';
-import { checkedSeeds } from '../run/judged-seeds.js';
+import { checkedSeeds } from '../run/checked-seeds.js';
 
 /** Expects that a planted bug breaks a promise within so many seeds, with an anomaly that it must cause. */
 export async function expectFound(

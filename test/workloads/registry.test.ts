@@ -9,7 +9,7 @@ import { clustersFor } from '../../src/run/supported-faults.js';
 import { supportsWorkload } from '../../src/run/validate-settings.js';
 import { targets } from '../../targets/registry.js';
 import { workloads } from '../../workloads/registry.js';
-import { checkedSeeds } from '../run/judged-seeds.js';
+import { checkedSeeds } from '../run/checked-seeds.js';
 
 describe.each(workloads.map((workload) => [workload.name, workload] as const))('%s', (name, workload) => {
   const target = targets.find((target) => supportsWorkload(target, workload));

@@ -113,7 +113,7 @@ function filterForm(runs: readonly RunSummary[], filter: RunFilter): Markup {
       filter.cluster,
       values(({ cluster }) => [cluster]),
     )}
-    ${choice('origin', 'Made by', filter.origin, ['alone', 'kept'], { alone: 'test, replay, experiment', kept: 'a campaign' })}
+    ${choice('origin', 'Made by', filter.origin, ['standalone', 'campaign'], { standalone: 'test, replay, experiment', campaign: 'a campaign' })}
     <label
       >Seed
       <input type="text" name="seed" value="${filter.seed}" size="10" autocomplete="off" spellcheck="false"

@@ -103,7 +103,7 @@ function addCommand() {
           name: regressionName,
           failure,
           failureRate: seen,
-          origin: { ...origin, seen: fresh },
+          origin: { ...origin, failureRate: fresh },
           hash,
           ...(commit !== undefined && { commit }),
           addedAt: new Date().toISOString(),
@@ -237,14 +237,14 @@ function runCommand() {
       });
       const count = (outcome: Outcome): number => outcomes.filter((found) => found === outcome).length;
       const parts = [
-        `${count('back')} still failing`,
+        `${count('reproduced')} still failing`,
         count('other') > 0 && `${count('other')} with another failure`,
         count('unknown') > 0 && `${count('unknown')} unknown`,
-        `${count('gone')} fixed`,
+        `${count('fixed')} fixed`,
         count('broken') > 0 && `${count('broken')} that cannot be run`,
       ].filter((part) => part !== false);
       process.stdout.write(`${pluralize(outcomes.length, 'regression')}: ${parts.join(', ')}.\n`);
-      if (count('back') + count('other') > 0) process.exitCode = ExitCode.invalid;
+      if (count('reproduced') + count('other') > 0) process.exitCode = ExitCode.invalid;
       else if (count('broken') > 0) process.exitCode = ExitCode.badArguments;
       else if (count('unknown') > 0) process.exitCode = ExitCode.unknown;
     });
@@ -263,15 +263,17 @@ async function replayRegression(
     const regression = regressionRequiring(stored, required, catalog);
     const { outcome, text, hash } = await rerunRegression({ ...options, regression, catalog });
     const label = {
-      back: pc.red('✗ FAIL   '),
+      reproduced: pc.red('✗ FAIL   '),
       other: pc.red('✗ OTHER  '),
       unknown: pc.yellow('? UNKNOWN'),
-      gone: pc.green('✓ PASS   '),
+      fixed: pc.green('✓ PASS   '),
     }[outcome];
     const same = hash === stored.hash ? ', identical to the recorded run' : '';
     const { bugs } = regression.plan;
     const planted =
-      outcome === 'back' && bugs.length > 0 ? ` Its plan enables --bug ${showText(bugs.join(','))}.` : '';
+      outcome === 'reproduced' && bugs.length > 0
+        ? ` Its plan enables --bug ${showText(bugs.join(','))}.`
+        : '';
     return { outcome, text: `${label} ${name}: ${failure.kind}${same}. ${text}${planted}` };
   } catch (error) {
     const { message } = error as Error;

@@ -71,7 +71,7 @@ Exit codes: the same as torture. A campaign with missing or unfinished shards is
           ? CampaignFolder.create(store, header, new Date())
           : CampaignFolder.at(out, header, new Date());
       for (const failure of failuresToSave(blob.tally)) copySavedRuns(failure, folders, folder);
-      const earlier = earlierCampaigns({ campaign, folder, store, regions: trend });
+      const earlier = earlierCampaigns({ campaign, folder, store, directories: trend });
       const pool = workerPool(catalog, { workers });
       try {
         const valid = await printConclusion({

@@ -3,7 +3,6 @@
 // Replicas that disagree may only be lagging, so the reads are repeated, with exponential backoff, until they agree or a
 // deadline passes. Only the last poll is marked `final` in the history; earlier ones are ordinary operations. If the first
 // poll finds agreement, polling costs nothing.
-import type { Checker } from '../../api/checker.js';
 import type { Cluster } from '../../api/cluster.js';
 import { defaultFinalRounds, type FinalRound, type Plan, type PlannedOperation } from '../../api/plan.js';
 import { longestRoundTripMs } from '../../api/regions.js';
@@ -13,9 +12,10 @@ import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import { INSPECT } from '../../history/operation.js';
 import { isReadStep, stepsOf } from '../../history/steps.js';
+import { faultKindsOf } from '../../plan/edit-plan.js';
 import { firstFinalProcess, type Recorder, type Session } from './session.js';
 
-/** Maximum number of times that an unsuccessful final operation is retried, and the pause between two attempts. */
+/** The maximum number of retries of a final operation, and the pause between them. */
 const MAX_RETRIES = 10;
 const RETRY_PAUSE_MS = 500;
 
@@ -23,19 +23,22 @@ const RETRY_PAUSE_MS = 500;
 const FIRST_POLL_PAUSE_MS = 250;
 const MAX_POLL_PAUSE_MS = 4_000;
 
-/** Minimum time, in milliseconds, that replicas get to make progress. Maelstrom allows the same. */
-const MIN_PATIENCE_MS = 10_000;
+/** How long replicas may go without progress, at the least. Maelstrom allows the same time. */
+const MIN_PROGRESS_TIMEOUT_MS = 10_000;
 
-/** The same in simulation, where waiting is cheap, for a target that declares no bound. It covers slow anti-entropy. */
-const SIMULATED_PATIENCE_MS = 60_000;
+/**
+ * The same in simulation, where waiting is cheap, for a target without a convergence bound. It covers slow
+ * anti-entropy.
+ */
+const SIMULATED_PROGRESS_TIMEOUT_MS = 60_000;
 
-/** Time after healing, in milliseconds, at which polling stops even if replicas still change. */
+/** The time after healing at which polling stops even if the replicas are still changing. */
 const MAX_POLLING_MS = 120_000;
 
 /** What the final phase needs to know about a target. Without claims there is nothing to wait for. */
 export type PolledTarget = Partial<Pick<Target, 'claims' | 'convergenceBound'>>;
 
-/** Everything that the final phase works with. */
+/** The inputs of the final phase. */
 export interface FinalPhase {
   readonly plan: Plan;
   readonly cluster: Pick<Cluster, 'kind' | 'now' | 'after'>;
@@ -45,13 +48,12 @@ export interface FinalPhase {
   readonly openSession: (process: number) => Session;
 }
 
-/** A successful final operation and its result. */
 interface Response {
   readonly operation: PlannedOperation;
   readonly value: Value;
 }
 
-/** Runs the final phase, and calls back when it is over. The quiescence period must have just ended. */
+/** Runs the final phase and then calls `done`. Call it when the quiescence period ends. */
 export function runFinalPhase(phase: FinalPhase, done: () => void): void {
   const { plan, cluster, target, recorder } = phase;
   const rounds = roundsOf(plan, target);
@@ -61,16 +63,16 @@ export function runFinalPhase(phase: FinalPhase, done: () => void): void {
 
   let startedAt = cluster.now();
   const sinceHealingMs = (): number => plan.quiescenceMs + (cluster.now() - startedAt) / 1e6;
-  const patienceMs = patienceOf(phase);
-  let deadlineMs = patienceMs;
+  const timeoutMs = progressTimeoutMs(phase);
+  let deadlineMs = timeoutMs;
   const poll = (pauseMs: number, previous?: string): void => {
     const polledAtMs = sinceHealingMs();
     recorder.hold();
     runRounds(polled, (responses) => {
       const views = viewsOf(responses);
       const state = formatJson([...views].toSorted(([a], [b]) => (a < b ? -1 : 1)));
-      // Replicas that are still working off a backlog have not diverged.
-      if (previous !== undefined && state !== previous) deadlineMs = polledAtMs + patienceMs;
+      // Replicas that are still working through a backlog have not diverged.
+      if (previous !== undefined && state !== previous) deadlineMs = polledAtMs + timeoutMs;
       const limitMs = Math.min(deadlineMs, MAX_POLLING_MS);
       const agree = [...views.values()].every((values) => new Set(values).size <= 1);
       const isLast = agree || polledAtMs >= limitMs;
@@ -81,23 +83,24 @@ export function runFinalPhase(phase: FinalPhase, done: () => void): void {
     });
   };
   poll(FIRST_POLL_PAUSE_MS);
-  // Time counts from the first invocations, as it does in the history. Otherwise the last poll could seem slightly early.
+  // Measure from the first invocations, as the history does. Otherwise the last poll could appear slightly early.
   startedAt = cluster.now();
 }
 
-/** Returns how long replicas that disagree may go without any change before polling stops, in milliseconds. */
-function patienceOf({ plan: { options, faults, regions }, target, cluster }: FinalPhase): number {
-  if (!target.convergenceBound && cluster.kind === 'simulation') return SIMULATED_PATIENCE_MS;
-  const kinds = [...new Set(faults.map(({ kind }) => kind))];
-  const withinMs =
-    target.convergenceBound?.(options, kinds, regions && longestRoundTripMs(regions)).withinMs ?? 0;
-  return Math.max(MIN_PATIENCE_MS, Number.isFinite(withinMs) ? 2 * withinMs : 0);
+/** Returns how long replicas may disagree without any change before polling stops, in milliseconds. */
+function progressTimeoutMs({ plan, target, cluster }: FinalPhase): number {
+  if (!target.convergenceBound && cluster.kind === 'simulation') return SIMULATED_PROGRESS_TIMEOUT_MS;
+  const roundTripMs = plan.regions && longestRoundTripMs(plan.regions);
+  const withinMs = target.convergenceBound?.(plan.options, faultKindsOf(plan), roundTripMs).withinMs ?? 0;
+  return Math.max(MIN_PROGRESS_TIMEOUT_MS, Number.isFinite(withinMs) ? 2 * withinMs : 0);
 }
 
-/** Reads each written key in a transaction of its own. */
+/** Reads each written key in a separate transaction. */
 const TRANSACTION_ROUND: FinalRound = { f: 'txn', each: 'key' };
 
-/** Returns the rounds of a plan. Workloads of transactions that have none get one if their convergence is requested. */
+/**
+ * Returns the rounds of a plan. A transactional workload without any gets one if convergence is claimed or required.
+ */
 function roundsOf(plan: Plan, target: PolledTarget): readonly FinalRound[] {
   const rounds = plan.final ?? defaultFinalRounds;
   if (rounds.length > 0) return rounds;
@@ -115,8 +118,8 @@ function keysWrittenInTransactions({ clients }: Plan): Value[] {
 }
 
 /**
- * Returns the leading rounds that are repeated until the results of the last of them agree; none if no claim depends on
- * agreement. Rounds that consume what they read, such as draining a queue, are never repeated.
+ * Returns the leading rounds that are repeated until the nodes agree, or none if no claim depends on agreement.
+ * Rounds that consume what they read, such as draining a queue, are never repeated.
  */
 function polledRounds(
   plan: Plan,
@@ -129,9 +132,9 @@ function polledRounds(
   const inspects = rounds[0]?.f === INSPECT;
   if (inspects && claimed.has('convergence')) return rounds.slice(0, 1);
   const dependsOnFinalReads = checkers.some(
-    ({ guarantee, needsQuiescence }: Checker) => needsQuiescence && claimed.has(guarantee),
+    ({ guarantee, needsQuiescence }) => needsQuiescence && claimed.has(guarantee),
   );
-  // A target that declares its bound has had that long already, and its reads need not ever agree.
+  // A target that declares a bound has already had that much time, and its reads may never agree.
   const waitsForReads =
     claimed.has('eventual-visibility') ||
     claimed.has('convergence') ||
@@ -140,7 +143,7 @@ function polledRounds(
   return waitsForReads && rounds[readRound]?.f === 'read' ? rounds.slice(0, readRound + 1) : [];
 }
 
-/** Returns, for each key, what each of its replicas showed, as comparable text. */
+/** Returns the value of each key on each replica, as comparable text. */
 function viewsOf(responses: readonly Response[]): Map<string, string[]> {
   const views = new Map<string, string[]>();
   if (responses[0]?.operation.f !== INSPECT) {
@@ -166,14 +169,15 @@ function viewsOf(responses: readonly Response[]): Map<string, string[]> {
 }
 
 /**
- * Returns a function that runs rounds one after the other, each on all nodes at once, and calls back with the responses of
- * the last round in the order of the nodes.
+ * Returns a function that runs rounds in sequence, each on all nodes concurrently. Its callback receives the
+ * responses of the last round, in node order.
  */
 function roundRunner({ plan, cluster, openSession }: FinalPhase) {
   const first = firstFinalProcess(plan);
   const sessions = plan.nodes.map((node, index) => ({ node, session: openSession(first + index) }));
   const limits = { timeoutMs: plan.operationTimeoutMs, final: true as const };
-  // Every poll but the last two returns a planned message, or a duplicate of one. A node that invents more is cut off.
+  // Every repetition but the last two returns a planned message or a duplicate. The limit stops a node that invents
+  // more.
   const maxRepeats = 2 * plan.clients.reduce((sum, { operations }) => sum + operations.length, 0) + 2;
   return function runRounds(
     [round, ...later]: readonly FinalRound[],
@@ -183,7 +187,7 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
     let waiting = sessions.length;
     const responses = sessions.map((): Response[] => []);
     for (const [index, { node, session }] of sessions.entries()) {
-      const operations = operationsOf(round, node, plan);
+      const operations = roundOperations(round, node, plan);
       const next = (position: number, retriesLeft: number, repeats = 0, previous?: string): void => {
         const operation = operations[position];
         if (!operation) {
@@ -204,7 +208,7 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
 }
 
 /** Returns the operations that one node receives in a round. */
-function operationsOf({ f, each }: FinalRound, node: string, plan: Plan): PlannedOperation[] {
+function roundOperations({ f, each }: FinalRound, node: string, plan: Plan): PlannedOperation[] {
   if (each === 'node') return [{ atMs: 0, node, f, value: null }];
   if (f === TRANSACTION_ROUND.f)
     return keysWrittenInTransactions(plan).map((key) => ({ atMs: 0, node, f, value: [['r', key, null]] }));

@@ -1,20 +1,19 @@
 import { type HistoryEvent, LOG_SCAN, NEMESIS } from '../../history/event.js';
 import type { LogMatch } from '../../history/operation.js';
 
-/** Maximum number of characters that are kept of a matching line, and how many of them may precede the match. */
+/** The maximum length of the excerpt of a matching line, and how much of it may precede the match. */
 const MAX_EXCERPT = 300;
 const MAX_BEFORE_MATCH = 100;
 
 /**
- * Searches the logs of nodes for forbidden patterns. The result becomes the last event of the history, so that checking,
- * shrinking and reports need no logs.
+ * Searches node logs for the patterns of `--fail-on-log`. The result becomes the last event of the history, so that
+ * checking, shrinking and reporting do not need the logs.
  */
 export class LogScanner {
   readonly #patterns: readonly { readonly pattern: string; readonly expression: RegExp }[];
   readonly #matches = new Map<string, LogMatch>();
   #lines = 0;
 
-  /** @param patterns regular expressions */
   constructor(patterns: readonly string[]) {
     this.#patterns = patterns.map((pattern) => ({ pattern, expression: new RegExp(pattern) }));
   }
@@ -28,12 +27,8 @@ export class LogScanner {
         if (index === -1) continue;
         const name = JSON.stringify([node, pattern]);
         const start = line.length > MAX_EXCERPT ? Math.max(0, index - MAX_BEFORE_MATCH) : 0;
-        const first = this.#matches.get(name) ?? {
-          node,
-          pattern,
-          line: line.slice(start, start + MAX_EXCERPT),
-          count: 0,
-        };
+        const excerpt = line.slice(start, start + MAX_EXCERPT);
+        const first = this.#matches.get(name) ?? { node, pattern, line: excerpt, count: 0 };
         this.#matches.set(name, { ...first, count: first.count + 1 });
       }
     }
@@ -52,6 +47,6 @@ export class LogScanner {
   }
 }
 
-/** Returns a scanner for a plan's patterns; undefined if it has none. */
+/** Returns a scanner for a plan's patterns, or undefined if there are none. */
 export const scannerFor = (patterns: readonly string[] | undefined): LogScanner | undefined =>
   patterns?.length ? new LogScanner(patterns) : undefined;

@@ -5,27 +5,24 @@ import { NEMESIS, NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } fr
 import type { PlanClock } from './plan-clock.js';
 import type { Recorder } from './session.js';
 
-/** Time limit of an operator's request to a node. */
-const ORDER_TIMEOUT_MS = 1_000;
+const ADMIN_TIMEOUT_MS = 1_000;
 
-/** Called when a fault has been injected. `heal` ends the fault before its time. */
+/** Called when a fault has been injected. `heal` ends the fault early. */
 type Injected = (fault: PlannedFault, heal: () => void) => void;
 
-/** Injects the plan's faults when they are due, heals each at its end, and records both. */
+/** Injects and heals a plan's faults on schedule, and records both in the history. */
 export class Nemesis {
-  readonly #cluster: Pick<Cluster, 'untilJoined'>;
+  readonly #cluster: Pick<Cluster, 'kind' | 'untilJoined'>;
   readonly #clock: PlanClock;
   readonly #port: AdminPort;
   readonly #recorder: Recorder;
   readonly #known: KnownFaults;
-  /** True if the cluster is simulated: time there does not pass while something is awaited. */
-  readonly #isSimulated: boolean;
-  /** Number of faults that are not completely healed yet. */
-  #open = 0;
+  /** The number of faults that have not been healed yet. */
+  #unhealed = 0;
   #whenAllHealed: (() => void) | undefined;
   #crashes = 0;
-  #breaches = 0;
-  #orders = 0;
+  #violations = 0;
+  #adminCommands = 0;
 
   constructor(cluster: Cluster, clock: PlanClock, recorder: Recorder, known: KnownFaults) {
     const { untilJoined } = cluster;
@@ -33,73 +30,68 @@ export class Nemesis {
     this.#clock = clock;
     this.#port = {
       ...cluster.faults,
-      adminCommand: (node, body, answered = () => {}) =>
-        cluster.request('operator', node, body, ORDER_TIMEOUT_MS, answered),
-      nextSequenceNumber: () => ++this.#orders,
+      adminCommand: (node, body, onResponse = () => {}) =>
+        cluster.request('operator', node, body, ADMIN_TIMEOUT_MS, onResponse),
+      nextSequenceNumber: () => ++this.#adminCommands,
       ...(untilJoined && {
         untilJoined: async () => {
-          // It rejects only if the cluster is stopped.
+          // It rejects only if the cluster has been stopped.
           await untilJoined().catch(() => {});
         },
       }),
     };
     this.#recorder = recorder;
     this.#known = known;
-    this.#isSimulated = cluster.kind === 'simulation';
   }
 
-  /** Schedules all faults, with times counted from now. */
+  /** Schedules all faults, relative to the current time. */
   start(faults: readonly PlannedFault[], injected: Injected): void {
-    this.#open = faults.length;
+    this.#unhealed = faults.length;
     for (const fault of faults) this.#clock.after(fault.atMs, () => this.#inject(fault, injected));
   }
 
   /** Calls back once every fault has been injected and healed. */
   whenAllHealed(done: () => void): void {
-    if (this.#open === 0) done();
+    if (this.#unhealed === 0) done();
     else this.#whenAllHealed = done;
   }
 
-  /** Records that a replica ended by itself. No fault of the plan caused this, but it is recorded beside them. */
+  /** Records that a replica crashed although no fault killed it. */
   crashed(node: string, why: string): void {
-    const about = { id: `${REPLICA_CRASH}-${++this.#crashes}`, kind: REPLICA_CRASH };
-    this.#record('inject', { ...about, nodes: [node], why });
-    this.#record('inject', { ...about, done: true });
+    const crash = { id: `${REPLICA_CRASH}-${++this.#crashes}`, kind: REPLICA_CRASH };
+    this.#record('inject', { ...crash, nodes: [node], why });
+    this.#record('inject', { ...crash, done: true });
   }
 
-  /** Records that a node violated the protocol. This has no duration, and is recorded like a crash. */
-  broke(node: string, what: string): void {
-    const about = { id: `${PROTOCOL_VIOLATION}-${++this.#breaches}`, kind: PROTOCOL_VIOLATION };
-    this.#record('inject', { ...about, nodes: [node], what });
-    this.#record('heal', { ...about, done: true });
+  /** Records that a node violated the protocol. */
+  violatedProtocol(node: string, what: string): void {
+    this.#recordInstant(PROTOCOL_VIOLATION, ++this.#violations, { nodes: [node], what });
   }
 
-  /** Waits until the nodes work together again, and records those that do not. Call it when all faults have healed. */
+  /**
+   * Waits until all nodes have rejoined the cluster, and records those that have not. Call it after all faults have
+   * healed.
+   */
   whenAllJoined(done: () => void): void {
     const { untilJoined } = this.#cluster;
-    if (!untilJoined) {
-      done();
-      return;
-    }
-    const recordLate = (late: readonly UnjoinedNode[]): void => {
-      for (const [index, { node, reason: why }] of late.entries()) {
-        const about = { id: `${NOT_JOINED}-${index + 1}`, kind: NOT_JOINED };
-        this.#record('inject', { ...about, nodes: [node], why });
-        this.#record('heal', { ...about, done: true });
+    if (!untilJoined) return done();
+    const recordUnjoined = (nodes: readonly UnjoinedNode[]): void => {
+      for (const [index, { node, reason }] of nodes.entries()) {
+        this.#recordInstant(NOT_JOINED, index + 1, { nodes: [node], why: reason });
       }
       done();
     };
-    // It rejects only if the cluster is stopped.
-    untilJoined().then(recordLate, () => {});
+    // It rejects only if the cluster has been stopped.
+    untilJoined().then(recordUnjoined, () => {});
   }
 
   #inject(fault: PlannedFault, injected: Injected): void {
     const { id, kind, atMs: _at, durationMs, ...fields } = fault;
-    const deed = this.#known.fault(kind);
+    const definition = this.#known.fault(kind);
     this.#record('inject', { id, kind, ...fields });
-    const goOn = this.#clock.hold();
+    const resume = this.#clock.hold();
     settle(
-      () => this.#atOnce(kind, 'inject', deed.inject(this.#port, fields)),
+      () => this.#requireSync(kind, 'inject', definition.inject(this.#port, fields)),
       (heal) => {
         this.#record('inject', { id, kind, done: true });
         let isHealed = false;
@@ -108,61 +100,70 @@ export class Nemesis {
           isHealed = true;
         };
         this.#clock.after(durationMs, healOnce);
-        goOn();
+        resume();
         injected(fault, healOnce);
       },
       (error) => {
         this.#record('inject', { id, kind, done: false }, error);
-        goOn();
-        this.#closed();
+        resume();
+        this.#finishFault();
       },
     );
   }
 
   #heal({ id, kind }: PlannedFault, heal: Heal): void {
     this.#record('heal', { id, kind });
-    const goOn = this.#clock.hold();
+    const resume = this.#clock.hold();
     const end = (error?: Error): void => {
-      // A fault that never came to pass is no evidence, like one that could not be injected.
+      // A fault that never took effect is recorded like one that could not be injected.
       if (error instanceof FaultNotAppliedError)
         this.#record('inject', { id, kind, done: false }, error.cause as Error | undefined);
       else this.#record('heal', { id, kind, done: !error }, error);
-      this.#closed();
+      this.#finishFault();
     };
     settle(
-      () => this.#atOnce(kind, 'the function that undoes it', heal()),
-      (later) => {
-        goOn();
-        if (later) later.onSettled(end, end);
+      () => this.#requireSync(kind, 'the heal function', heal()),
+      (pending) => {
+        resume();
+        if (pending) pending.onSettled(end, end);
         else end();
       },
       (error) => {
-        goOn();
+        resume();
         end(error);
       },
     );
   }
 
-  /** Refuses a promise in simulation, which would wait for it for ever. */
-  #atOnce<T>(kind: string, what: string, result: T | Promise<T>): T | Promise<T> {
-    if (!this.#isSimulated || !(result instanceof Promise)) return result;
-    // Nobody waits for it any more.
+  /** Rejects a promise in simulation, where time does not advance while it is awaited. */
+  #requireSync<T>(kind: string, what: string, result: T | Promise<T>): T | Promise<T> {
+    if (this.#cluster.kind !== 'simulation' || !(result instanceof Promise)) return result;
+    // Prevent an unhandled rejection.
     result.catch(() => {});
     throw new FaultError(kind, what);
   }
 
-  #closed(): void {
-    this.#open--;
-    if (this.#open === 0) this.#whenAllHealed?.();
+  #finishFault(): void {
+    if (--this.#unhealed === 0) this.#whenAllHealed?.();
+  }
+
+  /** Records an incident without a duration. */
+  #recordInstant(kind: string, number: number, fields: Readonly<Record<string, Value>>): void {
+    const id = `${kind}-${number}`;
+    this.#record('inject', { id, kind, ...fields });
+    this.#record('heal', { id, kind, done: true });
   }
 
   #record(f: string, value: Value, error?: Error): void {
-    const why = error && { error: { kind: 'nemesis', text: error.message } };
-    this.#recorder.record({ process: NEMESIS, type: 'info', f, value, ...why });
+    const failure = error && { error: { kind: 'nemesis', text: error.message } };
+    this.#recorder.record({ process: NEMESIS, type: 'info', f, value, ...failure });
   }
 }
 
-/** Calls `then` at once if `action` is synchronous, as it is in simulation, and otherwise when its promise settles. */
+/**
+ * Calls `then` synchronously if `action` is synchronous, as it is in simulation, and otherwise when its promise
+ * settles.
+ */
 function settle<T>(
   action: () => T | Promise<T>,
   then: (result: T) => void,

@@ -1,9 +1,17 @@
+// The controller drives a plan on any cluster, like Jepsen's core: clients invoke operations while the nemesis
+// injects faults; then all faults heal, the cluster is left to quiesce, and the final reads and recovery probes run.
+//
+// Invariant: it uses only callbacks and the cluster's clock, never real timers, so a simulated run is deterministic.
+//
+// Reading order: this file; session.ts (clients); nemesis.ts and plan-clock.ts; final-phase.ts; recovery-prober.ts;
+// simulate.ts, which runs all of it in memory.
+
 import type { Client, Completion } from '../../api/client.js';
 import type { Cluster } from '../../api/cluster.js';
 import type { KnownFaults } from '../../api/fault.js';
 import { defaultFinalRounds, type Plan, type PlannedFault, type PlannedOperation } from '../../api/plan.js';
 import type { Target } from '../../api/target.js';
-import { type HistoryEvent, QUORUM_READERS } from '../../history/event.js';
+import { type HistoryEvent, isList, QUORUM_READERS } from '../../history/event.js';
 import { RECOVERY_MS } from '../../nemesis/minority.js';
 import { builtInFaults } from '../../nemesis/registry.js';
 import { type PolledTarget, runFinalPhase } from './final-phase.js';
@@ -13,45 +21,39 @@ import { RecoveryProber } from './recovery-prober.js';
 import { Recorder, Session } from './session.js';
 
 /** The phases of a run, in order. */
-export type Phase = 'faults' | 'healing' | 'quiet' | 'final reads';
+export type Phase = 'faults' | 'healing' | 'quiescence' | 'final reads';
 
 /** Progress of a run. */
 export interface Progress {
   readonly phase: Phase;
-  /** Nanoseconds since the operations began, in the cluster's time. */
+  /** The cluster time since the start of the workload, in nanoseconds. */
   readonly atNs: number;
   readonly events: number;
 }
 
+/** The options of `runPlan`. */
 export interface RunPlanOptions {
   readonly plan: Plan;
   /** The cluster, already started. */
   readonly cluster: Cluster;
   readonly target: Pick<Target, 'connect'> & PolledTarget;
-  /** Kinds of faults that the plan may have. Default: those that come with splitbrain. */
+  /** The available faults. Default: the built-in ones. */
   readonly faults?: KnownFaults;
   /** Called with each event as it happens, in order. */
   readonly onEvent: (event: HistoryEvent) => void;
-  readonly onProgress?: (progress: Progress) => void;
-  /**
-   * Milliseconds after which the run ends, whatever is still to come: operations stay without an answer, and the final phase
-   * is left out. Absent for a whole run.
-   */
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** Stops the run after this many milliseconds, leaving operations incomplete and skipping the final phase. */
   readonly untilMs?: number | undefined;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
-/**
- * Runs a plan on a started cluster: operations under faults, then healing, a quiet period, and final reads through
- * every node (of each replica's own state and then of every key, for example). Rejects with the signal's reason when it
- * is aborted.
- */
+/** Runs a plan on a started cluster. Rejects with the signal's reason if it is aborted. */
 export async function runPlan(options: RunPlanOptions): Promise<void> {
   const { plan, cluster, target, faults = builtInFaults, onEvent, onProgress, untilMs, signal } = options;
-  const beganAt = cluster.now();
+  const startedAt = cluster.now();
   const prober = new RecoveryProber(plan);
   const recorder = new Recorder(
-    () => cluster.now() - beganAt,
+    () => cluster.now() - startedAt,
     (event) => {
       prober.observe(event);
       onEvent(event);
@@ -60,29 +62,30 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
   const clock = new PlanClock(cluster, plan.lockstep ?? false);
   const nemesis = new Nemesis(cluster, clock, recorder, faults);
   cluster.onCrash((node, why) => nemesis.crashed(node, why));
-  cluster.onProtocolViolation?.((node, what) => nemesis.broke(node, what));
+  cluster.onProtocolViolation?.((node, what) => nemesis.violatedProtocol(node, what));
   let phase: Phase = 'faults';
-  const openSession = (process: number): Session =>
-    new Session(cluster, connectTo(plan, cluster, target), recorder, process, plan.nodes.length);
-  const questions: QuorumQuestions = {
-    plan,
-    clock,
-    sessionFor: (node) => openSession(QUORUM_READERS + plan.nodes.indexOf(node)),
+  const connect = (process: number): Client => {
+    const { options: targetOptions, nodes, workload, keys, clients } = plan;
+    const client = process % Math.max(1, clients.length);
+    const nowMs = (): number => cluster.now() / 1e6;
+    return target.connect({ options: targetOptions, nodes, workload, keys, process, client, nowMs });
   };
+  const openSession: OpenSession = (process, step = plan.nodes.length, user) =>
+    new Session(cluster, connect, recorder, process, step, user);
 
   const running = cluster.run(
     (finish) => {
-      nemesis.start(plan.faults, (fault, heal) => askQuorum(questions, fault, heal));
-      driveClients(plan, cluster, clock, target, recorder, () => {
+      nemesis.start(plan.faults, (fault, heal) => readFromQuorum(plan, clock, openSession, fault, heal));
+      driveClients(plan, clock, openSession, () => {
         phase = 'healing';
         prober.stopWatching();
         nemesis.whenAllHealed(() =>
           nemesis.whenAllJoined(() => {
-            phase = 'quiet';
+            phase = 'quiescence';
             cluster.after(plan.quiescenceMs, () => {
               phase = 'final reads';
               runFinalPhase({ plan, cluster, target, recorder, openSession }, () =>
-                prober.probe(cluster, connectTo(plan, cluster, target), recorder, finish),
+                prober.probe(cluster, connect, recorder, finish),
               );
             });
           }),
@@ -92,46 +95,35 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
     },
     {
       ...(signal && { signal }),
-      onSlice: () => onProgress?.({ phase, atNs: cluster.now() - beganAt, events: recorder.count }),
+      onSlice: () => onProgress?.({ phase, atNs: cluster.now() - startedAt, events: recorder.count }),
     },
   );
-  // A run that is cut off during a poll keeps the events of that poll.
+  // A run that stops during a poll keeps the events of that poll.
   await running.finally(() => recorder.release({ final: false }));
 }
 
-/** Lets every client invoke its operations. Calls back when the time limit has passed and all clients have finished. */
-function driveClients(
-  plan: Plan,
-  cluster: Cluster,
-  clock: PlanClock,
-  target: Pick<Target, 'connect'>,
-  recorder: Recorder,
-  done: () => void,
-): void {
+/** Opens a session. `step` is the number of concurrent sessions, by default one per node. */
+type OpenSession = (process: number, step?: number, user?: string) => Session;
+
+/** Runs the operations of all clients. Calls `done` when the time limit has passed and every client has finished. */
+function driveClients(plan: Plan, clock: PlanClock, openSession: OpenSession, done: () => void): void {
   const limits = { timeoutMs: plan.operationTimeoutMs };
   let waiting = plan.clients.length + 1;
-  const arrive = (): void => {
+  const finishOne = (): void => {
     if (--waiting === 0) done();
   };
-  // The phase always lasts its whole time, even with few operations, because the faults do.
-  clock.after(plan.timeLimitMs, arrive);
+  // The phase lasts until the time limit even if there are few operations, because the faults do.
+  clock.after(plan.timeLimitMs, finishOne);
   for (const [process, { operations, user }] of plan.clients.entries()) {
-    const session = new Session(
-      cluster,
-      connectTo(plan, cluster, target),
-      recorder,
-      process,
-      plan.clients.length,
-      user,
-    );
-    // These functions serve all operations of the client, so that none is made for each.
+    const session = openSession(process, plan.clients.length, user);
+    // These closures are shared by all operations of the client, to avoid allocating them for each one.
     let position = -1;
-    const invoke = (): void => session.invoke(operations[position] as PlannedOperation, limits, ended);
-    const ended = ({ type, value }: Completion): void => next(type === 'ok' && value !== null);
+    const invoke = (): void => session.invoke(operations[position] as PlannedOperation, limits, onCompletion);
+    const onCompletion = ({ type, value }: Completion): void => next(type === 'ok' && value !== null);
     const next = (found: boolean): void => {
       const operation = operations[++position];
       const { elapsedMs } = clock;
-      if (!operation || elapsedMs >= plan.timeLimitMs) arrive();
+      if (!operation || elapsedMs >= plan.timeLimitMs) finishOne();
       else if (operation.ifFound && !found) next(false);
       else if (operation.atMs > elapsedMs) clock.after(operation.atMs - elapsedMs, invoke);
       else invoke();
@@ -140,73 +132,42 @@ function driveClients(
   }
 }
 
-/** Returns a function that makes the client of a process. */
-function connectTo(
-  plan: Plan,
-  cluster: Cluster,
-  target: Pick<Target, 'connect'>,
-): (process: number) => Client {
-  const { options, nodes, workload, keys, clients } = plan;
-  return (process) =>
-    target.connect({
-      options,
-      nodes,
-      workload,
-      keys,
-      process,
-      client: process % Math.max(1, clients.length),
-      nowMs: () => cluster.now() / 1e6,
-    });
-}
-
-/** Pause before a question that was not answered is asked again. */
-const PAUSE_MS = 100;
-
-/** Returns the nodes that a fault leaves intact while it breaks all but a quorum; none for other kinds of faults. */
-function quorumLeft({ nodes }: Plan, { kind, nodes: broken }: PlannedFault): readonly string[] {
-  if (kind !== 'minority' || !Array.isArray(broken)) return [];
-  return nodes.filter((node) => !(broken as readonly unknown[]).includes(node));
-}
-
-/** Context in which the nodes of a quorum are asked. */
-export interface QuorumQuestions {
-  readonly plan: Plan;
-  readonly clock: PlanClock;
-  /** Returns a session that asks one node. */
-  readonly sessionFor: (node: string) => Session;
-}
+/** The pause before a failed quorum read is retried. */
+const RETRY_PAUSE_MS = 100;
 
 /**
- * Asks each node of the quorum for each key, as in the final phase, while a fault leaves only a quorum intact. A
- * question is repeated until it is answered. Every key is asked for twice: at once, when a new leader may just be
- * elected, and again when the quorum has had time to recover. Once all are answered, the fault is healed before its
- * time, because there is nothing left to wait for. All guarantees judge the answers, `liveness` among them.
+ * While a `minority` fault leaves only a quorum intact, reads every key from each node of that quorum until it succeeds.
+ * This is done twice: immediately, when an election may be in progress, and after the quorum has had time to recover.
+ * The fault then heals early. All checkers see these reads, including the one for liveness.
  */
-export function askQuorum(
-  { plan, clock, sessionFor }: QuorumQuestions,
+function readFromQuorum(
+  plan: Plan,
+  clock: PlanClock,
+  openSession: OpenSession,
   fault: PlannedFault,
   heal: () => void,
 ): void {
-  const nodes = quorumLeft(plan, fault);
-  const question = (plan.final ?? defaultFinalRounds).find(({ each }) => each === 'key');
-  if (nodes.length === 0 || !question) return;
+  const { kind, nodes: minority } = fault;
+  const round = (plan.final ?? defaultFinalRounds).find(({ each }) => each === 'key');
+  if (kind !== 'minority' || !isList(minority) || !round) return;
+  const nodes = plan.nodes.filter((node) => !minority.includes(node));
   const recoveredMs = clock.elapsedMs + RECOVERY_MS;
   const endMs = clock.elapsedMs + fault.durationMs;
   let waiting = nodes.length;
-  const ask = (session: Session, node: string, index: number): void => {
+  const read = (session: Session, node: string, index: number): void => {
     if (clock.elapsedMs >= endMs) return;
     const key = plan.keys[index];
     if (key === undefined) {
       const waitMs = recoveredMs - clock.elapsedMs;
-      if (waitMs > 0) clock.after(waitMs, () => ask(session, node, 0));
+      if (waitMs > 0) clock.after(waitMs, () => read(session, node, 0));
       else if (--waiting === 0) heal();
       return;
     }
-    const operation = { atMs: 0, node, f: question.f, key, value: null };
+    const operation = { atMs: 0, node, f: round.f, key, value: null };
     session.invoke(operation, { timeoutMs: plan.operationTimeoutMs }, ({ type }) => {
-      if (type === 'ok') ask(session, node, index + 1);
-      else clock.after(PAUSE_MS, () => ask(session, node, index));
+      if (type === 'ok') read(session, node, index + 1);
+      else clock.after(RETRY_PAUSE_MS, () => read(session, node, index));
     });
   };
-  for (const node of nodes) ask(sessionFor(node), node, 0);
+  for (const node of nodes) read(openSession(QUORUM_READERS + plan.nodes.indexOf(node)), node, 0);
 }

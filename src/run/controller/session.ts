@@ -3,21 +3,14 @@ import type { Cluster } from '../../api/cluster.js';
 import type { Plan, PlannedOperation } from '../../api/plan.js';
 import { type HistoryEvent, QUORUM_READERS } from '../../history/event.js';
 
-/**
- * Returns the first process number of the final phase. No client of the main phase can reach it by retiring processes.
- */
+/** Returns the first process number of the final phase, which no workload client can reach by retiring processes. */
 export function firstFinalProcess({ clients }: Pick<Plan, 'clients'>): number {
-  const retirable = clients.reduce((most, { operations }) => Math.max(most, operations.length + 1), 1);
+  const retirable = clients.reduce((max, { operations }) => Math.max(max, operations.length + 1), 1);
   return clients.length * retirable;
 }
 
-/**
- * Returns the name under which a client sends messages. It comes from the client's first process; the processes that
- * replace it keep the name.
- */
-export function clientName(firstProcess: number): string {
-  return `c${firstProcess}`;
-}
+/** A client is named after its first process, and keeps that name when the process is retired. */
+const clientName = (firstProcess: number): string => `c${firstProcess}`;
 
 /** Returns the name of the client to which a process belongs. */
 export function clientOf(process: number, plan: Pick<Plan, 'clients' | 'nodes'>): string {
@@ -27,7 +20,7 @@ export function clientOf(process: number, plan: Pick<Plan, 'clients' | 'nodes'>)
   return clientName(first + ((process - first) % plan.nodes.length));
 }
 
-/** An event without its index and time. Undefined fields are left out. */
+/** An event without its index and time. */
 export interface EventDraft extends Pick<HistoryEvent, 'process' | 'type' | 'f' | 'value'> {
   readonly key?: HistoryEvent['key'] | undefined;
   readonly node?: HistoryEvent['node'] | undefined;
@@ -36,14 +29,14 @@ export interface EventDraft extends Pick<HistoryEvent, 'process' | 'type' | 'f' 
   readonly final?: HistoryEvent['final'] | undefined;
 }
 
-/** Gives events their indexes and times, and passes each on as it happens. */
+/** Numbers and timestamps events, and passes them on as they occur. */
 export class Recorder {
   readonly #now: () => number;
   readonly #onEvent: (event: HistoryEvent) => void;
   #index = 0;
   #held: HistoryEvent[] | undefined;
 
-  /** @param now returns nanoseconds since the run began */
+  /** @param now returns the nanoseconds since the start of the run */
   constructor(now: () => number, onEvent: (event: HistoryEvent) => void) {
     this.#now = now;
     this.#onEvent = onEvent;
@@ -55,8 +48,8 @@ export class Recorder {
   }
 
   record({ process, type, f, key, value, node, user, error, final }: EventDraft): void {
-    // Fields are set one by one, because spreading objects for optional fields takes several times as long. Almost all events
-    // have a key and a node, and those without have the same shape: V8 reads objects of few shapes much faster.
+    // Optional fields are assigned, because spreading is several times slower. `key` and `node` are always present,
+    // so that most events share one hidden class in V8.
     const event: { -readonly [Field in keyof HistoryEvent]: HistoryEvent[Field] } = {
       index: this.#index++,
       process,
@@ -74,12 +67,12 @@ export class Recorder {
     else this.#onEvent(event);
   }
 
-  /** Holds events back until `release`: whether a poll is the final one is known only when it is over. */
+  /** Buffers events until `release`, because a poll is known to be the final one only when it has finished. */
   hold(): void {
     this.#held ??= [];
   }
 
-  /** Passes on the events that were held back; unless `final` is true, they lose their `final` flag. */
+  /** Passes on the buffered events. Unless `final` is true, their `final` flag is removed. */
   release({ final }: { readonly final: boolean }): void {
     const held = this.#held ?? [];
     this.#held = undefined;
@@ -91,8 +84,8 @@ export class Recorder {
 }
 
 /**
- * One client of the plan while it runs. It invokes one operation at a time. After an `info` its process is retired,
- * because that operation may still be under way, and the next process number replaces it, with a new client.
+ * A running client, which invokes one operation at a time. As in Jepsen, an indeterminate result (`info`) retires its
+ * process, because the operation may still take effect. The session continues with a new process and a new client.
  */
 export class Session {
   readonly #cluster: Cluster;
@@ -105,10 +98,10 @@ export class Session {
   #client: Client;
 
   /**
-   * @param connect makes the client of a process
+   * @param connect creates the client of a process
    * @param process the first process number
-   * @param step difference between a retired process number and the next one: the number of clients
-   * @param user the user whose device this is, for all of its processes
+   * @param step the difference between a retired process number and the next one: the number of concurrent sessions
+   * @param user the user to whom all of these processes belong
    */
   constructor(
     cluster: Cluster,
@@ -128,7 +121,7 @@ export class Session {
     this.#client = connect(process);
   }
 
-  /** Invokes an operation, and calls back when it has ended, after `timeoutMs` at the latest. */
+  /** Invokes an operation, and calls `done` when it completes or times out. */
   invoke(
     operation: PlannedOperation,
     { timeoutMs, final }: { timeoutMs: number; final?: true },
@@ -141,29 +134,29 @@ export class Session {
     this.#recorder.record({ process, type: 'invoke', f, key, value, node, user, final });
 
     const deadline = cluster.now() + timeoutMs * 1e6;
-    let ended = false;
-    const end = (completion: Completion): void => {
-      if (ended) return;
-      ended = true;
-      callOff();
+    let isComplete = false;
+    const complete = (completion: Completion): void => {
+      if (isComplete) return;
+      isComplete = true;
+      cancelTimeout();
       const { type, value: result, error } = completion;
       this.#recorder.record({ process, type, f, key, value: result, node, user, error, final });
       if (type === 'info') this.#retire();
       done(completion);
     };
-    // The time limit holds for the whole operation, also if its client asks several nodes in turn.
-    const callOff = cluster.after(timeoutMs + 1, () =>
-      end({ type: 'info', value, error: { kind: 'timeout' } }),
+    // The timeout covers the whole operation, even if the client tries several nodes.
+    const cancelTimeout = cluster.after(timeoutMs + 1, () =>
+      complete({ type: 'info', value, error: { kind: 'timeout' } }),
     );
     this.#client.invoke(
       operation,
-      (to, body, answer) => {
-        const leftMs = Math.max(1, (deadline - cluster.now()) / 1e6);
-        cluster.request(this.#name, to, body, leftMs, (result) => {
-          if (!ended) answer(result);
+      (to, body, onResponse) => {
+        const remainingMs = Math.max(1, (deadline - cluster.now()) / 1e6);
+        cluster.request(this.#name, to, body, remainingMs, (result) => {
+          if (!isComplete) onResponse(result);
         });
       },
-      end,
+      complete,
     );
   }
 

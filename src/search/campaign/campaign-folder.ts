@@ -1,3 +1,11 @@
+// The directory of a campaign:
+//
+//     campaign.json   its definition
+//     journal.jsonl   the report of each seed, appended as soon as the seed finishes
+//     started.jsonl   the numbers of the seeds that have started, while a process runs the campaign
+//     blob.json       its results, from which shards are merged
+//     failures/       the saved run and the counterexample of each failure
+
 import {
   appendFileSync,
   existsSync,
@@ -12,232 +20,208 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
-import { parseJson } from '../../history/parser.js';
-import { migrate } from '../../plan/migrate.js';
+import { parseStored } from '../../run/run-folder.js';
 import { createFolderInside, createUniqueFolder, datedName } from '../../run/store-paths.js';
 import type { Campaign, Shard } from './campaign.js';
-import { type FailureKind, failureSchema, type KnownFailure, knownFailureSchema } from './failure.js';
-import { type SeedReport, seedReportSchema } from './run-seed.js';
+import { evidenceSchema } from './evidence.js';
+import { type FailureKind, failureSchema, type KnownFailures, knownFailureSchema } from './failure.js';
+import type { SeedReport } from './run-seed.js';
 import { sortTally, type Tally, tallyOf } from './tally.js';
 
-/** Contents of `campaign.json`. */
-export interface CampaignFile {
+/** The contents of `campaign.json`. */
+export interface CampaignFile extends KnownFailures {
   readonly version: 1;
   readonly campaign: Campaign;
   readonly shard: Shard;
-  /**
-   * Commit of the code under test, with the suffix `-dirty` where files differ from it; absent outside of a repository.
-   */
+  /** The Git commit under test, with the suffix `-dirty` if there were local changes. */
   readonly commit?: string;
-  /** Time at which the campaign began, in ISO 8601. */
-  readonly startedAt: string;
-  /** Failures that do not fail the campaign; absent if there are none. */
-  readonly knownFailures?: readonly KnownFailure[];
 }
 
-/** Contents of `blob.json`: the results of one shard, for `splitbrain merge`. */
+/** The contents of `blob.json`: the results of a campaign or a shard. */
 export interface Blob extends CampaignFile {
   readonly tally: Tally;
-  /** Milliseconds that this machine worked on the campaign, all its sessions together. */
+  /** The total running time of all sessions, in milliseconds. */
   readonly wallMs: number;
-  /** True if every seed that was asked for has run, all of the time was used, or `stoppedAfter` is set. */
+  /** Whether the campaign reached its number of seeds, its time budget or `--max-failures`. */
   readonly complete: boolean;
-  /** Number of different new failures after which the campaign stopped, as asked; absent if it did not. */
+  /** The number of distinct new failures, if the campaign stopped because of `--max-failures`. */
   readonly stoppedAfter?: number;
-  /** Shards that a merged campaign lacks, in part or as a whole; absent if it lacks none. */
-  readonly incompleteShards?: LackingShards;
-}
-
-/** Shards that a merged campaign lacks. */
-export interface LackingShards {
-  /** Number of shards that the campaign was divided into. */
-  readonly count: number;
-  /** Numbers of the shards that were not given. */
-  readonly missing: readonly number[];
-  /** Numbers of the shards that were interrupted: only the seeds that had ended are counted. */
-  readonly interrupted: readonly number[];
+  /** For an incomplete merged campaign: the total number of shards, and those that were missing or interrupted. */
+  readonly incompleteShards?: {
+    readonly count: number;
+    readonly missing: readonly number[];
+    readonly interrupted: readonly number[];
+  };
 }
 
 const count = z.number().nonnegative();
 const counts = z.record(z.string(), count);
 
-const cellSchema = z.looseObject({
-  name: z.string(),
-  settings: z.looseObject({
-    target: fileNameSchema,
-    workload: fileNameSchema,
-    cluster: z.string(),
-    bugs: z.array(z.string()),
-  }),
+const cellSettingsSchema = z.object({
+  target: fileNameSchema,
+  workload: fileNameSchema,
+  cluster: z.string(),
+  bugs: z.array(z.string()),
 });
-/** Schema of `campaign.json`. */
-export const fileSchema = z.looseObject({
+
+const fileSchema = z.object({
   version: z.literal(1),
-  campaign: z.looseObject({
+  campaign: z.object({
     seed: z.string(),
-    cells: z.array(cellSchema),
+    cells: z.array(z.object({ name: z.string(), settings: cellSettingsSchema })),
     modules: z.array(z.string()).optional(),
     seeds: z.int().positive().optional(),
     swarm: z.boolean(),
-    checkTimeoutMs: z.number().nonnegative().optional(),
+    checkTimeoutMs: count.optional(),
     canary: z.string().optional(),
   }),
-  shard: z.looseObject({ index: z.int().positive(), count: z.int().positive() }),
+  shard: z.object({ index: z.int().positive(), count: z.int().positive() }),
   commit: z.string().optional(),
   startedAt: z.string(),
   knownFailures: z.array(knownFailureSchema).optional(),
 });
 
-const keptSchema = z.looseObject({
+const seedSchema = z.object({
   number: z.int().nonnegative(),
   seed: z.string(),
   operations: count,
   simulatedMs: count,
 });
-const tallySchema = z.looseObject({
-  seeds: count,
-  operations: count,
-  simulatedMs: count,
-  cells: z.record(
-    z.string(),
-    z.looseObject({
-      valid: count,
-      unknown: count,
-      invalid: count,
-      evidence: z.record(z.string(), z.looseObject({ observed: count, required: count })),
-      unclaimedViolations: counts.optional(),
-      firstUnknown: z.looseObject({ number: count, seed: z.string(), why: z.string() }).optional(),
-    }),
-  ),
-  failures: z.record(
-    z.string(),
-    z.looseObject({
-      cell: z.string(),
-      failure: failureSchema.optional(),
-      crash: z.string().optional(),
-      seeds: count,
-      first: count,
-      smallest: keptSchema,
-      fastest: keptSchema,
-      known: knownFailureSchema.optional(),
-      overdue: knownFailureSchema.optional(),
-    }),
-  ),
-  canaries: z.looseObject({ planted: count, reported: count }),
+
+const reportSchema = seedSchema.extend({
+  cell: z.string(),
+  valid: z.union([z.boolean(), z.literal('unknown')]),
+  canary: z.literal(true).optional(),
+  failures: z.array(failureSchema),
+  crash: z.string().optional(),
+  otherCrashes: z.array(z.string()).optional(),
+  unknownReason: z.string().optional(),
+  evidence: evidenceSchema,
+  wallMs: count,
   faults: counts,
   probes: counts,
 });
-/** Schema of `blob.json`. */
-export const blobSchema = fileSchema.extend({
-  tally: tallySchema,
+
+const outcomesSchema = z.object({
+  valid: count,
+  unknown: count,
+  invalid: count,
+  evidence: evidenceSchema,
+  unclaimedViolations: counts.optional(),
+  firstUnknown: z.object({ number: count, seed: z.string(), why: z.string() }).optional(),
+});
+
+const failureTallySchema = z.object({
+  cell: z.string(),
+  failure: failureSchema.optional(),
+  crash: z.string().optional(),
+  seeds: count,
+  first: count,
+  smallest: seedSchema,
+  fastest: seedSchema,
+  known: knownFailureSchema.optional(),
+  overdue: knownFailureSchema.optional(),
+});
+
+const blobSchema = fileSchema.extend({
+  tally: z.object({
+    seeds: count,
+    operations: count,
+    simulatedMs: count,
+    cells: z.record(z.string(), outcomesSchema),
+    failures: z.record(z.string(), failureTallySchema),
+    canaries: z.object({ planted: count, reported: count }),
+    faults: counts,
+    probes: counts,
+  }),
   wallMs: count,
   complete: z.boolean(),
   stoppedAfter: count.optional(),
-  incompleteShards: z.looseObject({ count, missing: z.array(count), interrupted: z.array(count) }).optional(),
+  incompleteShards: z.object({ count, missing: z.array(count), interrupted: z.array(count) }).optional(),
 });
 
-/** Thrown when a folder does not belong to a campaign, or its blob is of another version. */
+/** Parses a line of a journal. Throws if it is invalid. */
+export const parseSeedReport = (line: string): SeedReport => parseStored(line, 'seedReport', reportSchema);
+
+/** Thrown if a directory is not a campaign, or if one of its files is invalid. */
 export class CampaignFolderError extends Error {
   override readonly name = 'CampaignFolderError';
 }
 
-/**
- * The folder of a campaign, with these files:
- *
- * campaign.json   the settings of the campaign
- * journal.jsonl   the report of each seed, written as soon as it ends, so that a crash loses none
- * blob.json       the results
- * failures/       the runs kept of each failure, before and after shrinking, with their reports
- * index.html, junit.xml, summary.md
- */
+type NewCampaign = Omit<CampaignFile, 'version' | 'startedAt'>;
+
+/** Reads and writes the files of a campaign. Reading an invalid file throws a `CampaignFolderError`. */
 export class CampaignFolder {
   readonly path: string;
-  /** True once the journal is known to end with a line break. */
-  #endsWhole = false;
+  readonly journal: string;
+  #isJournalRepaired = false;
 
   constructor(path: string) {
     this.path = path;
+    this.journal = join(path, 'journal.jsonl');
   }
 
-  /** Creates the folder `<store>/campaigns/<time>-<seed>`. */
-  static create(store: string, file: Omit<CampaignFile, 'version' | 'startedAt'>, at: Date): CampaignFolder {
+  /** Creates the directory `<store>/campaigns/<time>-<seed>`. */
+  static create(store: string, file: NewCampaign, time: Date): CampaignFolder {
     const { campaign, shard } = file;
-    const part = shard.count > 1 ? `-shard-${shard.index}-of-${shard.count}` : '';
-    const base = join(createFolderInside(store, 'campaigns'), `${datedName(at, campaign.seed)}${part}`);
-    return CampaignFolder.at(createUniqueFolder(base), file, at);
+    const suffix = shard.count > 1 ? `-shard-${shard.index}-of-${shard.count}` : '';
+    const base = join(createFolderInside(store, 'campaigns'), `${datedName(time, campaign.seed)}${suffix}`);
+    return CampaignFolder.at(createUniqueFolder(base), file, time);
   }
 
-  /** Creates a campaign's folder at this path. */
-  static at(path: string, file: Omit<CampaignFile, 'version' | 'startedAt'>, at: Date): CampaignFolder {
+  /** Creates a campaign at the given path. */
+  static at(path: string, file: NewCampaign, time: Date): CampaignFolder {
     mkdirSync(path, { recursive: true });
     const folder = new CampaignFolder(path);
-    folder.#write('campaign.json', {
-      version: 1,
-      ...file,
-      startedAt: at.toISOString(),
-    } satisfies CampaignFile);
+    folder.#write('campaign.json', { version: 1, ...file, startedAt: time.toISOString() });
     return folder;
   }
 
-  /** Finds the campaigns of a store that have the same settings and are not finished, newest first. */
-  static *unfinished(store: string, isSame: (file: CampaignFile) => boolean): Generator<CampaignFolder> {
+  /** Yields the unfinished campaigns in a store that match a predicate, newest first. */
+  static *unfinished(store: string, matches: (file: CampaignFile) => boolean): Generator<CampaignFolder> {
     const root = join(store, 'campaigns');
     if (!existsSync(root)) return;
     for (const name of readdirSync(root).sort().reverse()) {
       const folder = new CampaignFolder(join(root, name));
-      // This folder comes from somebody else: appending to its files would write outside of the store.
+      // Appending through a symbolic link could write outside the store.
       if (hasLinks(folder.path)) continue;
       try {
         const file = folder.read();
-        if (file && isSame(file) && folder.isUnfinished()) yield folder;
+        if (file && matches(file) && folder.isUnfinished()) yield folder;
       } catch (error) {
-        // A campaign of another version, or a damaged one, must not keep a new campaign from beginning.
+        // A damaged campaign must not prevent a new one from starting.
         if (!(error instanceof CampaignFolderError)) throw error;
       }
     }
   }
 
-  /**
-   * Returns whether seeds are left to run. Never so for merged shards, which have no journal to continue.
-   * @throws CampaignFolderError when the blob is not one of this version
-   */
+  /** Returns whether the campaign can be resumed. A merged campaign cannot, because it has no journal. */
   isUnfinished(): boolean {
     const blob = this.readBlob();
     return blob === undefined || (!blob.complete && existsSync(this.journal));
   }
 
-  /**
-   * Reads `campaign.json`; returns undefined where there is none.
-   * @throws CampaignFolderError when it is not one of this version
-   */
+  /** Reads `campaign.json`, if it exists. */
   read(): CampaignFile | undefined {
-    return this.#read('campaign.json', fileSchema) as CampaignFile | undefined;
+    return this.#read('campaign.json', fileSchema);
   }
 
-  /**
-   * Reads `blob.json`; returns undefined where there is none.
-   * @throws CampaignFolderError when the blob is not one of this version
-   */
+  /** Reads `blob.json`, if it exists. */
   readBlob(): Blob | undefined {
-    return this.#read('blob.json', blobSchema) as Blob | undefined;
+    return this.#read('blob.json', blobSchema);
   }
 
-  /**
-   * Returns the results so far: the blob, or a summary of the journal where the campaign was interrupted.
-   * @throws CampaignFolderError when the folder does not belong to a campaign, or to one of another version
-   */
+  /** Returns the results so far: the blob or, if the campaign was interrupted, the tally of its journal. */
   outcome(): Blob {
     const blob = this.readBlob();
     if (blob && (blob.complete || !existsSync(this.journal))) return blob;
     const file = blob ?? this.read();
-    if (!existsSync(this.path)) {
-      throw new CampaignFolderError(
-        `There is no folder ${this.path}: expected that of a campaign or a shard.`,
-      );
-    }
     if (!file) {
+      const problem = existsSync(this.path)
+        ? 'contains neither blob.json nor campaign.json'
+        : 'does not exist';
       throw new CampaignFolderError(
-        `${this.path} holds neither blob.json nor campaign.json, so it is not the folder of a campaign or a shard.`,
+        `${this.path} ${problem}. Expected the directory of a campaign or a shard.`,
       );
     }
     const reports = this.reports();
@@ -249,85 +233,63 @@ export class CampaignFolder {
     this.#write('blob.json', blob);
   }
 
-  /** Appends a seed's report to the journal. It is in the file when this returns. */
+  /** Appends a report to the journal synchronously, after removing a torn last line that a crash may have left. */
   appendReport(report: SeedReport): void {
-    if (!this.#endsWhole) cutTornLine(this.journal);
-    this.#endsWhole = true;
+    if (!this.#isJournalRepaired && existsSync(this.journal)) {
+      truncateSync(this.journal, readFileSync(this.journal).lastIndexOf('\n') + 1);
+    }
+    this.#isJournalRepaired = true;
     appendFileSync(this.journal, `${JSON.stringify(report)}\n`);
   }
 
-  /**
-   * Reads the reports of all seeds that ended, each once. An incomplete last line, left by a machine that crashed, is
-   * skipped.
-   * @throws CampaignFolderError when another line cannot be read
-   */
+  /** Reads the report of each finished seed, without duplicates. */
   reports(): SeedReport[] {
-    if (!existsSync(this.journal)) return [];
-    const lines = readFileSync(this.journal, 'utf8').split('\n').slice(0, -1);
-    const reports = lines.map((line, index) => {
+    const reports = completeLines(this.journal).map((line, index) => {
       try {
-        return seedReportSchema.parse(parseJson(line)) as SeedReport;
+        return parseSeedReport(line);
       } catch (error) {
-        const why = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
-        throw new CampaignFolderError(`${this.journal}, line ${index + 1} is no seed's report: ${why}`);
+        throw new CampaignFolderError(
+          `${this.journal}, line ${index + 1} is not a seed report: ${(error as Error).message}`,
+        );
       }
     });
     return [...new Map(reports.map((report) => [report.number, report])).values()];
   }
 
-  get journal(): string {
-    return join(this.path, 'journal.jsonl');
-  }
-
-  /**
-   * Returns the folder of a kept seed's run or, given a failure, of the smaller run that shrinking it for that failure
-   * gave.
-   */
+  /** Returns the directory of a seed's saved run or, given a failure, of its counterexample. */
   savedRunPath(number: number, failure?: FailureKind): string {
-    const shrunk = failure ? `-${failure.guarantee}-${fileNameFor(failure.kind)}` : '';
-    return join(this.path, 'failures', `seed-${number}${shrunk}`);
+    const suffix = failure ? `-${failure.guarantee}-${fileNameFor(failure.kind)}` : '';
+    return join(this.path, 'failures', `seed-${number}${suffix}`);
   }
 
-  #write(name: string, value: object): void {
+  #write(name: string, value: CampaignFile): void {
     writeFileAtomic(join(this.path, name), `${JSON.stringify(value, undefined, 2)}\n`);
   }
 
-  #read(name: string, schema: z.ZodType): unknown {
+  #read<T>(name: string, schema: z.ZodType): T | undefined {
     const file = join(this.path, name);
     if (!existsSync(file)) return undefined;
-    let json: unknown;
     try {
-      json = migrate('campaign', parseJson(readFileSync(file, 'utf8')));
+      return parseStored<T>(readFileSync(file, 'utf8'), 'campaign', schema);
     } catch (error) {
-      throw new CampaignFolderError(`${file} is not JSON: ${(error as Error).message}`);
+      throw new CampaignFolderError(
+        `${file} is not a valid ${name} of version 1:\n${(error as Error).message}`,
+      );
     }
-    const result = schema.safeParse(json);
-    if (result.success) return json;
-    throw new CampaignFolderError(
-      `${file} is not a campaign's ${name} of version 1:\n${z.prettifyError(result.error)}`,
-    );
   }
 }
 
-/** Removes an incomplete last line, as a machine leaves it that crashed while writing. */
-function cutTornLine(file: string): void {
-  if (!existsSync(file)) return;
-  const bytes = readFileSync(file);
-  const whole = bytes.lastIndexOf('\n') + 1;
-  if (whole < bytes.length) truncateSync(file, whole);
-}
+/** Returns the lines of a file, without a torn last line. A missing file has none. */
+const completeLines = (file: string): string[] =>
+  existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
 
-/** Returns whether a path is a symbolic link, or a folder that contains one. */
+/** Returns whether a path is a symbolic link, or a directory that contains one. */
 function hasLinks(path: string): boolean {
   if (!lstatSync(path).isDirectory()) return lstatSync(path).isSymbolicLink();
   return readdirSync(path, { withFileTypes: true }).some((entry) => entry.isSymbolicLink());
 }
 
-/**
- * The numbers of the seeds that a campaign has begun, in `started.jsonl`, one on each line. A seed that is listed there but
- * has no report in the journal was running when an earlier process of the campaign ended, whether it ended itself or was
- * killed.
- */
+/** `started.jsonl`. A seed that is listed there but not in the journal was running when an earlier process died. */
 export class StartedSeeds {
   readonly #file: string;
 
@@ -335,28 +297,20 @@ export class StartedSeeds {
     this.#file = join(folder, 'started.jsonl');
   }
 
-  /** Adds a seed's number. It is in the file when this returns. */
-  note(number: number): void {
+  /** Appends a seed's number synchronously. */
+  add(number: number): void {
     appendFileSync(this.#file, `${number}\n`);
   }
 
-  /**
-   * Returns the numbers in ascending order, each once. Lines that are not numbers, such as one that was cut off, are
-   * skipped.
-   */
+  /** Returns the distinct numbers in ascending order. Invalid lines are skipped. */
   numbers(): readonly number[] {
-    if (!existsSync(this.#file)) return [];
-    const lines = readFileSync(this.#file, 'utf8').split('\n').slice(0, -1);
-    const numbers = lines.filter((line) => /^\d{1,15}$/.test(line)).map(Number);
-    return [...new Set(numbers)].sort((a, b) => a - b);
+    const numbers = completeLines(this.#file).filter((line) => /^\d{1,15}$/.test(line));
+    return [...new Set(numbers.map(Number))].sort((a, b) => a - b);
   }
 
-  /** Removes all numbers but these. Called when the process ends in good order. */
+  /** Replaces the list, or removes the file if the new list is empty. */
   keepOnly(numbers: readonly number[]): void {
-    if (numbers.length === 0) {
-      rmSync(this.#file, { force: true });
-      return;
-    }
-    writeFileAtomic(this.#file, numbers.map((number) => `${number}\n`).join(''));
+    if (numbers.length === 0) rmSync(this.#file, { force: true });
+    else writeFileAtomic(this.#file, numbers.map((number) => `${number}\n`).join(''));
   }
 }

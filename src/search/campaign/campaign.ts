@@ -1,39 +1,49 @@
+// A campaign runs many seeds to find rare failures, as FoundationDB and TigerBeetle do with their simulators. Its seeds
+// cycle through the cells of a matrix of settings, each varied by swarm testing. Failures are grouped by signature, and
+// the smallest seed of each group is shrunk to a counterexample.
+//
+// Invariants: seed number n is a pure function of the campaign, so shards need no coordination. Tallies merge
+// commutatively, so results do not depend on the number of workers or shards. Every finished seed is in the journal,
+// so an interrupted campaign can resume.
+//
+// Reading order: this file and swarm.ts (what runs); run-seed.ts, worker-pool.ts and run-campaign.ts (how it runs);
+// failure.ts, evidence.ts and tally.ts (results); conclude-campaign.ts, shrink.ts and reproduce.ts (counterexamples);
+// regression.ts and confirm-regression.ts (verifying a fix); campaign-folder.ts (files).
+
 import type { Catalog } from '../../run/catalog.js';
 import type { RunSettings } from '../../run/settings.js';
 import type { SeedTask } from './run-seed.js';
 import { drawSwarm } from './swarm.js';
 
-/** The part of a campaign that one machine runs: shard `index` of `count`, from 1. */
+/** The part of a campaign that one machine runs. `index` starts at 1. */
 export interface Shard {
   readonly index: number;
   readonly count: number;
 }
 
-/** The settings of a campaign; all its shards have the same. */
+/** The definition of a campaign, which all of its shards share. */
 export interface Campaign {
   readonly seed: string;
   readonly cells: readonly Cell[];
-  /** Modules that targets, workloads and faults came from, as in plans; absent when all of them come with splitbrain. */
+  /** The modules of custom plug-ins, as in plans. */
   readonly modules?: readonly string[];
-  /** Number of seeds, all shards together; absent where only time limits them. */
+  /** The number of seeds across all shards. Absent if only time limits the campaign. */
   readonly seeds?: number;
-  /** True if each seed draws its own faults, rates and clients around the settings of its cell. */
+  /** Whether each seed randomizes the faults, rate and clients of its cell. */
   readonly swarm: boolean;
-  /** A planted bug that one seed in a hundred runs with, to check that the campaign would find one. */
+  /** A planted bug that is enabled in one seed in a hundred, to verify that the campaign can find bugs. */
   readonly canary?: string;
-  /** Time limit for checking each seed's history, in milliseconds; absent for no limit. */
+  /** The time limit for checking each history, in milliseconds. */
   readonly checkTimeoutMs?: number;
 }
 
-/** One seed in this many is run twice, to check that runs are deterministic. */
+/** One seed in this many runs twice, to verify determinism. */
 const TWICE_EVERY = 50;
-/** One seed in this many has the canary. It is never the first, so that short campaigns have none. */
 const CANARY_EVERY = 100;
-const CANARY_AT = 9;
+/** The first canary, which very short campaigns do not reach. */
+const FIRST_CANARY = 9;
 
-/**
- * Generates the seeds of a shard, in order. A round has one seed for each cell, and the shards take the rounds in turn.
- */
+/** Generates the seeds of a shard. A round has one seed per cell, and rounds are assigned to shards in turn. */
 export function* tasksOf(
   campaign: Campaign,
   { index, count }: Shard,
@@ -41,57 +51,46 @@ export function* tasksOf(
 ): Generator<SeedTask, undefined> {
   const { cells, seeds = Infinity } = campaign;
   for (let round = index - 1; round * cells.length < seeds; round += count) {
-    for (const [position, cell] of cells.entries()) {
-      const number = round * cells.length + position;
-      if (number < seeds) yield taskOf(campaign, cell, number, catalog);
-    }
+    const end = Math.min((round + 1) * cells.length, seeds);
+    for (let number = round * cells.length; number < end; number++)
+      yield taskNumber(campaign, number, catalog);
   }
 }
 
-function taskOf(
-  { seed, swarm, canary, checkTimeoutMs }: Campaign,
-  { name, settings }: Cell,
-  number: number,
-  catalog: Catalog,
-): SeedTask {
-  const isCanary = canary !== undefined && number % CANARY_EVERY === CANARY_AT;
-  const own = {
-    ...settings,
-    seed: `${seed}-${number}`,
-    bugs: isCanary ? [...settings.bugs, canary] : settings.bugs,
-  };
+/** Returns the cell of a seed, or undefined if the campaign has no seed with this number. */
+export function cellOfSeed({ cells, seeds = Infinity }: Campaign, number: number): Cell | undefined {
+  return number < seeds ? cells[number % cells.length] : undefined;
+}
+
+/**
+ * Returns the task for a seed number.
+ * @throws RangeError if the campaign has no such seed
+ */
+export function taskNumber(campaign: Campaign, number: number, catalog: Catalog): SeedTask {
+  const { seed, swarm, canary, checkTimeoutMs } = campaign;
+  const cell = cellOfSeed(campaign, number);
+  if (!cell) throw new RangeError(`The campaign has no seed number ${number}.`);
+  const isCanary = canary !== undefined && number % CANARY_EVERY === FIRST_CANARY;
+  const { bugs } = cell.settings;
+  const settings = { ...cell.settings, seed: `${seed}-${number}`, bugs: isCanary ? [...bugs, canary] : bugs };
   return {
     number,
-    cell: name,
-    settings: swarm ? drawSwarm(own, catalog) : own,
+    cell: cell.name,
+    settings: swarm ? drawSwarm(settings, catalog) : settings,
     ...(isCanary && { canary: true }),
     ...(number % TWICE_EVERY === 0 && { twice: true }),
     ...(checkTimeoutMs !== undefined && { checkTimeoutMs }),
   };
 }
 
-/** Returns whether a campaign has a seed of this number. */
-export function hasSeed({ cells, seeds = Infinity }: Campaign, number: number): boolean {
-  return cells.length > 0 && number < seeds;
-}
-
-/** Returns the task of the seed with this number. @throws RangeError when the campaign has no such seed */
-export function taskNumber(campaign: Campaign, number: number, catalog: Catalog): SeedTask {
-  const cell = campaign.cells[number % campaign.cells.length];
-  if (!cell || !hasSeed(campaign, number)) {
-    throw new RangeError(`The campaign has no seed number ${number}.`);
-  }
-  return taskOf(campaign, cell, number, catalog);
-}
-
-/** One combination of a campaign's matrix: settings that many seeds share. */
+/** One combination of a campaign's matrix. */
 export interface Cell {
-  /** Label that distinguishes this cell from the others, such as `w=2 r=2, session`. */
+  /** A label such as `session, w=2 r=2`. */
   readonly name: string;
   readonly settings: RunSettings;
 }
 
-/** The dimensions of a campaign. It runs every combination of the values given. */
+/** The dimensions of a campaign, which runs every combination of their values. */
 export interface Matrix {
   readonly targets?: readonly string[] | undefined;
   readonly workloads?: readonly string[] | undefined;
@@ -102,33 +101,32 @@ export interface Matrix {
   readonly bugs?: readonly (readonly string[])[] | undefined;
 }
 
-/** The values that one cell takes from the dimensions of a matrix. */
+/** The values that one cell takes from the matrix. */
 export type CellChoice = Partial<Pick<RunSettings, 'target' | 'workload' | 'nodes' | 'options' | 'bugs'>>;
 
 /**
- * Returns every combination of a matrix, in order; a single cell when the matrix is empty.
- * @param base the settings that all cells share, or a function that resolves the settings of a cell, so that defaults
- * follow the cell's own target, workload and planted bugs
+ * Returns the Cartesian product of a matrix. An empty matrix has a single cell.
+ * @param base the shared settings, or a function that resolves a cell's settings with the defaults of its target
  */
 export function cellsOf(
   base: RunSettings | ((choice: CellChoice) => RunSettings),
   matrix: Matrix = {},
 ): Cell[] {
   const { targets = [], workloads = [], nodes = [], options = [], bugs = [] } = matrix;
-  const dimensions: { readonly label: string; readonly choice: CellChoice }[][] = [
-    targets.map((target) => ({ label: target, choice: { target } })),
-    workloads.map((workload) => ({ label: workload, choice: { workload } })),
-    nodes.map((count) => ({ label: `${count} nodes`, choice: { nodes: count } })),
-    options.map((chosen) => ({ label: describeOptions(chosen), choice: { options: chosen } })),
-    bugs.map((names) => ({ label: names.join('+') || 'no bug', choice: { bugs: names } })),
+  const dimensions: (readonly [label: string, choice: CellChoice])[][] = [
+    targets.map((target) => [target, { target }]),
+    workloads.map((workload) => [workload, { workload }]),
+    nodes.map((count) => [`${count} nodes`, { nodes: count }]),
+    options.map((set) => [
+      Object.entries(set).map(formatOption).join(' ') || 'default options',
+      { options: set },
+    ]),
+    bugs.map((names) => [names.join('+') || 'no bug', { bugs: names }]),
   ];
   let cells: { labels: string[]; choice: CellChoice }[] = [{ labels: [], choice: {} }];
   for (const values of dimensions.filter(({ length }) => length > 0)) {
-    cells = cells.flatMap((cell) =>
-      values.map(({ label, choice }) => ({
-        labels: [...cell.labels, label],
-        choice: { ...cell.choice, ...choice },
-      })),
+    cells = cells.flatMap(({ labels, choice }) =>
+      values.map(([label, value]) => ({ labels: [...labels, label], choice: { ...choice, ...value } })),
     );
   }
   return cells.map(({ labels, choice }) => {
@@ -140,9 +138,6 @@ export function cellsOf(
   });
 }
 
-function describeOptions(options: RunSettings['options']): string {
-  const words = Object.entries(options).map(
-    ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
-  );
-  return words.join(' ') || 'default options';
-}
+/** Formats a target option as `name=value`. */
+export const formatOption = ([name, value]: readonly [string, unknown]): string =>
+  `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`;

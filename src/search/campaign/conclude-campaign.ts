@@ -19,7 +19,7 @@ import { detailsLoader, readRunRecord, reportStage, saveRun } from '../../run/st
 import { clustersFor } from '../../run/supported-faults.js';
 import { commandForRun, missingDefinitions, untrustedReason } from '../../run/trust.js';
 import type { Blob, CampaignFolder } from './campaign-folder.js';
-import { taskNumber } from './campaign.js';
+import { cellOfSeed, taskNumber } from './campaign.js';
 import { rerunOnCluster, shrinkOnCluster } from './cluster-runs.js';
 import { anomaliesOfKind, type FailureKind, failureRateIn } from './failure.js';
 import type { CampaignRecord, Counterexample, Reporter, SavedFailure } from './record.js';
@@ -128,7 +128,7 @@ class FailureSaver {
     const { campaign } = blob;
     const run = new RunFolder(folder.savedRunPath(smallest.number));
     const hasHistory = existsSync(run.historyFile);
-    const cell = campaign.cells[smallest.number % campaign.cells.length];
+    const cell = cellOfSeed(campaign, smallest.number);
     if (cell && missingDefinitions(cell.settings, catalog).length > 0) {
       // The seed cannot run without its modules, but a shard may have saved its run.
       if (!hasHistory) return { command: '' };
@@ -158,7 +158,7 @@ class FailureSaver {
     const { campaign } = blob;
     const shrunk = new RunFolder(folder.savedRunPath(number, failure));
     if (!existsSync(shrunk.failureFile)) {
-      const cell = campaign.cells[number % campaign.cells.length];
+      const cell = cellOfSeed(campaign, number);
       if (!cell || untrustedReason(cell.settings, catalog) !== undefined) return {};
       const { settings } = taskNumber(campaign, number, catalog);
       const job = { failure, settings, shrunk, original: new RunFolder(folder.savedRunPath(number)) };

@@ -1,6 +1,6 @@
-// Decides whether the failure of a regression is gone. One passing run proves little: any change to the target gives the
-// same plan another schedule, in which a bug that is still there may not show. So the plan, perturbed plans and fresh plans
-// must all pass, each sample in a number that follows from how often it used to fail.
+// Decides whether the failure of a regression has been fixed. One passing run proves little, because any change to
+// the target gives the same plan a different schedule, which may hide the bug. The plan itself, perturbed plans and
+// fresh plans must therefore all pass, in numbers derived from how often they used to fail.
 import type { Plan } from '../../api/plan.js';
 import { formatCount, pluralize } from '../../base/format.js';
 import { perturbPlan } from '../../plan/edit-plan.js';
@@ -8,52 +8,51 @@ import type { Catalog } from '../../run/catalog.js';
 import { checkSimulated } from '../../run/check-run.js';
 import { cellsOf } from './campaign.js';
 import { fisherPValue, requiredRuns, SIGNIFICANCE_LEVEL } from './confidence.js';
-import { ACTIVITY, type EvidenceByName, insufficientEvidence, sumEvidence } from './evidence.js';
+import { type EvidenceByName, insufficientEvidence, sumEvidence } from './evidence.js';
 import { type Frequency, type KnownFailure, markedOccurrences, type Occurrence } from './failure.js';
 import { freshPlanOf, type Origin, originOf, type Regression } from './regression.js';
 import { seedReport, type SeedReport, type SeedRunner, type SeedTask } from './run-seed.js';
 
-/** A regression to run again, and the limits on its runs. */
+/** A regression to rerun, and the limits for doing so. */
 export interface Confirmation {
-  /** Without a `failure`, every violation and every crash counts as the regression's own. */
+  /** Without a `failure`, every violation and every crash counts as a reproduction. */
   readonly regression: Pick<Regression, 'name' | 'plan'> &
     Partial<Pick<Regression, 'failure' | 'failureRate' | 'origin'>>;
   readonly catalog: Catalog;
-  /** Runs the perturbed and fresh plans. It is not used if the regression's own plan decides the result. */
+  /** Runs the perturbed and fresh plans. */
   readonly runner: SeedRunner;
-  /** Total number of perturbed and fresh plans, divided equally; default: as many as a pass requires. */
+  /** The total number of perturbed and fresh plans, divided equally. Default: as many as a pass requires. */
   readonly runs?: number | undefined;
-  /** True to go on after the failure has been reproduced, to measure how often it occurs now. */
+  /** Continues after the first reproduction, to measure the current failure rate. */
   readonly countsAll?: boolean;
-  /** Failure rate of fresh plans, in place of the one in the regression. */
+  /** Overrides the regression's failure rate of fresh plans. */
   readonly before?: Frequency | undefined;
-  /** Other failures that do not count. The regression's own kind of anomaly always counts. */
+  /** Other failures to ignore. The regression's own kind of anomaly is never ignored. */
   readonly knownFailures?: readonly KnownFailure[] | undefined;
-  /** Time in milliseconds after which no further run starts. The result is then unknown, unless one has failed. */
+  /** The time after which no more runs start, in milliseconds. The result is then unknown unless a run has failed. */
   readonly budgetMs?: number | undefined;
-  /** Stops the runs, like the end of the budget. */
+  /** Has the same effect as the end of the time budget. */
   readonly signal?: AbortSignal;
-  /** Called after each run with the numbers of runs done and planned. */
   readonly onProgress?: (done: number, planned: number) => void;
 }
 
-/** The result of running a regression again. */
+/** The result of rerunning a regression. */
 export interface RegressionResult {
-  /** `back`: its anomaly occurred. `other`: only something else failed. `gone`: all runs passed, and there were enough. */
-  readonly outcome: 'back' | 'other' | 'unknown' | 'gone';
-  /** What was run and what follows from it, in one or more lines. */
+  /** `other` means that a different failure occurred, and `fixed` that enough runs passed. */
+  readonly outcome: 'reproduced' | 'other' | 'unknown' | 'fixed';
+  /** The conclusion and the number of runs, in one or more lines. */
   readonly text: string;
-  /** The plan that failed; present for `back` and `other`. */
+  /** The plan that failed, if one did. */
   readonly plan?: Plan;
-  /** Hash of the run of the regression's own plan. */
+  /** The hash of the run of the regression's own plan. */
   readonly hash: string;
 }
 
-/** Plans of one kind, with their failure rates before and now. */
+/** One kind of plans, and their failure rates before and now. */
 interface Sample {
   readonly noun: string;
   readonly planOf: (number: number) => Plan;
-  /** True for generated plans. These may lack the fault under which the claim is made, as some of those measured did. */
+  /** A fresh plan may lack the fault under which the claim applies, as some of the measured ones did. */
   readonly isFresh: boolean;
   /** Absent if the rate was never measured. */
   readonly before: Frequency | undefined;
@@ -61,22 +60,13 @@ interface Sample {
 }
 
 /**
- * Runs a regression's plan, perturbed plans and fresh plans from its settings.
- * @throws Error if the regression's own plan cannot be run, or no plan can be generated from its settings
+ * Runs a regression's plan, its perturbed plans, and fresh plans from its settings.
+ * @throws Error if the plan cannot run, or no plan can be generated from its settings
  */
 export async function confirmRegression(confirmation: Confirmation): Promise<RegressionResult> {
-  const {
-    regression,
-    catalog,
-    runner,
-    runs,
-    countsAll,
-    budgetMs = Infinity,
-    signal,
-    onProgress,
-  } = confirmation;
-  const deadline = performance.now() + budgetMs;
-  // Earlier versions of the shrinker cut the quiescence period, which makes replication lag look like a failure.
+  const { regression, catalog, runner, runs, countsAll, signal, onProgress } = confirmation;
+  const deadline = performance.now() + (confirmation.budgetMs ?? Infinity);
+  // Earlier versions shrank the quiescence period, which makes replication lag look like a failure.
   const quiescenceMs = Math.max(regression.plan.quiescenceMs, regression.origin?.settings.quiescenceMs ?? 0);
   const plan = { ...regression.plan, quiescenceMs };
   const own = await checkSimulated(plan, { claimedOnly: true, catalog });
@@ -95,14 +85,16 @@ export async function confirmRegression(confirmation: Confirmation): Promise<Reg
       noun: 'fresh plan',
       planOf: (number) => freshPlanOf(origin, regression.name, number, catalog),
       isFresh: true,
-      before: confirmation.before ?? regression.origin?.seen,
+      before: confirmation.before ?? regression.origin?.failureRate,
       now: { failed: 0, of: 0 },
     },
   ];
   const required = requiredRuns(samples.map(({ before }) => before));
   const counts = required.map((count) => (runs === undefined ? count : Math.ceil(runs / samples.length)));
   const isOver = (): boolean =>
-    signal?.aborted === true || performance.now() >= deadline || (reruns.back !== undefined && !countsAll);
+    signal?.aborted === true ||
+    performance.now() >= deadline ||
+    (reruns.reproduced !== undefined && !countsAll);
   for (const [index, { noun, planOf, isFresh, now }] of samples.entries()) {
     let next = 0;
     const work = async (): Promise<void> => {
@@ -122,21 +114,23 @@ export async function confirmRegression(confirmation: Confirmation): Promise<Reg
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
-/** A run that failed. */
-interface Failed {
+interface FailedRun {
   readonly plan: Plan;
-  /** What failed and in which plan, as a noun phrase. */
+  /** What failed in which plan, as a noun phrase. */
   readonly what: string;
 }
 
 /** Collects the results of a regression's runs. */
 class Reruns {
-  back: Failed | undefined;
-  other: Failed | undefined;
-  /** Names of the plans whose result is unknown. */
+  reproduced: FailedRun | undefined;
+  other: FailedRun | undefined;
+  /** The names of the plans whose verdict is unknown. */
   readonly undecided: string[] = [];
   #evidence: EvidenceByName = {};
-  /** Evidence of the fresh plans alone: the few operations of a shrunk plan may all fall into a fault. */
+  /**
+   * Activity is measured in fresh plans only, because the few operations of a shrunk plan may all fall within a
+   * fault.
+   */
   #freshEvidence: EvidenceByName = {};
   readonly #confirmation: Confirmation;
   readonly #origin: Origin;
@@ -152,20 +146,20 @@ class Reruns {
     return this.#confirmation.regression.failure?.guarantee ?? 'a claim';
   }
 
-  /** True if all runs together had enough operations that could have violated the guarantee, and the system served its clients. */
+  /** Whether the system served its clients, and all runs together checked the guarantee often enough. */
   get hasEvidence(): boolean {
-    if (insufficientEvidence(this.#freshEvidence).some((name) => name.startsWith(ACTIVITY))) return false;
-    const thin = insufficientEvidence(this.#evidence);
-    return Object.keys(this.#evidence).some((name) => this.#isAbout(name) && !thin.includes(name));
+    const fresh = this.#freshEvidence;
+    if (insufficientEvidence(fresh).some((name) => fresh[name]?.kind === 'activity')) return false;
+    const insufficient = insufficientEvidence(this.#evidence);
+    return Object.keys(this.#evidence).some((name) => this.#isAbout(name) && !insufficient.includes(name));
   }
 
-  /** Returns whether evidence of this name is about the guarantee; about any guarantee, if the failure is not known. */
+  /** Returns whether evidence belongs to the violated guarantee or, if that is not known, to any guarantee. */
   #isAbout(name: string): boolean {
     const { regression, catalog } = this.#confirmation;
     const { failure } = regression;
-    return failure
-      ? name === failure.guarantee
-      : catalog.checkers.some(({ guarantee }) => guarantee === name);
+    if (failure) return name === failure.guarantee;
+    return catalog.checkers.some(({ guarantee }) => guarantee === name);
   }
 
   taskOf(plan: Plan): SeedTask {
@@ -179,16 +173,16 @@ class Reruns {
     const { failure } = regression;
     this.#evidence = sumEvidence(this.#evidence, report.evidence);
     if (isFresh) this.#freshEvidence = sumEvidence(this.#freshEvidence, report.evidence);
-    const wasStopped = report.workerFailed;
-    const found = wasStopped ? [] : markedOccurrences(report, { knownFailures, startedAt: this.#startedAt });
-    const unexpected = found.find(({ known }) => !known);
+    const known = { knownFailures, startedAt: this.#startedAt };
+    const found = report.workerFailed ? [] : markedOccurrences(report, known);
+    const unexpected = found.find((occurrence) => !occurrence.known);
     const own = failure ? found.find((occurrence) => occurrence.failure?.kind === failure.kind) : unexpected;
-    const failed = ({ failure: anomaly, crash }: Occurrence): Failed => ({
+    const failed = ({ failure: anomaly, crash }: Occurrence): FailedRun => ({
       plan,
       what: `${anomaly?.kind ?? `a crash (${crash})`} in ${name}`,
     });
-    const isChecked = Object.keys(report.evidence).some((dataType) => this.#isAbout(dataType));
-    if (own) this.back ??= failed(own);
+    const isChecked = Object.keys(report.evidence).some((evidenceName) => this.#isAbout(evidenceName));
+    if (own) this.reproduced ??= failed(own);
     else if (unexpected) this.other ??= failed(unexpected);
     else if (isChecked ? report.valid === 'unknown' : !isFresh || report.crash !== undefined) {
       this.undecided.push(name);
@@ -198,7 +192,7 @@ class Reruns {
 }
 
 function conclusion(
-  { back, other, undecided, hasEvidence, guarantee }: Reruns,
+  { reproduced, other, undecided, hasEvidence, guarantee }: Reruns,
   samples: readonly Sample[],
   required: readonly number[],
 ): Omit<RegressionResult, 'hash'> {
@@ -206,25 +200,23 @@ function conclusion(
     .filter(({ now }) => now.of > 0)
     .map(({ noun, before, now }) => {
       const then = before ? `${formatCount(before.failed)} of ${formatCount(before.of)}` : 'not measured';
-      return `\n  ${formatCount(now.failed)} of ${pluralize(now.of, noun)} showed it (before: ${then}).`;
+      return `\n  ${formatCount(now.failed)} of ${pluralize(now.of, noun)} reproduced it (before: ${then}).`;
     })
     .join('');
-  const result = (outcome: RegressionResult['outcome'], text: string) => ({
-    outcome,
-    text: `${text}${rates}`,
-  });
-  if (back) return { ...result('back', `It is still there: ${back.what}.`), plan: back.plan };
-  if (other) return { ...result('other', `Something else failed: ${other.what}.`), plan: other.plan };
+  const result = (outcome: RegressionResult['outcome'], text: string) => ({ outcome, text: text + rates });
+  if (reproduced)
+    return { ...result('reproduced', `Reproduced: ${reproduced.what}.`), plan: reproduced.plan };
+  if (other) return { ...result('other', `A different failure occurred: ${other.what}.`), plan: other.plan };
   if (undecided.length > 0) {
     const which = `${pluralize(undecided.length, 'run')}, first in ${undecided[0]}`;
-    return result('unknown', `The result is unknown, or ${guarantee} was not checked, in ${which}.`);
+    return result('unknown', `The verdict is unknown, or ${guarantee} was not checked, in ${which}.`);
   }
   if (samples.some(({ now }, index) => now.of < (required[index] ?? 0))) {
     const needs = samples.map(({ noun }, index) => pluralize(required[index] ?? 0, noun)).join(' and ');
     const seeds = Math.max(...required) * samples.length;
     return result(
       'unknown',
-      `That may be luck: a pass needs ${needs} (--seeds ${seeds}), with time for all.`,
+      `Inconclusive: a pass needs ${needs} (--seeds ${seeds}), and enough time to run them.`,
     );
   }
   if (!hasEvidence) return result('unknown', `Too few operations succeeded to check ${guarantee}.`);
@@ -232,11 +224,11 @@ function conclusion(
   if (measured.length === 0) {
     const rate = 1 - SIGNIFICANCE_LEVEL ** (1 / Math.min(...samples.map(({ now }) => now.of)));
     const excluded = `rates above ${(100 * rate).toPrecision(2)}% are excluded with ${100 - 100 * SIGNIFICANCE_LEVEL}% confidence`;
-    return result('gone', `Its failure rate was never measured, but ${excluded}.`);
+    return result('fixed', `Its failure rate was never measured, but ${excluded}.`);
   }
-  const chance = fisherPValue(measured);
-  const p = chance < 0.0001 ? 'p < 0.0001' : `p = ${chance.toPrecision(2)}`;
-  if (chance < SIGNIFICANCE_LEVEL) return result('gone', `The failure is fixed (${p}).`);
+  const pValue = fisherPValue(measured);
+  const p = pValue < 0.0001 ? 'p < 0.0001' : `p = ${pValue.toPrecision(2)}`;
+  if (pValue < SIGNIFICANCE_LEVEL) return result('fixed', `The failure is fixed (${p}).`);
   const advice = 'Run more plans (--seeds), or add the regression again with a plan that fails more often.';
-  return result('unknown', `That may be luck (${p}): it failed too rarely before. ${advice}`);
+  return result('unknown', `Inconclusive (${p}): the failure was too rare. ${advice}`);
 }

@@ -1,123 +1,123 @@
+// A pass needs evidence: enough operations that could have violated each claim. One seed may have too little where a
+// whole campaign has enough, so evidence is summed across seeds before it is compared with the requirement.
+
+import { z } from 'zod';
 import { isUnsupported } from '../../api/checker.js';
 import type { Cause, Requirements, RunEvidence, Verdict } from '../../api/verdict.js';
+import { definedFields } from '../../base/collections.js';
 import { defaultThresholds, MIN_SAMPLE } from '../../check/pipeline/evidence.js';
 import { weakerThan } from '../../check/pipeline/hierarchy.js';
 
-/** Number of chances that a guarantee had to fail (`met`), and the number required for a verdict (`needed`). */
+/** The amount of evidence that was observed, and the amount that a pass requires. */
 export interface Evidence {
   readonly observed: number;
   readonly required: number;
-  /** Present if `needed` is a share of the seed's operations, so that it adds up like `met`. */
+  /** What is counted: successful operations, or operations during a kind of fault. Absent for a guarantee. */
+  readonly kind?: 'activity' | 'fault';
+  /** Present if `required` is a fraction of the seed's operations, and so is summed like `observed`. */
   readonly isShare?: true;
 }
 
-/** Evidence by its subject: a guarantee, or operations under a kind of fault. */
+/** Evidence by the name of a guarantee, or by a description of the operations that it counts. */
 export type EvidenceByName = Readonly<Record<string, Evidence>>;
 
-/** What one seed contributes to a campaign. */
-export interface SeedOutcome {
-  readonly valid: boolean | 'unknown';
-  readonly evidence: EvidenceByName;
-  /** The reason why the seed is unknown, or would be without its failures. */
-  readonly why?: string;
-}
+/** The schema of stored evidence. */
+export const evidenceSchema = z.record(
+  z.string(),
+  z.looseObject({ observed: z.number().nonnegative(), required: z.number().nonnegative() }),
+);
 
-/** Gaps in the evidence of a seed that other seeds can fill. */
-const POOLED_CAUSES: ReadonlySet<Cause['kind']> = new Set([
-  'too-little-evidence',
-  'too-little-activity',
-  'unmet-fault',
-] as const);
+/** Returns the name of the evidence that counts operations during a kind of fault. */
+export const faultEvidenceName = (kind: string): string => `operations under ${kind}`;
+
+/** The gaps in one seed's evidence that other seeds can fill. */
+const POOLED_CAUSES: readonly Cause['kind'][] = ['too-little-evidence', 'too-little-activity', 'unmet-fault'];
 
 /**
- * Returns the outcome of one seed. Thin evidence alone does not make it `unknown`: one seed may have too little where all
- * seeds together have enough, so the campaign adds it up.
+ * Returns what one seed contributes to a campaign. Insufficient evidence alone does not make it unknown. `why` explains
+ * why the seed is unknown, or would be without its failures.
  */
 export function seedOutcome(
   verdict: Verdict,
   minEvidence: number,
   thresholds: Requirements = {},
-): SeedOutcome {
+): { readonly valid: boolean | 'unknown'; readonly evidence: EvidenceByName; readonly why?: string } {
   const { valid, results, faults, causes } = verdict;
-  const needed = Math.max(1, minEvidence);
-  const checked = results.filter((result) => result.claim && !isUnsupported(result));
+  const required = Math.max(1, minEvidence);
+  const claimed = results.filter((result) => result.claim && !isUnsupported(result));
   const evidence: Record<string, Evidence> = verdict.evidence ? activityOf(verdict.evidence, thresholds) : {};
-  for (const { guarantee, evidence: own, impliedBy } of checked) {
-    // Evidence for another promise is counted there, not twice.
-    const isElsewhere = checked.some((one) => one.guarantee === impliedBy);
-    evidence[guarantee] = { observed: isElsewhere ? 0 : own.checked, required: needed };
+  for (const result of claimed) {
+    // Evidence that comes from a stronger claim is counted only there.
+    const isImplied = claimed.some(({ guarantee }) => guarantee === result.impliedBy);
+    evidence[result.guarantee] = { observed: isImplied ? 0 : result.evidence.checked, required };
   }
-  for (const { kind, operations } of faults)
-    evidence[`operations under ${kind}`] = { observed: operations, required: 1 };
-  const undecided = checked.find(
-    ({ holds, evidence: own, facts }) =>
-      holds === 'unknown' && (own.checked >= needed || facts?.['undecidedAnomalies'] !== undefined),
+  for (const { kind, operations } of faults) {
+    evidence[faultEvidenceName(kind)] = { observed: operations, required: 1, kind: 'fault' };
+  }
+  const undecided = claimed.find(
+    (result) =>
+      result.holds === 'unknown' &&
+      (result.evidence.checked >= required || result.facts?.['undecidedAnomalies'] !== undefined),
   );
-  const gap = causes.find((cause) => cause.valid === 'unknown' && !POOLED_CAUSES.has(cause.kind));
-  if (valid !== false && !gap && !undecided && checked.length > 0) return { valid: true, evidence };
-  const why = gap?.text ?? undecided?.why;
-  return { valid: valid === false ? false : 'unknown', evidence, ...(why !== undefined && { why }) };
+  const gap = causes.find((cause) => cause.valid === 'unknown' && !POOLED_CAUSES.includes(cause.kind));
+  if (valid !== false && !gap && !undecided && claimed.length > 0) return { valid: true, evidence };
+  return {
+    valid: valid === false ? false : 'unknown',
+    evidence,
+    ...definedFields({ why: gap?.text ?? undecided?.why }),
+  };
 }
 
-/** Beginning of the names of evidence about activity, as opposed to guarantees and faults. */
-export const ACTIVITY = 'operations that ';
-
-/** Returns the activity of a seed with what the thresholds ask of it. */
+/** Returns a seed's operation counts, each with the minimum that the thresholds require. */
 function activityOf(
   { planned = 0, executed, succeeded, kinds, duringFaults }: RunEvidence,
   thresholds: Requirements,
 ): Record<string, Evidence> {
-  const {
-    minSuccess = defaultThresholds.minSuccess,
-    minExecuted = defaultThresholds.minExecuted,
-    minDuringFaults = defaultThresholds.minDuringFaults,
-  } = thresholds;
-  // Whole numbers add up to the same sum in any order.
-  const share = (met: number, minimum: number, all: number): Evidence => ({
-    observed: met,
-    required: all < MIN_SAMPLE ? 0 : Math.ceil(minimum * all),
+  const { minSuccess, minExecuted, minDuringFaults } = { ...defaultThresholds, ...definedFields(thresholds) };
+  const count = (observed: number, required: number): Evidence => ({ observed, required, kind: 'activity' });
+  // Rounding up to an integer makes the sum independent of the order of the seeds.
+  const share = (observed: number, minimum: number, total: number): Evidence => ({
+    ...count(observed, total < MIN_SAMPLE ? 0 : Math.ceil(minimum * total)),
     isShare: true,
   });
   const evidence: Record<string, Evidence> = {
-    [`${ACTIVITY}succeeded`]: share(succeeded, minSuccess, executed),
-    [`${ACTIVITY}were executed`]: share(executed, minExecuted, planned),
+    'operations that succeeded': share(succeeded, minSuccess, executed),
+    'operations that were executed': share(executed, minExecuted, planned),
   };
   for (const kind of kinds) {
-    const needed = minSuccess > 0 && kind.unserved >= MIN_SAMPLE ? 1 : 0;
-    evidence[`${ACTIVITY}succeeded (${kind.f})`] = { observed: kind.succeeded, required: needed };
+    const required = minSuccess > 0 && kind.unserved >= MIN_SAMPLE ? 1 : 0;
+    evidence[`operations that succeeded (${kind.f})`] = count(kind.succeeded, required);
   }
-  if (duringFaults !== undefined) {
-    evidence[`${ACTIVITY}succeeded during faults`] = { observed: duringFaults, required: minDuringFaults };
-  }
+  if (duringFaults !== undefined)
+    evidence['operations that succeeded during faults'] = count(duringFaults, minDuringFaults);
   return evidence;
 }
 
-/** Adds up the evidence of two parts of a campaign. */
-export function sumEvidence(one: EvidenceByName, other: EvidenceByName): EvidenceByName {
-  const sum: Record<string, Evidence> = { ...one };
-  for (const [name, { observed: met, required: needed, isShare }] of Object.entries(other)) {
-    const known = sum[name] ?? { observed: 0, required: 0 };
-    sum[name] = isShare
-      ? { observed: known.observed + met, required: known.required + needed, isShare }
-      : { observed: known.observed + met, required: Math.max(known.required, needed) };
+/** Sums the evidence of two parts of a campaign. */
+export function sumEvidence(a: EvidenceByName, b: EvidenceByName): EvidenceByName {
+  const sum = { ...a };
+  for (const [name, added] of Object.entries(b)) {
+    const { observed = 0, required = 0 } = sum[name] ?? {};
+    sum[name] = {
+      ...added,
+      observed: observed + added.observed,
+      required: added.isShare ? required + added.required : Math.max(required, added.required),
+    };
   }
   return sum;
 }
 
-/** Returns the strongest promise with enough evidence from which a guarantee follows; undefined if there is none. */
+/** Returns the strongest claim that implies a guarantee and has enough evidence, if there is one. */
 export function impliedIn(evidence: EvidenceByName, guarantee: string): string | undefined {
-  const stronger = Object.entries(evidence).flatMap(([name, { observed: met, required: needed }]) =>
-    met >= needed && weakerThan(name).has(guarantee) ? [name] : [],
+  const stronger = Object.entries(evidence).flatMap(([name, { observed, required }]) =>
+    observed >= required && weakerThan(name).has(guarantee) ? [name] : [],
   );
   return stronger.sort((a, b) => weakerThan(b).size - weakerThan(a).size)[0];
 }
 
-/**
- * Lists the guarantees and kinds of faults with too little evidence, except guarantees implied by a promise that has
- * enough.
- */
+/** Returns the names with too little evidence, except guarantees that a claim with enough evidence implies. */
 export function insufficientEvidence(evidence: EvidenceByName): string[] {
-  return Object.entries(evidence).flatMap(([name, { observed: met, required: needed }]) =>
-    met < needed && impliedIn(evidence, name) === undefined ? [name] : [],
+  return Object.entries(evidence).flatMap(([name, { observed, required }]) =>
+    observed < required && impliedIn(evidence, name) === undefined ? [name] : [],
   );
 }

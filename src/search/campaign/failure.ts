@@ -1,26 +1,26 @@
+// The signatures by which failures are grouped and reproduced, and the known failures that do not fail a campaign.
+
 import { z } from 'zod';
 import type { Anomaly, AnomalyKind } from '../../api/anomaly.js';
 import { type Guarantee, guaranteeSchema } from '../../api/checker.js';
 import type { Verdict } from '../../api/verdict.js';
+import { definedFields, groupBy } from '../../base/collections.js';
 import { fileNameSchema } from '../../base/file-name.js';
 import { weakerThan } from '../../check/pipeline/hierarchy.js';
-import type { History, Operation } from '../../history/operation.js';
-import type { SeedReport } from './run-seed.js';
+import type { History } from '../../history/operation.js';
 
-/** A way in which a promise was broken, in as much detail as distinguishes one failure from another. */
+/** The signature of a violated claim. */
 export interface Failure {
-  /** The first of the promised guarantees that anomalies of this kind violated. */
+  /** The first claimed guarantee that anomalies of this kind violated. */
   readonly guarantee: Guarantee;
   readonly kind: AnomalyKind;
-  /**
-   * Shape of the smallest anomaly: its operations by name and the number of processes, such as `2 write, 1 read by 2`.
-   */
+  /** The operations and number of processes of the smallest anomaly, such as `2 write, 1 read by 2`. */
   readonly shape: string;
-  /** Other claims that anomalies of this kind violated, except those whose violation follows from one that is listed. */
+  /** Other claims that these anomalies violated, excluding those whose violation follows from a listed one. */
   readonly alsoViolates?: readonly Guarantee[];
 }
 
-/** Schema of a failure in a file. */
+/** The schema of a stored failure. */
 export const failureSchema = z.looseObject({
   guarantee: guaranteeSchema,
   kind: fileNameSchema,
@@ -28,114 +28,118 @@ export const failureSchema = z.looseObject({
   alsoViolates: z.array(guaranteeSchema).optional(),
 });
 
-/** Maximum number of operations that are counted by name; larger anomalies are distinguished by their size alone. */
-const MAX_COUNTED = 12;
-
-/** Lists the failures of a run, one for each kind of anomaly that broke a promise. */
-export function failuresOf({ results }: Verdict, { operations }: History): Failure[] {
-  const kinds = new Map<AnomalyKind, Failure>();
-  const byIndex = new Map<number, Operation>();
-  // A read of an impossible value violates most guarantees, and integrity is the one that describes it.
-  const rank = ({ guarantee }: { guarantee: Guarantee }): number => (guarantee === 'integrity' ? 0 : 1);
-  for (const { guarantee, claim, holds, anomalies } of results.toSorted((a, b) => rank(a) - rank(b))) {
-    if (!claim || holds !== false) continue;
-    for (const anomaly of anomalies) {
-      const first = kinds.get(anomaly.kind);
-      if (first) {
-        const { alsoViolates = [] } = first;
-        const follows = (listed: Guarantee): boolean =>
-          listed === guarantee || weakerThan(guarantee).has(listed);
-        if (![first.guarantee, ...alsoViolates].some(follows)) {
-          kinds.set(anomaly.kind, { ...first, alsoViolates: [...alsoViolates, guarantee] });
-        }
-        continue;
-      }
-      if (byIndex.size === 0) for (const operation of operations) byIndex.set(operation.index, operation);
-      kinds.set(anomaly.kind, { guarantee, kind: anomaly.kind, shape: shapeOf(anomaly, byIndex) });
-    }
-  }
-  return [...kinds.values()];
-}
-
-function shapeOf({ operations }: Anomaly, byIndex: ReadonlyMap<number, Operation>): string {
-  if (operations.length > MAX_COUNTED) return `${operations.length} operations`;
-  const counts = new Map<string, number>();
-  const processes = new Set<number>();
-  for (const index of operations) {
-    const { f = '?', process = -1 } = byIndex.get(index) ?? {};
-    counts.set(f, (counts.get(f) ?? 0) + 1);
-    processes.add(process);
-  }
-  const names = [...counts].sort(([a], [b]) => (a < b ? 1 : -1)).map(([f, count]) => `${count} ${f}`);
-  return `${names.join(', ')} by ${processes.size}`;
-}
-
-/**
- * The part of a failure that must be the same in another run for both to count as one: the guarantee and the kind of
- * anomaly.
- */
+/** The part of a signature that another run must match to count as a reproduction. */
 export type FailureKind = Pick<Failure, 'guarantee' | 'kind'>;
 
-/** Returns whether a verdict contains this failure. */
-export function hasFailure({ valid, results }: Verdict, { guarantee, kind }: FailureKind): boolean {
-  return (
-    valid === false &&
-    results.some(
-      (result) =>
-        result.guarantee === guarantee &&
-        result.claim !== undefined &&
-        result.holds === false &&
-        result.anomalies.some((anomaly) => anomaly.kind === kind),
-    )
-  );
-}
-
-/** A proportion of runs: `failed` out of `of`. */
+/** A failure rate: `failed` out of `of` runs. */
 export interface Frequency {
   readonly failed: number;
   readonly of: number;
 }
 
-/** Schema of a known failure, in a config file and in the files of a campaign. */
+/** The shape of an anomaly with more operations than this is only its size. */
+const MAX_SHAPE_OPERATIONS = 12;
+
+/** Returns the failures of a run: one for each kind of anomaly that violated a claim. */
+export function failuresOf({ results }: Verdict, history: History): Failure[] {
+  const byKind = new Map<AnomalyKind, Failure>();
+  // A read of an impossible value violates most guarantees, but integrity describes it best.
+  const rank = ({ guarantee }: { guarantee: Guarantee }): number => (guarantee === 'integrity' ? 0 : 1);
+  for (const { guarantee, claim, holds, anomalies } of results.toSorted((a, b) => rank(a) - rank(b))) {
+    if (!claim || holds !== false) continue;
+    const isImpliedBy = (listed: Guarantee): boolean =>
+      listed === guarantee || weakerThan(guarantee).has(listed);
+    for (const anomaly of anomalies) {
+      const { kind } = anomaly;
+      const first = byKind.get(kind);
+      const others = first?.alsoViolates ?? [];
+      if (!first) byKind.set(kind, { guarantee, kind, shape: shapeOf(anomaly, history) });
+      else if (![first.guarantee, ...others].some(isImpliedBy)) {
+        byKind.set(kind, { ...first, alsoViolates: [...others, guarantee] });
+      }
+    }
+  }
+  return [...byKind.values()];
+}
+
+function shapeOf(anomaly: Anomaly, history: History): string {
+  if (anomaly.operations.length > MAX_SHAPE_OPERATIONS) return `${anomaly.operations.length} operations`;
+  const operations = anomaly.operations.map((index) =>
+    history.operations.find((operation) => operation.index === index),
+  );
+  const counts = [...groupBy(operations, (operation) => operation?.f ?? '?')]
+    .sort(([a], [b]) => (a < b ? 1 : -1))
+    .map(([f, group]) => `${group.length} ${f}`);
+  return `${counts.join(', ')} by ${new Set(operations.map((operation) => operation?.process)).size}`;
+}
+
+/** Returns the anomalies in a verdict that are of a failure's kind and violate its guarantee. */
+export function anomaliesOfKind(
+  { results }: Pick<Verdict, 'results'>,
+  { guarantee, kind }: FailureKind,
+): Anomaly[] {
+  return results
+    .filter((result) => result.guarantee === guarantee)
+    .flatMap(({ anomalies }) => anomalies.filter((anomaly) => anomaly.kind === kind));
+}
+
+/** Returns whether a verdict contains a failure. */
+export function hasFailure({ valid, results }: Verdict, failure: FailureKind): boolean {
+  const violated = results.filter(({ claim, holds }) => claim && holds === false);
+  return valid === false && anomaliesOfKind({ results: violated }, failure).length > 0;
+}
+
+/** Counts the runs that have a failure. A run without a verdict counts as not failing. */
+export function failureRateIn(verdicts: readonly (Verdict | undefined)[], failure: FailureKind): Frequency {
+  const failed = verdicts.filter((verdict) => verdict && hasFailure(verdict, failure));
+  return { failed: failed.length, of: verdicts.length };
+}
+
+/** The schema of a known failure, in the config file and in a campaign's files. */
 export const knownFailureSchema = z
   .strictObject({
+    /** The kind of anomaly, such as `lost-write`. */
     kind: z.string().optional(),
+    /** Text that the crash message contains. */
     crash: z.string().min(1).optional(),
+    /** Restricts the entry to one guarantee. */
     guarantee: z.string().optional(),
+    /** Restricts the entry to one cell of the matrix. */
     cell: z.string().optional(),
-    // Pages link to it.
-    issue: z.url({ protocol: /^https?$/, error: 'expected the address of an issue, such as https://…' }),
-    until: z.iso.date({ error: 'expected a day, such as 2027-01-31' }),
+    /** Reports link to this URL, so other protocols are rejected. */
+    issue: z.url({ protocol: /^https?$/, error: 'expected the URL of an issue, such as https://…' }),
+    /** The last day on which the entry applies. */
+    until: z.iso.date({ error: 'expected a date, such as 2027-01-31' }),
   })
   .refine(({ kind, crash }) => (kind === undefined) !== (crash === undefined), {
-    error: 'expected either the kind of an anomaly (kind), or words of a crash (crash)',
+    error: 'expected either the kind of an anomaly (kind) or part of a crash message (crash)',
   });
 
-/** A failure that is being worked on, and so does not fail a campaign until a certain day. */
-export interface KnownFailure {
-  /** Kind of the anomaly, such as `lost-write`; absent for a crash. */
-  readonly kind?: string | undefined;
-  /** Words that the message of the crash contains; absent for an anomaly. */
-  readonly crash?: string | undefined;
-  /** Guarantee that the anomaly violates; every guarantee if absent. */
-  readonly guarantee?: string | undefined;
-  /** Cell of the matrix in which it occurs; every cell if absent. */
-  readonly cell?: string | undefined;
-  /** Address of the issue. */
-  readonly issue: string;
-  /** Last day on which the failure counts as known, such as `2027-01-31`. */
-  readonly until: string;
+/** A failure that is being worked on, and that does not fail a campaign until a given date. */
+export type KnownFailure = Readonly<z.infer<typeof knownFailureSchema>>;
+
+/** A campaign's known failures, and its start time in ISO 8601. */
+export interface KnownFailures {
+  readonly knownFailures?: readonly KnownFailure[];
+  readonly startedAt: string;
 }
 
-/** The properties of a failure that tell whether it is a known one. */
+/** A failure or a crash in one cell. */
 export interface Occurrence {
   readonly cell: string;
+  /** Absent for a crash. */
   readonly failure?: Failure;
-  readonly workerFailed?: true;
+  /** The message of a crash. */
   readonly crash?: string;
+  /** Present if the crash was a failure of the worker thread, such as a timeout. */
+  readonly workerFailed?: true;
+  /** The matching known failure. Absent for a new failure. */
+  readonly known?: KnownFailure;
+  /** A matching known failure that expired before the campaign started. */
+  readonly overdue?: KnownFailure;
 }
 
-/** Returns whether an entry of the list describes this failure, whatever the day. */
+/** Returns whether a known failure matches an occurrence, regardless of its expiry date. */
 export function matchesKnownFailure(known: KnownFailure, { cell, failure, crash }: Occurrence): boolean {
   if (known.cell !== undefined && known.cell !== cell) return false;
   if (known.crash !== undefined) return crash?.includes(known.crash) ?? false;
@@ -143,38 +147,23 @@ export function matchesKnownFailure(known: KnownFailure, { cell, failure, crash 
   return failure !== undefined && failure.kind === known.kind;
 }
 
-/** Known failures of a campaign, and the time at which it began, in ISO 8601. */
-export interface KnownFailures {
-  readonly knownFailures?: readonly KnownFailure[];
-  readonly startedAt: string;
-}
-
-/** The entry of the list that covers a failure. */
-export interface KnownMark {
-  /** Entry that describes the failure; absent for a new failure. */
-  readonly known?: KnownFailure;
-  /** Such an entry whose last day was before the campaign; absent where `known` is set. */
-  readonly overdue?: KnownFailure;
-}
-
-/** Returns the mark of one failure or crash. An entry covers nothing else, not even in the same seed. */
-function markOf(occurrence: Occurrence, { knownFailures = [], startedAt }: KnownFailures): KnownMark {
-  const entries = knownFailures.filter((entry) => matchesKnownFailure(entry, occurrence));
-  const known = entries.find(({ until }) => startedAt.slice(0, 10) <= until);
-  if (known) return { known };
-  const [overdue] = entries;
-  return overdue ? { overdue } : {};
-}
-
 /**
- * Lists the failures and crashes of a seed, each with its mark. A kind of anomaly is normally listed under one guarantee. If
- * the entry for it names that guarantee, the unrelated guarantees that it also violates are listed as failures of their own.
+ * Lists the failures and crashes of a seed, each matched separately against the known failures. If the entry for an
+ * anomaly is restricted to one guarantee, the other guarantees that it violates are listed as separate failures.
  */
 export function markedOccurrences(
-  { cell, failures, crash, otherCrashes = [], workerFailed }: SeedReport,
-  known: KnownFailures = { startedAt: '' },
-): (Occurrence & KnownMark)[] {
-  const marked = (occurrence: Occurrence) => ({ ...occurrence, ...markOf(occurrence, known) });
+  report: Pick<Occurrence, 'cell' | 'crash' | 'workerFailed'> & {
+    readonly failures: readonly Failure[];
+    readonly otherCrashes?: readonly string[];
+  },
+  { knownFailures = [], startedAt }: KnownFailures = { startedAt: '' },
+): Occurrence[] {
+  const { cell, failures, crash, otherCrashes = [], workerFailed } = report;
+  function marked(occurrence: Occurrence): Occurrence {
+    const entries = knownFailures.filter((entry) => matchesKnownFailure(entry, occurrence));
+    const known = entries.find(({ until }) => startedAt.slice(0, 10) <= until);
+    return { ...occurrence, ...definedFields(known ? { known } : { overdue: entries[0] }) };
+  }
   const anomalies = failures.flatMap(({ alsoViolates = [], ...failure }) => {
     const first = marked({ cell, failure });
     const others = first.known?.guarantee === undefined ? [] : alsoViolates;
@@ -183,19 +172,6 @@ export function markedOccurrences(
   const crashes = crash === undefined ? [] : [crash, ...otherCrashes];
   return [
     ...anomalies,
-    ...crashes.map((message) => marked({ cell, crash: message, ...(workerFailed && { workerFailed }) })),
+    ...crashes.map((text) => marked({ cell, crash: text, ...definedFields({ workerFailed }) })),
   ];
-}
-
-/** Returns the anomalies in a verdict that are of a failure's kind and violate its guarantee. */
-export function anomaliesOfKind({ results }: Verdict, { guarantee, kind }: FailureKind): Anomaly[] {
-  return results
-    .filter((result) => result.guarantee === guarantee)
-    .flatMap(({ anomalies }) => anomalies.filter((anomaly) => anomaly.kind === kind));
-}
-
-/** Counts the runs that have a failure. A run without a verdict counts as not failing. */
-export function failureRateIn(verdicts: readonly (Verdict | undefined)[], failure: FailureKind): Frequency {
-  const failed = verdicts.filter((verdict) => verdict && hasFailure(verdict, failure));
-  return { failed: failed.length, of: verdicts.length };
 }

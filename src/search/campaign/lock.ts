@@ -1,74 +1,63 @@
+// `running.json` locks a campaign, so that only one process works on it. On the same machine, the lock is valid while
+// its process is alive. For other machines that share the store it is a lease, renewed through the file's
+// modification time.
+
 import { readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomic } from '../../base/files.js';
 import { type Owner, ownerState, thisOwner } from '../../cluster/docker/owner.js';
 
-/** Contents of `running.json`, which exists while a process works on the campaign. */
-export interface CampaignLock extends Owner {
-  readonly version: 1;
-  /** `seeds` while seeds run; `failures` while their failures are kept and shrunk. */
-  readonly phase: 'seeds' | 'failures';
-  /** Time at which this session began, in ISO 8601. There may have been earlier sessions that were interrupted. */
-  readonly since: string;
-  /** Number of seeds that were done before this session. */
-  readonly doneBefore: number;
-  readonly workers: number;
-  /** Milliseconds that this session may take; absent where only the number of seeds is limited. */
-  readonly budgetMs?: number;
-  /** Number of seeds of this shard; absent where only time limits them. */
-  readonly seeds?: number;
-}
-
-/** A session as described by the process that begins it. */
-export type SessionInfo = Omit<CampaignLock, 'version' | keyof Owner>;
-
-const schema = z.looseObject({
+const schema = z.object({
   version: z.literal(1),
   host: z.string(),
   boot: z.string(),
   pidSpace: z.string(),
   pid: z.int().positive(),
   started: z.string(),
+  /** `failures` while failures are saved and shrunk. */
   phase: z.enum(['seeds', 'failures']),
+  /** When this session started. */
   since: z.iso.datetime(),
+  /** The number of seeds that earlier sessions finished. */
   doneBefore: z.number(),
   workers: z.number(),
+  /** The time budget of this session, in milliseconds. */
   budgetMs: z.number().optional(),
+  /** The number of seeds in this shard. */
   seeds: z.number().optional(),
 });
 
-/**
- * Milliseconds between updates of the file's time, by which machines that share the store see that the process is alive.
- */
-const RENEWED_EVERY_MS = 10_000;
-/** Milliseconds without an update after which a process on another machine counts as dead. */
-const GONE_AFTER_MS = 60_000;
-/** Milliseconds after which an attempt to claim a campaign counts as abandoned; it normally takes microseconds. */
-const TAKEN_WITHIN_MS = 10_000;
+/** The contents of `running.json`. */
+export type CampaignLock = Readonly<z.infer<typeof schema>>;
+
+/** What a process reports about its session. */
+export type SessionInfo = Omit<CampaignLock, 'version' | keyof Owner>;
+
+const RENEW_EVERY_MS = 10_000;
+const LEASE_MS = 60_000;
+/** The time after which an attempt to acquire the lock counts as abandoned. It normally takes microseconds. */
+const ACQUIRE_TIMEOUT_MS = 10_000;
 
 const fileIn = (folder: string): string => join(folder, 'running.json');
 
-const noteOf = (session: SessionInfo): string =>
+const lockText = (session: SessionInfo): string =>
   `${JSON.stringify({ version: 1, ...thisOwner(), ...session } satisfies CampaignLock, undefined, 2)}\n`;
 
-/**
- * Claims a campaign for this process, unless another one works on it. Of several that try at once, one succeeds.
- * @returns whether this process now holds the campaign; it does until `releaseLock`
- */
+/** Tries to lock a campaign, and returns whether it succeeded. Of several concurrent attempts, one succeeds. */
 export function acquireLock(folder: string, session: SessionInfo): boolean {
   const file = fileIn(folder);
-  // Only the process that created this file may replace `running.json`, and doing so removes the file.
+  // Only the process that created this file may replace `running.json`, which it does by renaming the file.
   const next = `${file}.next`;
-  const tried = statSync(next, { throwIfNoEntry: false });
-  if (tried && Date.now() - tried.mtimeMs > TAKEN_WITHIN_MS) rmSync(next, { force: true });
+  const attempt = statSync(next, { throwIfNoEntry: false });
+  if (attempt && Date.now() - attempt.mtimeMs > ACQUIRE_TIMEOUT_MS) rmSync(next, { force: true });
   try {
-    writeFileSync(next, noteOf(session), { flag: 'wx' });
+    writeFileSync(next, lockText(session), { flag: 'wx' });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
     throw error;
   }
-  if (isWorkedOn(folder)) {
+  if (isLocked(folder)) {
     rmSync(next, { force: true });
     return false;
   }
@@ -76,49 +65,49 @@ export function acquireLock(folder: string, session: SessionInfo): boolean {
   return true;
 }
 
-/** Updates the session's progress. The process must hold the campaign. */
+/** Updates the session's information. This process must hold the lock. */
 export function updateLock(folder: string, session: SessionInfo): void {
-  writeFileAtomic(fileIn(folder), noteOf(session));
+  writeFileAtomic(fileIn(folder), lockText(session));
 }
 
-/** Updates the file's time regularly until the returned function is called. */
+/** Renews the lease periodically, until the returned function is called. */
 export function renewLock(folder: string): () => void {
   const timer = setInterval(() => {
     try {
       const now = new Date();
       utimesSync(fileIn(folder), now, now);
     } catch {
-      // The folder was removed, or its disk is gone: the campaign's next write reports it.
+      // The directory or its disk is gone, which the campaign's next write will report.
     }
-  }, RENEWED_EVERY_MS);
+  }, RENEW_EVERY_MS);
   timer.unref();
   return () => clearInterval(timer);
 }
 
-/** Releases a campaign that this process has worked on. */
+/** Releases the lock. */
 export function releaseLock(folder: string): void {
   rmSync(fileIn(folder), { force: true });
 }
 
-/** Returns the process on this machine that works on a campaign; undefined where there is none, or it was killed. */
+/** Returns the lock if a live process on this machine holds it. */
 export function lockHolder(folder: string): CampaignLock | undefined {
-  const running = readRunning(folder);
-  return running && ownerState(running) === 'alive' ? running : undefined;
+  const lock = readLock(folder);
+  return lock && ownerState(lock) === 'alive' ? lock : undefined;
 }
 
-/** Returns whether a process may be working on the campaign, on this machine or another. */
-function isWorkedOn(folder: string): boolean {
-  const running = readRunning(folder);
-  if (!running) return false;
-  const state = ownerState(running);
+/** Returns whether a process on any machine may still hold the lock. */
+function isLocked(folder: string): boolean {
+  const lock = readLock(folder);
+  if (!lock) return false;
+  const state = ownerState(lock);
   if (state !== 'unknown') return state === 'alive';
   const { mtimeMs = 0 } = statSync(fileIn(folder), { throwIfNoEntry: false }) ?? {};
-  return Date.now() - mtimeMs < GONE_AFTER_MS;
+  return Date.now() - mtimeMs < LEASE_MS;
 }
 
-function readRunning(folder: string): CampaignLock | undefined {
+function readLock(folder: string): CampaignLock | undefined {
   try {
-    return schema.parse(JSON.parse(readFileSync(fileIn(folder), 'utf8'))) as CampaignLock;
+    return schema.parse(JSON.parse(readFileSync(fileIn(folder), 'utf8')));
   } catch {
     return undefined;
   }

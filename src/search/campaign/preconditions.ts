@@ -1,29 +1,27 @@
-// A smaller plan is a counterexample only if a correct system would pass it. No edit of the shrinker touches the quiescence
-// period, the client timeout, the required guarantees or the rounds of final reads. The conditions here are those that an
-// edit can break as a side effect: they keep a candidate within what could have been generated for the same claims.
+// A smaller plan is a counterexample only if a correct system would pass it. Shrinking never edits the quiescence
+// period, the client timeout, the required guarantees or the final rounds. The conditions here are those that an edit
+// can violate as a side effect. They restrict candidates to plans that could have been generated for the same claims.
 import fc from 'fast-check';
 import type { Guarantee } from '../../api/checker.js';
 import type { Plan, PlannedFault } from '../../api/plan.js';
 import { nodesByRegion } from '../../api/regions.js';
 import type { Catalog } from '../../run/catalog.js';
 
-/** Number of draws from which the most nodes that a fault can affect is estimated. Too low an estimate only shrinks less. */
+/**
+ * The number of samples from which a fault's maximum number of nodes is estimated. A low estimate only limits
+ * shrinking.
+ */
 const FAULT_SAMPLES = 200;
 
-/** Plans have times in whole microseconds, so smaller differences are rounding errors. */
+/** Times in plans are whole microseconds, so smaller differences are rounding errors. */
 const EPSILON_MS = 0.0005;
 
-/** A failing plan, and the claim that it violates. */
-export interface FailingPlan {
-  readonly plan: Plan;
-  readonly guarantee: Guarantee;
-  /** True if candidates run in real time, where short timeouts between replicas expire without any bug. */
-  readonly realTime: boolean;
-}
-
-/** Returns a predicate that accepts the candidates under which the violated claim is still made. */
+/**
+ * Returns a predicate that accepts the candidates for which the violated claim still applies.
+ * @param failing.realTime whether candidates run on a real cluster, where short timeouts expire without any bug
+ */
 export function preconditionsOf(
-  { plan: original, guarantee, realTime }: FailingPlan,
+  { plan: original, guarantee, realTime }: { plan: Plan; guarantee: Guarantee; realTime: boolean },
   catalog: Catalog,
 ): (candidate: Plan) => boolean {
   const target = catalog.target(original.target);
@@ -32,20 +30,20 @@ export function preconditionsOf(
     target.claims(optionsOf(plan), plan.nodes.length, plan.workload).map((claim) => claim.guarantee);
   const claims = claimsOf(original);
   const { operations } = catalog.workload(original.workload);
-  const orders = original.faults.flatMap(({ kind }) => catalog.fault(kind).adminCommand ?? []);
+  const adminCommands = original.faults.flatMap(({ kind }) => catalog.fault(kind).adminCommand ?? []);
   const fixedOptions = realTime || original.regions ? (target.timeouts ?? []) : [];
 
   const keepsConfiguration = memoized((plan): boolean => {
     if (configurationOf(plan) === configurationOf(original)) return true;
-    // The user required the guarantee of this configuration. Nothing says that another one should provide it.
+    // The user required the guarantee of this configuration, not of any other.
     if (original.required?.includes(guarantee) || guarantee === 'availability') return false;
     if (fixedOptions.some((name) => plan.options[name] !== original.options[name])) return false;
-    if (target.validate?.(optionsOf(plan), plan.nodes, orders, operations) !== undefined) return false;
+    if (target.validate?.(optionsOf(plan), plan.nodes, adminCommands, operations) !== undefined) return false;
     const kept = claimsOf(plan);
     return claims.every((claim) => kept.includes(claim));
   });
 
-  /** For each kind of fault, fields that could be generated for a configuration. */
+  /** For each kind of fault, a sample of the fields that could be generated for a configuration. */
   const samplesFor = memoized(() => new Map<string, readonly object[]>());
   /** Two failed nodes are a minority of five, but not of four. */
   const fitsCluster = (plan: Plan, fault: PlannedFault): boolean => {
@@ -70,12 +68,15 @@ export function preconditionsOf(
     }
   };
 
-  // Availability is a share of this load. Without the operations that succeed, any system would fall short.
+  // Availability is a fraction of this load. Without the operations that succeed, any system would fall short.
   const loadOf = ({ timeLimitMs, clients }: Plan): string =>
-    JSON.stringify([timeLimitMs, clients.map(({ operations: own }) => own.map(({ node, f }) => [node, f]))]);
+    JSON.stringify([
+      timeLimitMs,
+      clients.map(({ operations: planned }) => planned.map(({ node, f }) => [node, f])),
+    ]);
   const load = guarantee === 'availability' ? loadOf(original) : undefined;
 
-  // Session guarantees are often claimed only for clients that stay with one node.
+  // Session guarantees are often claimed only for sticky clients.
   const mustBeSticky = isSticky(original);
 
   const maxConflicts = scheduleConflicts(original, catalog);
@@ -111,9 +112,9 @@ function countNodes(fields: object, { nodes }: Plan): number {
 }
 
 /**
- * Counts the faults that the generator would not have scheduled: faults of one kind never overlap, all end within the time
- * limit, and a final fault starts at the time limit and lasts long enough for the other nodes to recover. Generated plans
- * have none; handwritten plans may.
+ * Counts the faults that the generator would not have scheduled. Faults of one kind must not overlap and must end
+ * within the time limit, and a final fault must start at the time limit and last its full duration. Only handwritten
+ * plans have such conflicts.
  */
 function scheduleConflicts({ faults, timeLimitMs }: Plan, catalog: Catalog): number {
   const freeFrom = new Map<string, number>();

@@ -1,123 +1,102 @@
+// A regression is a saved counterexample that must keep passing once its bug is fixed. The corpus is a directory of
+// them.
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { guaranteeSchema } from '../../api/checker.js';
 import type { Plan } from '../../api/plan.js';
 import { requirementsIn } from '../../api/verdict.js';
-import { findNamed } from '../../base/collections.js';
+import { definedFields, findNamed, groupBy } from '../../base/collections.js';
 import { fileNameFor, fileNameSchema } from '../../base/file-name.js';
 import { writeFileAtomic } from '../../base/files.js';
-import { parseJson } from '../../history/parser.js';
-import { migrate } from '../../plan/migrate.js';
-import { type KnownToPlans, parsePlan, PlanError } from '../../plan/parse-plan.js';
+import { type KnownToPlans, parsePlan } from '../../plan/parse-plan.js';
 import type { Catalog } from '../../run/catalog.js';
 import { drawPlan } from '../../run/draw-plan.js';
+import { parseStored } from '../../run/run-folder.js';
 import { defaultSettings, type RunSettings, settingsSchema } from '../../run/settings.js';
 import type { FailureKind, Frequency } from './failure.js';
 import { drawSwarm } from './swarm.js';
 
-/** The settings that a plan was drawn from. Other seeds give new plans of the same settings. */
+/** The settings that a plan was generated from, from which fresh plans can be generated. */
 export interface Origin {
   readonly settings: Omit<RunSettings, 'seed'>;
-  /** True if faults, rates and clients were drawn around the settings. */
+  /** Whether swarm testing varied these settings. */
   readonly swarm: boolean;
-  /** Name of the matrix cell that had these settings, which known failures may refer to. */
+  /** The name of the matrix cell, which known failures may refer to. */
   readonly cell?: string;
 }
 
-/** Draws a new plan from the same settings, for simulation even where the original ran on a cluster. */
+/** Generates a new plan for simulation, even if the original ran on a real cluster. */
 export function freshPlan({ settings, swarm }: Origin, seed: string, catalog: Catalog): Plan {
-  const own: RunSettings = { ...settings, cluster: 'simulation', seed };
-  return drawPlan(swarm ? drawSwarm(own, catalog) : own, catalog);
+  const seeded: RunSettings = { ...settings, cluster: 'simulation', seed };
+  return drawPlan(swarm ? drawSwarm(seeded, catalog) : seeded, catalog);
 }
 
-/**
- * Returns the settings that a plan was drawn from. A plan that was changed since, as by shrinking, no longer has its original
- * length, and gets at least the default one.
- */
+/** Reconstructs the settings of a plan. An edited plan, such as a shrunk one, gets at least the default time limit. */
 export function originOf(plan: Plan, catalog: Catalog): Origin {
-  const {
-    target,
-    workload,
-    options,
-    bugs,
-    timeLimitMs,
-    operationTimeoutMs,
-    quiescenceMs,
-    minEvidence,
-    required,
-    containerMemoryMb,
-  } = plan;
-  const { rate, concurrency, faults, faultIntervalMs, faultDurationMs, workloadOptions } = plan.settings;
-  const settings: Omit<RunSettings, 'seed'> = {
+  const { target, workload, options, bugs, timeLimitMs, operationTimeoutMs, quiescenceMs, minEvidence } =
+    plan;
+  const { containerMemoryMb, capacity, required, allowUnchecked } = plan;
+  const settings: Origin['settings'] = {
     target,
     cluster: 'simulation',
     nodes: plan.nodes.length,
     workload,
-    faults,
-    timeLimitMs,
-    rate,
-    concurrency,
+    ...plan.settings,
     options,
-    workloadOptions,
     bugs,
-    faultIntervalMs,
-    faultDurationMs,
+    timeLimitMs,
     operationTimeoutMs,
     quiescenceMs,
     minEvidence,
-    ...(containerMemoryMb !== undefined && { containerMemoryMb }),
     ...requirementsIn(plan),
-    ...(plan.regions && { regions: countByRegion(plan) }),
-    ...(plan.capacity !== undefined && { capacity: plan.capacity }),
-    ...(required && { require: required }),
-    ...(plan.allowUnchecked && { allowUnchecked: plan.allowUnchecked }),
+    ...definedFields({
+      containerMemoryMb,
+      regions: countByRegion(plan),
+      capacity,
+      require: required,
+      allowUnchecked,
+    }),
   };
-  const origin: Origin = { settings, swarm: false };
-  return JSON.stringify(freshPlan(origin, plan.seed, catalog)) === JSON.stringify(plan)
-    ? origin
-    : {
-        ...origin,
-        settings: { ...settings, timeLimitMs: Math.max(timeLimitMs, defaultSettings.timeLimitMs) },
-      };
+  const isUnedited =
+    JSON.stringify(freshPlan({ settings, swarm: false }, plan.seed, catalog)) === JSON.stringify(plan);
+  const minTimeLimitMs = isUnedited ? 0 : defaultSettings.timeLimitMs;
+  return { settings: { ...settings, timeLimitMs: Math.max(timeLimitMs, minTimeLimitMs) }, swarm: false };
 }
 
-function countByRegion({ nodes, regions }: Plan): Record<string, number> {
-  const counts: Record<string, number> = {};
-  for (const region of nodes.flatMap((node) => regions?.nodes[node] ?? []))
-    counts[region] = (counts[region] ?? 0) + 1;
-  return counts;
+function countByRegion({ nodes, regions }: Plan): Record<string, number> | undefined {
+  if (!regions) return undefined;
+  const groups = groupBy(
+    nodes.flatMap((node) => regions.nodes[node] ?? []),
+    (region) => region,
+  );
+  return Object.fromEntries([...groups].map(([region, { length }]) => [region, length]));
 }
 
-/** Returns a regression's fresh plan with this number. The same plans are used to measure its failure rate and to check a fix. */
+/** Returns a regression's fresh plan with this number. The same plans measure its failure rate and verify its fix. */
 export const freshPlanOf = (origin: Origin, name: string, number: number, catalog: Catalog): Plan =>
   freshPlan(origin, `${name} fresh ${number}`, catalog);
 
-/**
- * A failure that must not come back, with the whole plan that showed it, so that it still works when plans are drawn
- * differently.
- */
+/** A failure that must not recur. It contains its whole plan, so that changes to plan generation do not affect it. */
 export interface Regression {
   readonly version: 1;
   readonly name: string;
   readonly failure: FailureKind;
-  /** Number of neighbours of the plan that were run when the failure was found, and of those that showed it; absent if unknown. */
+  /** The failure rate of perturbed plans when the regression was added. */
   readonly failureRate?: Frequency;
-  /**
-   * The settings that its plan was drawn from, and how often new plans from them showed the failure when it was found;
-   * absent where these are unknown.
-   */
-  readonly origin?: Origin & { readonly seen?: Frequency };
-  /** The simulation's rolling hash over everything that happened. */
+  /** The settings of its plan, and the failure rate of fresh plans when it was added. */
+  readonly origin?: Origin & { readonly failureRate?: Frequency };
+  /** The simulation's rolling hash. */
   readonly hash: string;
-  /** Commit at which it was found; absent outside of a repository. */
+  /** The Git commit at which it was added. */
   readonly commit?: string;
-  /** Time at which it was added, in ISO 8601. */
+  /** When it was added, in ISO 8601. */
   readonly addedAt: string;
   readonly plan: Plan;
 }
 
-/** Thrown when a file is not a regression of this version. */
+/** Thrown if a regression file is invalid or cannot be added. */
 export class RegressionError extends Error {
   override readonly name = 'RegressionError';
 }
@@ -136,7 +115,7 @@ const schema = z.looseObject({
       settings: settingsSchema.partial({ seed: true }),
       swarm: z.boolean(),
       cell: z.string().optional(),
-      seen: frequency.optional(),
+      failureRate: frequency.optional(),
     })
     .optional(),
   hash: z.string(),
@@ -146,28 +125,15 @@ const schema = z.looseObject({
 });
 
 /**
- * Reads a regression file.
- * @throws RegressionError that says what is wrong with it
+ * Reads a regression file, migrating an old one.
+ * @throws RegressionError if it is invalid
  */
 export function readRegression(file: string, known: KnownToPlans): Regression {
-  let json: unknown;
   try {
-    json = migrate('regression', parseJson(readFileSync(file, 'utf8')));
+    const regression = parseStored<Regression>(readFileSync(file, 'utf8'), 'regression', schema);
+    return { ...regression, plan: parsePlan(JSON.stringify(regression.plan), known) };
   } catch (error) {
-    throw new RegressionError(`${file} cannot be read as JSON: ${(error as Error).message}`);
-  }
-  const result = schema.safeParse(json);
-  if (!result.success) {
-    throw new RegressionError(`${file} is not a regression of version 1:\n${z.prettifyError(result.error)}`);
-  }
-  try {
-    return {
-      ...result.data,
-      plan: parsePlan(JSON.stringify(result.data.plan), known),
-    } as unknown as Regression;
-  } catch (error) {
-    if (error instanceof PlanError) throw new RegressionError(`${file}: ${error.message}`);
-    throw error;
+    throw new RegressionError(`${file} is not a regression of version 1:\n${(error as Error).message}`);
   }
 }
 
@@ -181,7 +147,7 @@ export function isRegressionFile(path: string): boolean {
   }
 }
 
-/** The corpus: a folder of regression files that a project commits. */
+/** A directory of regression files, which a project commits to its repository. */
 export class Corpus {
   readonly path: string;
 
@@ -203,18 +169,18 @@ export class Corpus {
   /** Returns the file of a regression, given its name in the corpus or a path. */
   fileNamed(name: string): string {
     if (/[\\/]/.test(name)) return name;
-    const own = this.fileOf(basename(name, '.json'));
-    return !existsSync(own) && statSync(name, { throwIfNoEntry: false })?.isFile() ? name : own;
+    const inCorpus = this.fileOf(basename(name, '.json'));
+    return !existsSync(inCorpus) && statSync(name, { throwIfNoEntry: false })?.isFile() ? name : inCorpus;
   }
 
   /**
    * Adds a regression and returns its file.
-   * @throws RegressionError when the name is taken, unless it may be replaced
+   * @throws RegressionError if the name is taken and `replace` is false
    */
   add(regression: Regression, replace = false): string {
     const file = this.fileOf(regression.name);
     if (existsSync(file) && !replace) {
-      throw new RegressionError(`There is ${file} already: give another --name, or --replace it.`);
+      throw new RegressionError(`${file} already exists. Choose another --name, or use --replace.`);
     }
     mkdirSync(this.path, { recursive: true });
     writeFileAtomic(file, `${JSON.stringify(regression, undefined, 2)}\n`);
@@ -223,7 +189,7 @@ export class Corpus {
 
   /**
    * Removes a regression.
-   * @throws UnknownNameError that lists the regressions there are
+   * @throws UnknownNameError if there is no such regression
    */
   remove(name: string): void {
     const files = this.files();

@@ -1,10 +1,18 @@
+// Shrinks a failing plan to a counterexample: delta debugging first (src/plan/reductions.ts), then simplification of
+// what remains (src/plan/simplifications.ts). Any edit changes the schedule, so a candidate is tried as several
+// perturbed plans before it is rejected.
+//
+// Candidates run concurrently but are accepted in order, so without a time limit the result does not depend on the
+// number of threads.
+
 import type { Plan } from '../../api/plan.js';
+import { definedFields } from '../../base/collections.js';
 import { type Edit, perturbPlan, tidyPlan } from '../../plan/edit-plan.js';
 import {
-  type AboutTarget,
   allReductions,
   coarseReductions,
   gapReductions,
+  type ReductionContext,
   type ReductionPass,
 } from '../../plan/reductions.js';
 import { type PlanPart, planParts, simplifications } from '../../plan/simplifications.js';
@@ -14,121 +22,102 @@ import { preconditionsOf } from './preconditions.js';
 import type { CandidateRunner, Reproduction } from './reproduce.js';
 import { optionsForNodeCount, smallerSwarmOptions } from './swarm.js';
 
+/** The options of `shrink`. */
 export interface ShrinkOptions {
   readonly plan: Plan;
   readonly failure: FailureKind;
   readonly runner: CandidateRunner;
-  /** Catalogue of the plan's target and faults; default: that of splitbrain. */
   readonly catalog: Catalog;
-  /**
-   * Number of runs after which a smaller plan counts as one that does not fail. By default it grows from stage to stage,
-   * since simulations are cheap.
-   */
+  /** The number of passing runs after which a candidate is rejected. By default it grows from stage to stage. */
   readonly attempts?: number;
-  /** True if candidates run on a real cluster. */
+  /** Whether candidates run on a real cluster. */
   readonly realTime?: boolean;
-  /** Maximum number of runs, approximately. Unlike a time limit it gives the same result on every machine. */
+  /** The approximate maximum number of runs. Unlike a time limit, it gives the same result on every machine. */
   readonly maxRuns?: number;
-  /**
-   * Maximum time in milliseconds; the best plan so far is returned. The result of a search that ran out of time may
-   * differ the next time.
-   */
+  /** The time limit in milliseconds, after which the best plan so far is returned. */
   readonly budgetMs?: number;
   readonly signal?: AbortSignal;
   /** Called for each simpler plan that still fails. */
   readonly onProgress?: (progress: ShrinkProgress) => void;
 }
 
+/** The smallest failing plan so far. */
 export interface ShrinkProgress {
   readonly plan: Plan;
-  /** Number of runs so far, including those of neighbours. */
+  /** The number of runs so far, including those of perturbed plans. */
   readonly runs: number;
 }
 
-/** Reason why a search ended while there were simpler plans left to try. */
+/** Why shrinking stopped while there were candidates left. */
 export type StopReason = 'runs' | 'time' | 'interrupt';
 
+/** The result of shrinking. */
 export interface ShrinkResult extends ShrinkProgress {
-  /** The rolling hash over everything that happened in the plan's run. */
+  /** The hash that identifies the plan's run. */
   readonly hash: string;
-  /** Absent when no simpler plan was left to try. */
   readonly stoppedBy?: StopReason;
   readonly wallMs: number;
 }
 
 /**
- * Returns the stages of a search: which cuts are tried, and on how many neighbours each. Early stages remove what does
- * not matter at all. The last ones try many neighbours, because whether a small plan fails depends on the timing of a few
- * messages. Where a large plan needs such luck too, large pieces are cut first, on several neighbours each: removing one
- * thing at a time would take too long.
+ * The number of attempts per candidate in each stage. The first stages remove what is irrelevant. Later ones try harder,
+ * because whether a small plan fails depends on the timing of a few messages.
  */
-function stagesFor({
-  catalog,
-  attempts: given,
-}: ShrinkOptions): readonly { readonly cuts: readonly ReductionPass[]; readonly patience: number }[] {
-  const about: AboutTarget = {
-    optionsFor: (plan, nodes) => optionsForNodeCount(plan, nodes, catalog),
-    simplerOptions: (plan) => smallerSwarmOptions(plan, catalog),
-    known: catalog,
-  };
-  if (given !== undefined) {
-    return [coarseReductions(about), allReductions(about)].map((cuts) => ({ cuts, patience: given }));
-  }
-  return [
-    ...[1, 12].map((patience) => ({ cuts: coarseReductions(about), patience })),
-    ...[1, 8, 40, 120].map((patience) => ({ cuts: allReductions(about), patience })),
-  ];
-}
-/**
- * Number of neighbours, and of rounds, for simplifying numbers. There are many numbers, and they matter less than the
- * number of operations and faults.
- */
-const PATIENCE_WITH_NUMBERS = 4;
-const ROUNDS_OF_NUMBERS = 3;
+const DEFAULT_ATTEMPTS = { coarse: [1, 12], fine: [1, 8, 40, 120] };
+
+/** The perturbed plans for simplification. Even numbers would jitter the times, which would then never settle. */
+const UNJITTERED = [0, 1, 3, 5];
+const SIMPLIFICATION_ROUNDS = 3;
+
+const firstNumbers = (length: number): number[] => Array.from({ length }, (_, number) => number);
 
 /**
- * Searches for a simpler plan that fails in the same way: large cuts first, then simpler settings, then fast-check's
- * shrinking of each part, in rounds until nothing helps. Without a time limit the result depends on plan and failure
- * alone, not on the number of threads. Candidates that break a precondition of the violated claim are never run.
- * @returns undefined when the plan itself does not fail in this way under its own seed
+ * Searches for a smaller plan that fails in the same way. Candidates that violate a precondition of the claim are
+ * never run.
+ * @returns undefined if the plan itself does not fail in this way
  */
 export async function shrink(given: ShrinkOptions): Promise<ShrinkResult | undefined> {
-  // A minimum availability is about the whole workload. The few operations that remain may all fall into a fault.
+  // Minimum availability applies to the whole workload. The few remaining operations might all fall within a fault.
   const { minAvailability: _, ...withoutMinimum } = given.plan;
   const options = given.failure.guarantee === 'availability' ? given : { ...given, plan: withoutMinimum };
+  const { plan, failure, runner, catalog, attempts } = options;
   const search = new Search(options);
-  const first = await options.runner.reproduce({
-    plan: options.plan,
-    failure: options.failure,
-    perturbations: Array.from({ length: options.attempts ?? 1 }, (_, number) => number),
-  });
+  const first = await runner.reproduce({ plan, failure, perturbations: firstNumbers(attempts ?? 1) });
   if (!first) return undefined;
-  search.take(options.plan, first);
-  for (const { cuts, patience } of stagesFor(options)) await search.cut(cuts, patience);
-  await search.settle();
+  search.take(plan, first);
+  const context: ReductionContext = {
+    optionsFor: (candidate, nodes) => optionsForNodeCount(candidate, nodes, catalog),
+    simplerOptions: (candidate) => smallerSwarmOptions(candidate, catalog),
+    known: catalog,
+  };
+  const { coarse, fine } =
+    attempts === undefined ? DEFAULT_ATTEMPTS : { coarse: [attempts], fine: [attempts] };
+  for (const count of coarse) await search.reduce(coarseReductions(context), count);
+  for (const count of fine) await search.reduce(allReductions(context), count);
+  await search.simplify();
   return search.result();
 }
 
-/** A candidate plan that is being run. */
-interface Running {
-  /** Position among the candidates of its batch. */
+/** A candidate that is being run. */
+interface PendingCandidate {
+  /** Its index among the candidates of its batch. */
   readonly position: number;
   readonly plan: Plan;
   readonly text: string;
-  readonly neighbors: readonly number[];
+  readonly perturbations: readonly number[];
   readonly reproduction: Promise<Reproduction | undefined>;
 }
 
 class Search {
   #hash = '';
   readonly #options: ShrinkOptions;
-  readonly #began = performance.now();
+  readonly #startedAt = performance.now();
   readonly #keepsPreconditions: (candidate: Plan) => boolean;
   #plan: Plan;
   #runs = 0;
-  /** Plans that did not fail, as text without their seeds, with the number of neighbours tried. */
+  /** The number of perturbed plans that passed, for each rejected candidate. */
   readonly #tried = new Map<string, number>();
-  #neighbors: readonly number[] = [0];
+  #perturbations: readonly number[] = [0];
 
   constructor(options: ShrinkOptions) {
     this.#options = options;
@@ -137,38 +126,30 @@ class Search {
     this.#keepsPreconditions = preconditionsOf({ plan, guarantee: failure.guarantee, realTime }, catalog);
   }
 
-  /** Continues from the neighbour of a plan that showed the failure. */
-  take(plan: Plan, { perturbation: neighbor, hash }: Reproduction): void {
-    this.#plan = perturbPlan(plan, neighbor);
+  /** Continues from the perturbed plan that failed. */
+  take(plan: Plan, { perturbation, hash }: Reproduction): void {
+    this.#plan = perturbPlan(plan, perturbation);
     this.#hash = hash;
   }
 
   result(): ShrinkResult {
-    const cutOffBy = this.#cutOffBy();
-    return {
-      plan: this.#plan,
-      runs: this.#runs,
-      hash: this.#hash,
-      ...(cutOffBy && { stoppedBy: cutOffBy }),
-      wallMs: performance.now() - this.#began,
-    };
+    const wallMs = performance.now() - this.#startedAt;
+    const stopped = definedFields({ stoppedBy: this.#stopReason() });
+    return { plan: this.#plan, runs: this.#runs, hash: this.#hash, ...stopped, wallMs };
   }
 
-  /** Applies cuts in rounds until a whole round has changed nothing. */
-  async cut(cuts: readonly ReductionPass[], patience: number): Promise<void> {
-    this.#neighbors = Array.from({ length: patience }, (_, number) => number);
+  /** Applies reductions until a whole round changes nothing. */
+  async reduce(passes: readonly ReductionPass[], attempts: number): Promise<void> {
+    this.#perturbations = firstNumbers(attempts);
     await this.#rounds(async () => {
-      for (const step of cuts) await this.#tryEdits(step(this.#plan));
+      for (const pass of passes) await this.#tryEdits(pass(this.#plan));
     });
   }
 
-  /** Simplifies settings and numbers of the plan that the cuts have left. */
-  async settle(): Promise<void> {
-    // Only neighbours with the same times: if they moved the times as well, simplifying the times would never end.
+  /** Simplifies the settings and numbers of the reduced plan. */
+  async simplify(): Promise<void> {
     this.#tried.clear();
-    this.#neighbors = Array.from({ length: PATIENCE_WITH_NUMBERS }, (_, index) =>
-      index === 0 ? 0 : 2 * index - 1,
-    );
+    this.#perturbations = UNJITTERED;
     await this.#rounds(async () => {
       await this.#tryEdits(gapReductions(this.#plan));
       await this.#tryEdits(simplifications(this.#plan));
@@ -178,87 +159,63 @@ class Search {
         const part = planParts(this.#plan, catalog)[position];
         if (part) await this.#descend(part);
       }
-    }, ROUNDS_OF_NUMBERS);
+    }, SIMPLIFICATION_ROUNDS);
   }
 
-  async #rounds(round: () => Promise<void>, most = Infinity): Promise<void> {
+  async #rounds(round: () => Promise<void>, max = Infinity): Promise<void> {
     let before: Plan | undefined;
-    for (let count = 0; count < most && before !== this.#plan && !this.#isOver(); count++) {
+    for (let count = 0; count < max && before !== this.#plan && !this.#isOver(); count++) {
       before = this.#plan;
       await round();
     }
   }
 
-  /** Applies, one after the other, every edit after which the plan still fails. */
+  /** Applies, in order, every edit after which the plan still fails. */
   async #tryEdits(edits: Iterable<Edit>): Promise<void> {
-    const iterator = edits[Symbol.iterator]();
-    /** Edits to try again, because they were tried on the plan before an earlier edit changed it. */
-    let again: Edit[] = [];
-    let isDry = false;
-    while (!this.#isOver() && !(isDry && again.length === 0)) {
-      const plan = this.#plan;
-      const seen: Edit[] = [];
-      const pending = again;
-      again = [];
-      const candidates = function* (): Generator<Plan | undefined> {
-        for (;;) {
-          const edit = pending.shift() ?? nextOf(iterator);
-          if (!edit) {
-            isDry = true;
-            return;
-          }
-          seen.push(edit);
-          yield edit(plan);
-        }
-      };
-      const found = await this.#firstThatFails(candidates());
-      if (found === undefined) continue;
-      again = [...seen.slice(found + 1), ...pending];
+    let remaining = [...edits];
+    while (remaining.length > 0) {
+      const accepted = await this.#firstThatFails(remaining.values());
+      remaining = accepted === undefined ? [] : remaining.slice(accepted + 1);
     }
   }
 
-  /** Follows fast-check's shrinking of one part to its end. */
+  /** Shrinks one part with fast-check until no simpler value fails. */
   async #descend({ arbitrary, value, put }: PlanPart): Promise<void> {
-    let simpler = arbitrary.shrink(value, undefined);
+    let simpler = [...arbitrary.shrink(value, undefined)];
     for (;;) {
-      const plan = this.#plan;
-      const seen: (typeof simpler extends Iterable<infer V> ? V : never)[] = [];
-      const candidates = function* (): Generator<Plan | undefined> {
-        for (const one of simpler) {
-          seen.push(one);
-          yield put(plan, one.value);
-        }
-      };
-      const found = await this.#firstThatFails(candidates());
-      const taken = found === undefined ? undefined : seen[found];
-      if (!taken) return;
-      simpler = arbitrary.shrink(taken.value, taken.context);
+      const edits = simpler.map(
+        (candidate): Edit =>
+          (plan) =>
+            put(plan, candidate.value),
+      );
+      const accepted = simpler[(await this.#firstThatFails(edits.values())) ?? -1];
+      if (!accepted) return;
+      simpler = [...arbitrary.shrink(accepted.value, accepted.context)];
     }
   }
 
   /**
-   * Runs candidates, as many at once as there are workers, and continues from the first in their order that fails in the
-   * same way. Returns its position among them, or undefined.
+   * Runs the candidates of some edits concurrently, and accepts the first one in order that fails. Returns its index.
    */
-  async #firstThatFails(candidates: Generator<Plan | undefined>): Promise<number | undefined> {
+  async #firstThatFails(edits: Iterator<Edit, undefined>): Promise<number | undefined> {
     const { runner, failure } = this.#options;
-    const running: Running[] = [];
-    const ownText = textOf(this.#plan);
+    const running: PendingCandidate[] = [];
+    const currentText = textOf(this.#plan);
     let position = -1;
     for (;;) {
       while (running.length < runner.workers && !this.#isOver()) {
-        const next = candidates.next();
-        if (next.done) break;
+        const { value: edit } = edits.next();
+        if (!edit) break;
         position++;
-        const candidate = next.value;
+        const candidate = edit(this.#plan);
         if (!candidate) continue;
         const plan = tidyPlan(candidate);
         const text = textOf(plan);
-        if (text === ownText || plan.clients.length === 0 || !this.#keepsPreconditions(plan)) continue;
-        const neighbors = this.#untried(text);
-        if (neighbors.length === 0) continue;
-        const task = { plan, failure, perturbations: neighbors };
-        running.push({ position, plan, text, neighbors, reproduction: runner.reproduce(task) });
+        if (text === currentText || plan.clients.length === 0 || !this.#keepsPreconditions(plan)) continue;
+        const perturbations = this.#untried(text);
+        if (perturbations.length === 0) continue;
+        const task = { plan, failure, perturbations };
+        running.push({ position, plan, text, perturbations, reproduction: runner.reproduce(task) });
       }
       const next = running.shift();
       if (!next || this.#isOver()) return undefined;
@@ -267,10 +224,10 @@ class Search {
       // Another worker may have run the same plan in the meantime.
       if (this.#untried(next.text).length === 0) continue;
       this.#runs += reproduction
-        ? next.neighbors.indexOf(reproduction.perturbation) + 1
-        : next.neighbors.length;
+        ? next.perturbations.indexOf(reproduction.perturbation) + 1
+        : next.perturbations.length;
       if (!reproduction) {
-        this.#tried.set(next.text, this.#neighbors.length);
+        this.#tried.set(next.text, this.#perturbations.length);
         continue;
       }
       this.take(next.plan, reproduction);
@@ -280,30 +237,25 @@ class Search {
   }
 
   /**
-   * Returns the neighbours on which a plan has not been tried. Number 0 always remains, because it is the plan under its
-   * current seed, which changes during the search.
+   * Returns the perturbations that have not been tried for a plan. Number 0 is always included, because it uses the
+   * plan's current seed, which changes during the search.
    */
   #untried(text: string): readonly number[] {
     const tried = this.#tried.get(text) ?? 0;
-    if (tried >= this.#neighbors.length) return [];
-    return this.#neighbors.filter((_, index) => index === 0 || index >= tried);
+    if (tried >= this.#perturbations.length) return [];
+    return this.#perturbations.filter((_, index) => index === 0 || index >= tried);
   }
 
   #isOver(): boolean {
-    return this.#cutOffBy() !== undefined;
+    return this.#stopReason() !== undefined;
   }
 
-  #cutOffBy(): StopReason | undefined {
+  #stopReason(): StopReason | undefined {
     const { budgetMs = Infinity, maxRuns = Infinity, signal } = this.#options;
     if (signal?.aborted) return 'interrupt';
     if (this.#runs >= maxRuns) return 'runs';
-    return performance.now() - this.#began >= budgetMs ? 'time' : undefined;
+    return performance.now() - this.#startedAt >= budgetMs ? 'time' : undefined;
   }
-}
-
-function nextOf<T>(iterator: Iterator<T>): T | undefined {
-  const next = iterator.next();
-  return next.done ? undefined : next.value;
 }
 
 const textOf = (plan: Plan): string => JSON.stringify({ ...plan, seed: '' });

@@ -1,5 +1,8 @@
+// Varies settings without changing what the target claims: randomly for each seed, and toward smaller values while
+// shrinking. The former is swarm testing (Groce et al., ISSTA 2012): a seed that omits some kinds of faults exercises
+// the remaining ones more deeply.
+
 import fc, { type Arbitrary } from 'fast-check';
-import type { ZodType } from 'zod';
 import type { Plan } from '../../api/plan.js';
 import type { Target } from '../../api/target.js';
 import { stream } from '../../base/random.js';
@@ -7,31 +10,18 @@ import type { Value } from '../../history/event.js';
 import type { Catalog } from '../../run/catalog.js';
 import type { RunSettings } from '../../run/settings.js';
 
-/** The values drawn for a seed; factors multiply the values in the settings. */
-interface Draw {
-  readonly faults: readonly string[];
-  readonly rate: number;
-  readonly concurrency: number;
-  readonly faultInterval: number;
-  readonly faultDuration: number;
-}
-
-/** Maximum number of fault kinds in most runs: the fewer kinds, the more faults of each. */
+/** The maximum number of fault kinds in most seeds. */
 const FEW_KINDS = 3;
 
-/** Draws a factor between `1 / most` and `most`, evenly on a logarithmic scale. */
-function factor(most: number): Arbitrary<number> {
-  return fc.integer({ min: -20, max: 20 }).map((step) => Math.round(most ** (step / 20) * 100) / 100);
+/** Returns a log-uniform factor between `1 / max` and `max`. */
+function factor(max: number): Arbitrary<number> {
+  return fc.integer({ min: -20, max: 20 }).map((step) => Math.round(max ** (step / 20) * 100) / 100);
 }
 
-/**
- * Draws a seed's own settings around those given: which faults, how often and how long, how many clients and how fast
- * (Groce et al., "Swarm testing", ISSTA 2012: whatever one seed leaves out gives the rest more room). The behaviour of
- * the network is drawn with the plan. The result is ordinary settings, so plan and report show all of it.
- */
+/** Randomizes the faults, their timing, the load and the swarm options of one seed. The result is ordinary settings. */
 export function drawSwarm(settings: RunSettings, catalog: Catalog): RunSettings {
   const { faults, rate, concurrency, faultIntervalMs, faultDurationMs } = settings;
-  const arbitrary: Arbitrary<Draw> = fc.record({
+  const arbitrary = fc.record({
     faults: fc.oneof(
       { weight: 4, arbitrary: fc.subarray([...faults], { maxLength: Math.min(FEW_KINDS, faults.length) }) },
       { weight: 2, arbitrary: fc.subarray([...faults]) },
@@ -42,78 +32,65 @@ export function drawSwarm(settings: RunSettings, catalog: Catalog): RunSettings 
     faultInterval: factor(3),
     faultDuration: factor(3),
   });
-  const { generator } = stream(settings.seed, 'swarm');
-  const drawn = arbitrary.generate(new fc.Random(generator), undefined).value;
+  const drawn = arbitrary.generate(new fc.Random(stream(settings.seed, 'swarm').generator), undefined).value;
   return {
     ...settings,
-    options: tunedOptions(settings, catalog),
+    options: drawSwarmOptions(settings, catalog.target(settings.target)),
     faults: drawn.faults,
-    rate: round(rate * drawn.rate),
+    rate: Math.max(1, Math.round(rate * drawn.rate)),
     concurrency: Math.max(1, Math.round(concurrency * drawn.concurrency)),
     faultIntervalMs: Math.round(faultIntervalMs * drawn.faultInterval),
     faultDurationMs: Math.round(faultDurationMs * drawn.faultDuration),
   };
 }
 
-const round = (rate: number): number => Math.max(1, Math.round(rate));
-
-/** Draws options for the target's tunings; each keeps its value in half of the seeds. */
-function tunedOptions(
-  { target: name, nodes, options, seed, regions }: RunSettings,
-  catalog: Catalog,
-): RunSettings['options'] {
-  const target = catalog.target(name);
+/** Each swarm option keeps its default in half of the seeds. Options that the user set are never changed. */
+function drawSwarmOptions({ nodes, options, seed, regions }: RunSettings, target: Target): Plan['options'] {
+  // The label of the stream determines every existing seed, so it cannot change.
   const { unit } = stream(seed, 'tunings');
-  const drawn: Record<string, Value> = {};
-  // Between places the timeouts of replicas follow the distance, unless one of them is given.
-  const isTuned = ([option]: readonly [string, unknown]): boolean =>
-    regions === undefined || !target.timeouts?.includes(option);
-  for (const [option, values] of Object.entries(target.swarmOptions ?? {}).filter(isTuned)) {
-    const choice = values[Math.floor(unit() * 2 * values.length)];
-    if (choice !== undefined && !Object.hasOwn(options, option)) drawn[option] = choice;
+  const varied: Record<string, Value> = { ...options };
+  for (const [name, values] of Object.entries(target.swarmOptions ?? {})) {
+    // With regions, timeouts are scaled to the latency, which requires that none of them is set.
+    if (regions && target.timeouts?.includes(name)) continue;
+    const value = values[Math.floor(unit() * 2 * values.length)];
+    if (value !== undefined && !Object.hasOwn(options, name)) varied[name] = value;
   }
-  const tuned = { ...options, ...drawn };
-  return claimsKey(target, tuned, nodes) === claimsKey(target, options, nodes) ? tuned : options;
+  return claimsKey(target, varied, nodes) === claimsKey(target, options, nodes) ? varied : options;
+}
+
+/** Returns a string that is equal for options under which a target makes the same claims. */
+function claimsKey(target: Target, options: Plan['options'], nodeCount: number): string {
+  const claims = target.claims(target.options(nodeCount).parse(options), nodeCount);
+  return claims.map(({ guarantee }) => guarantee).join();
 }
 
 /**
- * Returns the guarantees that a target promises under the given options as one text, so that two sets of promises can be
- * compared.
- */
-export function claimsKey(target: Target, options: Plan['options'], nodeCount: number): string {
-  return target
-    .claims(target.options(nodeCount).parse(options), nodeCount)
-    .map(({ guarantee }) => guarantee)
-    .join();
-}
-
-/**
- * Returns the options of a plan's target with one of its tunings made smaller, if the target promises the same with them;
- * the smallest value of each tuning comes first. For example, a store that takes a snapshot after every few log entries
- * shows in a few operations what otherwise takes hundreds.
+ * Returns variants of a plan's options with one swarm option reduced, smallest value first. For example, frequent
+ * snapshots expose in a few operations what otherwise takes hundreds.
  */
 export function smallerSwarmOptions(
   { target: name, options, nodes }: Plan,
   catalog: Catalog,
 ): Plan['options'][] {
   const target = catalog.target(name);
-  const before = claimsKey(target, options, nodes.length);
-  return Object.entries(target.swarmOptions ?? {}).flatMap(([tuning, values]) => {
-    const now = options[tuning];
-    const smaller = values.filter(
-      (value): value is number => typeof value === 'number' && typeof now === 'number' && value < now,
-    );
-    return smaller
+  const claims = claimsKey(target, options, nodes.length);
+  return Object.entries(target.swarmOptions ?? {}).flatMap(([option, values]) => {
+    const current = options[option];
+    return values
+      .filter(
+        (value): value is number =>
+          typeof value === 'number' && typeof current === 'number' && value < current,
+      )
       .sort((a, b) => a - b)
-      .map((value) => ({ ...options, [tuning]: value }))
-      .filter((tuned) => claimsKey(target, tuned, nodes.length) === before);
+      .map((value) => ({ ...options, [option]: value }))
+      .filter((variant) => claimsKey(target, variant, nodes.length) === claims);
   });
 }
 
 /**
- * Returns target options that fit a plan with another number of nodes, the likeliest first:
- * 1. options that equal the target's default for the old number get its default for the new one;
- * 2. all options unchanged;
+ * Returns the variants of a plan's options that are valid for another number of nodes, in this order:
+ * 1. options at their default get the default for the new number;
+ * 2. all options are unchanged;
  * 3. options that equal the old number of nodes get the new number.
  */
 export function optionsForNodeCount(
@@ -121,20 +98,17 @@ export function optionsForNodeCount(
   count: number,
   catalog: Catalog,
 ): Plan['options'][] {
-  const schemaFor = (nodeCount: number): ZodType => catalog.target(target).options(nodeCount);
-  const [chosen, chooses] = [nodes.length, count].map(
-    (nodeCount) => schemaFor(nodeCount).safeParse({}).data as Plan['options'] | undefined,
-  );
-  const changed = (change: (name: string, value: Value) => Value | undefined): Plan['options'] =>
+  const parse = (nodeCount: number, given: Plan['options']): Plan['options'] | undefined =>
+    catalog.target(target).options(nodeCount).safeParse(given).data;
+  const [oldDefaults, newDefaults] = [parse(nodes.length, {}), parse(count, {})];
+  const mapped = (change: (name: string, value: Value) => Value | undefined): Plan['options'] =>
     Object.fromEntries(Object.entries(options).map(([name, value]) => [name, change(name, value) ?? value]));
-  const ways = [
-    changed((name, value) => (chosen?.[name] === value ? chooses?.[name] : value)),
+  const variants = [
+    mapped((name, value) => (oldDefaults?.[name] === value ? newDefaults?.[name] : value)),
     options,
-    changed((_, value) => (value === nodes.length ? count : value)),
-  ];
-  const fitting = ways.flatMap((way) => {
-    const { success, data } = schemaFor(count).safeParse(way);
-    return success ? [data as Plan['options']] : [];
-  });
-  return [...new Map(fitting.map((way) => [JSON.stringify(way), way])).values()];
+    mapped((_, value) => (value === nodes.length ? count : value)),
+  ]
+    .map((variant) => parse(count, variant))
+    .filter((variant) => variant !== undefined);
+  return [...new Map(variants.map((variant) => [JSON.stringify(variant), variant])).values()];
 }

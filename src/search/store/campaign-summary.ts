@@ -1,31 +1,28 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseJson } from '../../history/parser.js';
-import { type Blob, CampaignFolder } from '../campaign/campaign-folder.js';
+import { type Blob, CampaignFolder, parseSeedReport } from '../campaign/campaign-folder.js';
 import type { KnownFailures } from '../campaign/failure.js';
 import { type CampaignLock, lockHolder } from '../campaign/lock.js';
-import { type SeedReport, seedReportSchema } from '../campaign/run-seed.js';
 import { addReport, emptyTally, sortTally, type Tally } from '../campaign/tally.js';
 import { matrixOf } from '../campaign/trend.js';
 import type { StoreFolder } from './store-folders.js';
 
-/** Summary of a campaign in lists. */
+/** A campaign in a listing of the store. */
 export interface CampaignSummary {
-  /** Path of its folder, relative to the store. */
+  /** Its directory, relative to the store. */
   readonly path: string;
-  /** Results so far. */
+  /** The results so far. */
   readonly blob: Blob;
-  /** The process that runs the campaign; absent when none is alive. */
+  /** The lock, if a live process is running the campaign. */
   readonly running?: CampaignLock;
-  /** A text that is equal for campaigns with the same matrix. */
+  /** A string that is equal for campaigns with the same matrix. */
   readonly matrix: string;
   readonly hasReport: boolean;
 }
 
 /**
- * Summarises a campaign from its blob or, where that is missing or out of date, from its journal.
- * @param follower reads the campaign's journal, and remembers what it has read before
- * @throws CampaignFolderError when the folder does not belong to a campaign of this version
+ * Summarizes a campaign from its blob or, if that is missing or outdated, from its journal.
+ * @throws CampaignFolderError if the directory is not a valid campaign
  */
 export function readCampaignSummary(
   store: string,
@@ -36,107 +33,69 @@ export function readCampaignSummary(
   const running = files.has('running.json') ? lockHolder(folder.path) : undefined;
   const written = files.has('blob.json') ? folder.readBlob() : undefined;
   const isSettled = written && (written.complete || !files.has('journal.jsonl')) && !running;
-  const blob = isSettled ? written : fromJournal(folder, follower, running);
-  return {
-    path,
-    blob,
-    ...(running && { running }),
-    matrix: matrixOf(blob.campaign),
-    hasReport: files.has('index.html'),
-  };
+  let blob = isSettled ? written : undefined;
+  if (!blob) {
+    const file = folder.read() ?? folder.outcome();
+    const tally = follower.read(file);
+    // Seeds ran concurrently, so their total time is divided by the number of workers.
+    blob = { ...file, tally, wallMs: follower.wallMs / Math.max(1, running?.workers ?? 1), complete: false };
+  }
+  const hasReport = files.has('index.html');
+  return { path, blob, ...(running && { running }), matrix: matrixOf(blob.campaign), hasReport };
 }
 
-/** Summarises a campaign that is running or was interrupted. */
-function fromJournal(
-  folder: CampaignFolder,
-  follower: JournalFollower,
-  running: CampaignLock | undefined,
-): Blob {
-  const file = folder.read() ?? folder.outcome();
-  const tally = follower.read(file);
-  // Several seeds ran at the same time, so the sum of their times is divided by the number of workers.
-  const wallMs = follower.wallMs / Math.max(1, running?.workers ?? 1);
-  return { ...file, tally, wallMs, complete: false };
-}
-
-const CHUNK = 1 << 20;
-const LINE_BREAK = 0x0a;
-
-/** Follows a journal that another process writes; each read takes up only the lines added since the last one. */
+/** Tails a journal that another process is writing. */
 export class JournalFollower {
+  /** The total running time of all seeds, in milliseconds. */
+  wallMs = 0;
   readonly #file: string;
+  readonly #seen = new Set<number>();
+  /** The end of the last complete line that was read. */
   #offset = 0;
-  #rest = Buffer.alloc(0);
-  #tally: Tally = emptyTally;
-  #wallMs = 0;
-  #seen = new Set<number>();
-  #known: KnownFailures | undefined;
+  #tally = emptyTally;
 
   constructor(file: string) {
     this.#file = file;
   }
 
-  /** Milliseconds that the seeds took in all, added up. */
-  get wallMs(): number {
-    return this.#wallMs;
-  }
-
-  /**
-   * Reads new lines and returns the tally of all seeds so far. Lines that are incomplete or cannot be read are ignored.
-   * @param known the campaign's known failures, which stay the same
-   */
+  /** Reads the lines added since the last call, and returns the tally of all seeds so far. */
   read(known?: KnownFailures): Tally {
-    this.#known = known;
-    let handle: number;
-    try {
-      handle = openSync(this.#file, 'r');
-    } catch {
-      return this.#tally;
-    }
-    try {
-      const { size } = fstatSync(handle);
-      if (size < this.#offset) this.#begin();
-      const chunk = Buffer.alloc(Math.min(CHUNK, Math.max(1, size - this.#offset)));
-      for (;;) {
-        const length = readSync(handle, chunk, 0, chunk.length, this.#offset);
-        if (length === 0) break;
-        this.#offset += length;
-        this.#take(Buffer.concat([this.#rest, chunk.subarray(0, length)]));
+    for (const line of this.#newLines()) {
+      try {
+        const report = parseSeedReport(line);
+        if (this.#seen.has(report.number)) continue;
+        this.#tally = addReport(this.#tally, report, known);
+        this.wallMs += report.wallMs;
+        this.#seen.add(report.number);
+      } catch {
+        // `torture` reports an invalid line when it resumes the campaign.
       }
-    } finally {
-      closeSync(handle);
     }
-    this.#tally = sortTally(this.#tally);
-    return this.#tally;
+    return sortTally(this.#tally);
   }
 
-  /** Starts again from the beginning, because the file was replaced. */
-  #begin(): void {
-    this.#offset = 0;
-    this.#rest = Buffer.alloc(0);
-    this.#tally = emptyTally;
-    this.#wallMs = 0;
-    this.#seen = new Set();
-  }
-
-  #take(bytes: Buffer): void {
-    let from = 0;
-    for (let index = bytes.indexOf(LINE_BREAK); index >= 0; index = bytes.indexOf(LINE_BREAK, from)) {
-      this.#note(bytes.toString('utf8', from, index));
-      from = index + 1;
+  #newLines(): string[] {
+    const size = statSync(this.#file, { throwIfNoEntry: false })?.size;
+    if (size === undefined) return [];
+    if (size < this.#offset) {
+      // The file was replaced.
+      [this.#offset, this.wallMs, this.#tally] = [0, 0, emptyTally];
+      this.#seen.clear();
     }
-    this.#rest = Buffer.from(bytes.subarray(from));
-  }
-
-  #note(line: string): void {
+    const bytes = Buffer.alloc(size - this.#offset);
+    const descriptor = openSync(this.#file, 'r');
     try {
-      const report = seedReportSchema.parse(parseJson(line)) as SeedReport;
-      if (this.#seen.has(report.number)) return;
-      this.#tally = addReport(this.#tally, report, this.#known);
-      this.#wallMs += report.wallMs;
-      this.#seen.add(report.number);
-    } catch {
-      // The line was cut off in a crash, or is no report at all: `torture` says so when it continues the campaign.
+      readSync(descriptor, bytes, 0, bytes.length, this.#offset);
+    } finally {
+      closeSync(descriptor);
     }
+    const lines: string[] = [];
+    let start = 0;
+    for (let end = bytes.indexOf('\n'); end >= 0; end = bytes.indexOf('\n', start)) {
+      lines.push(bytes.toString('utf8', start, end));
+      start = end + 1;
+    }
+    this.#offset += start;
+    return lines;
   }
 }

@@ -4,24 +4,21 @@ import { z } from 'zod';
 import { isSafeRelativePath, writeFileAtomic } from '../../base/files.js';
 import { parseJson } from '../../history/parser.js';
 
-/**
- * Schema of an experiment's outcome. It holds texts for people instead of references, because later versions may have
- * other experiments.
- */
+/** The schema of an experiment's outcome. It contains text rather than references, because experiments may change. */
 const outcomeSchema = z.looseObject({
   id: z.string(),
-  /** The design under test, in a line. */
+  /** The design under test, in one line. */
   design: z.string(),
   explanation: z.string(),
-  /** The anomaly that the experiment must show, in a few words; absent where the design is sound. */
+  /** The anomaly that the experiment must produce. Absent if the design is sound. */
   shows: z.string().optional(),
-  /** Anomalies that the experiment must never show. */
+  /** The anomalies that it must never produce. */
   never: z.array(z.string()),
-  /** True if everything came out as the experiment says. */
+  /** Whether the outcome was as expected. */
   asSaid: z.boolean(),
   /**
-   * The scripted run: whether it showed the anomaly (`shown`), the rules that it broke, those that it had no chance to
-   * break (`unproven`), its values in sentences (`story`), and the path of its report in the store.
+   * The scripted run: whether it produced the anomaly, the rules that it violated or did not exercise, its
+   * explanation, and the path of its report in the store.
    */
   witness: z
     .looseObject({
@@ -33,8 +30,8 @@ const outcomeSchema = z.looseObject({
     })
     .optional(),
   /**
-   * Random plans: their number (`seeds`), how many showed the anomaly, the number of the first one that did, counted from
-   * 1, the rules that none had a chance to break (`unproven`), and a plan that broke some.
+   * The random plans: how many ran, how many produced the anomaly, the first of those (from 1), the rules that none
+   * exercised, and a plan that violated a rule.
    */
   random: z
     .looseObject({
@@ -47,40 +44,40 @@ const outcomeSchema = z.looseObject({
     .optional(),
 });
 
+/** The outcome of one experiment. */
 export type ExperimentOutcome = z.infer<typeof outcomeSchema>;
 
 const tableSchema = z.looseObject({
   version: z.literal(1),
-  /** Time at which the first experiment began, in ISO 8601. */
+  /** The start time, in ISO 8601. */
   startedAt: z.string(),
   commit: z.string().optional(),
-  /** Seed of the random plans. */
+  /** The seed of the random plans. */
   seed: z.string(),
-  /** Kind of cluster on which the experiments ran. */
   cluster: z.string(),
-  /** Number of experiments that were asked for. */
+  /** The number of experiments that were requested. */
   asked: z.number(),
   outcomes: z.array(outcomeSchema),
 });
 
-/** Contents of `experiments.json`: the outcomes of experiments, in the order in which they ran. */
+/** The contents of `experiments.json`: the outcomes of experiments, in the order in which they ran. */
 export type ExperimentTable = z.infer<typeof tableSchema>;
 
-/** Thrown when an `experiments.json` is not one of this version. */
+/** Thrown if `experiments.json` is invalid. */
 export class ExperimentTableError extends Error {
   override readonly name = 'ExperimentTableError';
 }
 
 const fileIn = (folder: string): string => join(folder, 'experiments.json');
 
-/** Writes `experiments.json`. It is replaced in one step, so that readers never see half of it. */
+/** Writes `experiments.json` atomically. */
 export function writeExperimentTable(folder: string, table: ExperimentTable): void {
   writeFileAtomic(fileIn(folder), `${JSON.stringify(table, undefined, 2)}\n`);
 }
 
 /**
  * Reads `experiments.json`.
- * @throws ExperimentTableError when it cannot be read or is not one of this version
+ * @throws ExperimentTableError if it is unreadable or invalid
  */
 export function readExperimentTable(folder: string): ExperimentTable {
   try {

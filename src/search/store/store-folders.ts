@@ -1,29 +1,29 @@
-import { type Dirent, existsSync, readdirSync } from 'node:fs';
+import { type Dirent, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { resolveInside } from '../../base/files.js';
 
-/** The content of a store's folder, which is told by the names of its files. */
+/** What a directory of the store contains, as determined by the names of its files. */
 export type FolderKind = 'run' | 'campaign' | 'experiments';
 
-/** A folder of the store. */
+/** A directory of the store that contains a run, a campaign or experiments. */
 export interface StoreFolder {
   readonly kind: FolderKind;
-  /** Path relative to the store, with slashes on every system; it never leads out of the store. */
+  /** The slash-separated path relative to the store, which never leads out of it. */
   readonly path: string;
-  /** Names of the regular files in it, without symbolic links and devices. */
+  /** The names of its regular files, excluding symbolic links and devices. */
   readonly files: ReadonlySet<string>;
-  /** Path of the campaign that has kept this run. */
+  /** For a run that a campaign saved, the path of that campaign. */
   readonly campaign?: string;
 }
 
 /**
- * Maximum depth of folders. A campaign keeps runs at depth four, in `campaigns/<name>/failures/<seed>`; the rest is for
- * people who sort their store into folders.
+ * A campaign saves runs at depth four. The remaining levels are for users who organize their store into directories.
  */
-const DEEPEST = 7;
+const MAX_DEPTH = 7;
 
 /**
- * Finds all runs, campaigns and experiments in a store, in no particular order. It does not follow symbolic links:
- * `latest` would list a run twice, and others lead out of the store.
+ * Finds all runs, campaigns and experiments in a store, in no particular order. Symbolic links are not followed,
+ * because `latest` would list a run twice and others may lead out of the store.
  */
 export function storeFolders(store: string): StoreFolder[] {
   const found: StoreFolder[] = [];
@@ -32,22 +32,20 @@ export function storeFolders(store: string): StoreFolder[] {
     const folder = folderOf(path, entries);
     const kind = folder?.kind;
     if (folder) found.push({ ...folder, ...(campaign !== undefined && kind === 'run' && { campaign }) });
-    if (kind === 'run' || depth === DEEPEST) return;
+    if (kind === 'run' || depth === MAX_DEPTH) return;
     for (const entry of entries) {
       if (!entry.isDirectory() || entry.name.startsWith('.')) continue;
-      visit(
-        path === '' ? entry.name : `${path}/${entry.name}`,
-        depth + 1,
-        kind === 'campaign' ? path : campaign,
-      );
+      const child = path === '' ? entry.name : `${path}/${entry.name}`;
+      visit(child, depth + 1, kind === 'campaign' ? path : campaign);
     }
   };
-  if (existsSync(store)) visit('', 0);
+  visit('', 0);
   return found;
 }
 
-/** Returns the folder at a path; undefined where it holds no run, campaign or experiments. */
+/** Returns the directory at a path, if it is inside the store and contains a run, a campaign or experiments. */
 export function folderAt(store: string, path: string): StoreFolder | undefined {
+  if (path === '' || resolveInside(store, path) === undefined) return undefined;
   return folderOf(path, read(join(store, path)));
 }
 
@@ -63,7 +61,7 @@ function kindOf(files: ReadonlySet<string>): FolderKind | undefined {
   return files.has('experiments.json') ? 'experiments' : undefined;
 }
 
-/** Reads a folder. One that was removed in the meantime, or cannot be read, counts as empty. */
+/** Lists a directory. One that is missing or unreadable counts as empty. */
 function read(path: string): Dirent[] {
   try {
     return readdirSync(path, { withFileTypes: true });

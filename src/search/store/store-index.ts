@@ -1,6 +1,10 @@
+// A read-only, cached index of a store, for `report --serve`. The store is untrusted and may change at any time, so a
+// directory that cannot be read is listed as damaged, and no module is ever loaded.
+//
+// Reading order: this file; store-folders.ts; then stored-runs.ts, campaign-summary.ts and experiment-outcomes.ts.
+
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { resolveInside } from '../../base/files.js';
 import type { Catalog } from '../../run/catalog.js';
 import { type CampaignSummary, JournalFollower, readCampaignSummary } from './campaign-summary.js';
 import { type ExperimentTable, readExperimentTable } from './experiment-outcomes.js';
@@ -12,37 +16,37 @@ export interface StoreListing {
   readonly runs: readonly RunSummary[];
   readonly campaigns: readonly CampaignSummary[];
   readonly experiments: readonly ExperimentsSummary[];
-  /** Folders that look like a run or a campaign but cannot be read, and the reasons. */
+  /** The directories that look like a run or a campaign but cannot be read, with the reasons. */
   readonly damaged: readonly { readonly path: string; readonly why: string }[];
 }
 
-/** Summary of a folder of experiments. */
+/** A set of experiments in a listing of the store. */
 export interface ExperimentsSummary {
-  /** Path of its folder, relative to the store. */
+  /** Its directory, relative to the store. */
   readonly path: string;
   readonly table: ExperimentTable;
 }
 
-/** Files whose times and sizes show whether a folder's summary is out of date. */
-const explainer = {
+/** The files whose modification times and sizes invalidate a cached summary. */
+const watchedFiles = {
   run: summaryFiles,
   experiments: ['experiments.json'],
   campaign: ['campaign.json', 'blob.json', 'journal.jsonl', 'running.json', 'index.html'],
 } satisfies Readonly<Record<FolderKind, readonly string[]>>;
 
-/** Milliseconds for which a listing is used again, so that a page of several requests reads the store once. */
+/** How long a listing is reused, so that a page with several requests reads the store once. */
 const FRESH_MS = 500;
 
-interface Known {
+interface CacheEntry {
   readonly stamp: string;
   readonly summary: RunSummary | CampaignSummary | ExperimentsSummary | { readonly why: string };
 }
 
-/** A summary of a store. A folder is read again only when its files have changed. */
+/** An index of a store. A directory is read again only if its files have changed. */
 export class StoreIndex {
   readonly store: string;
   readonly catalog: Catalog;
-  #known = new Map<string, Known>();
+  #cache = new Map<string, CacheEntry>();
   readonly #followers = new Map<string, JournalFollower>();
   #listing: StoreListing | undefined;
   #listedAt = -Infinity;
@@ -60,17 +64,17 @@ export class StoreIndex {
     const campaigns: CampaignSummary[] = [];
     const experiments: ExperimentsSummary[] = [];
     const damaged: { path: string; why: string }[] = [];
-    const known = new Map<string, Known>();
+    const cache = new Map<string, CacheEntry>();
     for (const folder of storeFolders(this.store)) {
       const entry = this.#entryOf(folder);
-      known.set(folder.path, entry);
+      cache.set(folder.path, entry);
       const { summary } = entry;
       if ('why' in summary) damaged.push({ path: folder.path, why: summary.why });
       else if ('blob' in summary) campaigns.push(summary);
       else if ('table' in summary) experiments.push(summary);
       else runs.push(summary);
     }
-    this.#known = known;
+    this.#cache = cache;
     runs.sort((a, b) => b.startedAt - a.startedAt || (a.path < b.path ? 1 : -1));
     campaigns.sort((a, b) => (a.blob.startedAt < b.blob.startedAt ? 1 : -1));
     experiments.sort((a, b) => (a.table.startedAt < b.table.startedAt ? 1 : -1));
@@ -79,34 +83,29 @@ export class StoreIndex {
     return this.#listing;
   }
 
-  /**
-   * Returns the current state of one campaign without reading the rest of the store; undefined where there is none at
-   * this path.
-   */
+  /** Returns the current state of the campaign at a path, without reading the rest of the store. */
   campaign(path: string): CampaignSummary | undefined {
-    if (path === '' || resolveInside(this.store, path) === undefined) return undefined;
     const folder = folderAt(this.store, path);
     if (folder?.kind !== 'campaign') return undefined;
     const entry = this.#entryOf(folder);
-    this.#known.set(path, entry);
+    this.#cache.set(path, entry);
     return 'blob' in entry.summary ? entry.summary : undefined;
   }
 
-  /** Returns one run; undefined where there is none at this path. */
+  /** Returns the run at a path. */
   run(path: string): RunSummary | undefined {
-    if (path === '' || resolveInside(this.store, path) === undefined) return undefined;
     const folder = folderAt(this.store, path);
     if (folder?.kind !== 'run') return undefined;
     const { summary } = this.#entryOf(folder);
     return 'seed' in summary ? summary : undefined;
   }
 
-  #entryOf(folder: StoreFolder): Known {
-    const stamp = explainer[folder.kind]
+  #entryOf(folder: StoreFolder): CacheEntry {
+    const stamp = watchedFiles[folder.kind]
       .map((name) => (folder.files.has(name) ? stampOf(join(this.store, folder.path, name)) : ''))
       .join('|');
-    const before = this.#known.get(folder.path);
-    // A campaign's process may have ended without changing a file, so running campaigns are always read again.
+    const before = this.#cache.get(folder.path);
+    // A campaign's process can die without changing a file, so running campaigns are always read again.
     if (before?.stamp === stamp && !('running' in before.summary)) return before;
     try {
       return { stamp, summary: this.#read(folder) };

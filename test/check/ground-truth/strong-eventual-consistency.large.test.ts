@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { strongEventualConsistency } from '../../../src/check/ground-truth/strong-eventual-consistency.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { checkedSeeds } from '../../run/judged-seeds.js';
+import { checkedSeeds } from '../../run/checked-seeds.js';
 import { makeHistory, w } from '../make-history.js';
 
 const history = makeHistory(w(1, 'x', 1, 0, 5), w(2, 'x', 2, 1, 6));

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';
 import { convergence } from '../../../src/check/replication/convergence.js';
 import { defaultSettings, type RunSettings } from '../../../src/run/settings.js';
-import { checkedSeeds } from '../../run/judged-seeds.js';
+import { checkedSeeds } from '../../run/checked-seeds.js';
 import { type Draft, inspect, makeHistory, restrict, w } from '../make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 20 };

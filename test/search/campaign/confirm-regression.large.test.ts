@@ -62,7 +62,7 @@ async function regressionOf(bug: string): Promise<Required<Regression>> {
     if (!shrunk) continue;
     const known = { name: bug, plan: shrunk.plan, origin };
     const { perturbed, fresh } = await measureRates(known, { failure, runner, count: 10 }, builtIn);
-    return { ...known, failure, failureRate: perturbed, origin: { ...origin, seen: fresh } };
+    return { ...known, failure, failureRate: perturbed, origin: { ...origin, failureRate: fresh } };
   }
   throw new Error(`${bug} was not found`);
 }
@@ -89,7 +89,7 @@ test('after a harmless change, all of ten unfixed bugs still fail', async () => 
   for (const bug of bugs) {
     const regression = await regressionOf(bug);
     const { outcome, text, plan } = await confirm(regression, { catalog: harmlessChange });
-    expect(outcome, `${bug}: ${text}`).toBe('back');
+    expect(outcome, `${bug}: ${text}`).toBe('reproduced');
     if (plan?.seed !== regression.plan.seed) missedByOwnPlan++;
   }
   expect(missedByOwnPlan).toBeGreaterThan(0);
@@ -109,12 +109,12 @@ describe('a regression whose bug is fixed', () => {
 
   test('passes, and states its confidence', async () => {
     const { outcome, text } = await confirm(withBugs([], []), { catalog: harmlessChange });
-    expect(outcome, text).toBe('gone');
+    expect(outcome, text).toBe('fixed');
     expect(text).toMatch(/p [<=] 0\.00[^]*0 of \d+ perturbed plans[^]*0 of \d+ fresh plans/);
   });
 
   test('fails if only fresh plans still show the anomaly', async () => {
-    expect(await confirm(withBugs([], ['overwrite-newer']))).toMatchObject({ outcome: 'back' });
+    expect(await confirm(withBugs([], ['overwrite-newer']))).toMatchObject({ outcome: 'reproduced' });
   });
 
   test('fails if fresh plans show another anomaly, unless that is a known failure', async () => {
@@ -133,7 +133,7 @@ describe('a regression whose bug is fixed', () => {
     const knownFailures = [
       { kind: unfixed.failure.kind, issue: 'https://example.org/1', until: '9999-12-31' },
     ];
-    expect(await confirm(unfixed, { knownFailures })).toMatchObject({ outcome: 'back' });
+    expect(await confirm(unfixed, { knownFailures })).toMatchObject({ outcome: 'reproduced' });
   });
 
   test.each<[string, Partial<Confirmation>]>([
@@ -145,7 +145,7 @@ describe('a regression whose bug is fixed', () => {
   });
 
   test('does not pass if the store no longer serves any request', async () => {
-    expect((await confirm(withBugs([], []), { catalog: neverResponds })).outcome).not.toBe('gone');
+    expect((await confirm(withBugs([], []), { catalog: neverResponds })).outcome).not.toBe('fixed');
   });
 
   test('is unknown if the guarantee is no longer claimed', async () => {

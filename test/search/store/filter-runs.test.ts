@@ -52,8 +52,8 @@ describe('filterRuns finds runs', () => {
     [{ from: '2026-01-03' }, 'c'],
     [{ to: '2026-01-02' }, 'ab'],
     [{ from: '2026-01-02', to: '2026-01-02' }, 'ab'],
-    [{ origin: 'kept' }, 'b'],
-    [{ origin: 'alone', verdict: 'unknown' }, 'c'],
+    [{ origin: 'campaign' }, 'b'],
+    [{ origin: 'standalone', verdict: 'unknown' }, 'c'],
   ])('by %j', (filter, expected) => {
     expect(
       filterRuns(runs, { ...noFilter, ...filter })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { bugs } from '../../../../targets/reference/leaderless/bugs.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
 
 /** Harder settings than the default ones: more operations on the same number of keys. */

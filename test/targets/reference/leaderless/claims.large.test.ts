@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Guarantee } from '../../../../src/api/checker.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { leaderless } from '../../../../targets/reference/leaderless/target.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 
 const claimed = (n: number, given: object): Guarantee[] =>
   leaderless.claims(leaderless.options(n).parse(given), n).map(({ guarantee }) => guarantee);

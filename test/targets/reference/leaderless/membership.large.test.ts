@@ -7,7 +7,7 @@ import { bugs } from '../../../../targets/reference/leaderless/bugs.js';
 import { claims } from '../../../../targets/reference/leaderless/claims.js';
 import { mostMembers } from '../../../../targets/reference/leaderless/configuration.js';
 import { leaderless } from '../../../../targets/reference/leaderless/target.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
 
 const parsed = (nodes: number, given: object) => leaderless.options(nodes).parse(given);

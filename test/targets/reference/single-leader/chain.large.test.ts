@@ -3,7 +3,7 @@ import { builtIn } from '../../../../src/cli/builtins.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
 
 const settings: RunSettings = {

@@ -8,7 +8,7 @@ import { defaultSettings, type RunSettings } from '../../../../src/run/settings.
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
 
 const settings: RunSettings = {

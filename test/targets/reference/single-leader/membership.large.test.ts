@@ -15,7 +15,7 @@ import {
   whyFixed,
 } from '../../../../targets/reference/single-leader/options.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
 
 const NODES = [1, 2, 3, 4, 5, 6, 7];

@@ -9,7 +9,7 @@ import { optionsFor } from '../../../../targets/reference/single-leader/options-
 import { ParallelApply } from '../../../../targets/reference/single-leader/parallel-apply.js';
 import type { Change } from '../../../../targets/reference/single-leader/payload.js';
 import { Store } from '../../../../targets/reference/single-leader/store.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 
 type Apply = 'commit-order' | 'parallel';
 

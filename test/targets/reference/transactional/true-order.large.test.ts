@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CommitOrder } from '../../../../src/check/ground-truth/commit-order.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
-import { checkedSeeds } from '../../../run/judged-seeds.js';
+import { checkedSeeds } from '../../../run/checked-seeds.js';
 
 /** Number of seeds for each level of isolation. */
 const SEEDS = Number(process.env['RUNS'] ?? 1);

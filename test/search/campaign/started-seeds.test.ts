@@ -20,11 +20,11 @@ afterEach(() => {
 it('BegunSeeds lists the seeds that have begun, and skips damaged lines', () => {
   const begun = new StartedSeeds(store);
   expect(begun.numbers()).toEqual([]);
-  for (const number of [12, 3, 12]) begun.note(number);
+  for (const number of [12, 3, 12]) begun.add(number);
   appendFileSync(join(store, 'started.jsonl'), 'x\n\n-1\n1e9\n4');
   expect(new StartedSeeds(store).numbers()).toEqual([3, 12]);
   begun.keepOnly([12]);
-  begun.note(7);
+  begun.add(7);
   expect(begun.numbers()).toEqual([7, 12]);
   begun.keepOnly([]);
   expect(existsSync(join(store, 'started.jsonl'))).toBe(false);
@@ -37,7 +37,7 @@ const shard = { index: 1, count: 1 };
 it('seeds that were running when a process ended run alone, before all others', async () => {
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
   const begun = new StartedSeeds(folder.path);
-  for (const number of [0, 4, 2, 99]) begun.note(number);
+  for (const number of [0, 4, 2, 99]) begun.add(number);
   folder.appendReport(await runSeed({ number: 0, cell: 'one', settings }, builtIn));
   appendFileSync(folder.journal, '{"number":4,"ce');
   const resumed = new CampaignFolder(folder.path);
@@ -64,7 +64,7 @@ it('seeds that were running when a process ended run alone, before all others', 
 
 it('seeds that were to run alone when Ctrl-C came still run alone the next time', async () => {
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
-  for (const number of [1, 3]) new StartedSeeds(folder.path).note(number);
+  for (const number of [1, 3]) new StartedSeeds(folder.path).add(number);
   const ctrlC = new AbortController();
   const runner = { workers: 1, run: (task: SeedTask) => runSeed(task, builtIn) };
   await runCampaign({

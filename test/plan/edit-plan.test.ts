@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Plan, PlannedFault } from '../../../src/api/plan.js';
-import { builtIn } from '../../../src/cli/builtins.js';
-import { withoutNode, withoutWindow } from '../../../src/plan/edit-plan.js';
-import { parsePlan } from '../../../src/plan/parse-plan.js';
-import { drawPlan } from '../../../src/run/draw-plan.js';
-import { defaultSettings } from '../../../src/run/settings.js';
+import type { Plan, PlannedFault } from '../../src/api/plan.js';
+import { builtIn } from '../../src/cli/builtins.js';
+import { withoutNode, withoutWindow } from '../../src/plan/edit-plan.js';
+import { parsePlan } from '../../src/plan/parse-plan.js';
+import { drawPlan } from '../../src/run/draw-plan.js';
+import { defaultSettings } from '../../src/run/settings.js';
 
 const planOf = (seed: number): Plan =>
   drawPlan(

@@ -47,8 +47,8 @@ describe('earlierNights', () => {
     make('alone', '5');
     const folder = make('store/campaigns/own', '6');
     const about = { campaign: folder.outcome().campaign, folder, store: join(root, 'store') };
-    const seeds = (regions: readonly string[]): number[] =>
-      earlierCampaigns({ ...about, regions: regions.map((place) => join(root, place)) })
+    const seeds = (directories: readonly string[]): number[] =>
+      earlierCampaigns({ ...about, directories: directories.map((place) => join(root, place)) })
         .map((night) => night.seeds)
         .sort();
     expect(seeds([])).toEqual([1]);
