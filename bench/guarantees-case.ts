@@ -1,6 +1,6 @@
 // Measures the checkers of guarantees on one history, in a process of its own, and prints JSON.
 import { checkerOf, guaranteesNamed } from '../src/check/pipeline/registry.js';
-import { measureStaleness } from '../src/check/staleness/measure-staleness.js';
+import { measureStaleness } from '../src/check/staleness/measure.js';
 import { checksOf } from './guarantees-cases.js';
 import { laggingHistory } from './histories/lagging-history.js';
 import { objectHistory } from './histories/object-history.js';

@@ -23,8 +23,8 @@ export {
   guarantees,
   guaranteesNamed,
 } from './check/pipeline/registry.js';
-export { measureStaleness, type StalenessOptions } from './check/staleness/measure-staleness.js';
-export { type Legs, missProbability, simulateVisibility } from './check/staleness/prediction.js';
+export { measureStaleness, type StalenessOptions } from './check/staleness/measure.js';
+export { type Legs, missProbability, simulateVisibility } from './check/staleness/pbs.js';
 export { isolationCheckers, perKeyLinearizability, sessionCheckers } from './check/transaction/checkers.js';
 export { HistoryError, type HistoryEvent, type Value } from './history/event.js';
 export type { FaultWindow, History, Operation } from './history/operation.js';

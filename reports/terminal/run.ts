@@ -116,7 +116,7 @@ function workLines({ run, palette, width }: Page): string[] {
 /** Says how many missing items of queues were not counted as lost, because a pass does not vouch for them. */
 function excusedWords({ results }: RunRecord['verdict']): string {
   const excused = results
-    .map(({ facts }) => facts?.['perhapsLost'])
+    .map(({ facts }) => facts?.['possiblyLost'])
     .find((count) => typeof count === 'number');
   if (!excused) return '';
   return `${pluralize(excused, 'missing item')} not counted as lost: dequeues with unknown outcomes may have removed ${excused === 1 ? 'it' : 'them'}.`;

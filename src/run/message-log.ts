@@ -5,7 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import type { Plan } from '../api/plan.js';
 import { definedFields } from '../base/collections.js';
 import { LineWriter } from '../base/files.js';
-import { latenciesOf } from '../check/collection/latencies.js';
+import { latenciesOf } from '../base/statistics.js';
 import type { Carried } from '../cluster/maelstrom/message-network.js';
 import { isClient } from '../cluster/maelstrom/node-message.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';

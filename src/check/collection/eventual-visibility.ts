@@ -1,3 +1,6 @@
+// Eventual visibility of set elements and counter increments.
+
+import { addExact } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
 import { type CheckSettings, defineChecker, type Findings } from '../../api/checker.js';
 import { capitalizedActor } from '../../api/explainer.js';
@@ -6,14 +9,19 @@ import { enumerate, say, type Sentence, strong, valuePart } from '../../base/sen
 import type { Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import { scalarOf } from '../core/values.js';
-import { counterOperations, readsOutOfBounds } from '../counter/counter-bounds.js';
-import { knownBy, proofOfMiss } from './known-elements.js';
-import { adding, elementsOf, reading, removing, type SetElement, setsOf } from './set-elements.js';
+import { type CounterFacts, counterOperations, finalReadsOutOfBounds } from '../counter/counter.js';
+import { adding, elementsOf, knownBy, proofOfMiss, reading, removing, setsOf } from './set-elements.js';
+
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts {
+    'missing-element': { element: Value; missingFrom: readonly string[]; presentOn: readonly string[] };
+    'wrong-sum': CounterFacts;
+  }
+}
 
 /**
- * Eventual visibility (Burckhardt, "Principles of Eventual Consistency", 2014): after healing and a quiet period, every
- * node shows everything that was acknowledged or seen by any client before the node was asked. For a set these are its
- * elements, for a counter its sum.
+ * Eventual visibility (Burckhardt, "Principles of Eventual Consistency", 2014): after healing and quiescence, the final
+ * read of every node reflects every update that was acknowledged or observed before that read was invoked.
  *
  *     p1  ├─ add 7 at n1 ─┤
  *     p2                     ├─ final read at n1: {7} ─┤
@@ -23,136 +31,117 @@ export const eventualVisibility = defineChecker({
   guarantee: 'eventual-visibility',
   title: 'Eventual visibility',
   needsQuiescence: true,
-  meaning: 'After healing and quiet, every node shows all that was acknowledged.',
+  meaning: 'After healing and quiescence, every node reflects every acknowledged update.',
   operations: [...new Set([...adding, ...removing, ...reading, ...counterOperations])],
   dataTypes: ['set', 'counter'],
-  // If there are several objects, this is checked by asking replicas for their state.
+  // Histories with several objects are checked by inspecting the replicas instead.
   appliesTo: ({ operations }) =>
     operations.some(({ final }) => final) && operations.every(({ key }) => key === undefined),
-  what: 'final looks of nodes at what was acknowledged',
+  what: 'pairs of an acknowledged update and a final read',
   find({ operations }, settings): Findings {
     const reads = operations.filter(({ f, final }) => final && reading.includes(f));
-    const answered = reads.filter(({ type }) => type === 'ok');
-    const isSet = answered.some(({ output }) => Array.isArray(output));
-    const before = answered.filter(({ output }) => !isSet || output !== null);
-    const found = isSet ? missingElements(operations, before) : wrongSums(operations, before, settings);
-    const asked = new Set(reads.map(({ node }) => node));
-    for (const { node } of answered) asked.delete(node);
-    const silent = [...asked].join(', ');
-    return {
-      ...found,
-      ...(silent !== '' && {
-        why: `Of ${silent} nobody knows what they show in the end: no final read was answered.`,
-      }),
-    };
+    const completed = reads.filter(({ type }) => type === 'ok');
+    const findings = completed.some(({ output }) => Array.isArray(output))
+      ? missingElements(
+          operations,
+          completed.filter(({ output }) => output !== null),
+        )
+      : wrongSums(operations, completed, settings);
+    const unread = new Set(reads.map(({ node }) => node));
+    for (const { node } of completed) unread.delete(node);
+    const names = [...unread].join(', ');
+    return names === ''
+      ? findings
+      : { ...findings, why: `The final state of ${names} is unknown, because no final read succeeded.` };
   },
   anomalies: {
-    /** At the end some nodes do not have an element that one node had acknowledged. */
     'missing-element': {
       object: 'the set',
-      headline: () => 'An acknowledged element never reached every node',
+      headline: () => 'Acknowledged element missing from some nodes',
       explain(explainer) {
         const [add] = explainer.operations;
-        const read = explainer.operations.at(-1);
-        const [lackedBy, shownBy] = [explainer.fact('lackedBy'), explainer.fact('shownBy')];
-        if (!add || !read || add === read || !Array.isArray(lackedBy) || !Array.isArray(shownBy))
-          return undefined;
-        const element = { ...explainer.value(explainer.fact('element')), operation: add.index };
-        const at = add.node === undefined ? [] : say` at ${valuePart(showName(add.node))}`;
+        if (!add || explainer.operations.length < 2) return undefined;
+        const { element, missingFrom, presentOn } = explainer.facts;
+        const via = add.node === undefined ? [] : say` via ${nodeNames([add.node])}`;
         const outcome =
           add.type === 'ok'
             ? `acknowledged at ${explainer.at(add.completedAt)}`
-            : `not acknowledged, but later read`;
-        const others =
-          shownBy.length > 0 ? say`, though ${nodesIn(shownBy)} did` : say`, and neither did any other`;
+            : 'unacknowledged, but later read';
+        const conclusion =
+          presentOn.length > 0
+            ? say`, but present on ${nodeNames(presentOn)}. ${strong('It was never fully replicated.')}`
+            : say`, and no other node had it. ${strong('It was lost.')}`;
         return {
-          sentence: say`${capitalizedActor(add)} added ${element}${at}, ${outcome}. After every fault had healed and some quiet had passed, ${nodesIn(lackedBy)} did not show it${others}: ${strong(shownBy.length > 0 ? 'it was lost on the way.' : 'it was lost.')}`,
+          sentence: say`${capitalizedActor(add)} added ${{ ...explainer.value(element), operation: add.index }}${via} (${outcome}). After healing and quiescence, it was missing from ${nodeNames(missingFrom)}${conclusion}`,
         };
       },
     },
-    /** At the end a node has a sum that no acknowledged changes explain. */
     'wrong-sum': {
       object: 'the counter',
-      headline: () => 'A node shows a wrong sum in the end',
+      headline: () => 'Incorrect final counter value on a node',
       explain(explainer) {
         const read = explainer.operations.at(-1);
-        const [value, least, most] = ['value', 'least', 'most'].map((name) => explainer.fact(name));
-        if (!read || typeof value !== 'number' || typeof least !== 'number' || typeof most !== 'number')
-          return undefined;
-        const at = read.node === undefined ? say`a node` : say`${valuePart(showName(read.node))}`;
-        const bounds =
-          least === most
-            ? say`${explainer.value(least)}`
-            : say`between ${explainer.value(least)} and ${explainer.value(most)}`;
+        if (!read) return undefined;
+        const { value, min, max } = explainer.facts;
+        const node = read.node === undefined ? 'a node' : nodeNames([read.node]);
+        const expected =
+          min === max
+            ? explainer.value(min)
+            : say`between ${explainer.value(min)} and ${explainer.value(max)}`;
+        const error =
+          value < min ? `too low by ${addExact(min, -value)}` : `too high by ${addExact(value, -max)}`;
         return {
-          sentence: say`After every fault had healed and some quiet had passed, ${at} showed ${{ ...explainer.value(value), operation: read.index }}. But what had been acknowledged, with or without what nobody knows the outcome of, makes ${bounds}: ${strong(value < least ? `${least - value} is missing.` : `${value - most} is too much.`)}`,
+          sentence: say`After healing and quiescence, ${node} returned ${{ ...explainer.value(value), operation: read.index }}, but the value must be ${expected}. ${strong(`It is ${error}.`)}`,
         };
       },
     },
   },
 });
 
-/** Returns the elements that some nodes lack at the end, each with the first read without it. */
 function missingElements(operations: readonly Operation[], reads: readonly Operation[]): Findings {
-  const shown = new Map(reads.map((read) => [read, new Set(elementsOf(read).map(scalarOf))]));
-  const history = { operations, faults: [], endedAt: 0, events: 0 };
+  const contents = new Map(reads.map((read) => [read, new Set(elementsOf(read).map(scalarOf))]));
+  const nodesOf = (some: readonly Operation[]): string[] => [
+    ...new Set(some.flatMap(({ node }) => node ?? [])),
+  ];
   const anomalies: Anomaly[] = [];
   let checked = 0;
-  for (const element of setsOf(history).flatMap(({ elements }) => elements)) {
+  for (const element of setsOf({ operations }).flatMap(({ elements }) => elements)) {
     const known = element.isRemoved ? undefined : knownBy(element);
     if (!known) continue;
-    const due = reads.filter(({ index }) => known.completedIndex < index);
-    const lacking = due.filter((read) => !shown.get(read)?.has(scalarOf(element.value)));
-    checked += due.length;
-    if (lacking.length > 0) anomalies.push(missing(element, lacking, due));
+    const later = reads.filter(({ index }) => known.completedIndex < index);
+    const lacking = later.filter((read) => !contents.get(read)?.has(scalarOf(element.value)));
+    checked += later.length;
+    if (!lacking[0]) continue;
+    const presentOn = nodesOf(later.filter((read) => !lacking.includes(read)));
+    const facts = { element: element.value, missingFrom: nodesOf(lacking), presentOn };
+    anomalies.push(
+      proofOfMiss(element, lacking[0]).anomaly({
+        kind: 'missing-element',
+
+        facts,
+      }),
+    );
   }
   return { anomalies, checked };
 }
-
-function missing(element: SetElement, lacking: readonly Operation[], due: readonly Operation[]): Anomaly {
-  const nodes = (reads: readonly Operation[]): string[] => [
-    ...new Set(reads.flatMap(({ node }) => node ?? [])),
-  ];
-  return proofOfMiss(element, lacking[0] as Operation).anomaly({
-    kind: 'missing-element',
-    guarantee: 'eventual-visibility',
-    facts: {
-      element: element.value,
-      lackedBy: nodes(lacking),
-      shownBy: nodes(due.filter((read) => !lacking.includes(read))),
-    },
-  });
-}
-
-/** Number of changes that are shown as proof of a sum; they are the last ones that it must contain. */
-const SHOWN_CHANGES = 3;
 
 function wrongSums(
   operations: readonly Operation[],
   reads: readonly Operation[],
   { maxAnomalies }: CheckSettings,
 ): Findings {
-  const changes = operations.filter(({ f }) => !reading.includes(f));
-  const asked = [...changes, ...reads].sort((a, b) => a.index - b.index);
-  const { anomalies, ...found } = readsOutOfBounds(asked, maxAnomalies);
+  const updates = operations.filter(({ f }) => !reading.includes(f));
+  const { anomalies, count } = finalReadsOutOfBounds(updates, reads, maxAnomalies);
   return {
-    ...found,
-    // Each read could have lacked each change.
-    checked: reads.length * changes.filter(({ type }) => type === 'ok').length,
-    anomalies: anomalies.map(({ operations: all, relations, ...anomaly }) => {
-      const shownOnes = all.slice(-SHOWN_CHANGES - 1);
-      return {
-        ...anomaly,
-        kind: 'wrong-sum' as const,
-        guarantee: 'eventual-visibility' as const,
-        operations: shownOnes,
-        relations: relations.filter(({ from }) => shownOnes.includes(from)),
-      };
-    }),
+    anomalies: anomalies.map((anomaly) => ({
+      ...anomaly,
+      kind: 'wrong-sum',
+    })),
+    count,
+    // Each read could have missed each update.
+    checked: reads.length * updates.filter(({ type }) => type === 'ok').length,
   };
 }
 
-/** Lists the names of nodes in a sentence. */
-function nodesIn(value: Value): Sentence {
-  return Array.isArray(value) ? enumerate(value.map((node) => valuePart(showName(String(node))))) : [];
-}
+const nodeNames = (nodes: readonly string[]): Sentence =>
+  enumerate(nodes.map((node) => valuePart(showName(node))));

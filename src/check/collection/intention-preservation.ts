@@ -1,3 +1,5 @@
+// Intention preservation in collaboratively edited text.
+
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { actorName, capitalizedActor } from '../../api/explainer.js';
@@ -11,84 +13,88 @@ const TYPE = 'type';
 const ERASE = 'erase';
 const READ = 'read';
 
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts {
+    /** `missing` and `indeterminate` are present if erasures with an unknown outcome explain some missing words. */
+    'broken-word': { word: string; missing?: number; indeterminate?: number };
+    'unexpected-word': { word: string; occurrences: number; insertions: number };
+    'returned-word': { word: string };
+  }
+}
+
 /**
- * In a text that several users edit, each edit does what its user meant (intention preservation; Sun and others,
- * "Achieving convergence, causality preservation, and intention preservation in real-time cooperative editing systems",
- * ACM TOCHI 1998): in the end a word that was typed in one go is there, whole, unless somebody erased it, and neither
- * an erased word nor any other is there.
+ * Intention preservation (Sun et al., "Achieving convergence, causality preservation, and intention preservation in
+ * real-time cooperative editing systems", ACM TOCHI 1998): the final text contains, intact, exactly the words that were
+ * typed and not erased.
  *
  *     p1  ├─ type "milk" ─┤
  *     p2  ├─ type "eggs" ─┤
  *     p3                     ├─ final read: "meiglgks" ─┤
  *
- * A `type` takes `{"text": WORD, …}`, an `erase` answers the word that it took out, and a `read` answers the text. Words
- * are unique, and blanks stand between them.
+ * A `type` takes `{"text": WORD, …}`, an `erase` returns the word that it removed, and a `read` returns the text. Words
+ * are unique and separated by whitespace.
  */
 export const intentionPreservation = defineChecker({
   guarantee: 'intention-preservation',
   title: 'Intention preservation',
   needsQuiescence: true,
-  meaning: 'What was typed into a text stays together, and what was erased stays away.',
+  meaning: 'Typed words stay intact, and erased words do not reappear.',
   operations: [TYPE, ERASE, READ],
   dataTypes: ['texts'],
-  what: 'words whose place in the end is certain',
+  what: 'words whose final state is certain',
   find({ operations }): Findings {
-    const texts = [...groupBy(operations, ({ key }) => key).values()].map(checked);
+    const texts = [...groupBy(operations, ({ key }) => key).values()].map(checkText);
     return {
       anomalies: texts.flatMap(({ anomalies }) => anomalies),
       checked: texts.reduce((sum, { checked }) => sum + checked, 0),
     };
   },
   anomalies: {
-    /** A word was typed in one go and not erased, and is not in the text, or not in one piece. */
     'broken-word': {
       object: 'the text',
-      headline: (key) => `A word of ${key} is broken or missing`,
+      headline: (key) => `Broken or missing word in ${key}`,
       explain(explainer) {
         const [typing, read] = explainer.operations;
         if (!typing || !read) return undefined;
-        const [missing, indeterminate] = [explainer.fact('missing'), explainer.fact('indeterminate')];
+        const { word, missing = 0, indeterminate } = explainer.facts;
         const bound =
-          typeof indeterminate === 'number'
-            ? say` In all, ${explainer.value(missing)} words are missing, and erasures with an unknown outcome explain at most ${explainer.value(indeterminate)}.`
-            : [];
+          indeterminate === undefined
+            ? ''
+            : ` In total, ${missing} words are missing, and erasures with an unknown outcome explain at most ${indeterminate}.`;
         return {
-          sentence: say`${capitalizedActor(typing)} typed ${explainer.value(explainer.fact('word'))} into ${explainer.key}, acknowledged at ${explainer.at(typing.completedAt)}, and nobody erased it. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}: ${strong('the word is not there in one piece.')}${bound}`,
+          sentence: say`${capitalizedActor(typing)} typed ${explainer.value(word)} into ${explainer.key} (acknowledged at ${explainer.at(typing.completedAt)}), and no client erased it. At ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The word is not intact.')}${bound}`,
         };
       },
     },
-    /** The final text has a word that nobody typed, or has a word more often than it was typed. */
     'unexpected-word': {
       object: 'the text',
       headline: (key) => `Unexpected word in ${key}`,
       explain(explainer) {
         const [read] = explainer.operations;
         if (!read) return undefined;
+        const { word, insertions } = explainer.facts;
         const problem =
-          explainer.fact('insertions') === 0
-            ? 'no client inserted that word.'
-            : 'it appears more often than it was inserted.';
+          insertions === 0 ? 'No client inserted that word.' : 'It appears more often than it was inserted.';
         return {
-          sentence: say`The final read of ${explainer.key} by ${actorName(read)} contains ${explainer.value(explainer.fact('word'))}: ${strong(problem)}`,
+          sentence: say`The final read of ${explainer.key} by ${actorName(read)} contains ${explainer.value(word)}. ${strong(problem)}`,
         };
       },
     },
-    /** A word was erased and is there again. */
     'returned-word': {
       object: 'the text',
-      headline: (key) => `An erased word of ${key} came back`,
+      headline: (key) => `Resurrected word in ${key}`,
       explain(explainer) {
         const [erasure, read] = explainer.operations;
         if (!erasure || !read) return undefined;
         return {
-          sentence: say`${capitalizedActor(erasure)} erased ${explainer.value(explainer.fact('word'))} from ${explainer.key}, acknowledged at ${explainer.at(erasure.completedAt)}. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}: ${strong('it had come back.')}`,
+          sentence: say`${capitalizedActor(erasure)} erased ${explainer.value(explainer.facts.word)} from ${explainer.key} (acknowledged at ${explainer.at(erasure.completedAt)}). At ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The erased word reappeared.')}`,
         };
       },
     },
   },
 });
 
-function checked(operations: readonly Operation[]): Findings {
+function checkText(operations: readonly Operation[]): Findings {
   const reads = operations.filter(({ f, type, final }) => f === READ && type === 'ok' && final);
   const typing = operations.filter(({ f, type }) => f === TYPE && type !== 'fail');
   const erasing = operations.filter(({ f, type }) => f === ERASE && type !== 'fail');
@@ -99,22 +105,17 @@ function checked(operations: readonly Operation[]): Findings {
   const erased = new Map(
     erasing.flatMap((erasure) => wordsIn(erasure.output).map((word) => [word, erasure])),
   );
-  // Each erasure with an unknown outcome may have removed one word, and nobody knows which.
+  // Each erasure with an unknown outcome may have removed any one word.
   const indeterminate = erasing.filter(({ type }) => type !== 'ok').length;
   /** The first anomaly of each word. */
   const anomalies = new Map<string, Anomaly>();
   const checked = new Set<string>();
   for (const read of reads) {
-    const shown = groupBy(wordsIn(read.output), (word) => word);
+    const present = groupBy(wordsIn(read.output), (word) => word);
     const report = (kind: string, word: string, operation?: Operation, facts = {}): void => {
       if (anomalies.has(word)) return;
-      const anomaly = new Witness().add(operation, read).anomaly({
-        kind,
-        guarantee: 'intention-preservation',
-        ...(read.key !== undefined && { key: read.key }),
-        facts: { word, ...facts },
-      });
-      anomalies.set(word, anomaly);
+      const anomaly = { kind, key: read.key, facts: { word, ...facts } };
+      anomalies.set(word, new Witness().add(operation, read).anomaly(anomaly));
     };
     const missing = new Map<string, Operation>();
     for (const [word, [first, second]] of typed) {
@@ -122,8 +123,8 @@ function checked(operations: readonly Operation[]): Findings {
       if (!first || second) continue;
       const erasure = erased.get(word);
       if ((erasure ?? first.operation).completedIndex > read.index) continue;
-      if (erasure && shown.has(word)) report('returned-word', word, erasure);
-      if (erasure || shown.has(word)) checked.add(word);
+      if (erasure && present.has(word)) report('returned-word', word, erasure);
+      if (erasure || present.has(word)) checked.add(word);
       else missing.set(word, first.operation);
     }
     if (missing.size > indeterminate) {
@@ -135,7 +136,7 @@ function checked(operations: readonly Operation[]): Findings {
       // The fragments of a broken word are not separate anomalies.
       continue;
     }
-    for (const [word, { length: occurrences }] of shown) {
+    for (const [word, { length: occurrences }] of present) {
       const insertions = typed.get(word)?.length ?? 0;
       if (occurrences > insertions) report('unexpected-word', word, undefined, { occurrences, insertions });
     }

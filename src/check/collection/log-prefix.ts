@@ -1,19 +1,26 @@
+// The prefix property of append-only logs.
+
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { capitalizedActor } from '../../api/explainer.js';
+import { groupBy } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { History, Operation } from '../../history/operation.js';
 import { scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
-import { elementsOf, isSetHistory } from './set-elements.js';
+import { elementsOf, isSetHistory, reading } from './set-elements.js';
 
-const appending = ['append'];
-const reading = ['read', 'get'];
+declare module '../../api/anomaly.js' {
+  interface AnomalyFacts {
+    /** The zero-based position at which two reads differ, and the entry that each returned there. */
+    'diverged-log': { position: number; first: Value; second: Value };
+  }
+}
 
 /**
- * A log has one history: of any two reads, one shows a prefix of the other, however old they are. Each read is compared
- * with the longest one, because two prefixes of the same log are prefixes of each other.
+ * Of any two reads of a log, one is a prefix of the other, however stale they are. It suffices to compare each read with
+ * the longest one.
  *
  *     p1  ├─ read [1 2] ─┤
  *     p2                    ├─ read [1 3 4] ─┤
@@ -22,38 +29,29 @@ const reading = ['read', 'get'];
  */
 export const logPrefix = defineChecker({
   guarantee: 'log-prefix',
-  title: 'One log',
-  meaning: 'Of any two reads of a log one shows a beginning of the other.',
-  operations: [...appending, ...reading],
+  title: 'Log prefix',
+  meaning: 'Of any two reads of a log, one is a prefix of the other.',
+  operations: ['append', ...reading],
   dataTypes: ['append-log'],
   appliesTo: isSetHistory,
-  what: 'reads of a log that was read before',
+  what: 'reads compared with another read of the log',
   find({ operations }: History): Findings {
-    const logs = new Map<string | undefined, Operation[]>();
-    for (const operation of operations) {
-      const { f, type, key } = operation;
-      if (type !== 'ok' || !reading.includes(f) || elementsOf(operation).length === 0) continue;
-      const reads = logs.get(key);
-      if (reads) reads.push(operation);
-      else logs.set(key, [operation]);
-    }
-    const all = [...logs.values()];
-    return {
-      anomalies: all.flatMap(divergences),
-      checked: all.reduce((sum, reads) => sum + reads.length - 1, 0),
-    };
+    const nonempty = operations.filter(
+      (read) => read.type === 'ok' && reading.includes(read.f) && elementsOf(read).length > 0,
+    );
+    const logs = [...groupBy(nonempty, ({ key }) => key).values()];
+    return { anomalies: logs.flatMap(divergences), checked: nonempty.length - logs.length };
   },
   anomalies: {
-    /** Two reads of a log returned different entries at the same position. */
     'diverged-log': {
       object: 'the log',
-      headline: (key) => `Two reads of ${key} contradict each other`,
+      headline: (key) => `Divergent reads of ${key}`,
       explain(explainer) {
         const [first, second] = explainer.operations;
-        const place = explainer.fact('place');
-        if (!first || !second || typeof place !== 'number') return undefined;
+        if (!first || !second) return undefined;
+        const { facts } = explainer;
         return {
-          sentence: say`${capitalizedActor(first)} read ${explainer.key}, answered at ${explainer.at(first.completedAt)}, and entry ${String(place + 1)} was ${explainer.value(explainer.fact('here'))}. ${capitalizedActor(second)} began to read it at ${explainer.at(second.invokedAt)}, and there it was ${explainer.value(explainer.fact('there'))}: ${strong('the log has two histories.')}`,
+          sentence: say`${capitalizedActor(first)}'s read of ${explainer.key}, completed at ${explainer.at(first.completedAt)}, has ${explainer.value(facts.first)} as entry ${facts.position + 1}. ${capitalizedActor(second)}'s read at ${explainer.at(second.invokedAt)} has ${explainer.value(facts.second)} there. ${strong('Neither read is a prefix of the other.')}`,
         };
       },
     },
@@ -61,28 +59,18 @@ export const logPrefix = defineChecker({
 });
 
 function divergences(reads: readonly Operation[]): Anomaly[] {
-  const [first] = reads as [Operation];
-  const longest = reads.reduce(
-    (most, read) => (elementsOf(read).length > elementsOf(most).length ? read : most),
-    first,
-  );
+  const longest = reads.reduce((a, b) => (elementsOf(b).length > elementsOf(a).length ? b : a));
   const log = elementsOf(longest).map(scalarOf);
   return reads.flatMap((read) => {
-    const place = elementsOf(read).findIndex((value, index) => scalarOf(value) !== log[index]);
-    return place < 0 ? [] : [divergence(read, longest, place)];
+    const position = elementsOf(read).findIndex((value, index) => scalarOf(value) !== log[index]);
+    if (position < 0) return [];
+    const [first, second] = read.index < longest.index ? [read, longest] : [longest, read];
+    const facts = {
+      position,
+      first: elementsOf(first)[position] ?? null,
+      second: elementsOf(second)[position] ?? null,
+    };
+    const witness = new Witness().add(first, second).inRealTime(first, second);
+    return witness.anomaly({ kind: 'diverged-log', key: read.key, facts });
   });
-}
-
-function divergence(read: Operation, longest: Operation, place: number): Anomaly {
-  const [first, second] = read.index < longest.index ? [read, longest] : [longest, read];
-  const at = (operation: Operation): Value => elementsOf(operation)[place] ?? null;
-  return new Witness()
-    .add(first, second)
-    .inRealTime(first, second)
-    .anomaly({
-      kind: 'diverged-log',
-      guarantee: 'log-prefix',
-      ...(read.key !== undefined && { key: read.key }),
-      facts: { place, here: at(first), there: at(second) },
-    });
 }

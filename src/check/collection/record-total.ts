@@ -1,3 +1,5 @@
+// The final state of the records in a key-value store.
+
 import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { actorName, capitalizedActor } from '../../api/explainer.js';
@@ -11,113 +13,101 @@ import { Witness } from '../core/witness.js';
 const replacing = ['write', 'put', 'set'];
 const writing = [...replacing, 'append', 'cas', 'compare-and-set'];
 const deleting = ['delete', 'remove', 'del'];
-const changing = [...writing, ...deleting];
+const updating = [...writing, ...deleting];
 const reading = ['read', 'get'];
 
 /**
- * When all is quiet, a record has the value that was written last, and is gone if it was deleted last. What reads show before
- * that is not judged, so it suits stores whose replicas lag.
+ * After quiescence, a record has the last value written to it, or is absent if its last update was a delete. Earlier reads
+ * are not checked, so replicas may lag.
  *
  *     p1  ├─ write x 1 ─┤
  *     p2                  ├─ delete x ─┤
  *     p3                                 ├─ final read x: 1 ─┤
  *
- * A record that is not there reads as null or "". Nothing is proven for one to which these were written last, whose last
- * two changes overlap, or that has a change of unknown outcome.
+ * An absent record reads as null or "". A record is not checked if one of these was written last, if its last two updates
+ * are concurrent, or if an update has an unknown outcome.
  */
 export const recordTotal = defineChecker({
   guarantee: 'record-total',
   title: 'Record total',
   needsQuiescence: true,
-  meaning: 'In the end a record is there if it was written, and gone if it was deleted.',
-  operations: [...changing, ...reading],
+  meaning: 'After healing, a record exists if it was last written, and is absent if it was last deleted.',
+  operations: [...updating, ...reading],
   dataTypes: ['key-value'],
   appliesTo: ({ operations }) =>
     operations.some(({ f }) => deleting.includes(f)) &&
     operations.some(({ final, f }) => final && reading.includes(f)),
-  what: 'records whose last change is certain',
+  what: 'records whose last update is certain',
   find({ operations }): Findings {
-    const records = [...groupBy(operations, ({ key }) => key).values()].flatMap(checked);
-    return { anomalies: records.flatMap(({ anomaly }) => anomaly ?? []), checked: records.length };
+    const records = Array.from(groupBy(operations, ({ key }) => key).values(), checkRecord).filter(
+      (anomalies) => anomalies !== undefined,
+    );
+    return { anomalies: records.flat(), checked: records.length };
   },
   anomalies: {
-    /** A record was deleted and not written again, and is there in the end. */
     'returned-record': {
       object: 'the record',
-      headline: (key) => `Deleted record ${key} came back`,
+      headline: (key) => `Resurrected record ${key}`,
       explain(explainer) {
         const [deletion, read] = explainer.operations;
         if (!deletion || !read) return undefined;
         return {
-          sentence: say`${capitalizedActor(deletion)} deleted ${explainer.key}, acknowledged at ${explainer.at(deletion.completedAt)}, and nobody wrote it while that was under way or later. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}: ${strong('it had come back.')}`,
+          sentence: say`${capitalizedActor(deletion)} deleted ${explainer.key} (acknowledged at ${explainer.at(deletion.completedAt)}), and there was no concurrent or later write. At ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The deleted record reappeared.')}`,
         };
       },
     },
-    /** A record was written and not deleted, and is gone in the end. */
     'missing-record': {
       object: 'the record',
-      headline: (key) => `Record ${key} is missing`,
+      headline: (key) => `Lost write to ${key}`,
       explain(explainer) {
         const [write, read] = explainer.operations;
         if (!write || !read) return undefined;
+        const result = isAbsent(read.output)
+          ? 'found no record'
+          : say`read the older value ${explainer.value(read.output)}`;
         return {
-          sentence: say`${capitalizedActor(write)} wrote ${explainer.value(write.input)} to ${explainer.key}, acknowledged at ${explainer.at(write.completedAt)}, and nobody deleted it while that was under way or later. In the end, at ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.key}: ${isNothing(read.output) ? strong('there was nothing.') : say`it had the older value ${explainer.value(read.output)}, and ${strong('the write was lost.')}`}`,
+          sentence: say`${capitalizedActor(write)} wrote ${explainer.value(write.input)} to ${explainer.key} (acknowledged at ${explainer.at(write.completedAt)}), and there was no concurrent or later delete. At ${explainer.at(read.completedAt)}, ${actorName(read)} ${result}. ${strong('The write was lost.')}`,
         };
       },
     },
   },
 });
 
-/** Returns whether a value is what a read of a missing record answers. */
-const isNothing = (value: Value): boolean => value === null || value === '';
+const isAbsent = (value: Value): boolean => value === null || value === '';
 
-/** Judges the operations on one record. Returns nothing if its last change is uncertain, or nobody looked afterwards. */
-function checked(operations: readonly Operation[]): readonly { readonly anomaly?: Anomaly }[] {
-  const changes = operations.filter(({ f, type }) => type !== 'fail' && changing.includes(f));
-  const last = changes.at(-1);
-  if (!last || last.type !== 'ok') return [];
+/** Returns the anomalies of one record, or undefined if its last update is uncertain or has no final read after it. */
+function checkRecord(operations: readonly Operation[]): Anomaly[] | undefined {
+  const updates = operations.filter(({ f, type }) => type !== 'fail' && updating.includes(f));
+  const last = updates.at(-1);
+  if (!last || last.type !== 'ok') return undefined;
   const isDeleted = deleting.includes(last.f);
-  if (!isDeleted && isNothing(last.input)) return [];
-  if (changes.some((change) => change !== last && change.completedIndex > last.index)) return [];
+  if (!isDeleted && isAbsent(last.input)) return undefined;
+  if (updates.some((update) => update !== last && update.completedIndex > last.index)) return undefined;
   const reads = operations.filter(
     ({ f, type, final, index }) =>
       final && type === 'ok' && reading.includes(f) && index > last.completedIndex,
   );
-  if (reads.length === 0) return [];
-  // A deleted record that is there is reported as such, whatever its value.
-  const garbage = isDeleted ? undefined : garbageAmong(reads, changes);
-  if (garbage) return [{ anomaly: garbage }];
-  // Some replicas may lag, so an overwrite is lost only if no final read shows it.
+  if (reads.length === 0) return undefined;
+  // A resurrected record is reported as such, whatever its value.
+  const garbage = isDeleted ? undefined : garbageAmong(reads, updates);
+  if (garbage) return [garbage];
+  // Some replicas may lag, so an overwrite is lost only if no final read returns it.
   const isLost =
     replacing.includes(last.f) && reads.every(({ output }) => scalarOf(output) !== scalarOf(last.input));
-  const wrong = reads.find(({ output }) => isLost || isNothing(output) !== isDeleted);
-  if (!wrong) return [{}];
-  return [
-    {
-      anomaly: new Witness()
-        .add(last, wrong)
-        .relate(last, wrong, 'real time')
-        .anomaly({
-          kind: isDeleted ? 'returned-record' : 'missing-record',
-          guarantee: 'record-total',
-          ...(last.key !== undefined && { key: last.key }),
-          facts: {},
-        }),
-    },
-  ];
+  const wrong = reads.find(({ output }) => isLost || isAbsent(output) !== isDeleted);
+  if (!wrong) return [];
+  const kind = isDeleted ? 'returned-record' : 'missing-record';
+  const witness = new Witness().add(last, wrong).relate(last, wrong, 'real time');
+  return [witness.anomaly({ kind, key: last.key, facts: {} })];
 }
 
 /** Returns the anomaly of a final read whose value no client wrote, if there is one. */
-function garbageAmong(reads: readonly Operation[], changes: readonly Operation[]): Anomaly | undefined {
+function garbageAmong(reads: readonly Operation[], updates: readonly Operation[]): Anomaly | undefined {
   // Appends and compare-and-set produce values that are not the argument of any operation.
-  if (changes.some(({ f }) => !replacing.includes(f) && !deleting.includes(f))) return undefined;
-  const written = new Set(changes.map(({ input }) => scalarOf(input)));
-  const read = reads.find(({ output }) => !isNothing(output) && !written.has(scalarOf(output)));
+  if (updates.some(({ f }) => !replacing.includes(f) && !deleting.includes(f))) return undefined;
+  const written = new Set(updates.map(({ input }) => scalarOf(input)));
+  const read = reads.find(({ output }) => !isAbsent(output) && !written.has(scalarOf(output)));
   if (!read) return undefined;
-  return new Witness().add(read).anomaly({
-    kind: 'thin-air-read',
-    guarantee: 'record-total',
-    ...(read.key !== undefined && { key: read.key }),
-    facts: { returned: read.output },
-  });
+  const facts = { returned: read.output };
+  return new Witness().add(read).anomaly({ kind: 'thin-air-read', key: read.key, facts });
 }

@@ -56,13 +56,14 @@ export class Witness {
   /** Returns the anomaly that the operations prove. `defineChecker` fills in the guarantee. */
   anomaly<const Kind extends AnomalyKind>({
     register,
+    key = register?.key,
     ...fields
-  }: Omit<AnomalyOf<Kind>, 'operations' | 'relations' | 'guarantee'> & {
+  }: Omit<AnomalyOf<Kind>, 'operations' | 'relations' | 'guarantee' | 'key'> & {
+    readonly key?: string | undefined;
     readonly guarantee?: string;
     /** Anything that has the anomaly's key. */
     readonly register?: { readonly key?: string | undefined };
   }): Anomaly {
-    const key = register?.key;
     const operations = this.operations.map(({ index }) => index);
     return {
       guarantee: '',

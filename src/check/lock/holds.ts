@@ -1,3 +1,5 @@
+// Reconstructs who held each lock, in one sweep over the events.
+
 import type { Integer } from 'porcupine-ts';
 import { isMap } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
@@ -6,64 +8,61 @@ import { inEventOrder } from '../core/event-order.js';
 const acquiring = ['acquire', 'lock'];
 const releasing = ['release', 'unlock'];
 
-/** Names of the operations of locks and of the resources that they protect. */
+/** Names of the operations on locks and on the resources that they protect. */
 export const lockOperations = [...acquiring, ...releasing, 'fenced-write', 'read'];
 
-/** The time from an acknowledged acquire until the beginning of its release. */
+/** The interval from an acknowledged acquire to the invocation of its release. */
 export interface Hold {
   readonly acquire: Operation;
   readonly token: Integer | undefined;
   release?: Operation;
 }
 
-/** Two holds of a lock that contradict each other, the earlier one first. */
+/** Two conflicting holds of a lock, the earlier one first. */
 export interface HoldPair {
   readonly hold: Hold;
   readonly other: Hold;
 }
 
-/** The holds of a lock. */
+/** The state of one lock during the sweep. */
 export class Lock {
-  /**
-   * Acquires of a lock that another process had, or had certainly given back. After a release of unknown outcome
-   * both a lock that is given and one that is not are right, unless it was asked for earlier.
-   */
-  readonly passedOn: Operation[] = [];
-  /** Number of tokens that came after another. */
+  /** The acquires that count as evidence: another process held the lock, or had definitely released it. */
+  readonly handovers: Operation[] = [];
+  /** Number of tokens that were compared with an earlier one. */
   tokens = 0;
   /** True once a process has released the lock without holding it. */
   isOwnerless = false;
-  /** Holds by process, in the order in which they began. */
+  /** Current holds by process, in order of acquisition. */
   readonly #held = new Map<number, Hold>();
-  /** The hold with the greatest token, of those that have ended. */
-  #greatest: Hold | undefined;
-  /** The hold that ended last. */
+  /** The released hold with the highest token. */
+  #highest: Hold | undefined;
+  /** The most recently released hold. */
   #last: Hold | undefined;
-  /** Pairs of holds at the same time. */
+  /** Pairs of overlapping holds. */
   readonly overlaps: HoldPair[] = [];
-  /** Pairs of holds of which the later has no greater token. */
-  readonly shrunk: HoldPair[] = [];
+  /** Pairs of holds whose tokens do not increase. */
+  readonly nonincreasing: HoldPair[] = [];
 
   acquired(acquire: Operation): void {
     if (this.isOwnerless) return;
     const { process } = acquire;
     const other: Hold = { acquire, token: tokenOf(acquire) };
     const own = this.#held.get(process);
-    // A holder whose lease has expired has not released the lock, but its successor needs a greater token all the same.
+    // A holder whose lease expired never released the lock, but its successor still needs a higher token.
     const expired = [...this.#held.values()].find((hold) => hold !== own && hasNoSmallerToken(hold, other));
     if (own) {
-      if (expired) this.shrunk.push({ hold: expired, other });
+      if (expired) this.nonincreasing.push({ hold: expired, other });
       if ((other.token ?? -Infinity) > (own.token ?? -Infinity)) this.#held.set(process, other);
       return;
     }
     const [hold] = this.#held.values();
     if (hold) this.overlaps.push({ hold, other });
-    if (hold || this.#hasPassedFrom(this.#last, acquire)) this.passedOn.push(acquire);
-    const before = this.#greatest;
+    if (hold || this.#hasPassedFrom(this.#last, acquire)) this.handovers.push(acquire);
+    const before = this.#highest;
     if ((before ?? hold)?.token !== undefined && other.token !== undefined) this.tokens++;
-    // A concurrent acquire may have been granted first, and have expired while its response was on its way.
-    if (before && hasNoSmallerToken(before, other)) this.shrunk.push({ hold: before, other });
-    else if (expired) this.shrunk.push({ hold: expired, other });
+    // A concurrent acquire may have been granted first, and have expired while its response was in flight.
+    if (before && hasNoSmallerToken(before, other)) this.nonincreasing.push({ hold: before, other });
+    else if (expired) this.nonincreasing.push({ hold: expired, other });
     this.#held.set(process, other);
   }
 
@@ -76,7 +75,7 @@ export class Lock {
     hold.release = release;
     this.#last = hold;
     this.#held.delete(release.process);
-    if (hold.token !== undefined && hold.token > (this.#greatest?.token ?? -Infinity)) this.#greatest = hold;
+    if (hold.token !== undefined && hold.token > (this.#highest?.token ?? -Infinity)) this.#highest = hold;
   }
 
   #hasPassedFrom(last: Hold | undefined, acquire: Operation): boolean {
@@ -85,7 +84,7 @@ export class Lock {
   }
 }
 
-/** Returns whether two holds have the same token, or the one that was certainly granted first has the greater one. */
+/** Returns whether two holds have the same token, or the one that was definitely granted first has the higher token. */
 export function hasNoSmallerToken({ acquire, token }: Hold, later: Hold): boolean {
   if (token === undefined || later.token === undefined || token < later.token) return false;
   return token === later.token || acquire.completedIndex < later.acquire.index;
@@ -110,16 +109,16 @@ export function locksOf(operations: readonly Operation[]): readonly Lock[] {
   return [...locks.values()];
 }
 
-/** Returns the acquires that could have been wrong, because another process was known to hold the lock before. */
+/** Returns the acquires that count as evidence for mutual exclusion. */
 export const testedAcquires = (operations: readonly Operation[]): readonly Operation[] =>
-  locksOf(operations).flatMap(({ passedOn }) => passedOn);
+  locksOf(operations).flatMap(({ handovers }) => handovers);
 
-/** Returns the reason why locks say less than they could, if there is one. */
-export function doubtAbout(locks: readonly Lock[]): { readonly why?: string } {
+/** Returns why the check is inconclusive, if it is. */
+export function inconclusiveReason(locks: readonly Lock[]): { readonly why?: string } {
   const released = locks.filter(({ isOwnerless }) => isOwnerless).length;
   if (released === 0) return {};
   return {
-    why: `A process that held nothing released ${released === 1 ? 'a lock' : `each of ${released} locks`}: from then on nobody knows who held it.`,
+    why: `${released === 1 ? 'A lock was' : `${released} locks were`} released by a process that was not the holder, so later holders are unknown.`,
   };
 }
 
@@ -127,10 +126,7 @@ export function doubtAbout(locks: readonly Lock[]): { readonly why?: string } {
 export const isToken = (value: unknown): value is Integer =>
   typeof value === 'number' || typeof value === 'bigint';
 
-/**
- * Returns the fencing token in an acquire's answer, if there is one. An answer that repeats the argument is only an
- * acknowledgement.
- */
+/** Returns the fencing token that an acquire returned. A result that repeats the argument is only an acknowledgment. */
 function tokenOf({ input, output }: Operation): Integer | undefined {
   const token = isMap(output) ? (output['fence'] ?? output['token']) : output;
   return isToken(token) && output !== input ? token : undefined;

@@ -11,18 +11,12 @@ import { monotonicWrites, writesFollowReads } from '../causal/session-writes.js'
 import { eventualVisibility } from '../collection/eventual-visibility.js';
 import { intentionPreservation } from '../collection/intention-preservation.js';
 import { logPrefix } from '../collection/log-prefix.js';
-import { noDoubleBooking } from '../collection/no-double-booking.js';
-import { noResurrection } from '../collection/no-resurrection.js';
-import { ownRow } from '../collection/own-row.js';
+import { totalQueue } from '../collection/queue.js';
 import { recordTotal } from '../collection/record-total.js';
-import { setFull } from '../collection/set-full.js';
-import { setRecency } from '../collection/set-recency.js';
-import { setTotal } from '../collection/set-total.js';
-import { totalQueue } from '../collection/total-queue.js';
-import { uniqueIds } from '../collection/unique-ids.js';
-import { bankTotals } from '../counter/bank-totals.js';
-import { counterBounds } from '../counter/counter-bounds.js';
-import { counterTotal } from '../counter/counter-total.js';
+import { noResurrection, setFull, setRecency, setTotal } from '../collection/set.js';
+import { noDoubleBooking, ownRow, uniqueIds } from '../collection/uniqueness.js';
+import { bankTotals } from '../counter/bank.js';
+import { counterBounds, counterTotal } from '../counter/counter.js';
 import { type DataType, detectDataType } from '../data-types/data-types.js';
 import {
   terryMonotonicReads,
@@ -31,8 +25,7 @@ import {
   terryWritesFollowReads,
 } from '../ground-truth/session-guarantees.js';
 import { strongEventualConsistency } from '../ground-truth/strong-eventual-consistency.js';
-import { fencing } from '../lock/fencing.js';
-import { mutualExclusion } from '../lock/mutual-exclusion.js';
+import { fencing, mutualExclusion } from '../lock/lock.js';
 import { logIsolation, offsetLog } from '../log/checkers.js';
 import { informedOverwrites } from '../register/informed-overwrites.js';
 import { integrity } from '../register/integrity.js';

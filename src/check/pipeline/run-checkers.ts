@@ -19,7 +19,7 @@ import { linearizableObject } from '../object/linearizable-object.js';
 import type { ObjectOptions } from '../object/object-history.js';
 import { registerOperations } from '../register/register-checker.js';
 import { consistentPrefix } from '../session/consistent-prefix.js';
-import type { StalenessOptions } from '../staleness/measure-staleness.js';
+import type { StalenessOptions } from '../staleness/measure.js';
 import { runCustomChecker } from './custom-checkers.js';
 import { checkStronger, type InferenceSettings, inferResults, weakerThan } from './hierarchy.js';
 import { checkerOf, checkers as builtInCheckers, isBuiltIn } from './registry.js';

@@ -27,7 +27,7 @@ import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
 import { isLogTransaction, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
 import { isSameValue } from '../core/values.js';
-import { measureStaleness } from '../staleness/measure-staleness.js';
+import { measureStaleness } from '../staleness/measure.js';
 import { faultEvidence } from './evidence.js';
 import { latticeOf, withoutVariants } from './hierarchy.js';
 import { checksRegisters, type PipelineOptions } from './run-checkers.js';

@@ -1,6 +1,5 @@
 import { defineChecker } from '../../api/checker.js';
-import { dequeuing, draining, enqueuing } from '../collection/queue-items.js';
-import { findQueueDuplicates, findQueueLosses } from '../collection/total-queue.js';
+import { dequeuing, draining, enqueuing, findQueueDuplicates, findQueueLosses } from '../collection/queue.js';
 import { findLogDuplicates, findLogLosses } from '../log/checkers.js';
 import { isLogHistory, logOperations } from '../log/log-history.js';
 

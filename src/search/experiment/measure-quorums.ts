@@ -1,4 +1,4 @@
-import { measureStaleness } from '../../check/staleness/measure-staleness.js';
+import { measureStaleness } from '../../check/staleness/measure.js';
 import type { Operation } from '../../history/operation.js';
 import { pair } from '../../history/pair.js';
 import type { Catalog } from '../../run/catalog.js';

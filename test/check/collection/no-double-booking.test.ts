@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { noDoubleBooking } from '../../../src/check/collection/no-double-booking.js';
+import { noDoubleBooking } from '../../../src/check/collection/uniqueness.js';
 import type { Value } from '../../../src/history/event.js';
 import { type Draft, makeHistory } from '../make-history.js';
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import type { CheckResult } from '../../../src/api/checker.js';
 import { plainText } from '../../../src/base/sentence.js';
-import { noResurrection } from '../../../src/check/collection/no-resurrection.js';
+import { noResurrection } from '../../../src/check/collection/set.js';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/operation.js';

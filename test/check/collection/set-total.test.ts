@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { setTotal } from '../../../src/check/collection/set-total.js';
+import { setTotal } from '../../../src/check/collection/set.js';
 import type { Value } from '../../../src/history/event.js';
 import { type Draft, makeHistory } from '../make-history.js';
 

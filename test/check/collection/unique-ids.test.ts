@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
-import { uniqueIds } from '../../../src/check/collection/unique-ids.js';
+import { uniqueIds } from '../../../src/check/collection/uniqueness.js';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';
 import type { Value } from '../../../src/history/event.js';
 import { type Draft, makeHistory, restrict } from '../make-history.js';

@@ -4,7 +4,7 @@ import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import type { Anomaly } from '../../../src/api/anomaly.js';
 import type { CheckResult } from '../../../src/api/checker.js';
 import { plainText } from '../../../src/base/sentence.js';
-import { counterBounds } from '../../../src/check/counter/counter-bounds.js';
+import { counterBounds } from '../../../src/check/counter/counter.js';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
@@ -47,7 +47,7 @@ describe('counter-bounds', () => {
             { from: 0, to: 4, reason: 'real time' },
             { from: 1, to: 4, reason: 'real time' },
           ],
-          facts: { value: 3, least: 5, most: 5 },
+          facts: { value: 3, min: 5, max: 5 },
         },
       ],
     });
@@ -60,7 +60,7 @@ describe('counter-bounds', () => {
 
   it('rejects a read of more than was added, and describes it', () => {
     const drafts = [add(1, 2, 0, 5), add(2, 3, 6), read(3, 6, 10, 15)];
-    expect(found(...drafts)).toMatchObject([{ operations: [5 - 2], facts: { value: 6, least: 2, most: 5 } }]);
+    expect(found(...drafts)).toMatchObject([{ operations: [5 - 2], facts: { value: 6, min: 2, max: 5 } }]);
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
         "What was read of the counter is out of bounds. At 10 ns client 3 began to read the counter and got 6. All that anybody had begun to add by 15 ns makes at most 5: something was counted that nobody added, or counted twice.",
@@ -109,7 +109,7 @@ describe('counter-bounds', () => {
     });
     expect(found(step(1, 2, 2, 0), step(2, 3, 5, 10), step(3, -1, 4, 20))).toEqual([]);
     expect(found(step(1, 2, 2, 0), step(2, 3, 3, 10))).toMatchObject([
-      { operations: [0, 2], facts: { value: 3, least: 5, most: 5 } },
+      { operations: [0, 2], facts: { value: 3, min: 5, max: 5 } },
     ]);
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import { plainText } from '../../../src/base/sentence.js';
-import { counterTotal } from '../../../src/check/counter/counter-total.js';
+import { counterTotal } from '../../../src/check/counter/counter.js';
 import { type Draft, makeHistory } from '../make-history.js';
 
 function increment(process: number, invoked: number, ended?: number): Draft {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Distributions } from '../../../src/api/staleness.js';
 import { isOlder, registersOf } from '../../../src/check/register/registers.js';
-import { distributions } from '../../../src/check/staleness/distributions.js';
+import { distributions } from '../../../src/check/staleness/measure.js';
 import { arbitraryHistory } from '../arbitrary-history.js';
 import { type Draft, makeHistory, r, w } from '../make-history.js';
 

@@ -1,11 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { registersOf } from '../../../src/check/register/registers.js';
-import { findOrder } from '../../../src/check/staleness/find-order.js';
-import { smallestDelta } from '../../../src/check/staleness/smallest-delta.js';
-import { smallestGamma } from '../../../src/check/staleness/smallest-gamma.js';
-import { smallestK } from '../../../src/check/staleness/smallest-k.js';
-import { type RegisterZones, zonesOf } from '../../../src/check/staleness/zones.js';
+import { findOrder, smallestK } from '../../../src/check/staleness/k-atomicity.js';
+import {
+  type RegisterZones,
+  smallestDelta,
+  smallestGamma,
+  zonesOf,
+} from '../../../src/check/staleness/zones.js';
 import type { History } from '../../../src/history/operation.js';
 import { arbitraryHistory, type Shape } from '../arbitrary-history.js';
 import { makeHistory } from '../make-history.js';

@@ -10,7 +10,7 @@ import {
   staleShares,
 } from '../../../reports/model/staleness.js';
 import type { Staleness } from '../../../src/api/staleness.js';
-import { measureStaleness, type StalenessOptions } from '../../../src/check/staleness/measure-staleness.js';
+import { measureStaleness, type StalenessOptions } from '../../../src/check/staleness/measure.js';
 import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
 function measured(drafts: readonly Draft[], quorum?: StalenessOptions['quorum']): Staleness {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { stalenessSection } from '../../../../reports/html/run/charts.js';
 import type { Staleness } from '../../../../src/api/staleness.js';
 import { stream } from '../../../../src/base/random.js';
-import { measureStaleness } from '../../../../src/check/staleness/measure-staleness.js';
+import { measureStaleness } from '../../../../src/check/staleness/measure.js';
 import { sampleRun } from '../../sample-run.js';
 
 function sectionOf(staleness: Staleness | undefined): string {

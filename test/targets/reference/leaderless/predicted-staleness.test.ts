@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { read, repeated, write } from '../../../../src/api/experiment.js';
 import { stream } from '../../../../src/base/random.js';
-import { missProbability, simulateVisibility } from '../../../../src/check/staleness/prediction.js';
+import { missProbability, simulateVisibility } from '../../../../src/check/staleness/pbs.js';
 import { measureStaleness } from '../../../../src/checkers.js';
 import { pair } from '../../../../src/history/pair.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';

@@ -4,7 +4,7 @@ import { explainAnomaly } from '../../../reports/model/anomalies.js';
 import type { AnomalyKind } from '../../../src/api/anomaly.js';
 import type { CheckResult } from '../../../src/api/checker.js';
 import { plainText } from '../../../src/base/sentence.js';
-import { totalQueue } from '../../../src/check/collection/total-queue.js';
+import { totalQueue } from '../../../src/check/collection/queue.js';
 import { checkersFor } from '../../../src/check/pipeline/registry.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
@@ -58,7 +58,7 @@ describe('total-queue', () => {
         acknowledged: 1,
         taken: 2,
         lost: 0,
-        perhapsLost: 0,
+        possiblyLost: 0,
         duplicated: 0,
         unexpected: 0,
         recovered: 1,
@@ -93,7 +93,7 @@ describe('total-queue', () => {
     expect(check(...two, take(3, null, 20))).toMatchObject({
       holds: false,
       anomalyCount: 1,
-      facts: { lost: 1, perhapsLost: 1 },
+      facts: { lost: 1, possiblyLost: 1 },
     });
     expect(told(...two, take(3, null, 20))).toMatchInlineSnapshot(`
       [

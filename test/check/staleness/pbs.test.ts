@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { stream } from '../../../src/base/random.js';
-import { type Legs, missProbability, simulateVisibility } from '../../../src/check/staleness/prediction.js';
+import { type Legs, missProbability, simulateVisibility } from '../../../src/check/staleness/pbs.js';
 
 const always = (write: number, acknowledgment: number, read: number, response: number): Legs => ({
   write: [write],
