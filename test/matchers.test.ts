@@ -11,7 +11,7 @@ describe('expect(history)', () => {
     expect(fresh).toBeLinearizable();
     expect(stale).not.toBeLinearizable();
     expect(() => expect(stale).toBeLinearizable()).toThrow(
-      /expected the history to satisfy linearizability\n {2}Stale read of x: At .* client 2 began to read x/,
+      /expected the history to satisfy linearizability\n {2}Stale read of x: At .* client 2 began a read of x/,
     );
     expect(() => expect(fresh).not.toBeLinearizable()).toThrow('to violate linearizability, but it does not');
   });
@@ -21,29 +21,29 @@ describe('expect(history)', () => {
     expect(
       makeHistory(w(1, 'x', 1, 0, 5), r(1, 'x', 1, 6, 7), r(1, 'x', 1, 8, 9), r(2, 'x', null, 10, 15)),
     ).toSatisfy('causal', 'session');
-    // No session of it reads what it wrote.
+    // No session reads its own writes.
     expect(() => expect(stale).toSatisfy('causal', 'session')).toThrow(
-      'read-your-writes could not be judged',
+      'read-your-writes could not be checked',
     );
     expect(stale).not.toSatisfy('linearizability');
     expect(() => expect(stale).toSatisfy('causl')).toThrow(/no guarantee "causl".*causal/);
   });
 
-  it(".toSatisfy() a project's own checker", () => {
+  it('.toSatisfy() a custom checker', () => {
     const noReads = defineChecker({
       guarantee: 'no-reads',
       find: ({ operations }) => ({
         checked: operations.length,
         anomalies: operations
           .filter(({ f }) => f === 'read')
-          .map((operation) => ({ operations: [operation], text: 'Somebody read.' })),
+          .map((operation) => ({ operations: [operation], text: 'A client read.' })),
       }),
     });
     expect(makeHistory(w(1, 'x', 1, 0, 5))).toSatisfy(noReads);
     expect(() => expect(makeHistory(w(1, 'x', 1, 0, 5))).toSatisfy(noReads, 'causal')).toThrow(
-      'could not be judged',
+      'could not be checked',
     );
-    expect(() => expect(fresh).toSatisfy('causal', noReads)).toThrow('No reads violated: Somebody read.');
+    expect(() => expect(fresh).toSatisfy('causal', noReads)).toThrow('No reads violated: A client read.');
   });
 
   it('.toSatisfy() events', () => {
@@ -53,7 +53,7 @@ describe('expect(history)', () => {
       { ...about, type: 'ok', time: 1 },
     ] as const;
     expect(events).not.toSatisfy('integrity', { as: 'register', initial: null });
-    expect(() => expect(events).toSatisfy('integrity')).toThrow('do not tell what was read');
+    expect(() => expect(events).toSatisfy('integrity')).toThrow('do not identify a data type');
   });
 
   /** Returns the events of a write, and of a later read of this name that misses it. */
@@ -65,17 +65,17 @@ describe('expect(history)', () => {
       { process: 1, type: 'ok', f, key: 'x', value: null, time: 15 },
     ] as const;
 
-  it('knows the names of operations that `splitbrain check` knows', () => {
+  it('accepts the same operation names as `splitbrain check`', () => {
     expect(() => expect(missedBy('get')).toBeLinearizable()).toThrow("client 1's get x");
   });
 
   it.each([
-    ['no events', [], /could not be judged/],
-    ['operations that nobody knows', missedBy('fetch'), /could not be judged.*fetch/s],
+    ['no events', [], /could not be checked/],
+    ['unknown operations', missedBy('fetch'), /could not be checked.*fetch/s],
     [
-      'no chance to fail',
-      missedBy('read').map((one) => (one.type === 'ok' ? { ...one, type: 'fail' } : one)),
-      /could not be judged/,
+      'no evidence',
+      missedBy('read').map((event) => (event.type === 'ok' ? { ...event, type: 'fail' } : event)),
+      /could not be checked/,
     ],
   ])('fails with %s, also after .not', (_, events, why) => {
     expect(() => expect(events).toBeLinearizable()).toThrow(why);
@@ -83,7 +83,7 @@ describe('expect(history)', () => {
     expect(() => expect(events).toSatisfy('causal')).toThrow(why);
   });
 
-  it('.toSatisfy() a condition, as always', () => {
+  it('.toSatisfy() a predicate, like the built-in matcher', () => {
     expect(3).toSatisfy((value: number) => value > 2);
     expect(() => expect(3).toSatisfy((value: number) => value > 4)).toThrow('to satisfy the condition');
   });

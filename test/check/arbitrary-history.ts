@@ -14,9 +14,8 @@ export interface Shape {
 }
 
 /**
- * Generates small random histories, consistent or not. Every process invokes one operation after the other, each with a
- * random duration. Reads return a value that some write of the history writes to their key, or null, or occasionally
- * one that is never written.
+ * Generates small random histories, which may be inconsistent. Each process runs sequential operations of random
+ * duration. Reads return a value written to their key, null, or occasionally a value that is never written.
  */
 export function arbitraryHistory({
   keys,
@@ -42,7 +41,7 @@ export function arbitraryHistory({
       const values = [null, ...(written.get(key) ?? [])];
       return pick === 40 ? 99 : (values[pick % values.length] ?? null);
     };
-    // An info retires its process, and another replaces it.
+    // An indeterminate operation retires its process, and a new one replaces it.
     const numbers = Array.from({ length: processes }, (_, process) => process);
     const free = new Array<number>(processes).fill(0);
     return steps.map(({ process, kind, key, outcome, pause, duration, picks }, index): Draft => {

@@ -10,7 +10,7 @@ test('docs/verdicts.md lists each guarantee with its meaning', () => {
     name,
     meaning,
   ]);
-  // A sentence says what the prefixes of the levels of isolation mean.
+  // A single sentence covers the strong- variants of the isolation levels.
   const variants = isolationCheckers.filter(({ guarantee }) => guarantee.startsWith('strong-'));
   const documented = checkers.filter((checker) => !(variants as readonly unknown[]).includes(checker));
   expect(rows).toEqual(documented.map(({ guarantee, meaning }) => [guarantee, meaning]));

@@ -31,12 +31,12 @@ export function r(process: number, key: string, value: Value, invoked: number, e
   return { process, f: 'read', key, value, invoked, ended };
 }
 
-/** Returns a read of several keys that returned these values. */
+/** Returns a multi-key read that returned these values. */
 export function m(process: number, value: { [key: string]: Value }, invoked: number, ended: number): Draft {
   return { process, f: 'multi-read', value, invoked, ended };
 }
 
-/** Returns an inspection of the final phase, with the values that a replica says it holds. */
+/** Returns a final inspection of a replica that stores these values. */
 export function inspect(
   node: string,
   values: { [key: string]: Value },

@@ -32,7 +32,7 @@ it('every kind of anomaly has a planted example', () => {
   expect(Object.keys(plantings).sort()).toEqual(kinds.sort());
 });
 
-/** The largest histories take minutes, so they have their turn at night. */
+/** The largest histories take minutes, so only the nightly run uses them. */
 const sizes = [100, 1_000, process.env['SPLITBRAIN_NIGHTLY'] ? 100_000 : 10_000];
 const settings = { minEvidence: 1, maxAnomalies: 5, copies: 3, maxStaleVersions: 1 };
 const everything = { claims: [], guarantees: [] as Guarantee[], ...settings };
@@ -54,7 +54,7 @@ describe.each(sizes)('among %i operations', (operations) => {
       });
       expect(results.filter(({ holds }) => holds === false).map(({ guarantee }) => guarantee)).toEqual([]);
     }
-    for (const guarantee of new Set(Object.values(registerPlantings).map((one) => one.guarantee))) {
+    for (const guarantee of new Set(Object.values(registerPlantings).map((planting) => planting.guarantee))) {
       const { holds, why } = checkerOf(guarantee).check(lawful.history, {
         ...settings,
         groundTruth: lawful.groundTruth,
@@ -81,8 +81,10 @@ describe.each(sizes)('among %i operations', (operations) => {
     },
   );
 
-  // From strict serializability all other levels of isolation follow.
-  const isolation: readonly Guarantee[] = Object.values(isolationPlantings).map((one) => one.guarantee);
+  // Strict serializability implies all other isolation levels.
+  const isolation: readonly Guarantee[] = Object.values(isolationPlantings).map(
+    (planting) => planting.guarantee,
+  );
   const objects = new Set(
     Object.values(ofObjects).map(({ guarantee }) =>
       isolation.includes(guarantee) ? 'strict-serializability' : guarantee,

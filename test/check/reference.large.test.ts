@@ -44,7 +44,7 @@ const snapshots: Shape = {
 };
 const withFinalReads: Shape = { ...oneKey, kinds: ['write', 'write', 'read', 'final read'] };
 
-/** Moves the final reads behind all other operations, and gives them their own processes. */
+/** Moves the final reads after all other operations, and gives them separate processes. */
 function finalLast(drafts: readonly Draft[]): Draft[] {
   return drafts.map((draft) =>
     draft.final
@@ -118,8 +118,8 @@ function compareOn(
 }
 
 /**
- * Generates clients that write x, others that read x and write y, and others that read both, each after the ones
- * before. A missed write is therefore never still to come.
+ * Generates three successive groups of clients: writers of x, clients that read x and write y, and readers of both. A
+ * missed write therefore never lies in the future.
  */
 const relays: fc.Arbitrary<Draft[]> = fc
   .array(
@@ -133,12 +133,12 @@ const relays: fc.Arbitrary<Draft[]> = fc
   )
   .map((steps) => {
     const written = { x: [null] as Value[], y: [null] as Value[] };
-    const at = new Map<number, number>();
+    const nextTime = new Map<number, number>();
     const ordered = [...steps].sort((a, b) => a.stage - b.stage);
     return ordered.map(({ stage, client, kind, pick }, number) => {
       const process = stage * 2 + client;
-      const invoked = at.get(process) ?? stage * 100 + client;
-      at.set(process, invoked + 4);
+      const invoked = nextTime.get(process) ?? stage * 100 + client;
+      nextTime.set(process, invoked + 4);
       if (stage === 0 || (stage === 1 && kind === 0)) {
         const key = stage === 0 ? 'x' : 'y';
         written[key].push(number + 1);
@@ -149,10 +149,10 @@ const relays: fc.Arbitrary<Draft[]> = fc
     });
   });
 
-describe('checkers agree with a brute-force search by the definitions', () => {
+describe('checkers agree with a brute-force search of the definitions', () => {
   it('linearizability, one key', () => compare('linearizability', oneKey, isLinearizable));
   it('linearizability, two keys', () => compare('linearizability', twoKeys, isLinearizable));
-  it('linearizability, reads of several keys', () => compare('linearizability', snapshots, isLinearizable));
+  it('linearizability, multi-key reads', () => compare('linearizability', snapshots, isLinearizable));
   it('regular-register', () => compare('regular-register', oneKey, (all) => isRegular(all)));
   it('safe-register', () => compare('safe-register', oneKey, isSafe));
   it('read-your-writes', () =>
@@ -173,7 +173,7 @@ describe('checkers agree with a brute-force search by the definitions', () => {
     ['causal-memory', isCausalMemory],
     ['causal-convergence', isCausallyConvergent],
     ['sequential-consistency', isSequentiallyConsistent],
-  ] as const)('%s: one key, two keys, and reads of several keys', (guarantee, reference) => {
+  ] as const)('%s: one key, two keys, and multi-key reads', (guarantee, reference) => {
     compare(guarantee, oneKey, reference);
     compare(guarantee, twoKeys, reference);
     compare(guarantee, { ...snapshots, maxOperations: 5 }, reference);
@@ -216,8 +216,8 @@ describe('checkers agree with a brute-force search by the definitions', () => {
   });
 });
 
-describe('guarantees that follow from others', () => {
-  it('a linearizable history keeps every guarantee that follows from it', () => {
+describe('implied guarantees', () => {
+  it('a linearizable history satisfies every implied guarantee', () => {
     fc.assert(
       fc.property(arbitraryHistory(twoKeys), (drafts) => {
         const history = makeHistory(...twoOfAda(drafts));

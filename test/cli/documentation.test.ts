@@ -66,9 +66,9 @@ describe('every documented command ends and shows as the text says', () => {
 
 describe('what a page quotes is what the command prints', () => {
   test.each([
-    ['README.md', '✗ Read your writes violated on', 'demo'],
+    ['README.md', '✗ Read-your-writes violation on', 'demo'],
     ['docs/histories.md', ' FAIL   2 guarantees', 'check examples/histories/bank.edn'],
-    ['docs/histories.md', 'error: The register was read', 'check examples/histories/initial-value.edn'],
+    ['docs/histories.md', 'error: A read of the register', 'check examples/histories/initial-value.edn'],
     ['docs/verdicts.md', 'Key by key\n      ✗', 'check examples/histories/register.jsonl --by key'],
     ['docs/experiments.md', 'SL10a  fencing', 'experiment SL10a --seeds 0'],
   ])('%s: %s', async (page, beginning, command) => {

@@ -14,7 +14,7 @@ const fewSeeds: DocumentedOutcome = { exit: [0, 2] };
 const staleRegister = violated(
   'Client 0 wrote x=2 (acknowledged at 0.115 s). At 0.900 s it read x and got x=1',
 );
-const overtaken = violated('No single order explains the queue');
+const overtaken = violated('Non-linearizable operations on the queue');
 
 const register = 'check examples/histories/register.jsonl';
 const registerCsv = 'check examples/histories/register.csv';
@@ -47,7 +47,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
     'Weakest that fail: Bounded staleness.',
   ),
   [`${register} --by key`]: violated('✗ 1 key: x'),
-  [`${cas} --model cas-register`]: violated('No single order explains the register'),
+  [`${cas} --model cas-register`]: violated('Non-linearizable operations on the register'),
   [`${cas} --model cas-register --initial 0 --timeout 10s --json`]: violated('"valid": false'),
   [`${cas} --model cas-register --initial 0 --json`]: violated('"valid": false'),
   'check examples/histories/write-skew.edn': violated(
@@ -59,9 +59,9 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'report examples/histories/write-skew.edn': { exit: [0, 1] },
   // The run before may have broken a promise.
   'check store/latest --by session --json': { exit: [0, 1] },
-  'check examples/histories/initial-value.edn --initial null': violated('out of thin air'),
+  'check examples/histories/initial-value.edn --initial null': violated('Garbage read'),
   [`${registerCsv} --model register --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --aliases invoke=call,ok=return`]:
-    violated('No single order explains the register'),
+    violated('Non-linearizable operations on the register'),
   [`${registerCsv} --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --aliases invoke=call,ok=return`]:
     violated('Stale read of the register'),
   'check examples/histories/kafka.edn': violated('Duplicate message in log 3'),
@@ -76,16 +76,15 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
     'required guarantees are violated',
   ),
   'test --nodes 3 -o w=2 -o r=2 -o repair=none --workload session --faults partition,kill --seed 2 --require linearizability':
-    violated('New value of x read before the old one'),
+    violated('New-old inversion on x'),
   'test -o order=last-write-wins --workload session --faults clock --seed 3 --require durability': violated(
-    'the acknowledged write is lost',
+    'The acknowledged write was lost',
   ),
   'experiment SL10a': { shows: '✓ At once: stale-read (regular register)' },
   'test --target multi-leader --nodes 3 -o clock=wall --faults clock --seed 1 --require read-your-writes':
     violated('Read your writes violated'),
-  'test --target multi-leader --nodes 3 -o conflicts=last-arrival --seed 1 --require convergence': violated(
-    'Replicas hold different values',
-  ),
+  'test --target multi-leader --nodes 3 -o conflicts=last-arrival --seed 1 --require convergence':
+    violated('Replica divergence'),
   'experiment LL14': { shows: '✓ At once: stale-read (regular register)' },
 
   // The regression is there: nobody has mended the bug.

@@ -52,9 +52,9 @@ describe('check --model', () => {
     const { code, out } = check(etcd.replaceAll('3 2', '1 2'), '--model', 'cas-register');
     expect(code).toBe(1);
     expect(out).toContain('FAIL   A guarantee is violated.');
-    expect(out).toContain('✗ No single order explains the register');
+    expect(out).toContain('✗ Non-linearizable operations on the register');
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
-      'After write 1 the state is 1, and cas [1, 2] → false cannot follow.',
+      'After write 1, the state is 1, in which cas [1, 2] → false cannot occur.',
     );
     // An operation that did not happen has no answer, and here there is no other.
     expect(
@@ -73,7 +73,7 @@ describe('check --model', () => {
     const many = splitbrain('check', 'many.edn.gz', '--model', 'register', '--verbose');
     expect(many.code, out).toBe(1);
     expect(many.out).toMatch(/decided by sequential 19, zones 1\n/);
-    expect(many.out).toContain('✗ No single order explains 13');
+    expect(many.out).toContain('✗ Non-linearizable operations on 13');
   });
 
   test('gives up in time, and says so', () => {
@@ -103,7 +103,7 @@ describe('check --model', () => {
   test('says so when another initial value would do', () => {
     const text = log('0 :invoke :read nil', '0 :ok :read 7');
     expect(check(text, '--model', 'register').out).toContain(
-      'It would be linearizable if it had held 7 at first: say --initial 7 if it did.',
+      'The history is linearizable if the initial value was 7. If so, use --initial 7.',
     );
     const never = log('0 :invoke :read nil', '0 :ok :read 7', '0 :invoke :read nil', '0 :ok :read 8');
     expect(check(never, '--model', 'register').out).not.toContain('--initial');
@@ -121,7 +121,7 @@ describe('check --model', () => {
     const edn = read('0') + read('nil');
     const { code, out } = check(edn, '--model', 'cas-register', '--initial', '0');
     expect(code).toBe(0);
-    expect(out).toContain('1 read that answered null counts as unknown');
+    expect(out).toContain('Treated 1 read of null as unknown');
     expect(check(edn, '--model', 'cas-register', '--initial', '0', '--null-reads', 'value').code).toBe(1);
     expect(check(edn, '--model', 'cas-register').out).not.toContain('counts as unknown');
   });
@@ -181,7 +181,7 @@ describe('check --model', () => {
     [['--model', 'regster'], /Unknown model "regster"\. Available models: register, cas-register/],
     [
       ['--model', 'queue'],
-      /Line 1: the operation write 1 → 1 of process 0 does not fit: the model queue does not know "write"\. queue understands enqueue VALUE, dequeue\. Models that know "write": register/,
+      /Line 1: the operation write 1 → 1 of process 0 does not fit: the model queue does not support "write"\. queue supports enqueue VALUE, dequeue\. Models that support "write": register/,
     ],
     [['--model', 'register', '--format', 'yaml'], /Allowed choices are jsonl, edn, json, csv, jepsen-log/],
     [

@@ -47,12 +47,12 @@ test('its anomaly stands in the report of a history, too', async () => {
 });
 
 test.each([
-  ['no-answer', /checker of no-answer gave a wrong answer: expected an object, got undefined/],
+  ['no-answer', /checker of no-answer returned invalid findings: expected an object, got undefined/],
   ['thrower', /checker of thrower threw an error: TypeError: .*\n +at .*thrower\.ts:3/],
 ])('what is wrong with a checker is said with a right one: %s', async (name, why) => {
   const { err, code } = await splitbrain(['check', 'greetings.jsonl', '--require', `./${name}.ts`], { cwd });
   expect(err).toMatch(why);
-  expect(err).toContain('A right answer');
+  expect(err).toContain('must return an object like');
   expect(code).toBe(254);
 });
 

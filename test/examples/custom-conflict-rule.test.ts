@@ -19,7 +19,7 @@ const run = (words: string) => splitbrain(words.split(' '), { cwd, program });
 test('leaders diverge under a rule that depends on arrival order', async () => {
   const { code, out, err } = await run('test --target ./rule.ts --seed 1');
   expect(code, err).toBe(1);
-  expect(out).toContain('the replicas have not come together.');
+  expect(out).toContain('did not converge.');
 });
 
 test('leaders converge under the commutative rule in the README', async () => {

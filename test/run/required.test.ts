@@ -27,7 +27,7 @@ describe('a guarantee that a run requires', () => {
     expect(without.verdict.valid).toBe(true);
     const { verdict } = await checkSimulated(drawn({ require: ['regular-register'] }), { catalog: builtIn });
     expect(verdict.valid).toBe(false);
-    expect(verdict.reasons[0]).toMatch(/^regular-register was required, but is violated \(\d+ anomal/);
+    expect(verdict.reasons[0]).toMatch(/^regular-register was required but is violated \(\d+ anomal/);
     expect(verdict.results.find(({ guarantee }) => guarantee === 'regular-register')).toMatchObject({
       holds: false,
       claim: { required: true },
@@ -79,7 +79,7 @@ describe('a guarantee that a run requires', () => {
     expect(copies.verdict).toMatchObject({
       valid: 'unknown',
       reasons: [
-        expect.stringMatching(/^write-quorum was required, but could not be judged\. Nobody said how/),
+        expect.stringMatching(/^write-quorum was required but could not be checked\. The number of replicas/),
       ],
     });
     const blind = await checkSimulated(drawn({ require: ['unique-ids'] }), { catalog: builtIn });

@@ -37,6 +37,9 @@ export interface ObjectHistory {
   readonly sourceOf: (operation: TimedOperation<unknown, unknown>) => Operation;
 }
 
+/** The module from which worker threads import `makeModel`. */
+export const modelModule = (): URL => new URL('./make-model.js', import.meta.url);
+
 /** Facts about an object that its history does not contain. */
 export interface ObjectOptions {
   /** The initial value. Default: that of the model. */

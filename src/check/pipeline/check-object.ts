@@ -8,7 +8,7 @@ import { showValue } from '../../history/describe.js';
 import type { History } from '../../history/operation.js';
 import { withIndependentKeys } from '../data-types/normalize.js';
 import { linearizableObject, type SearchedObject } from '../object/linearizable-object.js';
-import { objectHistory, type ObjectOptions } from '../object/object-history.js';
+import { modelModule, objectHistory, type ObjectOptions } from '../object/object-history.js';
 import { checkClaims, request } from './pipeline.js';
 
 /** The model to check against, and the limits of the search. */
@@ -76,7 +76,7 @@ export async function checkObject(
 
 async function search(history: History, check: ObjectCheck): Promise<SearchedObject> {
   const object = objectHistory(history, check.model, check);
-  const module = new URL('./make-model.js', import.meta.url);
+  const module = modelModule();
   const result = await checkInParallel(
     { module, name: 'makeModel', arguments: object.arguments },
     object.operations,

@@ -16,7 +16,7 @@ const shape: Shape = {
   outcomes: ['ok', 'ok', 'ok', 'ok', 'info', 'fail'],
 };
 
-/** Guarantees whose anomalies are contradictions between certain operations, all of which are therefore necessary. */
+/** Guarantees whose counterexamples are minimal: every operation is necessary. */
 const checked: readonly Guarantee[] = [
   'read-your-writes',
   'monotonic-reads',
@@ -34,10 +34,7 @@ const checked: readonly Guarantee[] = [
   'linearizability',
 ];
 
-/**
- * Kinds that involve several keys. What a read of several keys shows of the other keys must be removed together with
- * their writes.
- */
+/** Kinds that involve several keys. Removing a write also requires removing its key from multi-key reads. */
 const restsOnCausality: ReadonlySet<AnomalyKind> = new Set([
   'causality-violation',
   'disordered-memory',
@@ -53,7 +50,7 @@ function kinds(guarantee: Guarantee, history: History): AnomalyKind[] {
 }
 
 describe.each(checked)('witnesses of %s', (guarantee) => {
-  it('prove the anomaly by themselves, and need each of their operations', () => {
+  it('prove the anomaly in isolation, and are minimal', () => {
     let seen = 0;
     fc.assert(
       fc.property(arbitraryHistory(shape), (drafts) => {
@@ -63,7 +60,7 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
           seen++;
           const among = (indexes: readonly number[]): AnomalyKind[] => {
             const chosen = restrict(history, indexes);
-            // A read of several keys stays whole, although the writes of its other keys are not part of the witness.
+            // A multi-key read stays intact, although the writes to its other keys are not part of the witness.
             if (kind === 'prefix-violation' || kind === 'long-fork') {
               return kinds(guarantee, ofKey(chosen, key)).filter(
                 (found) => found === 'prefix-violation' || found === 'long-fork',
@@ -71,7 +68,7 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
             }
             if (!restsOnCausality.has(kind)) return kinds(guarantee, ofKey(chosen, key));
             const operations = selfContained(chosen.operations);
-            return kinds(guarantee, { ...chosen, operations }).filter((one) => restsOnCausality.has(one));
+            return kinds(guarantee, { ...chosen, operations }).filter((kind) => restsOnCausality.has(kind));
           };
           expect(among(operations)).toEqual([kind]);
           for (const left of operations) {
@@ -85,7 +82,7 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
     expect(seen).toBeGreaterThan(20);
   });
 
-  it('name existing operations, and relations among these', () => {
+  it('cite only existing operations, and relate only those', () => {
     fc.assert(
       fc.property(arbitraryHistory(shape), (drafts) => {
         const history = makeHistory(...drafts);
@@ -106,8 +103,7 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
 });
 
 /**
- * Returns the part of a history about one key, with reads of several keys reduced to it. For an anomaly of several keys
- * it returns everything.
+ * Projects a history onto one key, including its multi-key reads. For a multi-key anomaly, returns the whole history.
  */
 function ofKey(history: History, key: string | undefined): History {
   if (key === undefined) return history;

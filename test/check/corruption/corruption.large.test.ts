@@ -126,7 +126,7 @@ const arrivalCorruptions: readonly [
     ],
   ],
   [
-    'invent: a replica holds a value that nobody wrote',
+    'invent: a replica stores a value that was never written',
     [...writeOrder, 'strong-eventual-consistency'],
     (groundTruth) =>
       groundTruth.map((arrival) => (isXAtN2(arrival) ? { ...arrival, holds: GARBAGE } : arrival)),
@@ -170,7 +170,7 @@ describe('registers with ground truth', () => {
 });
 
 describe('liveness', () => {
-  /** Checks 10 s of reads, each by a process of its own, after a partition that healed at the start. */
+  /** Checks 10 s of reads, each by a separate process, after a partition that healed at the start. */
   function holds(change: (read: Draft) => Draft): boolean | 'unknown' {
     const reads = Array.from({ length: 100 }, (_, process): Draft => {
       const read = {
@@ -203,7 +203,7 @@ describe('liveness', () => {
   });
 });
 
-test('every checker has corruptions here, unless its data type has a corruption test of its own', () => {
+test('every checker has corruptions here, unless its data type has a separate corruption test', () => {
   const covered = new Set([
     ...[registers, ...Object.values(objects)].flatMap(({ corruptions }) =>
       corruptions.flatMap(({ violates }) => violates),
@@ -211,7 +211,7 @@ test('every checker has corruptions here, unless its data type has a corruption 
     ...arrivalCorruptions.flatMap(([, violates]) => violates),
     ...Object.keys(terryReads),
     'liveness',
-    // These do not depend on values; run-evidence.test.ts and test/run/evidence.large.test.ts violate them.
+    // These do not depend on values; pipeline/evidence.test.ts and test/run/evidence.large.test.ts violate them.
     'availability',
     'clean-logs',
   ]);

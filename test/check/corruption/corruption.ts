@@ -23,7 +23,7 @@ export interface Position {
   readonly all: readonly Step[];
   readonly before: readonly Step[];
   readonly after: readonly Step[];
-  /** Returns the history in which the step at this position returned another value. */
+  /** Returns the history with a different result for the step at this position. */
   readonly returning: (value: Value) => readonly Step[];
 }
 

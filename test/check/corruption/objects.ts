@@ -66,7 +66,7 @@ const once = (_: Step, { before }: Position): boolean => before.length === 0;
 /** Corruptions of the reads of a collection that only grows. */
 const ofGrowingCollection = (add: string, atEnd: readonly string[]): Corruption[] => [
   ofResult(
-    'invent: a read has an element that nobody added',
+    'invent: a read has an element that was never added',
     ['set-full', 'linearizability'],
     'read',
     (read) => [...listOf(read), GARBAGE],
@@ -87,14 +87,14 @@ const ofGrowingCollection = (add: string, atEnd: readonly string[]): Corruption[
     listOf(read).length > 0 ? listOf(read).slice(0, -1) : undefined,
   ),
   ofFinals(
-    'drop: an element is missing in the end',
+    'drop: an element is missing at the end',
     ['set-full', 'set-recency', ...atEnd],
     acknowledged(add),
     (final, { value }) => without(final, value),
   ),
-  ofFinals('drop: everything is missing in the end', ['set-full', 'set-recency', ...atEnd], once, () => []),
+  ofFinals('drop: everything is missing at the end', ['set-full', 'set-recency', ...atEnd], once, () => []),
   ofFinals(
-    'invent: a failed addition is there in the end',
+    'invent: a failed addition is present at the end',
     ['set-full', ...atEnd.slice(0, 1)],
     refused(add),
     (final, { value }) => [...listOf(final), value],
@@ -130,13 +130,13 @@ const growOnlySet: DataType = {
       (final, { value }) => (final.node === 'n2' ? without(final, value) : final.value),
     ),
     ofFinals(
-      'invent: an element that nobody added is there in the end',
+      'invent: an element that was never added is present at the end',
       ['set-full', 'set-total'],
       once,
       (final) => [...listOf(final), GARBAGE],
     ),
     ofFinals(
-      'duplicate: an element is there twice in the end',
+      'duplicate: an element appears twice at the end',
       ['set-full', 'set-total'],
       acknowledged('add'),
       (final, { value }) => [...listOf(final), value],
@@ -160,13 +160,13 @@ const setWithRemovals: DataType = {
   },
   corruptions: [
     ofFinals(
-      'duplicate: a removed element is back in the end',
+      'duplicate: a removed element reappears at the end',
       ['no-resurrection', 'set-total'],
       acknowledged('remove'),
       (final, { value }) => [...listOf(final), value],
     ),
     ofResult(
-      'delay: a removed element is back after a read without it',
+      'delay: a removed element reappears after a read without it',
       ['no-resurrection'],
       'read',
       (read, { before }) => {
@@ -176,7 +176,7 @@ const setWithRemovals: DataType = {
       },
     ),
     ofFinals(
-      'drop: an element that nobody removed is missing in the end',
+      'drop: an element that was never removed is missing at the end',
       ['set-total', 'set-full', 'eventual-visibility'],
       (step, { all }) => step.f === 'add' && listOf(all.at(-1) as Step).includes(step.value),
       (final, { value }) => without(final, value),
@@ -195,10 +195,10 @@ const appendLog: DataType = {
   generate: (random) => growing('append', random),
   corruptions: [
     ...ofGrowingCollection('append', []),
-    ofLogRead('reorder: a read has its entries in another order', (entries) => entries.toReversed()),
+    ofLogRead('reorder: a read has its entries in a different order', (entries) => entries.toReversed()),
     ofLogRead('drop: a read skips the first entry', (entries) => entries.slice(1)),
     ofLogRead('duplicate: a read repeats the first entry', (entries) => [...entries.slice(0, 1), ...entries]),
-    ofLogRead('invent: a read has another first entry', (entries) => [GARBAGE, ...entries.slice(1)]),
+    ofLogRead('invent: a read has a different first entry', (entries) => [GARBAGE, ...entries.slice(1)]),
   ],
 };
 
@@ -378,10 +378,15 @@ const rows: DataType = {
     }),
   corruptions: [
     ofResult('duplicate: an ID is returned again', ['unique-ids'], 'insert', earlierResult('insert')),
-    ofResult('invent: a look-up finds a row that nobody inserted', ['own-row'], 'look-up', ({ value }) => ({
-      ...(value as object),
-      row: GARBAGE,
-    })),
+    ofResult(
+      'invent: a look-up finds a row that was never inserted',
+      ['own-row'],
+      'look-up',
+      ({ value }) => ({
+        ...(value as object),
+        row: GARBAGE,
+      }),
+    ),
     ofResult('delay: a look-up finds the previous row', ['own-row'], 'look-up', ({ value }, { before }) => {
       const previous = successful(before, 'insert').at(-2);
       return previous && { ...(value as object), row: previous.input ?? null };
@@ -477,13 +482,16 @@ const texts: DataType = {
     ofText('drop: a word is missing', survives, (words, step) =>
       words.filter((word) => word !== wordOf(step)),
     ),
-    ofText('duplicate: a word is there twice', survives, (words, step) => [...words, wordOf(step)]),
-    ofText('invent: there is a word that nobody typed', once, (words) => [...words, 'garbage']),
-    ofText('invent: a failed insertion is there', refused('type'), (words, step) => [...words, wordOf(step)]),
+    ofText('duplicate: a word appears twice', survives, (words, step) => [...words, wordOf(step)]),
+    ofText('invent: there is a word that was never typed', once, (words) => [...words, 'garbage']),
+    ofText('invent: a failed insertion is present', refused('type'), (words, step) => [
+      ...words,
+      wordOf(step),
+    ]),
     ofText('reorder: the letters of a word are reversed', survives, (words, step) =>
       words.map((word) => (word === wordOf(step) ? [...word].reverse().join('') : word)),
     ),
-    ofText('delay: an erased word is still there', acknowledged('erase'), (words, { value }) => [
+    ofText('delay: an erased word is still present', acknowledged('erase'), (words, { value }) => [
       ...words,
       value as string,
     ]),
@@ -521,8 +529,8 @@ const records: DataType = {
     return [...steps, ...[...state].flatMap(([key, value]) => finalSteps('get', value, key))];
   },
   corruptions: [
-    ofRecord('drop: a record is missing in the end', 'put', null),
-    ofRecord('invent: a record ends with a value that nobody wrote', 'put', 'garbage'),
+    ofRecord('drop: a record is missing at the end', 'put', null),
+    ofRecord('invent: a record ends with a value that was never written', 'put', 'garbage'),
     {
       name: 'drop: the last overwrite of a record is lost',
       violates: ['record-total', 'linearizability'],
@@ -531,7 +539,7 @@ const records: DataType = {
           ? [...position.before, step, { ...step, input: 'lost', value: 'lost' }, ...position.after]
           : undefined,
     },
-    ofRecord('delay: a deleted record is still there', 'delete', 'value 1'),
+    ofRecord('delay: a deleted record is still present', 'delete', 'value 1'),
   ],
 };
 

@@ -106,7 +106,7 @@ export const registers: DataType = {
     ];
   },
   corruptions: [
-    ofRead('invent: a read returns a value that nobody wrote', everyValue, () => GARBAGE),
+    ofRead('invent: a read returns a value that was never written', everyValue, () => GARBAGE),
     ofRead(
       'invent: a read returns the value of a failed write',
       everyValue,
@@ -175,13 +175,13 @@ export const registers: DataType = {
       replacedBy,
     ),
     ofFinalState(
-      'invent: every node ends with a value that nobody wrote',
+      'invent: every node ends with a value that was never written',
       ['durability', 'write-quorum', 'convergence', 'integrity'],
       NODES,
       () => GARBAGE,
     ),
     ofFinalState(
-      'invent: two nodes end with a value that nobody wrote',
+      'invent: two nodes end with a value that was never written',
       ['write-quorum', 'convergence', 'integrity'],
       ['n2', 'n3'],
       () => GARBAGE,

@@ -3,8 +3,8 @@ import type { History } from '../../../src/history/operation.js';
 import { pair } from '../../../src/history/pair.js';
 
 /**
- * Returns a history in which one operation follows the other. Each line is `process f argument → answer` in EDN. The
- * answer is `fail`, `info` or a value; if absent, it equals the argument.
+ * Returns a sequential history. Each line is `process f argument → result` in EDN. The result is `fail`, `info` or a
+ * value, and defaults to the argument.
  */
 export function fromLines(...lines: readonly string[]): History {
   const text = lines.map((line) => {

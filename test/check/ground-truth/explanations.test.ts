@@ -35,7 +35,7 @@ test('explains replicas that did not converge', () => {
     inspect('n2', {}, 12 * ms, 13 * ms),
   );
   expect(told('convergence', history).sentence).toBe(
-    'After every fault had healed and some quiet had passed, replica n1 held x=1, but replica n2 held x=null: the replicas have not come together.',
+    'After all faults had healed and the quiescence period had passed, replica n1 had x=1, but replica n2 had x=null. The replicas did not converge.',
   );
 });
 

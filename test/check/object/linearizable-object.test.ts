@@ -15,7 +15,7 @@ describe('linearizability of counters', () => {
   const added = (process: number, invoked: number, ended: number): Draft =>
     did('increment', process, 'x', null, invoked, ended);
 
-  it('accepts reads that fit into one order, for each key separately, and 0 before any change', () => {
+  it('accepts linearizable reads of each key, and 0 before the first update', () => {
     const result = check(
       did('read', 9, 'x', null, 0, 1),
       added(1, 0, 30),
@@ -26,7 +26,7 @@ describe('linearizability of counters', () => {
     expect(result).toMatchObject({ holds: true, evidence: { checked: 1 } });
   });
 
-  it('rejects a sum that decreases, which counter-bounds allows while an increment is under way', () => {
+  it('rejects a decreasing sum, which counter-bounds allows during an increment', () => {
     const result = check(
       added(1, 0, 90),
       did('read', 2, 'x', 1, 10, 20),
@@ -40,7 +40,7 @@ describe('linearizability of counters', () => {
     expect(result.anomalies[0]?.operations).toHaveLength(2);
   });
 
-  it('does not judge operations that counters do not have', () => {
+  it('does not check unsupported operations', () => {
     const result = check(added(1, 0, 5), did('append', 1, 'x', 7, 10, 20));
     expect(result).toMatchObject({ holds: 'unknown', anomalies: [] });
     expect(result.why).toContain('append');

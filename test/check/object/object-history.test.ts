@@ -5,7 +5,7 @@ import { objectHistory } from '../../../src/check/object/object-history.js';
 import type { HistoryEvent, Value } from '../../../src/history/event.js';
 import { pair } from '../../../src/history/pair.js';
 
-/** Operations one after the other, as `[process, f, input, output, key]`; an output of `'?'` is an unknown outcome. */
+/** A sequential operation, as `[process, f, input, output, key]`. An output of `'?'` is indeterminate. */
 type Step = readonly [process: number, f: string, input: Value, output?: Value, key?: string];
 
 function historyOf(steps: readonly Step[]) {
@@ -30,7 +30,7 @@ function check(model: string, steps: readonly Step[], initial?: Value, nullReads
   return checkOperations(history.model, history.operations).verdict;
 }
 
-describe('objects accept legal answers, and reject others', () => {
+describe('models accept legal results and reject others', () => {
   test.each<[model: string, accepted: readonly Step[], rejected: readonly Step[]]>([
     [
       'register',
@@ -482,20 +482,20 @@ describe('an initial value', () => {
     expect(check(model, steps)).toBe(false);
   });
 
-  test('is refused if the object cannot have one', () => {
+  test('is rejected if the model takes none', () => {
     expect(() => check('queue', [], 3)).toThrow(
-      /The model queue always begins empty.*register, cas-register/,
+      /The model queue always starts empty.*register, cas-register/,
     );
   });
 });
 
-test('the empty text is the value of a missing key, if a read shows it and it was never written', () => {
+test('a missing key reads as the empty string if a read returns it and it was never written', () => {
   const reads: readonly Step[] = [[0, 'get', null, '', 'k']];
   expect(check('key-value', reads)).toBe(true);
   expect(check('key-value', [...reads, [1, 'put', '', null, 'k']])).toBe(false);
 });
 
-test('a read that answered null has read nothing, or has an unknown result', () => {
+test('a read of null is either a value or an unknown result', () => {
   const steps: readonly Step[] = [
     [0, 'read', null, null],
     [0, 'write', 1],
@@ -507,8 +507,8 @@ test('a read that answered null has read nothing, or has an unknown result', () 
   expect(check('register', [...steps, [1, 'read', null, 2]], 0, 'unknown')).toBe(false);
 });
 
-test('times are positions of events, even if recorded times are equal', () => {
-  const at = (type: 'invoke' | 'ok', index: number, f: string, value: Value): HistoryEvent => ({
+test('times are event indexes, even if the recorded times are equal', () => {
+  const event = (type: 'invoke' | 'ok', index: number, f: string, value: Value): HistoryEvent => ({
     index,
     process: 0,
     type,
@@ -517,10 +517,10 @@ test('times are positions of events, even if recorded times are equal', () => {
     time: 5,
   });
   const history = pair([
-    at('invoke', 0, 'write', 1),
-    at('ok', 1, 'write', 1),
-    at('invoke', 2, 'read', null),
-    at('ok', 3, 'read', null),
+    event('invoke', 0, 'write', 1),
+    event('ok', 1, 'write', 1),
+    event('invoke', 2, 'read', null),
+    event('ok', 3, 'read', null),
   ]);
   const { model, operations, sourceOf } = objectHistory(history, 'register');
   expect(operations.map(({ call, return: end }) => [call, end])).toEqual([
@@ -542,12 +542,12 @@ test('inspections and failed operations do not count', () => {
   ).toBe(true);
 });
 
-test('operations in words name their keys', () => {
+test('descriptions of operations include their keys', () => {
   const { model, operations } = objectHistory(historyOf([[0, 'write', 1, null, 'x']]), 'register');
   expect(operations.map((operation) => describeOperation(model, operation))).toEqual(['x: write 1']);
 });
 
-describe('unfit operations are named', () => {
+describe('errors identify an operation that does not fit', () => {
   test.each<[model: string, steps: readonly Step[], error: RegExp]>([
     [
       'register',
@@ -555,7 +555,7 @@ describe('unfit operations are named', () => {
         [0, 'read', null, 1],
         [3, 'increment', 2],
       ],
-      /^Line 3, index 2: the operation increment 2 → null of process 3 does not fit: the model register does not know "increment"\. register understands read, write VALUE, cas \[EXPECTED, NEW\]\. Models that know "increment": counter\.$/,
+      /^Line 3, index 2: the operation increment 2 → null of process 3 does not fit: the model register does not support "increment"\. register supports read, write VALUE, cas \[EXPECTED, NEW\]\. Models that support "increment": counter\.$/,
     ],
     [
       'register',
@@ -572,20 +572,20 @@ describe('unfit operations are named', () => {
         [0, 'read', null, 1, 'x'],
         [0, 'read', null, 1],
       ],
-      /^Line 3, index 2: .*it names no key, and others do/,
+      /^Line 3, index 2: .*it has no key, but other operations do/,
     ],
-    ['set', [[0, 'read', null, 3]], /^Line 2, index 1: .*expected a list of the elements/],
+    ['set', [[0, 'read', null, 3]], /^Line 2, index 1: .*expected a list as the result/],
     [
       'set',
       [
         [0, 'remove', 3],
         [0, 'read', null, []],
       ],
-      /does not know "remove"/,
+      /does not support "remove"/,
     ],
     ['set', [[0, 'contains', 3, null]], /expected true or false/],
-    ['append-log', [[0, 'read', 'x', []]], /expected a position from 0/],
-    ['append-log', [[0, 'read', null, 'x']], /expected a list of the entries/],
+    ['append-log', [[0, 'read', 'x', []]], /expected a non-negative position/],
+    ['append-log', [[0, 'read', null, 'x']], /expected a list as the result/],
     ['multi-register', [[0, 'txn', [['append', 1, 2]]]], /a list of \[r, KEY, null\] and \[w, KEY, VALUE\]/],
     ['multi-register', [[0, 'read', null, 3]], /a key, or a map of values by key/],
     ['regster', [], /Unknown model "regster"\. Available models: register, cas-register/],

@@ -43,7 +43,7 @@ const samples: Record<string, readonly string[]> = {
 
 test.each(dataTypes.map(({ name }) => name))('no requested name is dropped for data type %s', (as) => {
   const history = fromLines(...(samples[as] ?? []));
-  // A guarantee that holds is requested, too, because its pass is what used to hide a dropped name.
+  // A guarantee that holds is requested, too, because a pass could hide a dropped name.
   const holding = check(history, { as })
     .results.filter(({ holds }) => holds === true)
     .slice(0, 1)
@@ -201,7 +201,7 @@ describe('a mapped name', () => {
 describe('a name without a counterpart', () => {
   const history = fromLines(...(samples['register'] ?? []));
 
-  test('is named, and fails a matcher with and without .not', () => {
+  test('is reported, and fails a matcher with and without .not', () => {
     expect(coverageWords(check(history, { guarantees: ['linearizability', 'serializability'] }))).toEqual([
       'Not checked: serializability.',
     ]);

@@ -63,7 +63,7 @@ describe('verdict.json matches its schema', () => {
   }
 
   test.each(targets.flatMap((target) => workloads.map((workload) => [target.name, workload.name] as const)))(
-    'for %s under %s, with kept and broken promises and too little evidence',
+    'for %s under %s, with satisfied and violated claims and too little evidence',
     async (target, workload) => {
       const verdicts = [
         await verdictOf(`${target}-${workload}-sound`, { target, workload }),
@@ -75,14 +75,14 @@ describe('verdict.json matches its schema', () => {
     60_000,
   );
 
-  test('for bugs that break promises', async () => {
+  test('for bugs that violate claims', async () => {
     const bugs = ['ack-before-quorum', 'read-one', 'no-tie-break', 'fail-on-timeout'];
     const verdicts = [];
     for (const bug of bugs) verdicts.push(await verdictOf(bug, { workload: 'session', bugs: [bug] }));
     expect(verdicts.map((verdict) => verdict?.valid)).toContain(false);
   });
 
-  test('for experiments, which ask for guarantees', async () => {
+  test('for experiments, which request guarantees', async () => {
     for (const experiment of experiments) {
       const plan = scriptedPlan(experiment, builtIn);
       if (!plan) continue;
@@ -91,7 +91,7 @@ describe('verdict.json matches its schema', () => {
     }
   });
 
-  test('for any history, judged by every guarantee', () => {
+  test('for any history, checked against every guarantee', () => {
     const history = makeHistory(w(1, 'x', 1, 0, 10), r(2, 'x', null, 20, 30), r(3, 'x', 9, 40, 50));
     const claims = [
       { guarantee: 'bounded-staleness', because: 'the test says so', maxStaleMs: 1, maxStaleVersions: 1 },
@@ -101,7 +101,7 @@ describe('verdict.json matches its schema', () => {
     const verdict = checkClaims(history, {
       claims,
       guarantees,
-      suspended: [{ fault: 'wipe', guarantees: ['durability'], because: 'what is gone is gone' }],
+      suspended: [{ fault: 'wipe', guarantees: ['durability'], because: 'the data is erased' }],
       minEvidence: 1,
       maxAnomalies: 5,
       quorum: { n: 3, w: 1, r: 1, random: () => 0.5 },
@@ -116,7 +116,7 @@ describe('verdict.json matches its schema', () => {
     );
   });
 
-  test('the schema refuses JSON that is not a verdict', () => {
+  test('the schema rejects JSON that is not a verdict', () => {
     const { success } = verdictSchema.safeParse({ version: 2, valid: true });
     expect(success).toBe(false);
   });

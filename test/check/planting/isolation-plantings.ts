@@ -4,20 +4,22 @@ import type { Value } from '../../../src/history/event.js';
 import type { Operation } from '../../../src/history/operation.js';
 import { insert, type ObjectPlanting } from './object-plantings.js';
 
-/** A planted transaction: its steps, or also its process and the number of later ones that begin before it ends. */
+/**
+ * A planted transaction: its steps, optionally with its process and the number of later transactions that overlap it.
+ */
 type Planted =
   | readonly Value[]
   | { readonly steps: readonly Value[]; readonly process?: number; readonly lasts?: number };
 
-const isList = (one: Planted): one is readonly Value[] => Array.isArray(one);
+const isList = (planted: Planted): planted is readonly Value[] => Array.isArray(planted);
 
-/** Inserts transactions, which happen one after the other if nothing else is said. */
+/** Inserts transactions, which are sequential by default. */
 const transactions = (guarantee: Guarantee, ...inserted: readonly Planted[]): ObjectPlanting => ({
   guarantee,
   spoil(operations, middle) {
     const lasting = new Map<Operation, number>();
-    for (const [at, one] of [...inserted.entries()].reverse()) {
-      const { steps, process = 99 + at, lasts = 0 } = isList(one) ? { steps: one } : one;
+    for (const [position, planted] of [...inserted.entries()].reverse()) {
+      const { steps, process = 99 + position, lasts = 0 } = isList(planted) ? { steps: planted } : planted;
       insert(operations, middle, 'txn', steps, steps, process);
       lasting.set(operations[middle] as Operation, lasts);
     }
@@ -43,7 +45,7 @@ const onRows = (guarantee: Guarantee, ...inserted: readonly (readonly Value[])[]
   },
 });
 
-/** Anomalies of transactions on the lists `a` and `b`, which no others use. */
+/** Anomalies on the lists `a` and `b`, which no other transaction uses. */
 export const isolationPlantings = {
   'aborted-read': {
     guarantee: 'read-committed',

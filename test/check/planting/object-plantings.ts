@@ -4,12 +4,12 @@ import type { Guarantee } from '../../../src/api/checker.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
 
-/** An anomaly that is planted into a history of an object, from the middle on. */
+/** An anomaly to plant in the second half of a history. */
 export interface ObjectPlanting {
   readonly guarantee: Guarantee;
   /**
-   * Changes operations in place; they are renumbered afterwards. May return operations that go on while others run, each with the
-   * number of these.
+   * Changes operations in place; they are renumbered afterward. May return long-running operations, each with the
+   * number of others that it overlaps.
    */
   readonly spoil: (
     operations: Operation[],
@@ -37,12 +37,12 @@ export function plantedObject({ guarantee, spoil }: ObjectPlanting, count: numbe
   return { ...history, operations: numbered, endedAt: 2000 * numbered.length, events: 2 * numbered.length };
 }
 
-/** Returns the first operation of this name from an index on. */
+/** Returns the first operation with this name at or after an index. */
 function find(operations: readonly Operation[], from: number, f: string): number {
   return operations.findIndex((operation, index) => index >= from && operation.f === f);
 }
 
-/** Changes the answer of the first operation of this name from an index on. */
+/** Changes the result of the first operation with this name at or after an index. */
 function answer(
   operations: Operation[],
   from: number,
@@ -87,10 +87,10 @@ export const objectPlantings = {
   'two-holders': {
     guarantee: 'mutual-exclusion',
     spoil(operations, middle) {
-      const at = find(operations, middle, 'acquire') + 1;
-      const { output } = operations[at - 1] as Operation;
-      insert(operations, at, 'acquire', null, (output as number) + 0.5);
-      insert(operations, at + 1, 'release', null, null);
+      const position = find(operations, middle, 'acquire') + 1;
+      const { output } = operations[position - 1] as Operation;
+      insert(operations, position, 'acquire', null, (output as number) + 0.5);
+      insert(operations, position + 1, 'release', null, null);
     },
   },
   'token-not-growing': {

@@ -22,7 +22,7 @@ const reveal = (node: string, key: string, version: number, holds = version) => 
   holds,
 });
 
-/** Anomalies of registers, each with as few operations as prove it. */
+/** Register anomalies, each with a minimal set of operations. */
 export const registerPlantings = {
   'read-your-writes-violation': {
     guarantee: 'read-your-writes',

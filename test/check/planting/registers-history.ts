@@ -14,9 +14,9 @@ const FAULT_TO = 2e9;
 export interface RegisterPlanting {
   /** Operations whose times are hundredths of the time from the middle of the history to its end. */
   readonly drafts: readonly Draft[];
-  /** Values of these keys that the replicas hold at the end, by node; without them, replicas are not inspected. */
+  /** The final values of these keys, by node. If absent, replicas are not inspected. */
   readonly holds?: { readonly [node: string]: { readonly [key: string]: Value } };
-  /** Revelations of replicas, in order, without their times. */
+  /** The ground truth, in order and without times. */
   readonly groundTruth?: readonly Omit<GroundTruthEvent, 'at'>[];
 }
 
@@ -28,9 +28,9 @@ export interface PlantedRegisters {
 }
 
 /**
- * Returns a history of 20 s with a planted anomaly. Half of its operations overlap, and all others satisfy every
- * guarantee, because they result from a real order. Eight processes read and write five keys, one by one or all
- * together. During the first two seconds there is a fault, and some writes fail or have an unknown outcome.
+ * Returns a 20 s history with a planted anomaly. Half of its operations overlap. All but the planted ones are
+ * linearizable by construction. Eight processes read and write five keys, singly or together. During a fault in the
+ * first two seconds, some writes fail or are indeterminate.
  */
 export function plantedRegisters(
   operations: number,
@@ -40,12 +40,12 @@ export function plantedRegisters(
   const spacing = Math.round(DURATION_NS / operations);
   const base = sharedDrafts(operations, seed, spacing);
   const middle = DURATION_NS / 2;
-  const at = (hundredths: number): number => Math.round(middle + hundredths * (DURATION_NS / 200));
+  const timeOf = (hundredths: number): number => Math.round(middle + hundredths * (DURATION_NS / 200));
   const ours = drafts.map((draft): Draft => ({
     ...draft,
     process: draft.process + 10_000_000,
-    invoked: at(draft.invoked),
-    ...(draft.ended !== undefined && { ended: at(draft.ended) }),
+    invoked: timeOf(draft.invoked),
+    ...(draft.ended !== undefined && { ended: timeOf(draft.ended) }),
   }));
   const end = DURATION_NS + 10 * spacing;
   const looks = holds
@@ -61,7 +61,7 @@ export function plantedRegisters(
       faults: [{ id: 'partition-1', kind: 'partition', value: {}, from: 0, to: FAULT_TO }],
     },
     planted: new Set(history.operations.filter(({ process }) => mine.has(process)).map(({ index }) => index)),
-    groundTruth: [...base.groundTruth, ...groundTruth.map((one, turn) => ({ ...one, at: end + turn }))],
+    groundTruth: [...base.groundTruth, ...groundTruth.map((event, turn) => ({ ...event, at: end + turn }))],
   };
 }
 
@@ -74,10 +74,7 @@ interface Lawful {
 
 const drawn = new Map<string, Lawful>();
 
-/**
- * Draws the operations once for all anomalies that are planted into them, because drawing takes half the time of a test
- * with many operations.
- */
+/** Generates the operations once for all planted anomalies, because that takes half the time of a large test. */
 function sharedDrafts(operations: number, seed: string, spacing: number): Lawful {
   const name = `${operations} ${seed}`;
   const lawful = drawn.get(name) ?? lawfulDrafts(operations, seed, spacing);
@@ -88,13 +85,13 @@ function sharedDrafts(operations: number, seed: string, spacing: number): Lawful
 function lawfulDrafts(operations: number, seed: string, spacing: number): Lawful {
   const { unit } = stream(seed, 'lawful');
   const content: { [key: string]: Value } = {};
-  // Each unknown outcome begins another session, and a client can only have a limited number.
+  // Each indeterminate operation starts a new session, and a client's sessions are limited.
   const unknown = Math.min(0.2, 200 / operations);
   const numbers = Array.from({ length: PROCESSES }, (_, process) => process);
   const groundTruth: GroundTruthEvent[] = [];
   const drafts = Array.from({ length: operations }, (_, turn): Draft => {
     const place = turn % PROCESSES;
-    // It takes effect at its turn, and begins and ends up to three turns away from it.
+    // It takes effect at its turn, and is invoked and completes up to three turns away.
     const now = turn * spacing;
     const [invoked, ended] = [
       now - Math.floor(unit() * 3 * spacing),

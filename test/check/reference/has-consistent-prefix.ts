@@ -2,8 +2,8 @@ import type { Operation } from '../../../src/history/operation.js';
 import { effectiveWrites, isPossible, orders, precedes, readsOf } from './orders.js';
 
 /**
- * Returns whether a history has a consistent prefix, by definition: for some order of all writes, every read of several
- * keys returns the state after one of its prefixes. The order respects real time; a write has taken effect once it was
+ * Returns whether a history has a consistent prefix, by definition: for some order of all writes, every multi-key
+ * read returns the state after a prefix. The order respects real time, and a write has taken effect once it was
  * acknowledged or read.
  */
 export function hasConsistentPrefix(operations: readonly Operation[]): boolean {

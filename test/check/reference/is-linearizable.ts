@@ -1,10 +1,7 @@
 import type { Operation } from '../../../src/history/operation.js';
 import { effectiveWrites, orders, precedes, readsOf } from './orders.js';
 
-/**
- * Returns whether each key is linearizable, by definition: some order of all operations respects real time and makes
- * every read right.
- */
+/** Returns whether each key is linearizable, by definition: some legal order of all operations respects real time. */
 export function isLinearizable(operations: readonly Operation[]): boolean {
   const keys = new Set(
     [...readsOf(operations), ...operations.filter(({ f }) => f === 'write')].map(({ key }) => key),

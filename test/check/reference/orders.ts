@@ -40,7 +40,7 @@ export function* effectiveWrites(operations: readonly Operation[]): Generator<re
   }
 }
 
-/** Returns acknowledged reads; a read of several keys becomes one read for each of them. */
+/** Returns the successful reads. A multi-key read becomes one read per key. */
 export function readsOf(operations: readonly Operation[]): Operation[] {
   return operations.flatMap((operation) => {
     if (operation.type !== 'ok') return [];

@@ -1,9 +1,7 @@
 import type { Operation } from '../../../src/history/operation.js';
 import { isPossible, orders, readsOf } from './orders.js';
 
-/**
- * The operations of clients, as models of session order use them: writes that took effect, and reads of one key each.
- */
+/** The operations that session-based models use: writes that took effect, and single-key reads. */
 interface Sessions {
   readonly writes: readonly Operation[];
   readonly reads: readonly Operation[];
@@ -54,14 +52,14 @@ const last = (writes: readonly Operation[], read: Operation): Operation | undefi
   writes.filter(({ key }) => key === read.key).at(-1);
 
 /**
- * Returns whether a history is causally consistent: for each read, some order of the writes in its causal past makes it
- * right.
+ * Returns whether a history is causally consistent: each read is legal in some order of the writes in its causal
+ * past.
  */
 export function isCausallyConsistent(operations: readonly Operation[]): boolean {
   const sessions = sessionsOf(operations);
   if (!sessions) return false;
   const { writes, reads, sourceOf, causes } = sessions;
-  if ([...writes, ...reads].some((one) => causes(one, one))) return false;
+  if ([...writes, ...reads].some((op) => causes(op, op))) return false;
   return reads.every((read) => {
     const past = writes.filter((write) => causes(write, read));
     for (const order of orders(past, causes)) if (last(order, read) === sourceOf(read)) return true;
@@ -70,14 +68,14 @@ export function isCausallyConsistent(operations: readonly Operation[]): boolean 
 }
 
 /**
- * Returns whether a history is causally convergent: in one order of all writes, in which causes come first, each read
- * is right among the writes in its past.
+ * Returns whether a history is causally convergent: in one causal order of all writes, each read is legal given the
+ * writes in its past.
  */
 export function isCausallyConvergent(operations: readonly Operation[]): boolean {
   const sessions = sessionsOf(operations);
   if (!sessions) return false;
   const { writes, reads, sourceOf, causes } = sessions;
-  if ([...writes, ...reads].some((one) => causes(one, one))) return false;
+  if ([...writes, ...reads].some((op) => causes(op, op))) return false;
   for (const order of orders(writes, causes)) {
     const isRight = (read: Operation): boolean =>
       last(
@@ -90,14 +88,14 @@ export function isCausallyConvergent(operations: readonly Operation[]): boolean 
 }
 
 /**
- * Returns whether a history has causal memory: for each session, some order of all writes in its causal past, and of
- * its reads, makes these right.
+ * Returns whether a history satisfies causal memory: each session has a legal order of its reads and the writes in
+ * its causal past.
  */
 export function isCausalMemory(operations: readonly Operation[]): boolean {
   const sessions = sessionsOf(operations);
   if (!sessions) return false;
   const { writes, reads, causes } = sessions;
-  if ([...writes, ...reads].some((one) => causes(one, one))) return false;
+  if ([...writes, ...reads].some((op) => causes(op, op))) return false;
   return [...new Set(reads.map(({ process }) => process))].every((process) => {
     const own = reads.filter((read) => read.process === process);
     const known = writes.filter((write) => own.some((read) => causes(write, read)));
@@ -109,18 +107,18 @@ export function isCausalMemory(operations: readonly Operation[]): boolean {
 /** Returns whether each read of an order returns the last write of its key before it. */
 function isRightOrder({ sourceOf }: Sessions, order: readonly Operation[]): boolean {
   return order.every(
-    (one, index) =>
-      one.f === 'write' ||
+    (op, index) =>
+      op.f === 'write' ||
       last(
         order.slice(0, index).filter(({ f }) => f === 'write'),
-        one,
-      ) === sourceOf(one),
+        op,
+      ) === sourceOf(op),
   );
 }
 
 /**
- * Returns whether a history satisfies PRAM: one order of all writes, which keeps each session's own, makes each read
- * right among the writes that its session must have seen. These are its own, those that it read, and the earlier writes
+ * Returns whether a history satisfies PRAM: in one order of all writes that respects session order, each read is
+ * legal given the writes that its session must have seen. Those are its own, the ones it read, and the earlier writes
  * of their sessions.
  */
 export function isPram(operations: readonly Operation[]): boolean {
@@ -128,9 +126,9 @@ export function isPram(operations: readonly Operation[]): boolean {
   if (!sessions) return false;
   const { writes, reads, sourceOf, before } = sessions;
   const mustSee = (read: Operation): Operation[] => {
-    const seen = [read, ...reads.filter((one) => before(one, read))].flatMap((one) => sourceOf(one) ?? []);
+    const seen = [read, ...reads.filter((op) => before(op, read))].flatMap((op) => sourceOf(op) ?? []);
     return writes.filter(
-      (write) => before(write, read) || seen.some((one) => one === write || before(write, one)),
+      (write) => before(write, read) || seen.some((op) => op === write || before(write, op)),
     );
   };
   for (const order of orders(writes, before)) {
@@ -148,10 +146,7 @@ export function isPram(operations: readonly Operation[]): boolean {
   return false;
 }
 
-/**
- * Returns whether a history is sequentially consistent: one order of all operations, which keeps each session's own,
- * makes every read right.
- */
+/** Returns whether a history is sequentially consistent: some legal order of all operations respects session order. */
 export function isSequentiallyConsistent(operations: readonly Operation[]): boolean {
   const sessions = sessionsOf(operations);
   if (!sessions) return false;
@@ -161,9 +156,9 @@ export function isSequentiallyConsistent(operations: readonly Operation[]): bool
 }
 
 /**
- * Checks monotonic writes and writes follow reads, as far as clients can observe them: a client that has read a write,
- * then or before, reads no version that is causally older than what the write's session had `done` before it. Values
- * that were never written are ignored.
+ * Checks monotonic writes and writes follow reads as clients can observe them. Once a client has read a write, it
+ * reads no version causally older than what that write's session had `done` before. Values that were never written
+ * are ignored.
  */
 function seesWhatCameBefore(
   operations: readonly Operation[],
@@ -174,19 +169,19 @@ function seesWhatCameBefore(
     readsOf(operations).filter((read) => isPossible(read, operations)),
   );
   const { reads, sourceOf, before, causes } = sessions;
-  if ([...sessions.writes, ...reads].some((one) => causes(one, one))) return true;
+  if ([...sessions.writes, ...reads].some((op) => causes(op, op))) return true;
   return reads.every((read) => {
-    const seen = [read, ...reads.filter((one) => before(one, read))]
-      .flatMap((one) => sourceOf(one) ?? [])
+    const seen = [read, ...reads.filter((op) => before(op, read))]
+      .flatMap((op) => sourceOf(op) ?? [])
       .filter(({ process }) => process !== read.process);
     const required = seen.flatMap((write) => done(sessions, write)).filter(({ key }) => key === read.key);
     const source = sourceOf(read);
-    return required.every((one) => source !== undefined && !(source !== one && causes(source, one)));
+    return required.every((op) => source !== undefined && !(source !== op && causes(source, op)));
   });
 }
 
 export const keepsMonotonicWrites = (operations: readonly Operation[]): boolean =>
-  seesWhatCameBefore(operations, ({ writes, before }, write) => writes.filter((one) => before(one, write)));
+  seesWhatCameBefore(operations, ({ writes, before }, write) => writes.filter((op) => before(op, write)));
 
 export const keepsWritesFollowReads = (operations: readonly Operation[]): boolean =>
   seesWhatCameBefore(operations, ({ reads, sourceOf, before }, write) =>

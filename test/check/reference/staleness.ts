@@ -54,8 +54,8 @@ export function smallestGammaOf(operations: readonly Operation[]): number {
 }
 
 /**
- * Returns the smallest shift with which a history is linearizable. Linearizability changes only when an end and a
- * beginning meet, and then stays.
+ * Returns the smallest shift that makes a history linearizable. Linearizability is monotonic in the shift, and
+ * changes only where a completion meets an invocation.
  */
 function smallestShift(
   operations: readonly Operation[],

@@ -5,11 +5,11 @@ import { effectiveWrites, isPossible, orders, precedes, readsOf } from './orders
  * Returns whether every order of the writes that respects real time, whichever writes of unknown outcome took effect,
  * puts one value before the other. Choices in which one of the values did not take effect are ignored.
  */
-function alwaysOlder(one: unknown, other: unknown, writes: readonly Operation[]): boolean {
+function alwaysOlder(first: unknown, second: unknown, writes: readonly Operation[]): boolean {
   for (const effective of effectiveWrites(writes)) {
     for (const order of orders(effective, precedes)) {
       const values = [null, ...order.map(({ input }) => input)] as unknown[];
-      const [a, b] = [values.indexOf(one), values.indexOf(other)];
+      const [a, b] = [values.indexOf(first), values.indexOf(second)];
       if (a >= 0 && b >= 0 && a >= b) return false;
     }
   }
@@ -51,10 +51,7 @@ export function keepsReadYourWrites(
   );
 }
 
-/**
- * Returns whether, for each session and key, there is an order of the writes in which the session's reads never go
- * back.
- */
+/** Returns whether each session and key has a write order in which the session's reads are monotonic. */
 export function keepsMonotonicReads(operations: readonly Operation[]): boolean {
   const reads = readsOf(operations);
   if (!reads.every((read) => isPossible(read, operations))) return false;
@@ -79,7 +76,7 @@ export function isSafe(operations: readonly Operation[]): boolean {
   );
 }
 
-/** Returns whether, for each read, an order of all writes and this read respects real time and makes it right. */
+/** Returns whether each read is legal in some order of all writes and that read that respects real time. */
 export function isRegular(
   operations: readonly Operation[],
   matters: (read: Operation) => boolean = () => true,

@@ -18,23 +18,23 @@ const last = (...versions: readonly Value[]): Draft => ({ ...open(9, ...versions
 const holds = (...drafts: readonly Draft[]) =>
   informedOverwrites.check(makeHistory(...drafts), { minEvidence: 1, maxAnomalies: 10 }).holds;
 
-test('accepts saves that replace what was seen, and versions that stay beside each other', () => {
+test('accepts saves that replace a seen version, and sibling versions', () => {
   expect(holds(open(1), save(1, 'a'), open(2, 'a'), save(2, 'b'), last('b'))).toBe(true);
   expect(holds(open(1), save(1, 'a'), save(1, 'b'), last('b'))).toBe(true);
   expect(holds(save(1, 'a'), save(2, 'b'), open(3, 'a', 'b'), save(3, 'ab'), last('ab'))).toBe(true);
 });
 
-test('rejects a save that vanished although nobody who had seen it saved anything', () => {
+test('rejects a save that disappeared although no client that had seen it saved again', () => {
   expect(holds(open(1), open(2), save(1, 'a'), save(2, 'b'), last('b'))).toBe(false);
   expect(holds(save(1, 'a'), last())).toBe(false);
 });
 
-test('does not accuse where a client that had seen it may have saved, or nobody looked in the end', () => {
+test('reports nothing if a client that had seen it may have saved, or if there is no final read', () => {
   expect(holds(save(1, 'a'), open(2, 'a'), save(2, 'b', 'info'), last('c'), save(3, 'c'))).toBe(true);
   expect(holds(save(1, 'a'), save(2, 'b'))).toBe('unknown');
 });
 
-test('does not accuse of a save that ended after the last look, or that a successor may have seen', () => {
+test('ignores a save that completed after the final read, or that a successor process may have seen', () => {
   const during = { ...save(1, 'a'), ended: now + 100 };
   expect(holds(during, save(2, 'b'), last('b'))).not.toBe(false);
   const seen = [save(1, 'a'), open(2, 'a'), draft(2, 'open', null, { type: 'info' })];

@@ -9,7 +9,7 @@ const settings = { minEvidence: 1, maxAnomalies: 20 };
 const check = (...drafts: readonly Draft[]) => convergence.check(makeHistory(...drafts), settings);
 
 describe('convergence', () => {
-  test('holds if all replicas hold the same value at the end', () => {
+  test('holds if all replicas store the same value at the end', () => {
     const result = check(
       w(1, 'x', 1, 0, 5),
       inspect('n1', { x: 1 }, 10, 11),
@@ -18,7 +18,7 @@ describe('convergence', () => {
     expect(result).toMatchObject({ holds: true, evidence: { checked: 2 } });
   });
 
-  test('is violated by two replicas that differ, and by no fewer operations', () => {
+  test('is violated by two replicas that differ, with a minimal counterexample', () => {
     const history = makeHistory(
       w(1, 'x', 1, 0, 5),
       w(2, 'x', 2, 1, 6),
@@ -43,7 +43,7 @@ describe('convergence', () => {
     }
   });
 
-  test('is violated by a replica that does not know a write', () => {
+  test('is violated by a replica that lacks a write', () => {
     expect(check(w(1, 'x', 1, 0, 5), inspect('n1', { x: 1 }, 10, 11), inspect('n2', {}, 12, 13)).holds).toBe(
       false,
     );
@@ -66,11 +66,11 @@ describe('convergence', () => {
     );
   });
 
-  test('is unknown if a node did not say what it holds, unless others already differ', () => {
+  test('is unknown if a node did not report its state, unless others already differ', () => {
     const write = { ...w(1, 'x', 1, 0, 5), node: 'n3' };
     expect(check(write, inspect('n1', { x: 1 }, 10, 11), inspect('n2', { x: 1 }, 12, 13))).toMatchObject({
       holds: 'unknown',
-      why: 'Of n3 nobody knows what they hold in the end.',
+      why: 'The final state of n3 is unknown.',
     });
     expect(check(write, inspect('n1', { x: 1 }, 10, 11), inspect('n2', {}, 12, 13)).holds).toBe(false);
   });
@@ -87,7 +87,7 @@ describe('convergence of objects other than registers', () => {
     ended: invoked + 1,
   });
 
-  test('holds if all replicas hold the same, and is violated by two that do not', () => {
+  test('holds if all replicas agree, and is violated by two that differ', () => {
     const same = [inspect('n1', { x: 2 }, 10, 11), inspect('n2', { x: 2 }, 12, 13)];
     expect(check(increment(1, 0), increment(2, 5), ...same)).toMatchObject({
       holds: true,
@@ -103,15 +103,15 @@ describe('convergence of objects other than registers', () => {
     for (const { operations } of anomalies) expect(operations).toHaveLength(2);
   });
 
-  test('is unknown if a replica has not said what it holds', () => {
+  test('is unknown if a replica did not report its state', () => {
     const only = [inspect('n1', { x: 1 }, 10, 11), inspect('n3', { x: 1 }, 12, 13)];
     expect(check(increment(1, 0), increment(2, 5), ...only)).toMatchObject({
       holds: 'unknown',
-      why: 'Of n2 nobody knows what they hold in the end.',
+      why: 'The final state of n2 is unknown.',
     });
   });
 
-  test('is judged by default if replicas were inspected, and only then', () => {
+  test('is checked by default if and only if replicas were inspected', () => {
     const names = (...drafts: readonly Draft[]): readonly string[] =>
       checkersFor(makeHistory(...drafts)).map(({ guarantee }) => guarantee);
     expect(names(increment(1, 0))).not.toContain('convergence');
@@ -122,7 +122,7 @@ describe('convergence of objects other than registers', () => {
   });
 
   test.each(['counter', 'append-log', 'auto-increment', 'lock', 'statements'])(
-    'is kept by a leader’s followers under faults: %s',
+    'holds for a leader’s followers under faults: %s',
     async (workload) => {
       const settings: RunSettings = {
         ...defaultSettings,
@@ -139,7 +139,7 @@ describe('convergence of objects other than registers', () => {
     },
   );
 
-  test('is violated by statements that every replica executes itself', async () => {
+  test('is violated by statement-based replication', async () => {
     const settings: RunSettings = {
       ...defaultSettings,
       target: 'single-leader',
@@ -157,8 +157,8 @@ describe('convergence of objects other than registers', () => {
   });
 });
 
-describe('a key of which some nodes have no replica', () => {
-  /** The same look, but the node says that other nodes have the key. */
+describe('a key that is not replicated on every node', () => {
+  /** The same inspection, but the node reports that it is not a replica of the key. */
   const elsewhere = (look: Draft, key: string): Draft => ({
     ...look,
     value: { ...(look.value as object), [key]: { elsewhere: true } },
@@ -176,7 +176,7 @@ describe('a key of which some nodes have no replica', () => {
     expect(check(...looks(1)).holds).toBe(false);
   });
 
-  test('also if it is no register', () => {
+  test('even if it is not a register', () => {
     const add: Draft = { process: 1, f: 'add', key: 'x', value: 1, invoked: 0, ended: 5 };
     const looks = (third: readonly number[]) => [
       add,

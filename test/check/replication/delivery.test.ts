@@ -30,7 +30,7 @@ describe.each(['at-least-once', 'total-queue'])('%s', (guarantee) => {
     expect(valid(guarantee, '1 dequeue nil → nil', ...enqueues, '1 dequeue nil → 1')).toBe('unknown');
   });
 
-  test('says how many missing items a timed-out dequeue excused', () => {
+  test('reports how many missing items a timed-out dequeue excused', () => {
     const history = fromLines(...enqueues, '1 dequeue nil → info', '2 drain nil → [2]');
     const { verdict } = checkHistory(history, { guarantees: [guarantee] });
     expect(verdict.valid).toBe(true);

@@ -5,16 +5,16 @@ import { type Draft, inspect, makeHistory, r, w } from '../make-history.js';
 const settings = { minEvidence: 1, maxAnomalies: 10 };
 const check = (...drafts: readonly Draft[]) => durability.check(makeHistory(...drafts), settings);
 const final = (draft: Draft): Draft => ({ ...draft, final: true });
-const at = (node: string, draft: Draft): Draft => ({ ...draft, node });
+const onNode = (node: string, draft: Draft): Draft => ({ ...draft, node });
 
 describe('durability', () => {
   it('rejects a write that every replica has lost', () => {
     const result = check(
-      at('n1', w(1, 'x', 1, 0, 5)),
-      at('n2', w(1, 'x', 2, 10, 15)),
+      onNode('n1', w(1, 'x', 1, 0, 5)),
+      onNode('n2', w(1, 'x', 2, 10, 15)),
       inspect('n1', { x: 1 }, 20, 25),
       inspect('n2', {}, 30, 35),
-      final(at('n1', r(3, 'x', 1, 40, 45))),
+      final(onNode('n1', r(3, 'x', 1, 40, 45))),
     );
     expect(result).toMatchObject({ holds: false, anomalyCount: 1 });
     expect(result.anomalies[0]).toMatchObject({
@@ -33,7 +33,7 @@ describe('durability', () => {
     });
   });
 
-  it('accepts a write that one replica still holds', () => {
+  it('accepts a write that one replica still stores', () => {
     expect(check(w(1, 'x', 1, 0, 5), inspect('n1', {}, 10, 15), inspect('n2', { x: 1 }, 11, 16)).holds).toBe(
       true,
     );
@@ -59,13 +59,13 @@ describe('durability', () => {
     expect(check(w(1, 'x', 1, 0, 5), r(1, 'x', 1, 10, 15))).toMatchObject({ holds: 'unknown' });
   });
 
-  it('is unknown if a replica that may hold the write did not answer', () => {
-    const result = check(at('n2', w(1, 'x', 1, 0, 5)), inspect('n1', {}, 10, 15));
+  it('is unknown if a replica that may store the write did not respond', () => {
+    const result = check(onNode('n2', w(1, 'x', 1, 0, 5)), inspect('n1', {}, 10, 15));
     expect(result.holds).toBe('unknown');
     expect(result.why).toContain('n2');
   });
 
-  it('ignores inspections from before the end of the write', () => {
+  it('ignores inspections that began before the write completed', () => {
     expect(check(final(r(2, 'x', null, 0, 5)), w(1, 'x', 1, 10, 15))).toMatchObject({ holds: 'unknown' });
   });
 });

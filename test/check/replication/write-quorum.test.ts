@@ -12,7 +12,7 @@ const check = (copies: number | undefined, ...drafts: readonly Draft[]) =>
 const acknowledged = [w(1, 'x', 1, 0, 5), w(1, 'x', 2, 10, 15)];
 
 describe('write-quorum', () => {
-  it('rejects a write that fewer replicas hold than promised', () => {
+  it('rejects a write on fewer replicas than claimed', () => {
     const result = check(
       2,
       ...acknowledged,
@@ -31,7 +31,7 @@ describe('write-quorum', () => {
     ]);
   });
 
-  it('accepts a write that the promised number of replicas hold', () => {
+  it('accepts a write on the claimed number of replicas', () => {
     expect(
       check(
         2,
@@ -43,14 +43,14 @@ describe('write-quorum', () => {
     ).toMatchObject({ holds: true, evidence: { checked: 3 } });
   });
 
-  it('accepts replicas that hold a version that is not certainly older', () => {
+  it('accepts replicas whose version is not provably older', () => {
     const concurrent = [w(1, 'x', 1, 0, 20), w(2, 'x', 2, 0, 20)];
     expect(
       check(2, ...concurrent, inspect('n1', { x: 2 }, 30, 35), inspect('n2', { x: 1 }, 40, 45)).holds,
     ).toBe(true);
   });
 
-  it('does not count a replica that holds a failed write as a copy', () => {
+  it('does not count a replica that stores a failed write', () => {
     const failed: Draft = { ...w(2, 'x', 3, 0, 5), type: 'fail' };
     const held = [inspect('n1', { x: 3 }, 20, 25), inspect('n2', { x: 3 }, 30, 35)];
     expect(check(2, failed, w(1, 'x', 2, 10, 15), ...held).anomalies).toMatchObject([
@@ -58,7 +58,7 @@ describe('write-quorum', () => {
     ]);
   });
 
-  it('counts a node that was asked twice once, by its latest answer', () => {
+  it('counts only the last inspection of each node', () => {
     expect(
       check(1, ...acknowledged, inspect('n1', { x: 1 }, 20, 25), inspect('n1', { x: 2 }, 30, 35)).holds,
     ).toBe(true);
@@ -67,13 +67,13 @@ describe('write-quorum', () => {
     ).toBe(false);
   });
 
-  it('is unknown unless every replica was asked', () => {
+  it('is unknown unless every replica was inspected', () => {
     const onN2: Draft = { ...w(2, 'x', 3, 16, 17), node: 'n2' };
     const result = check(2, ...acknowledged, onN2, inspect('n1', {}, 20, 25));
     expect(result).toMatchObject({ holds: 'unknown', why: expect.stringContaining('n2') as string });
     expect(check(2, ...acknowledged)).toMatchObject({
       holds: 'unknown',
-      why: 'No replica was asked in the final phase what it holds.',
+      why: 'No replica was inspected in the final phase.',
     });
   });
 

@@ -42,7 +42,7 @@ describe('consistent-prefix', () => {
     expect(result.anomalies[0]).toMatchObject({ kind: 'long-fork', facts: { snapshots: 2 } });
   });
 
-  it('rejects three snapshots that contradict one another only together', () => {
+  it('rejects three snapshots that are inconsistent only as a group', () => {
     const result = check(
       w(1, 'x', 1, 0, 100),
       w(2, 'y', 1, 0, 100),
@@ -97,7 +97,7 @@ describe('consistent-prefix', () => {
     });
   });
 
-  it('counts each group of contradicting snapshots once, and takes little time for a thousand of them', () => {
+  it('counts each strongly connected component once, and handles a thousand snapshots quickly', () => {
     const drafts: Draft[] = [];
     for (let i = 0; i < 1000; i++) {
       const t = i * 100;
@@ -117,7 +117,7 @@ describe('consistent-prefix', () => {
 
 describe('long forks', () => {
   const keys = ['x', 'y', 'z'];
-  /** Generates what some readers saw of keys that are written once each, during all reads. */
+  /** Generates the observations of readers of keys that are each written once, concurrently with all reads. */
   const arbitrarySights = fc.array(
     fc.record(Object.fromEntries(keys.map((key) => [key, fc.constantFrom(1, null)]))),
     {
@@ -129,13 +129,13 @@ describe('long forks', () => {
   it('are found if two readers each saw the write that the other missed', () => {
     let seen = 0;
     fc.assert(
-      fc.property(arbitrarySights, (sights) => {
-        const misses = (one: number, other: number): boolean =>
-          keys.some((key) => sights[one]?.[key] === null && sights[other]?.[key] === 1);
-        const forks = (one: number, other: number): boolean => misses(one, other) && misses(other, one);
-        const numbers = [...sights.keys()];
+      fc.property(arbitrarySights, (observations) => {
+        const misses = (a: number, b: number): boolean =>
+          keys.some((key) => observations[a]?.[key] === null && observations[b]?.[key] === 1);
+        const forks = (a: number, b: number): boolean => misses(a, b) && misses(b, a);
+        const numbers = [...observations.keys()];
         const forked = numbers.some((number) => numbers.some((other) => forks(number, other)));
-        const drafts = sights.map((sight, number) =>
+        const drafts = observations.map((sight, number) =>
           m(number + 10, sight, 10 * number + 10, 10 * number + 15),
         );
         const writes = keys.map((key, process) => w(process, key, 1, 0, 1000));
@@ -164,12 +164,12 @@ describe('long forks', () => {
 
   it.each([100, 10_000])('are found among %d operations', (count) => {
     const turns = Array.from({ length: count / 4 }, (_, turn): Draft[] => {
-      const at = turn * 100;
+      const time = turn * 100;
       return [
-        w(1, `x${turn}`, 1, at, at + 90),
-        w(2, `y${turn}`, 1, at, at + 90),
-        m(3, { [`x${turn}`]: 1, [`y${turn}`]: null }, at + 10, at + 20),
-        m(4, { [`x${turn}`]: turn === 7 ? null : 1, [`y${turn}`]: 1 }, at + 30, at + 40),
+        w(1, `x${turn}`, 1, time, time + 90),
+        w(2, `y${turn}`, 1, time, time + 90),
+        m(3, { [`x${turn}`]: 1, [`y${turn}`]: null }, time + 10, time + 20),
+        m(4, { [`x${turn}`]: turn === 7 ? null : 1, [`y${turn}`]: 1 }, time + 30, time + 40),
       ];
     }).flat();
     const { anomalyCount, anomalies } = check(...turns);

@@ -73,7 +73,7 @@ test.each(shown)('%s says why no promise counts, if all were suspended', (_where
   const text = render({ ...run, verdict });
   expect(text).toContain('No promise counts in this run');
   expect(text).not.toContain('Nothing was promised');
-  expect(verdict.reasons).toEqual(['All promises are suspended, because the machine was too busy.']);
+  expect(verdict.reasons).toEqual(['All claims are suspended because the machine was too busy.']);
 });
 
 test.each(shown)('%s distinguishes required guarantees from promises', (_where, render) => {

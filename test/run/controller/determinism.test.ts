@@ -124,6 +124,6 @@ test('a probe that the target does not name ends the replica that marks it', asy
   };
   const { events } = await simulate(plan, { ...leaderless, start: careless });
   expect(nodeFailures(pair(events))[0]?.text).toMatch(
-    /crashed by itself at 0\.010 s: There is no probe "no such thing"/,
+    /crashed unexpectedly at 0\.010 s: There is no probe "no such thing"/,
   );
 });

@@ -44,7 +44,7 @@ export function testDocumentedCommands(database: string): void {
         const ended = await splitbrain([...words.split(' '), ...own], { cwd });
         const shown = `${words}\n${ended.err}\n${ended.out}`;
         // No run may violate a claim, and no run with the preventive setting may find the anomaly.
-        expect(ended.out, shown).not.toMatch(/promises? w(as|ere) broken|crashed|broke the protocol/);
+        expect(ended.out, shown).not.toMatch(/promises? w(as|ere) broken|crashed|violated the protocol/);
         if (code === 0) expect(ended.code, shown).not.toBe(1);
         if (ended.code === code) return;
         expect(seed, shown).toBeLessThan(TRIES);

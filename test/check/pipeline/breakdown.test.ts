@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { latticeBreakdown } from '../../src/check/pipeline/breakdown.js';
-import { inspect, m, makeHistory, r, w } from './make-history.js';
+import { latticeBreakdown } from '../../../src/check/pipeline/breakdown.js';
+import { inspect, m, makeHistory, r, w } from '../make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 1 };
 
@@ -19,7 +19,7 @@ describe('the lattice of each key', () => {
     expect(parts[1]?.lattice.weakestBroken).toEqual([]);
   });
 
-  it('divides reads of several keys and inspections of replicas among the keys', () => {
+  it('splits multi-key reads and replica inspections by key', () => {
     const history = makeHistory(
       w(1, 'x', 1, 0, 10),
       w(1, 'y', 1, 20, 30),

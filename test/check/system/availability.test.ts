@@ -8,7 +8,7 @@ import { type Draft, eventsOf } from '../make-history.js';
 const SECOND = 1e9;
 const settings = { minEvidence: 1, maxAnomalies: 20 };
 
-/** Judges operations, with times in seconds, after a partition from 0 to 1 s. */
+/** Checks operations, with times in seconds, after a partition from 0 to 1 s. */
 function check(drafts: readonly Draft[], { healed = true } = {}) {
   const seconds = drafts.map((draft) => ({
     ...draft,
@@ -40,7 +40,7 @@ const read = (process: number, invoked: number, ended: number, over: Partial<Dra
 });
 
 describe('liveness', () => {
-  test('is not judged for histories of other tools, because it is unknown how soon the system should recover', () => {
+  test('does not apply to imported histories, whose expected recovery time is unknown', () => {
     const nemesis = (f: string, index: number) =>
       ({ process: 'nemesis', type: 'info', f, index, value: null, time: index }) as const;
     const write = { process: 0, f: 'write', value: 1 } as const;
@@ -70,8 +70,8 @@ describe('liveness', () => {
     expect(check([read(1, 4, 5, { type: 'info' }), read(2, 5.5, 5.6)]).holds).toBe(true);
   });
 
-  test('is violated if a node never answers for a key, however often it is asked', () => {
-    const tries = [4, 5, 6, 7].map((at, process) => read(process, at, at + 0.9, { type: 'info' }));
+  test('is violated if a node never serves a key despite retries', () => {
+    const tries = [4, 5, 6, 7].map((time, process) => read(process, time, time + 0.9, { type: 'info' }));
     const { holds, anomalies } = check([...tries, read(9, 6.2, 6.3, { node: 'n2' })]);
     expect(holds).toBe(false);
     expect(anomalies).toMatchObject([
@@ -79,7 +79,7 @@ describe('liveness', () => {
     ]);
   });
 
-  test('counts a refusal as no answer, unless the operation may fail', () => {
+  test('counts a rejection as unserved, unless the operation may legitimately fail', () => {
     expect(check([read(1, 4, 4.1, { type: 'fail' }), read(1, 7, 7.1, { type: 'fail' })]).holds).toBe(false);
     const cas = { f: 'cas', value: [1, 2], type: 'fail' } as const;
     expect(check([read(1, 4, 4.1, cas), read(1, 7, 7.1, cas)]).holds).toBe(true);
@@ -89,7 +89,7 @@ describe('liveness', () => {
     expect(check([read(1, 4, 6.5)]).anomalies[0]?.facts).toMatchObject({ attempts: 1, waitedMs: 2500 });
   });
 
-  test('judges a quorum only after it had time to recover from faults that were still being healed', () => {
+  test('checks a quorum only after it has had time to recover from earlier faults', () => {
     const about = (id: string, kind: string, f: string, seconds: number, done?: true) => ({
       process: 'nemesis' as const,
       type: 'info' as const,
@@ -98,12 +98,12 @@ describe('liveness', () => {
       time: seconds * SECOND,
     });
     /**
-     * Only a quorum works from 2 s to 8 s. It answers nothing from 5 s on, and one of its nodes that was killed is back
+     * Only a quorum works from 2 s to 8 s. It serves nothing after 5 s, and one of its nodes that was killed restarts
      * at the given time.
      */
     const checked = (backAt: number) => {
-      const asked = [5, 5.5, 6, 6.5, 7].map((at, process) =>
-        read(process, at * SECOND, (at + 0.4) * SECOND, { type: 'fail' }),
+      const requests = [5, 5.5, 6, 6.5, 7].map((time, process) =>
+        read(process, time * SECOND, (time + 0.4) * SECOND, { type: 'fail' }),
       );
       const events = [
         about('k', 'kill', 'inject', 1),
@@ -111,7 +111,7 @@ describe('liveness', () => {
         about('k', 'kill', 'heal', 1.5),
         about('k', 'kill', 'heal', backAt, true),
         about('m', 'minority', 'heal', 8),
-        ...eventsOf(asked),
+        ...eventsOf(requests),
       ].sort((a, b) => a.time - b.time);
       return liveness.check(pair(events.map((event, index) => ({ ...event, index }))), settings);
     };

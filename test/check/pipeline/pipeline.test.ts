@@ -34,8 +34,8 @@ function withPartition(drafts: readonly Draft[], failed = false): readonly Histo
   return events.map((event, index) => ({ ...event, index }));
 }
 
-describe('judge', () => {
-  it('returns true if the promises hold with evidence', () => {
+describe('checkClaims', () => {
+  it('returns true if the claims hold with evidence', () => {
     const verdict = checkClaims(makeHistory(...fresh), options({ claims: [claim('regular-register')] }));
     expect(verdict).toMatchObject({
       version: 1,
@@ -47,7 +47,7 @@ describe('judge', () => {
     });
   });
 
-  it('can skip guarantees that were not promised', () => {
+  it('can skip unclaimed guarantees', () => {
     const more = {
       claims: [claim('regular-register')],
       guarantees: ['regular-register', 'linearizability'] as const,
@@ -61,13 +61,13 @@ describe('judge', () => {
     expect([some.valid, some.reasons]).toEqual([all.valid, all.reasons]);
   });
 
-  it('returns false if a promise is broken', () => {
+  it('returns false if a claim is violated', () => {
     const verdict = checkClaims(makeHistory(...stale), options({ claims: [claim('regular-register')] }));
     expect(verdict.valid).toBe(false);
-    expect(verdict.reasons).toEqual(['regular-register was promised, but is violated (1 anomaly).']);
+    expect(verdict.reasons).toEqual(['regular-register was claimed but is violated (1 anomaly).']);
   });
 
-  it('does not mention promises if guarantees were only requested', () => {
+  it('does not mention claims if guarantees were only requested', () => {
     const { asked, reasons } = checkClaims(
       makeHistory(...stale),
       options({
@@ -79,7 +79,7 @@ describe('judge', () => {
     expect(asked).toBe(true);
     expect(reasons).toEqual([
       'regular-register is violated (1 anomaly).',
-      expect.stringMatching(/^monotonic-reads could not be judged\. Too little evidence/),
+      expect.stringMatching(/^monotonic-reads could not be checked\. Too little evidence/),
     ]);
   });
 
@@ -95,19 +95,18 @@ describe('judge', () => {
     ]);
   });
 
-  it('returns unknown if there is too little evidence, and says how little', () => {
+  it('returns unknown if there is too little evidence, and reports how much there is', () => {
     const verdict = checkClaims(
       makeHistory(...fresh),
       options({ claims: [claim('regular-register')], minEvidence: 10 }),
     );
     expect(verdict.valid).toBe('unknown');
-    expect(verdict.reasons[0]).toContain('1 reads after an acknowledged write of the key, but 10 are needed');
+    expect(verdict.reasons[0]).toContain('1 reads after an acknowledged write to the key (minimum: 10)');
   });
 
   describe('a guarantee that follows from a stronger one', () => {
     /**
-     * Each read overlaps a write, and no process reads twice or reads its own write, so only few guarantees have
-     * chances.
+     * Each read overlaps a write, and no process reads twice or reads its own write, so few guarantees have evidence.
      */
     const overlapping = Array.from({ length: 12 }, (_, index) => [
       w(100 + index, 'x', index + 1, 10 * index, 10 * index + 6),
@@ -120,7 +119,7 @@ describe('judge', () => {
       'user-read-your-writes',
     ] as const;
 
-    it.each(without)('is kept if that one was kept with enough chances: %s', (guarantee) => {
+    it.each(without)('holds if the stronger one holds with enough evidence: %s', (guarantee) => {
       const claims = [claim('linearizability'), claim(guarantee)];
       const verdict = checkClaims(
         makeHistory(...overlapping),
@@ -134,32 +133,29 @@ describe('judge', () => {
       });
     });
 
-    it.each(without)(
-      'is kept even if the stronger one was neither promised nor requested: %s',
-      (guarantee) => {
-        for (const more of [{ claimedOnly: true }, { requested: true }, {}]) {
-          const verdict = checkClaims(
-            makeHistory(...overlapping),
-            options({ claims: [claim(guarantee)], guarantees: [guarantee], minEvidence: 10, ...more }),
-          );
-          expect(verdict.valid).toBe(true);
-          expect(verdict.results.map((result) => result.guarantee)).toEqual([guarantee]);
-        }
-      },
-    );
+    it.each(without)('holds even if the stronger one was neither claimed nor requested: %s', (guarantee) => {
+      for (const more of [{ claimedOnly: true }, { requested: true }, {}]) {
+        const verdict = checkClaims(
+          makeHistory(...overlapping),
+          options({ claims: [claim(guarantee)], guarantees: [guarantee], minEvidence: 10, ...more }),
+        );
+        expect(verdict.valid).toBe(true);
+        expect(verdict.results.map((result) => result.guarantee)).toEqual([guarantee]);
+      }
+    });
 
-    it('is unknown if the stronger one had too few chances, or was not kept', () => {
+    it('is unknown if the stronger one lacks evidence or is violated', () => {
       const asked = options({ claims: [claim('safe-register')], guarantees: ['safe-register'] });
       const few = checkClaims(makeHistory(...overlapping), { ...asked, minEvidence: 12 });
       expect(few.valid).toBe('unknown');
-      // The last read returns a value that had long been overwritten, while another write is under way.
+      // The last read overlaps a write, and returns a value that was overwritten long before.
       const old = [w(1, 'x', 99, 200, 210), r(2, 'x', 1, 201, 209)];
       expect(checkClaims(makeHistory(...overlapping, ...old), { ...asked, minEvidence: 10 }).valid).toBe(
         'unknown',
       );
     });
 
-    it('stays open if only its own chances count', () => {
+    it('stays undecided if direct evidence is required', () => {
       const verdict = checkClaims(
         makeHistory(...overlapping),
         options({
@@ -172,13 +168,13 @@ describe('judge', () => {
     });
 
     it('is not decided for registers if other objects are linearizable', () => {
-      const add = (process: number, at: number): Draft => ({
+      const add = (process: number, time: number): Draft => ({
         process,
         f: 'increment',
         key: 'x',
         value: null,
-        invoked: at,
-        ended: at + 1,
+        invoked: time,
+        ended: time + 1,
       });
       const history = makeHistory(add(1, 0), r(2, 'x', 1, 2, 3), add(1, 4), r(2, 'x', 2, 5, 6));
       const { results } = checkClaims(
@@ -196,7 +192,7 @@ describe('judge', () => {
     });
   });
 
-  it('never holds without chances, even if no evidence is required', () => {
+  it('never holds without evidence, even if none is required', () => {
     const verdict = checkClaims(
       makeHistory(),
       options({ claims: guarantees.map((name) => claim(name, 1)), guarantees, minEvidence: 0 }),
@@ -216,15 +212,15 @@ describe('judge', () => {
     });
     expect(verdict.results.find(({ guarantee }) => guarantee === 'durability')).toMatchObject({
       holds: 'unknown',
-      why: 'The workload cannot show whether it holds.',
+      why: 'The workload cannot check it.',
     });
   });
 
-  it('returns unknown if no promise could be judged', () => {
+  it('returns unknown if no claim could be checked', () => {
     expect(checkClaims(makeHistory(...fresh), options({})).valid).toBe('unknown');
   });
 
-  it('takes the number of copies from the promise', () => {
+  it('takes the number of replicas from the claim', () => {
     const history = makeHistory(
       w(1, 'x', 1, 0, 5),
       inspect('n1', { x: 1 }, 10, 15),
@@ -236,29 +232,29 @@ describe('judge', () => {
     expect([valid(1), valid(2)]).toEqual([true, false]);
   });
 
-  it('counts the operations that met each kind of fault', () => {
+  it('counts the operations that overlapped each kind of fault', () => {
     const claims = [claim('regular-register')];
     const met = checkClaims(pair(withPartition(fresh)), options({ claims, faultKinds: ['partition'] }));
     expect(met).toMatchObject({ valid: true, faults: [{ kind: 'partition', injected: 1, operations: 2 }] });
   });
 
-  it('returns unknown if no operation was under way during a planned fault, or the fault could not be injected', () => {
+  it('returns unknown if a planned fault overlapped no operation or could not be injected', () => {
     const claims = [claim('regular-register')];
     const faultKinds = ['partition', 'clock'];
     const verdict = checkClaims(pair(withPartition(fresh)), options({ claims, faultKinds }));
     expect(verdict.valid).toBe('unknown');
-    expect(verdict.reasons).toEqual(['Faults of kind clock were planned, but no operation met one.']);
+    expect(verdict.reasons).toEqual(['Faults of kind clock were planned, but none overlapped an operation.']);
     const failed = checkClaims(
       pair(withPartition(fresh, true)),
       options({ claims, faultKinds: ['partition'] }),
     );
     expect(failed).toMatchObject({ valid: 'unknown', faults: [{ injected: 0, operations: 0 }] });
     expect(failed.reasons).toEqual([
-      'Faults of kind partition were planned, but none came to pass: it could not be injected: no. Mend that, or run without them.',
+      'Faults of kind partition were planned, but none was injected: it could not be injected: no. Fix the cause, or run without them.',
     ]);
   });
 
-  it('refuses a history that writes a value twice, or the initial value', () => {
+  it('rejects a history that writes a value twice, or writes the initial value', () => {
     const twice = makeHistory(w(1, 'x', 1, 0, 5), w(2, 'x', 1, 10, 15));
     expect(() => checkClaims(twice, options({}))).toThrow(HistoryError);
     expect(() => checkClaims(twice, options({}))).toThrow(
@@ -270,7 +266,7 @@ describe('judge', () => {
     ).not.toThrow();
   });
 
-  it('refuses results of the wrong form', () => {
+  it('rejects malformed results', () => {
     const nonsense: Draft = { process: 1, f: 'multi-read', value: [1], invoked: 0, ended: 5 };
     expect(() => checkClaims(makeHistory(nonsense), options({}))).toThrow(
       /Line 2, index 1: expected the result of this multi-read/,
@@ -279,7 +275,7 @@ describe('judge', () => {
     expect(() => checkClaims(makeHistory(bare), options({}))).toThrow(/"value"/);
   });
 
-  it('does not judge histories with unknown operations', () => {
+  it('does not check histories with unknown operations', () => {
     const cas: Draft = { process: 1, f: 'cas', key: 'x', value: [1, 2], invoked: 20, ended: 25 };
     const { results } = checkClaims(makeHistory(...fresh, cas), options({ guarantees }));
     expect(results.map(({ holds }) => holds)).toEqual(guarantees.map(() => 'unknown'));
@@ -307,7 +303,7 @@ describe('the registry', () => {
 
   it('lists the alternatives to an unknown name', () => {
     expect(() => guaranteesNamed(['consistency'])).toThrow(
-      /"consistency".*nearest.*consistent-prefix.*causal, read-your-writes/,
+      /"consistency".*Closest.*consistent-prefix.*causal, read-your-writes/,
     );
     expect(() => checkerOf('quorum')).toThrow(/Unknown guarantee "quorum".*read-your-writes/);
   });

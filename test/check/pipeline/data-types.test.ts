@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { HistoryOptions } from '../../src/check/pipeline/ambiguities.js';
-import { checkHistory } from '../../src/check/pipeline/pipeline.js';
-import { fromLines } from './data-types/from-lines.js';
+import type { HistoryOptions } from '../../../src/check/pipeline/ambiguities.js';
+import { checkHistory } from '../../../src/check/pipeline/pipeline.js';
+import { fromLines } from '../data-types/from-lines.js';
 
 /**
- * Judges a history in the form of Jepsen's workloads; each line is a process, an operation, its argument and its
- * answer.
+ * Checks a history in the format of Jepsen's workloads. Each line has a process, an operation, its argument and its
+ * result.
  */
 function check(lines: readonly string[], options?: HistoryOptions) {
   const history = fromLines(
@@ -22,7 +22,7 @@ function check(lines: readonly string[], options?: HistoryOptions) {
   };
 }
 
-describe('judging a history of objects', () => {
+describe('checking each data type', () => {
   const counter = ['0 | add | 2', '1 | add | 3', '2 | read | nil | 5'];
   const bank = [
     '0 | read | nil | {0 7, 1 3}',
@@ -56,7 +56,7 @@ describe('judging a history of objects', () => {
     ['no-resurrection', set],
     ['total-queue', queue],
     ['unique-ids', ids],
-  ])('accepts a history that keeps %s', (guarantee, lines) => {
+  ])('accepts a history that satisfies %s', (guarantee, lines) => {
     const { valid, holds, kinds } = check(lines);
     expect({ valid, kinds }).toEqual({ valid: true, kinds: [] });
     expect(holds).toMatchObject({ [guarantee]: true });
@@ -78,11 +78,11 @@ describe('judging a history of objects', () => {
     ['own-row', 'foreign-row', [...rows, '1 | look-up | nil | {:id 2, :row 70}']],
     ['unique-ids', 'duplicate-id', [...ids, '1 | generate | nil | 7']],
     ['fencing', 'stale-token-accepted', [...lock, '1 | fenced-write | 34', '0 | fenced-write | 33']],
-  ])('rejects what breaks %s: %s', (guarantee, kind, lines) => {
+  ])('rejects a violation of %s: %s', (guarantee, kind, lines) => {
     const { valid, holds, kinds } = check(lines);
     expect(valid).toBe(false);
-    // Money that moves by itself also contradicts every order.
-    expect([...new Set(kinds)].filter((one) => one !== 'non-linearizable')).toEqual([kind]);
+    // A balance that changes without a transfer is also not linearizable.
+    expect([...new Set(kinds)].filter((name) => name !== 'non-linearizable')).toEqual([kind]);
     expect(holds).toMatchObject({ [guarantee]: false });
   });
 

@@ -4,7 +4,7 @@ import type { HistoryEvent } from '../../src/history/event.js';
 
 type Step = readonly [process: number, type: 'invoke' | 'ok', f: string, value?: unknown];
 
-/** Returns, by guarantee, whether the history of these events keeps it. */
+/** Returns whether the history of these events satisfies each guarantee. */
 function held(...steps: readonly Step[]): Record<string, boolean | 'unknown'> {
   const events = steps.map(
     ([process, type, f, value = null], index) =>
@@ -25,9 +25,9 @@ const bankThatShows = (balances: object) =>
     [0, 'ok', 'read', balances],
   );
 
-// Each test is a sentence of "Otherwise than Jepsen" in docs/histories.md.
+// Each test corresponds to a difference from Jepsen that docs/histories.md lists.
 
-test('an element of a set that an overlapping read still showed is stale, not lost', () => {
+test('a set element that an overlapping read still returned is stale, not lost', () => {
   const known: Step[] = [
     [0, 'invoke', 'add', 1],
     [0, 'ok', 'add', 1],
@@ -64,13 +64,13 @@ test.each([
   ['missing', { 0: 20 }, true],
   ['null, and money is lost', { 0: 5, 1: null }, false],
   ['missing, and money is lost', { 0: 5 }, false],
-  ['of an account that nobody mentioned before', { 0: 5, 1: 10, 2: 5 }, true],
-  ['of such an account, and money is made', { 0: 5, 1: 15, 2: 5 }, false],
+  ['in a previously unknown account', { 0: 5, 1: 10, 2: 5 }, true],
+  ['in such an account, and money is created', { 0: 5, 1: 15, 2: 5 }, false],
 ])('a balance that is %s: only the total counts', (_, balances, holds) => {
   expect(bankThatShows(balances)).toMatchObject({ 'bank-totals': holds });
 });
 
-test('a bank that shows old balances together is not linearizable, though its total is right', () => {
+test('a bank that returns a stale snapshot is not linearizable, although its total is correct', () => {
   expect(bankThatShows({ 0: 10, 1: 10 })).toMatchObject({ 'bank-totals': true, linearizability: false });
   expect(bankThatShows({ 0: 5, 1: 15 })).toMatchObject({ 'bank-totals': true, linearizability: true });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { integrity } from '../../src/check/register/integrity.js';
-import { linearizability } from '../../src/check/register/linearizability.js';
-import { regularRegister, safeRegister } from '../../src/check/register/regular-register.js';
-import { type Draft, inspect, m, makeHistory, r, w } from './make-history.js';
+import { integrity } from '../../../src/check/register/integrity.js';
+import { linearizability } from '../../../src/check/register/linearizability.js';
+import { regularRegister, safeRegister } from '../../../src/check/register/regular-register.js';
+import { type Draft, inspect, m, makeHistory, r, w } from '../make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 10 };
 const regular = (...drafts: readonly Draft[]) => regularRegister.check(makeHistory(...drafts), settings);
@@ -11,7 +11,7 @@ const linear = (...drafts: readonly Draft[]) => linearizability.check(makeHistor
 const MS = 1e6;
 
 describe('regular-register', () => {
-  it('rejects a read of an overwritten value, and says how long it had been stale', () => {
+  it('rejects a read of an overwritten value, and reports how stale it was', () => {
     const result = regular(
       w(1, 'x', 1, 0, 5 * MS),
       w(1, 'x', 2, 10 * MS, 20 * MS),
@@ -71,7 +71,7 @@ describe('integrity', () => {
     });
   });
 
-  it('accepts values of writes under way or of unknown outcome', () => {
+  it('accepts values of concurrent and indeterminate writes', () => {
     expect(sound(w(1, 'x', 7, 0), r(2, 'x', 7, 3, 5), inspect('n1', { x: 7 }, 10, 15)).holds).toBe(true);
   });
 
@@ -79,7 +79,7 @@ describe('integrity', () => {
     expect(sound(w(1, 'x', 7, 0, 1), r(2, 'x', null, 3, 5)).holds).toBe('unknown');
   });
 
-  it('distinguishes a number from its text, and compares objects in any order of fields', () => {
+  it('distinguishes numbers from strings, and ignores the order of object fields', () => {
     expect(sound(w(1, 'x', 7, 0, 5), r(1, 'x', '7', 10, 15)).holds).toBe(false);
     expect(sound(w(1, 'x', { a: 1, b: [2] }, 0, 5), r(1, 'x', { b: [2], a: 1 }, 10, 15)).holds).toBe(true);
     expect(sound(w(1, 'x', { a: 1 }, 0, 5), r(1, 'x', { a: 2 }, 10, 15)).holds).toBe(false);
@@ -106,7 +106,7 @@ describe('linearizability', () => {
     ]);
   });
 
-  it('rejects a new value followed by an old one while the write is under way', () => {
+  it('rejects a new-old inversion during a write', () => {
     expect(anomalies(w(1, 'x', 1, 0, 90), r(2, 'x', 1, 10, 20), r(3, 'x', null, 30, 40))).toEqual([
       ['new-old-inversion', [0, 1, 3]],
     ]);
@@ -137,7 +137,7 @@ describe('linearizability', () => {
     expect(linear(w(1, 'x', 1, 0), w(2, 'x', 2, 10, 15), r(2, 'x', 2, 20, 25)).holds).toBe(true);
   });
 
-  it('judges each key separately', () => {
+  it('checks each key separately', () => {
     const storeBuffer = [w(1, 'x', 1, 0, 5), w(2, 'y', 2, 0, 5), r(1, 'y', 2, 10, 15), r(2, 'x', 1, 10, 15)];
     expect(linear(...storeBuffer).holds).toBe(true);
     expect(linear(...storeBuffer, r(3, 'y', null, 20, 25)).anomalies[0]?.key).toBe('y');
@@ -148,7 +148,7 @@ it.each([safeRegister, regularRegister, linearizability])(
   '$guarantee is violated by a stale read, however few anomalies are kept',
   (checker) => {
     const history = makeHistory(w(0, 'x', 1, 0, 1), r(1, 'x', null, 2, 3));
-    // Callers without types may leave the number out.
+    // JavaScript callers may omit the number.
     for (const maxAnomalies of [0, undefined as unknown as number])
       expect(checker.check(history, { minEvidence: 1, maxAnomalies }).holds).toBe(false);
   },

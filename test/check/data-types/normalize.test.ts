@@ -6,7 +6,7 @@ import { fromLines } from './from-lines.js';
 const outputsOf = (...lines: readonly string[]) =>
   asWritesOfTotals(fromLines(...lines)).operations.map(({ output }) => output);
 
-test('each change becomes a read of the total before and a write of the one that it made', () => {
+test('each increment becomes a read of the old total and a write of the new one', () => {
   expect(
     outputsOf('0 txn [[:inc :x 2] [:inc :x 1] [:r :x nil]] → [[:inc :x 2] [:inc :x 1] [:r :x 7]]'),
   ).toEqual([
@@ -25,7 +25,7 @@ test('each change becomes a read of the total before and a write of the one that
   ]);
 });
 
-test('totals are exact at any size, and each key has its own', () => {
+test('totals are exact at any size, and separate for each key', () => {
   const large = 9007199254740993n;
   expect(
     outputsOf(`0 txn [[:inc :x ${large}] [:r :x nil]] → [[:inc :x ${large}] [:r :x ${large + 1n}]]`),
@@ -46,32 +46,35 @@ test('totals are exact at any size, and each key has its own', () => {
   ]);
 });
 
-const one = '0 txn [[:inc :x 1] [:r :x nil]] → [[:inc :x 1] [:r :x 1]]';
+const increment = '0 txn [[:inc :x 1] [:r :x nil]] → [[:inc :x 1] [:r :x 1]]';
 
 test.each([
-  [true, [one, '1 txn [[:r :x nil]] → [[:r :x 1]]']],
-  [true, [one, '1 txn [[:inc :x 1]] → info', '2 txn [[:r :x nil]] → [[:r :x 1]]']],
-  // Somebody read a total that only the transaction of unknown outcome can have made.
-  [false, [one, '1 txn [[:inc :x 1]] → info', '2 txn [[:r :x nil]] → [[:r :x 2]]']],
-  [false, [one, '1 txn [[:inc :x 1]] → info', '2 txn [[:inc :x 1] [:r :x nil]] → [[:inc :x 1] [:r :x 3]]']],
-  // Who changed it did not read it afterwards.
-  [false, [one, '1 txn [[:inc :x 1]]']],
+  [true, [increment, '1 txn [[:r :x nil]] → [[:r :x 1]]']],
+  [true, [increment, '1 txn [[:inc :x 1]] → info', '2 txn [[:r :x nil]] → [[:r :x 1]]']],
+  // A client read a total that only the indeterminate transaction can have produced.
+  [false, [increment, '1 txn [[:inc :x 1]] → info', '2 txn [[:r :x nil]] → [[:r :x 2]]']],
+  [
+    false,
+    [increment, '1 txn [[:inc :x 1]] → info', '2 txn [[:inc :x 1] [:r :x nil]] → [[:inc :x 1] [:r :x 3]]'],
+  ],
+  // The incrementing transaction did not read the total back.
+  [false, [increment, '1 txn [[:inc :x 1]]']],
   [false, ['1 txn [[:r :x nil] [:inc :x 1]] → [[:r :x 0] [:inc :x 1]]']],
-  // The one of unknown outcome may have brought back the total that was read.
-  [false, [one, '1 txn [[:inc :x -1]] → info', '2 txn [[:r :x nil]] → [[:r :x 1]]']],
-  [false, [one, '1 txn [[:inc :x 0]] → info', '2 txn [[:r :x nil]] → [[:r :x 1]]']],
+  // The indeterminate transaction may have restored the total that was read.
+  [false, [increment, '1 txn [[:inc :x -1]] → info', '2 txn [[:r :x nil]] → [[:r :x 1]]']],
+  [false, [increment, '1 txn [[:inc :x 0]] → info', '2 txn [[:r :x nil]] → [[:r :x 1]]']],
   // Fractions are rounded when they are added.
   [false, ['1 txn [[:inc :x 0.5] [:r :x nil]] → [[:inc :x 0.5] [:r :x 0.5]]']],
   [false, ['1 txn [[:inc :x "a"] [:r :x nil]] → [[:inc :x "a"] [:r :x "a"]]']],
-  // Zero may be the first total, or this one.
-  [false, [one, '1 txn [[:inc :x -1] [:r :x nil]] → [[:inc :x -1] [:r :x 0]]']],
-])('totals show who made them: %s', (expected, lines) => {
+  // Zero may be the initial total or this one.
+  [false, [increment, '1 txn [[:inc :x -1] [:r :x nil]] → [[:inc :x -1] [:r :x 0]]']],
+])('totals identify their writes: %s', (expected, lines) => {
   expect(totalsIdentifyWrites(fromLines(...lines))).toBe(expected);
 });
 
-test('a lost update is one, and levels that allow it hold', () => {
+test('a lost update is detected, and levels that allow it hold', () => {
   const history = asWritesOfTotals(
-    fromLines(one, one.replace('0', '1'), '2 txn [[:r :x nil]] → [[:r :x 1]]'),
+    fromLines(increment, increment.replace('0', '1'), '2 txn [[:r :x nil]] → [[:r :x 1]]'),
   );
   const broken = isolationCheckers
     .filter((checker) => checker.check(history, { minEvidence: 0, maxAnomalies: 5 }).holds === false)

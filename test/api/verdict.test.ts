@@ -6,7 +6,7 @@ import type { History } from '../../src/history/operation.js';
 import { pair } from '../../src/history/pair.js';
 import { type Draft, eventsOf, r, w } from '../check/make-history.js';
 
-/** Returns a history of these operations, in which the harness then recorded a failure of node n2. */
+/** Returns a history of these operations, followed by a failure of node n2. */
 function withFailure(drafts: readonly Draft[], kind: string | undefined): History {
   const events = eventsOf(drafts);
   const id = `${kind}-1`;

@@ -34,7 +34,7 @@ const histories: Record<string, readonly string[]> = {
 };
 
 test.each(Object.entries(histories))(
-  'wherever the deadline passes, a result is right or timed out: %s',
+  'whenever the deadline passes, each result is correct or timed out: %s',
   (_, lines) => {
     const history = fromLines(...lines);
     const full = check(history);
@@ -91,7 +91,7 @@ describe('a checker that never returns', () => {
   });
 
   test('fails a matcher with a timeout', () => {
-    expect(() => toSatisfy(stale, endless, { timeoutMs: 20 })).toThrow(/timeout passed/);
+    expect(() => toSatisfy(stale, endless, { timeoutMs: 20 })).toThrow(/timed out/);
   });
 
   test('runs after the built-in checkers', () => {
@@ -129,7 +129,8 @@ test('the checks of single keys stop at the deadline', () => {
 });
 
 test('a search with a model that runs out of time has a timeout as its cause', async () => {
-  // Each pair of swaps leads away from 0 and back. They fit in any order, and only a search shows that none ends with 1.
+  // Each pair of swaps leaves 0 and returns to it. They fit in any order, and only a search shows that none ends with
+  // 1.
   const swaps = Array.from({ length: 40 }, (_, client) => {
     const input = client % 2 === 0 ? [0, 1 + client] : [client, 0];
     return { ...w(client + 1, 'x', input, 2, 9), f: 'cas', input };
@@ -145,7 +146,7 @@ test('a search with a model that runs out of time has a timeout as its cause', a
   expect(verdict.causes).toMatchObject([{ kind: 'timeout' }]);
 });
 
-test('a deadline passes on results and errors, and starts nothing once it has passed', () => {
+test('a deadline propagates results and errors, and starts nothing after it has passed', () => {
   const error = new RangeError('from the work');
   expect(deadlineIn(Infinity).run(() => 7)).toBe(7);
   expect(() =>

@@ -3,7 +3,7 @@ import { inferInitialValues } from '../../../src/check/data-types/initial-values
 import { makeHistory } from '../make-history.js';
 import { type Step, txn } from '../transaction/random-histories.js';
 
-test('what a transaction reads of its own writes is no initial value, also among many steps', () => {
+test('an internal read is not an initial value, even in a long transaction', () => {
   const own = Array.from({ length: 30_000 }, (_, index): readonly Step[] => [
     ['w', 'x', index],
     ['r', 'x', index],

@@ -30,7 +30,7 @@ describe('a history without a plan', () => {
     expect(check(nearlyEmpty, { minSuccess: 0.02 }).valid).toBe(true);
   });
 
-  test('is unknown if nothing succeeded from second 7 of 30 on', () => {
+  test('is unknown if nothing succeeded after second 7 of 30', () => {
     const silent = operations(300, (index) => index < 70);
     expect(check(silent).reasons).toEqual([expect.stringContaining('in the last 23 s')]);
     expect(check(silent, { maxOutageMs: 25_000 }).valid).toBe(true);
@@ -86,6 +86,6 @@ describe('availability', () => {
   test('is given as a fraction or a percentage', () => {
     expect(['0.9', '90%', '99.9%', '1', '0'].map(parseShare)).toEqual([0.9, 0.9, 0.999, 1, 0]);
     for (const text of ['90', '101%', '', 'most', '-1'])
-      expect(() => parseShare(text)).toThrow('Expected a share');
+      expect(() => parseShare(text)).toThrow('Expected a fraction');
   });
 });

@@ -6,7 +6,7 @@ import {
 } from '../../../src/check/data-types/data-types.js';
 import { fromLines } from './from-lines.js';
 
-describe('recognises', () => {
+describe('detects', () => {
   test.each<[string, ...string[]]>([
     ['register', '0 write 1', '1 read nil → 1'],
     ['register', '0 write 1 → fail', '1 read nil → 0'],
@@ -52,50 +52,46 @@ describe('recognises', () => {
   });
 });
 
-describe('does not recognise', () => {
+describe('does not recognize', () => {
   test.each<[string, ...string[]]>([
-    ['I do not know operations named frobnicate.', '0 frobnicate 1', '1 read nil → 1'],
-    ['I do not know operations named frobnicate and strong-read.', '0 frobnicate 1', '1 strong-read nil → 1'],
+    ['Unknown operations: frobnicate.', '0 frobnicate 1', '1 read nil → 1'],
+    ['Unknown operations: frobnicate, strong-read.', '0 frobnicate 1', '1 strong-read nil → 1'],
     [
-      'It has only reads, which do not tell what was read: --as says it, such as --as bank.',
+      'The history has only reads, which do not identify a data type. Choose one with --as, such as --as bank.',
       '1 read nil → 7',
     ],
     [
-      'I know of nothing whose operations are add and read (which answers a list with nulls in it).',
+      'No data type has the operations add, read (returning a list with nulls).',
       '0 add 1',
       '1 read nil → [nil 1]',
     ],
+    ['No data type has the operations write, read (returning a map).', '0 write 1', '1 read nil → {1 1}'],
     [
-      'I know of nothing whose operations are write and read (which answers a map).',
-      '0 write 1',
-      '1 read nil → {1 1}',
-    ],
-    [
-      'I know of nothing whose operations are write and read (which answers a map).',
+      'No data type has the operations write, read (returning a map).',
       '0 write {:x 1}',
       '0 write {:y 2}',
       '1 read nil → {:x 1 :y 2}',
     ],
     [
-      'I know of nothing whose operations are add and read (which answers a list).',
+      'No data type has the operations add, read (returning a list).',
       '0 add [1 2 3]',
       '1 read nil → [1 2 3]',
     ],
     [
-      'I know of nothing whose operations are append and read (which answers a list).',
+      'No data type has the operations append, read (returning a list).',
       '0 append [1 2 3]',
       '1 read nil → [1 2 3]',
     ],
     [
-      'I do not know steps of transactions named push. There are r, read, w, write, append, add, remove, inc, send and poll.',
+      'Unknown transaction steps: push. Available: r, read, w, write, append, add, remove, inc, send, poll.',
       '0 txn [[:push :x 1] [:r :y nil]] → [[:push :x 1] [:r :y 2]]',
     ],
     [
-      'Its transactions have the steps append and w, which are judged only apart: in one history they are w, append, inc, or add and remove.',
+      'The transactions mix the steps append, w. A history must use only one of: w, append, inc, or add and remove.',
       '0 txn [[:append :x 1] [:w :y 1]] → [[:append :x 1] [:w :y 1]]',
       '1 txn [[:r :y nil]] → [[:r :y 1]]',
     ],
-    ['No client did anything: there is nothing to judge.'],
+    ['The history has no client operations.'],
   ])('%s', (why, ...lines) => {
     const history = fromLines(...lines);
     expect(detectDataType(history)).toBeUndefined();
@@ -103,11 +99,11 @@ describe('does not recognise', () => {
   });
 });
 
-test('an unknown subject is an error that lists the known ones', () => {
+test('an unknown data type is an error that lists the available ones', () => {
   expect(() => dataTypeNamed('banks')).toThrow(/Unknown data type "banks".*register.*bank/);
 });
 
-test('a log whose polls return lists of offsets and messages is not taken for a queue', () => {
+test('a log whose polls return lists of offsets and messages is not mistaken for a queue', () => {
   const history = fromLines('0 send "a" → 0', '1 poll nil → [[0 "a"]]');
   expect(detectDataType(history)).toBeUndefined();
   expect(explainUnrecognized(history)).toContain('"messages"');

@@ -15,13 +15,16 @@ describe('accepts', () => {
       'rows written one at a time',
       ['0 write [[:w 0 1]]', '1 read [[:r 0 nil] [:r 1 nil]] → [[:r 0 1] [:r 1 nil]]'],
     ],
-    ['values that come again', ['0 write 1', '0 write 2', '0 write 1', '1 read nil → 1']],
+    ['repeated values', ['0 write 1', '0 write 2', '0 write 1', '1 read nil → 1']],
     ['a compare-and-set', ['0 write 1', '0 cas [1 2]', '1 read nil → 2']],
     [
       'transfers',
       ['0 read nil → {0 9, 1 1}', '1 transfer {:from 0 :to 1 :amount 5}', '0 read nil → {0 4, 1 6}'],
     ],
-    ['a text that is appended to', ['0 put ["x" "a"]', '0 append ["x" "b"]', '1 get ["x" nil] → ["x" "ab"]']],
+    [
+      'a string that is appended to',
+      ['0 put ["x" "a"]', '0 append ["x" "b"]', '1 get ["x" nil] → ["x" "ab"]'],
+    ],
     [
       'a transaction that reads what another wrote',
       ['0 txn [[:w :x 1] [:w :y 1]]', '1 txn [[:r :x nil] [:w :y 2]] → [[:r :x 1] [:w :y 2]]'],
@@ -34,7 +37,7 @@ describe('accepts', () => {
 describe('rejects', () => {
   test.each<[string, readonly string[]]>([
     [
-      'a stale read among values that come again',
+      'a stale read among repeated values',
       ['0 write 1', '0 write 2', '0 write 1', '0 write 3', '1 read nil → 1'],
     ],
     ['a lost element of a set of pairs', ['0 add [0 0]', '1 read nil → []']],
@@ -57,7 +60,7 @@ describe('rejects', () => {
   });
 });
 
-describe('asks what null says where the verdict depends on it', () => {
+describe('asks what null means if the verdict depends on it', () => {
   test.each<[string, readonly string[]]>([
     ['a set', ['0 add "a"', '1 read nil', '1 read nil → ["a"]']],
     ['a set or counter', ['0 add 1', '1 read nil']],
@@ -79,69 +82,64 @@ describe('asks what null says where the verdict depends on it', () => {
     expect(validOf(lines, { nullReads: 'unknown' })).not.toBe(false);
   });
 
-  test('but not where something else is violated, or nothing can be', () => {
+  test('except if there is another violation, or none is possible', () => {
     expect(validOf(['0 add "a"', '1 read nil', '1 read nil → ["b"]'])).toBe(false);
     expect(validOf(['1 read nil', '0 add "a"', '1 read nil → ["a"]'])).toBe(true);
   });
 });
 
-test('a log whose entries stand in another order than they were acknowledged in is not linearizable', () => {
+test('a log whose order differs from the order of acknowledgments is not linearizable', () => {
   expect(validOf(['0 append 1', '0 append 2', '1 read nil → [2 1]'])).toBe(false);
   expect(validOf(['0 append 1', '0 append 2', '1 read nil → [1 2]'])).toBe(true);
 });
 
-test('the read that says what accounts held at first proves nothing', () => {
+test('the read that defines the initial balances is not evidence', () => {
   expect(validOf(['0 transfer {:from 0 :to 1 :amount 5}', '1 read nil → {0 5, 1 15}'])).toBe('unknown');
 });
 
-describe('asks whether pairs are keys with their values', () => {
-  const asked = (lines: readonly string[], options?: HistoryOptions) =>
-    expect(() => validOf(lines, options)).toThrow(
-      /--independent +# .*: nothing is .*violated\n.*--no-independent/,
-    );
+describe('asks whether pairs are keys and values', () => {
+  const expectQuestion = (lines: readonly string[], options?: HistoryOptions) =>
+    expect(() => validOf(lines, options)).toThrow(/--independent +# .*: (PASS|UNKNOWN)\n.*--no-independent/);
 
   test.each<[string, readonly string[]]>([
     ['registers', ['0 write [0 1]', '0 write [1 5]', '1 read nil → [0 1]']],
-    ['registers whose key is asked for', ['0 write ["x" 1]', '0 write ["y" 5]', '1 read "x" → ["x" 1]']],
-    ['values that come again', ['0 write [0 1]', '0 write [1 1]', '0 write [0 1]', '1 read nil → [1 1]']],
-    [
-      'reads without an answer',
-      ['1 read nil → info', '0 write [0 1]', '0 write [1 5]', '1 read nil → [0 1]'],
-    ],
+    ['registers whose reads name the key', ['0 write ["x" 1]', '0 write ["y" 5]', '1 read "x" → ["x" 1]']],
+    ['repeated values', ['0 write [0 1]', '0 write [1 1]', '0 write [0 1]', '1 read nil → [1 1]']],
+    ['indeterminate reads', ['1 read nil → info', '0 write [0 1]', '0 write [1 5]', '1 read nil → [0 1]']],
     ['compare-and-sets', ['0 write [0 1]', '0 cas [0 [1 2]]', '0 write [1 5]', '1 read nil → [0 2]']],
     ['sets', ['0 add [0 1]', '0 add [1 5]', '1 read nil → [0 #{1}]']],
     ['counters', ['0 add [0 1]', '0 add [1 5]', '1 read nil → [0 1]']],
     ['logs', ['0 append [0 1]', '0 append [1 5]', '1 read nil → [0 [1]]']],
   ])('%s', (_, lines) => {
-    asked(lines);
+    expectQuestion(lines);
     expect(validOf(lines, { independent: true })).toBe(true);
     expect(validOf(lines, { independent: false })).toBe(false);
   });
 
   test.each<[string, readonly string[], boolean]>([
-    ['where both readings are right', ['0 write [0 1]', '0 write [1 5]', '1 read nil → [1 5]'], true],
-    ['where both are wrong', ['0 write [0 1]', '0 write [0 2]', '1 read nil → [0 1]'], false],
-    ['where other values are read, too', ['0 write [0 1]', '0 write 5', '1 read nil → [0 1]'], false],
-    ['where only compare-and-sets have pairs', ['0 cas [nil 2]', '0 cas [1 3]'], false],
+    ['if both interpretations pass', ['0 write [0 1]', '0 write [1 5]', '1 read nil → [1 5]'], true],
+    ['if both fail', ['0 write [0 1]', '0 write [0 2]', '1 read nil → [0 1]'], false],
+    ['if other values are read, too', ['0 write [0 1]', '0 write 5', '1 read nil → [0 1]'], false],
+    ['if only compare-and-sets have pairs', ['0 cas [nil 2]', '0 cas [1 3]'], false],
   ])('but not %s', (_, lines, valid) => {
     expect(validOf(lines)).toBe(valid);
   });
 });
 
-test('a register whose compare-and-sets all failed may have values that come again', () => {
+test('a register may repeat values even if every compare-and-set failed', () => {
   const lines = ['0 write 3', '0 write 4', '0 write 3', '0 cas [7 5] → fail'];
   expect(validOf([...lines, '1 read nil → 3'])).toBe(true);
   expect(validOf([...lines, '1 read nil → 4'])).toBe(false);
 });
 
-describe('reads of several keys that contradict one another', () => {
+describe('multi-key reads that contradict each other', () => {
   const held = (lines: readonly string[]) => {
     const { results } = check(fromLines(...lines));
     expect(results.find(({ guarantee }) => guarantee === 'consistent-prefix')?.holds).toBe(false);
     return results.filter(({ holds }) => holds === true).map(({ guarantee }) => guarantee);
   };
 
-  test('fit no single order, though each read by itself does', () => {
+  test('leave total-order guarantees unknown, although each single-key read satisfies them', () => {
     const history = makeHistory(
       w(1, 'x', 1, 0, 100),
       w(2, 'y', 1, 0, 100),
@@ -163,41 +161,39 @@ describe('reads of several keys that contradict one another', () => {
     });
   });
 
-  test('fit no causal order if one lacks what came before', () => {
+  test('leave causal guarantees unknown if one misses an earlier write', () => {
     expect(
       held(['0 txn [[:w 0 1]]', '0 txn [[:w 1 1]]', '1 txn [[:r 0 nil] [:r 1 nil]] → [[:r 0 nil] [:r 1 1]]']),
     ).toEqual(['integrity']);
   });
 });
 
-describe('locks that are acquired with a value', () => {
-  test('have it as their name if several processes give it', () => {
+describe('the argument of a lock operation', () => {
+  test('is the name of the lock if several processes pass it', () => {
     const lines = ['0 acquire 1', '1 acquire 2', '0 release 1', '1 acquire 1'];
     expect(validOf(lines)).toBe(true);
     expect(validOf(['0 acquire 1', '1 acquire 2', '2 acquire 1'])).toBe(false);
     expect(validOf(['0 acquire "a"', '1 acquire "a"'])).toBe(false);
   });
 
-  test('may be one or several if each process gives its own', () => {
+  test('is ambiguous if each process passes a different one', () => {
     const lines = ['0 acquire "a"', '1 acquire "b"'];
-    expect(() => validOf(lines)).toThrow(
-      /--columns key=value .*: nothing .*\n.*--no-independent .*: violated/,
-    );
+    expect(() => validOf(lines)).toThrow(/--columns key=value .*: UNKNOWN\n.*--no-independent .*: FAIL/);
     expect(validOf(lines, { independent: false })).toBe(false);
   });
 });
 
-test('an answer without an id, or with the row itself, gives none', () => {
+test('a result that is null or repeats the row is not an ID', () => {
   expect(validOf(['0 generate nil → nil', '0 generate nil → nil'])).toBe('unknown');
   expect(validOf(['0 insert 1', '0 insert 2'])).toBe('unknown');
   expect(validOf(['0 insert 1', '0 insert 2', '1 read nil → [2]'])).toBe(false);
 });
 
-describe('cannot judge', () => {
+describe('cannot check', () => {
   test.each<[string, readonly string[]]>([
-    ['a history in which all failed', ['0 write 1 → fail', '1 read nil → fail']],
-    ['writes that nobody reads', ['0 write 1', '0 write 2']],
-    ['operations of unknown names', ['0 frobnicate 1']],
+    ['a history in which every operation failed', ['0 write 1 → fail', '1 read nil → fail']],
+    ['writes that are never read', ['0 write 1', '0 write 2']],
+    ['unknown operations', ['0 frobnicate 1']],
   ])('%s', (_, lines) => {
     expect(validOf(lines)).toBe('unknown');
   });
@@ -206,9 +202,9 @@ describe('cannot judge', () => {
 describe('initial values of counters', () => {
   const preloaded = ['1 read nil → 10', '0 add 1', '1 read nil → 11'];
 
-  test('are asked for if the verdict depends on them', () => {
+  test('are ambiguous if the verdict depends on them', () => {
     expect(() => validOf(preloaded)).toThrow(
-      /read as 10 before anybody had changed it.*\n {2}--initial 10 +# it held 10/s,
+      /returned 10 before any client had changed it.*\n {2}--initial 10 +# the initial value was 10/s,
     );
     expect(validOf(preloaded, { initial: 10 })).toBe(true);
     expect(validOf(preloaded, { initial: null })).toBe(false);
@@ -225,8 +221,8 @@ describe('initial values of counters', () => {
 describe('the order of a queue', () => {
   const swapped = ['0 enqueue 1', '0 enqueue 2', '1 dequeue nil → 2', '1 dequeue nil → 1'];
 
-  test('is asked for if items come out in another order', () => {
-    expect(() => checkHistory(fromLines(...swapped))).toThrow(/--as unordered-queue +# in any order/);
+  test('is ambiguous if items are dequeued out of order', () => {
+    expect(() => checkHistory(fromLines(...swapped))).toThrow(/--as unordered-queue +# any order/);
     expect(validOf(swapped, { as: 'queue' })).toBe(false);
     expect(validOf(swapped, { as: 'unordered-queue' })).toBe(true);
   });
@@ -239,12 +235,12 @@ describe('the order of a queue', () => {
 describe('transactions', () => {
   const late = ['0 txn [[:w :x 1] [:w :y 1]]', '1 txn [[:r :x nil] [:w :y 2]] → [[:r :x nil] [:w :y 2]]'];
 
-  test('violate nothing but real time if only their order in time is wrong', () => {
+  test('violate only real-time guarantees if only their real-time order is wrong', () => {
     expect(validOf(late)).toBe(false);
     expect(validOf(late, { guarantees: ['serializability', 'strong-session-serializability'] })).toBe(true);
   });
 
-  test('may have found initial values', () => {
+  test('may read initial values', () => {
     const holding = (value: number) => [
       `0 txn [[:r :x nil]] → [[:r :x ${value}]]`,
       `0 txn [[:r :x nil] [:w :x 1]] → [[:r :x ${value}] [:w :x 1]]`,
@@ -262,18 +258,18 @@ describe('transactions', () => {
 describe('initial values of registers', () => {
   const unwritten = ['1 read nil → 0', '0 write 1', '1 read nil → 1'];
 
-  test('are asked for if the verdict depends on them', () => {
+  test('are ambiguous if the verdict depends on them', () => {
     const ask = (): unknown => checkHistory(fromLines(...unwritten));
     expect(ask).toThrow(AmbiguousHistoryError);
     expect(ask).toThrow(
-      /register was read as 0 before anybody wrote that.*\n {2}--initial 0 +# it held 0.*\n {2}--initial null/s,
+      /register returned 0 before any client wrote that value.*\n {2}--initial 0 +# the initial value was 0.*\n {2}--initial null/s,
     );
     expect(validOf(unwritten, { initial: 0 })).toBe(true);
     expect(validOf(unwritten, { initial: null })).toBe(false);
     expect(validOf(unwritten, { preloaded: true })).toBe(true);
   });
 
-  test('are asked for if values are written repeatedly, or a compare-and-set found them', () => {
+  test('are ambiguous if values repeat, or if a compare-and-set observed them', () => {
     expect(() => validOf(['1 cas [0 1]', '0 write 0', '1 read nil → 0'])).toThrow(AmbiguousHistoryError);
     expect(validOf(['1 cas [0 1]', '0 write 0', '1 read nil → 0'], { initial: 0 })).toBe(true);
   });
@@ -284,7 +280,7 @@ describe('initial values of registers', () => {
     expect(validOf(keyed, { preloaded: true })).toBe('unknown');
   });
 
-  test('are no reason to say that a guarantee holds', () => {
+  test('do not make a guarantee hold', () => {
     const { results } = check(fromLines('0 write 2', '0 read nil → 3', '0 read nil → 2'));
     const holds = (name: string) => results.find(({ guarantee }) => guarantee === name)?.holds;
     expect(holds('read-your-writes')).toBe(false);
@@ -298,14 +294,14 @@ describe('initial values of registers', () => {
   });
 });
 
-test('guarantees that a history cannot show are unknown, not errors', () => {
+test('guarantees that do not apply to a history are unknown, not errors', () => {
   const failed = makeHistory({ ...w(0, 'x', 1, 0, 5), type: 'fail' }, r(1, 'x', null, 6, 7));
   const verdict = check(failed, { guarantees });
   expect(verdict.valid).toBe('unknown');
   expect(verdict.results.map(({ guarantee }) => guarantee)).toEqual(guarantees);
 });
 
-test('names the recognised subject of a history, and uses another if told to', () => {
+test('reports the detected data type, which can be overridden', () => {
   const ambiguous = fromLines('0 add 1', '1 read nil → fail');
   expect(checkHistory(ambiguous).verdict.dataType?.name).toBe('counter');
   expect(checkHistory(ambiguous, { as: 'set' }).verdict.dataType?.name).toBe('set');
@@ -315,7 +311,7 @@ test('sets in registers are equal in any order', () => {
   expect(validOf(['0 write #{2 1}', '1 read nil → #{1 2}'])).toBe(true);
 });
 
-test('transactions on lists show their isolation', () => {
+test('list transactions are checked for isolation', () => {
   expect(validOf(['0 txn [[:append :x 1]]', '0 txn [[:r :x nil]] → [[:r :x []]]'])).toBe(false);
   expect(validOf(['0 txn [[:append :x 1]]', '0 txn [[:r :x nil]] → [[:r :x [1]]]'])).toBe(true);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { monotonicReads } from '../../src/check/session/monotonic-reads.js';
-import { readYourWrites, userReadYourWrites } from '../../src/check/session/read-your-writes.js';
-import { type Draft, m, makeHistory, r, w } from './make-history.js';
+import { monotonicReads } from '../../../src/check/session/monotonic-reads.js';
+import { readYourWrites, userReadYourWrites } from '../../../src/check/session/read-your-writes.js';
+import { type Draft, m, makeHistory, r, w } from '../make-history.js';
 
 const settings = { minEvidence: 1, maxAnomalies: 10 };
 const ryw = (...drafts: readonly Draft[]) => readYourWrites.check(makeHistory(...drafts), settings);
@@ -29,7 +29,7 @@ describe('read-your-writes', () => {
     ]);
   });
 
-  it('also rejects it in a read of several keys', () => {
+  it('also rejects it in a multi-key read', () => {
     expect(ryw(w(1, 'x', 1, 0, 5), m(1, { x: null, y: null }, 10, 15)).holds).toBe(false);
   });
 
@@ -48,7 +48,7 @@ describe('read-your-writes', () => {
     expect(ryw({ ...w(1, 'x', 1, 0, 5), type: 'info' }, r(2, 'x', null, 10, 15)).holds).toBe('unknown');
   });
 
-  it('orders operations of the same time by their events', () => {
+  it('orders simultaneous operations by event index', () => {
     expect(ryw(w(1, 'x', 1, 0, 5), r(1, 'x', null, 5.5, 5.5)).holds).toBe(false);
   });
 });
@@ -96,9 +96,9 @@ describe('user-read-your-writes', () => {
   });
 
   it('accepts concurrent writes of two devices in either order', () => {
-    const [one, other] = [of('ada', w(1, 'x', 1, 0, 10)), of('ada', w(2, 'x', 2, 5, 15))];
+    const [first, second] = [of('ada', w(1, 'x', 1, 0, 10)), of('ada', w(2, 'x', 2, 5, 15))];
     for (const value of [1, 2])
-      expect(userRyw(one, other, of('ada', r(3, 'x', value, 20, 25))).holds).toBe(true);
+      expect(userRyw(first, second, of('ada', r(3, 'x', value, 20, 25))).holds).toBe(true);
   });
 
   it('uses the newest write of all devices, whichever was acknowledged last', () => {
@@ -106,10 +106,10 @@ describe('user-read-your-writes', () => {
     expect(userRyw(...writes, of('ada', r(1, 'x', 2, 50, 55))).holds).toBe(false);
   });
 
-  it('judges histories with users', () => {
-    const suits = (...drafts: readonly Draft[]) => userReadYourWrites.appliesTo?.(makeHistory(...drafts));
-    expect(suits(w(1, 'x', 1, 0, 5))).toBe(false);
-    expect(suits(w(1, 'x', 1, 0, 5), of('ada', r(2, 'x', 1, 10, 15)))).toBe(true);
+  it('applies only to histories with users', () => {
+    const applies = (...drafts: readonly Draft[]) => userReadYourWrites.appliesTo?.(makeHistory(...drafts));
+    expect(applies(w(1, 'x', 1, 0, 5))).toBe(false);
+    expect(applies(w(1, 'x', 1, 0, 5), of('ada', r(2, 'x', 1, 10, 15)))).toBe(true);
   });
 });
 
@@ -155,7 +155,7 @@ describe('monotonic-reads', () => {
     });
   });
 
-  it('has no chance to fail while a session has only read the initial value', () => {
+  it('has no evidence while a session has read only the initial value', () => {
     expect(mr(r(1, 'x', null, 0, 5), r(1, 'x', null, 10, 15)).evidence.checked).toBe(0);
   });
 });

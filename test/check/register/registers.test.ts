@@ -8,7 +8,7 @@ const values = fc.oneof(
   fc.constantFrom<Value>(null, true, '1', '[1]', 0.5, -0, [1], { a: 1 }),
 );
 
-test('values find their items as in a map of their JSON', () => {
+test('ByValue behaves like a map keyed by JSON', () => {
   fc.assert(
     fc.property(fc.array(values, { maxLength: 30 }), (all) => {
       const [byValue, byText] = [new ByValue<number>(), new Map<string, number>()];

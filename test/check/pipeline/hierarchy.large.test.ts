@@ -16,7 +16,7 @@ const shape: Shape = {
 };
 
 describe('the lattice', () => {
-  it('includes guarantees that follow through others', () => {
+  it('includes transitively implied guarantees', () => {
     expect([...weakerThan('linearizability')]).toEqual(
       expect.arrayContaining(['causal-convergence', 'causal-consistency', 'pram', 'read-your-writes']),
     );
@@ -60,10 +60,10 @@ describe('the lattice', () => {
         { guarantee: 'sequential-consistency', holds: true },
         { guarantee: 'pram', holds: false },
       ]),
-    ).toThrow('sequential-consistency holds, yet pram');
+    ).toThrow('sequential-consistency holds, but pram');
   });
 
-  it('gives the same answers if what follows from others is not looked for', () => {
+  it('gives the same results if implied guarantees are skipped', () => {
     const ofRegisters = checkers.filter(({ operations }) => operations === registerOperations);
     const guarantees = ofRegisters.map(({ guarantee }) => guarantee);
     let followed = 0;
