@@ -25,7 +25,7 @@ const realTime = [
 const shortRealTime = [
   'test/bundle/*.test.ts',
   'test/cli/{coverage-sample,guard-output,nested-values}.test.ts',
-  'test/cluster/{replica,simulation,tcp}/**/*.test.ts',
+  'test/cluster/{replica,simulation,real}/**/*.test.ts',
   'test/targets/databases/{,*/}{client,connection,pages,options}.test.ts',
 ];
 

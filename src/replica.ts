@@ -13,7 +13,7 @@ export {
 export { type Body, type ErrorBody, ErrorCode, inReplyTo, isError } from './api/message.js';
 export { formatLogRecord } from './api/node-log.js';
 export { SequenceMap } from './base/sequence-map.js';
-export { CompactedLog } from './cluster/replica/compacted-log.js';
+export { CompactedLog } from './cluster/replica/record-log.js';
 export { RecordLog } from './cluster/replica/record-log.js';
 export { interned } from './base/collections.js';
 export { isReadStep, type Step, keyOfStep } from './history/steps.js';

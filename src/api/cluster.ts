@@ -250,3 +250,13 @@ export interface ForeignNodes {
   /** Returns the capabilities that a cluster lacks for these nodes. Default: those it lacks for replicas. */
   readonly unsupported?: (cluster: ClusterKind) => UnsupportedCapabilities;
 }
+
+/** Returns the error for a request or a fault that names a node outside the cluster. */
+export const unknownNodeError = (node: string, nodes: readonly string[]): Error =>
+  new Error(`Unknown node "${node}". Available nodes: ${nodes.join(', ')}.`);
+
+/** The default memory limit of a container. */
+export const DEFAULT_MEMORY_MB = 1_024;
+
+/** The smallest allowed limit. The agent and an idle replica need about 100 MB. */
+export const MIN_MEMORY_MB = 128;

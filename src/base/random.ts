@@ -41,3 +41,32 @@ function int32At(bytes: string, offset: number): number {
   const byte = (index: number): number => bytes.charCodeAt(offset + index);
   return byte(0) | (byte(1) << 8) | (byte(2) << 16) | (byte(3) << 24);
 }
+
+/** An alternative continuation of a run, which shares a prefix of its random draws. */
+export interface Fork {
+  /** The run's seed. */
+  readonly seed: string;
+  /** The length of the shared prefix, counted across all streams. */
+  readonly shared: number;
+  /** The seed of the later draws. */
+  readonly otherSeed: string;
+}
+
+/**
+ * Returns random sources that replay a run up to the fork point and then diverge. The events before that point are
+ * identical, because they depend only on the plan, the code and the draws.
+ */
+export function forkedDraws({ seed, shared, otherSeed }: Fork): DrawsOf {
+  let drawn = 0;
+  return (label) => {
+    const first = stream(seed, label);
+    let later: Draws | undefined;
+    return {
+      unit() {
+        if (drawn++ < shared) return first.unit();
+        later ??= stream(otherSeed, label);
+        return later.unit();
+      },
+    };
+  };
+}

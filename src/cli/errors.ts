@@ -6,12 +6,13 @@ import { UnknownNameError } from '../base/collections.js';
 import { shortPath } from '../base/files.js';
 import { UnsupportedOperationError } from '../check/object/object-history.js';
 import { AmbiguousHistoryError } from '../check/pipeline/ambiguities.js';
-import { DockerError } from '../cluster/docker/docker-error.js';
-import { ExistingClusterError } from '../cluster/existing/existing-error.js';
-import { NodeStartError } from '../cluster/maelstrom/node-start-error.js';
-import { MachineFailedError } from '../cluster/processes/machine-failed-error.js';
-import { ReplicaStartError } from '../cluster/processes/replica-process.js';
-import { isMachineError } from '../cluster/replica/machine-error.js';
+import {
+  DockerError,
+  ExistingClusterError,
+  MachineFailedError,
+  NodeStartError,
+} from '../cluster/real/errors.js';
+import { isMachineError } from '../cluster/replica/exit-codes.js';
 import { HistoryError } from '../history/event.js';
 import { ImportError } from '../history/formats/import.js';
 import { PlanError } from '../plan/parse-plan.js';
@@ -40,7 +41,6 @@ function isUserError(error: Error): boolean {
     PlanError,
     PortError,
     RegressionError,
-    ReplicaStartError,
     SettingsError,
     UnsupportedOperationError,
     UnknownNameError,

@@ -1,3 +1,5 @@
+// Clock skew: wall clocks that jump, drift or strobe.
+
 import fc from 'fast-check';
 import { z } from 'zod';
 import type { ClockSetting, FaultPort } from '../api/cluster.js';
@@ -5,25 +7,21 @@ import { nodesOf } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
 import { showName } from '../base/escape.js';
 import { formatDuration } from '../base/format.js';
-import { someNodes } from './some-nodes.js';
+import { andThen, healedBy, nodeList, type NodesFields, someNodes } from './building-blocks.js';
 
-/** Maximum number of clocks that are listed. */
+/** Maximum number of clocks that a description lists. */
 const SHOWN_CLOCKS = 8;
 
-type ClockFields = {
-  readonly nodes: readonly string[];
-} & (
-  | { readonly shape: 'jump'; readonly offsetMs: number }
-  | { readonly shape: 'drift'; readonly driftPpm: number }
-  | { readonly shape: 'strobe'; readonly offsetMs: number; readonly periodMs: number }
-);
+type ClockFields = NodesFields &
+  (
+    | { readonly shape: 'jump'; readonly offsetMs: number }
+    | { readonly shape: 'drift'; readonly driftPpm: number }
+    | { readonly shape: 'strobe'; readonly offsetMs: number; readonly periodMs: number }
+  );
 
-const RIGHT: ClockSetting = { offsetMs: 0, driftPpm: 0 };
+const CORRECT: ClockSetting = { offsetMs: 0, driftPpm: 0 };
 
-/**
- * The sizes that matter differ by orders of magnitude: shorter than a message, shorter than an operation, seconds, an
- * hour.
- */
+/** Offsets on the scales that matter: below a message delay, below an operation's latency, seconds, and an hour. */
 const offset = fc
   .record({
     size: fc.oneof(
@@ -36,46 +34,46 @@ const offset = fc
   })
   .map(({ size, ahead }) => (ahead ? size : -size));
 
-/** Sets the clocks of all these nodes; synchronous if the port is. */
+/** Sets the clocks of these nodes, synchronously if the port is synchronous. */
 function setAll(port: FaultPort, nodes: readonly string[], setting: ClockSetting): void | Promise<void> {
   const settings = nodes.map((node) => port.setClock(node, setting)).filter((result) => result !== undefined);
   return settings.length > 0 ? Promise.all(settings).then(() => {}) : undefined;
 }
 
-/** Switches the clocks between right and wrong every `periodMs`, until the returned function is called. */
+/** Toggles the clocks between correct and skewed every `periodMs`, until the returned function is called. */
 function strobe(
   port: FaultPort,
   nodes: readonly string[],
   offsetMs: number,
   periodMs: number,
 ): () => void | Promise<void> {
-  let wrong = true;
+  let isSkewed = true;
   let pending: void | Promise<void> = setAll(port, nodes, { offsetMs, driftPpm: 0 });
-  let callOff = port.after(periodMs, function toggle() {
-    wrong = !wrong;
-    const next = () => setAll(port, nodes, wrong ? { offsetMs, driftPpm: 0 } : RIGHT);
-    pending = pending ? pending.then(next) : next();
-    callOff = port.after(periodMs, toggle);
+  let cancel = port.after(periodMs, function toggle() {
+    isSkewed = !isSkewed;
+    const next = () => setAll(port, nodes, isSkewed ? { offsetMs, driftPpm: 0 } : CORRECT);
+    pending = andThen(pending, next);
+    cancel = port.after(periodMs, toggle);
   });
   return () => {
-    callOff();
-    return pending ? pending.then(() => setAll(port, nodes, RIGHT)) : setAll(port, nodes, RIGHT);
+    cancel();
+    return andThen(pending, () => setAll(port, nodes, CORRECT));
   };
 }
 
 /**
- * Wall clocks go wrong: they `jump` by an offset, `drift` at a rate, or `strobe` between right and wrong. Monotonic
- * clocks stay right. When the fault ends the wall clocks are set right, which is one more jump.
+ * Skews wall clocks, which `jump` by an offset, `drift` at a rate, or `strobe` between correct and skewed. Monotonic
+ * clocks are unaffected. Healing resets the clocks, which is another jump.
  */
 export const clock: Fault<ClockFields> = {
   kind: 'clock',
-  summary: 'makes wall clocks wrong: jump, drift, strobe',
+  summary: 'skews wall clocks: jump, drift, strobe',
   needs: ['clock'],
   fields: z.discriminatedUnion('shape', [
-    z.object({ nodes: z.array(z.string()), shape: z.literal('jump'), offsetMs: z.number() }),
-    z.object({ nodes: z.array(z.string()), shape: z.literal('drift'), driftPpm: z.number() }),
+    z.object({ nodes: nodeList, shape: z.literal('jump'), offsetMs: z.number() }),
+    z.object({ nodes: nodeList, shape: z.literal('drift'), driftPpm: z.number() }),
     z.object({
-      nodes: z.array(z.string()),
+      nodes: nodeList,
       shape: z.literal('strobe'),
       offsetMs: z.number(),
       periodMs: z.number().positive(),
@@ -97,22 +95,22 @@ export const clock: Fault<ClockFields> = {
       }),
     ),
   describe({ nodes, shape, offsetMs, driftPpm, periodMs, offsetsMs }) {
-    const whose = nodesOf(nodes);
-    if (whose === undefined) return undefined;
+    const list = nodesOf(nodes);
+    if (list === undefined) return undefined;
     if (typeof offsetsMs === 'object' && offsetsMs !== null) {
       const jumps = Object.entries(offsetsMs).slice(0, SHOWN_CLOCKS);
-      const words = jumps.map(([node, ms]) => `${showName(node)} ${direction(Number(ms))}`);
-      return `clocks jump: ${words.join(', ')}`;
+      const labels = jumps.map(([node, ms]) => `${showName(node)} ${formatOffset(Number(ms))}`);
+      return `clocks jump: ${labels.join(', ')}`;
     }
     if (shape === 'jump' && typeof offsetMs === 'number')
-      return `clock of ${whose} jumps to ${direction(offsetMs)}`;
+      return `clock of ${list} jumps to ${formatOffset(offsetMs)}`;
     if (shape === 'drift' && typeof driftPpm === 'number') {
-      const share = Number((Math.abs(driftPpm) / 10_000).toPrecision(3));
-      return `clock of ${whose} runs ${share} % ${driftPpm < 0 ? 'slow' : 'fast'}`;
+      const percent = Number((Math.abs(driftPpm) / 10_000).toPrecision(3));
+      return `clock of ${list} runs ${percent}% ${driftPpm < 0 ? 'slow' : 'fast'}`;
     }
     if (shape === 'strobe' && typeof offsetMs === 'number') {
       const period = typeof periodMs === 'number' ? `, every ${formatDuration(periodMs * 1e6)}` : '';
-      return `clock of ${whose} is ${direction(offsetMs)} on and off${period}`;
+      return `clock of ${list} is ${formatOffset(offsetMs)} on and off${period}`;
     }
     return undefined;
   },
@@ -123,13 +121,11 @@ export const clock: Fault<ClockFields> = {
       fields.shape === 'jump'
         ? { offsetMs: fields.offsetMs, driftPpm: 0 }
         : { offsetMs: 0, driftPpm: fields.driftPpm };
-    const set = setAll(port, nodes, setting);
-    const heal = () => setAll(port, nodes, RIGHT);
-    return set ? set.then(() => heal) : heal;
+    return healedBy(setAll(port, nodes, setting), () => setAll(port, nodes, CORRECT));
   },
 };
 
-/** Describes an offset of a clock: `500 ms ahead`. */
-function direction(offsetMs: number): string {
+/** Formats a clock offset as `500 ms ahead`. */
+function formatOffset(offsetMs: number): string {
   return `${formatDuration(Math.abs(offsetMs) * 1e6)} ${offsetMs < 0 ? 'behind' : 'ahead'}`;
 }

@@ -1,135 +1,180 @@
+// Faults that split the cluster: network partitions, region outages, and the loss of everything but a quorum.
+
 import fc from 'fast-check';
 import { z } from 'zod';
-import { CLIENTS, type Link } from '../api/cluster.js';
-import { describeLinks, linksOf } from '../api/fault-fields.js';
-import type { Fault } from '../api/fault.js';
+import { CLIENTS, type FaultPort, type Link } from '../api/cluster.js';
+import { describeLinks, linksOf, nodesOf } from '../api/fault-fields.js';
+import type { Fault, Heal } from '../api/fault.js';
 import { showText } from '../base/escape.js';
-import { linkList, pairsOf, someOf } from './some-links.js';
-import { someNodes } from './some-nodes.js';
+import {
+  bothWays,
+  healedBy,
+  linkList,
+  linksBetween,
+  nodeList,
+  type NodesFields,
+  someNodes,
+  somePairs,
+} from './building-blocks.js';
 
 const shapes = [
-  'halves',
+  'halves', // the first half of the nodes, and the second
   'random-halves',
-  'isolate-one',
-  'majorities-ring',
-  'bridge',
-  'one-way',
-  'partial',
-  'clients',
-  'clients-one-way',
+  'isolate-one', // one node, and the rest
+  'majorities-ring', // every node receives from a majority, but no two from the same one
+  'bridge', // two halves, and one node that is connected to both
+  'one-way', // two halves, with traffic blocked in one direction only
+  'partial', // some pairs of nodes
+  'clients', // some nodes, and the clients
+  'clients-one-way', // the same, but only requests or only responses are lost
 ] as const;
 
 type Shape = (typeof shapes)[number];
 
-type PartitionFields = {
-  readonly shape: Shape;
-  /** Directed links that drop all messages. */
-  readonly links: readonly Link[];
-};
+/** The random choices behind a partition. All are drawn for every shape, so that the shape can change independently. */
+interface Choices {
+  /** A permutation of the nodes. */
+  readonly order: readonly string[];
+  readonly pairs: Link[];
+  /** The nodes that are separated from the clients. */
+  readonly isolated: readonly string[];
+  /** Whether a one-way client partition drops responses instead of requests. */
+  readonly dropsResponses: boolean;
+}
 
-const one = (from: readonly string[], to: readonly string[]): Link[] =>
-  from.flatMap((a) => to.map((b): Link => [a, b]));
+const split = (a: readonly string[], b: readonly string[]): Link[] => [
+  ...linksBetween(a, b),
+  ...linksBetween(b, a),
+];
 
-const both = (a: readonly string[], b: readonly string[]): Link[] => [...one(a, b), ...one(b, a)];
-
-/**
- * Returns the links to cut so that each node hears a majority, but no two nodes hear the same one: each hears itself
- * and its neighbours on a ring.
- */
+/** Returns the links to block so that each node receives only from the majority that surrounds it on a ring. */
 function majoritiesRing(ring: readonly string[]): Link[] {
   const n = ring.length;
   const majority = Math.floor(n / 2) + 1;
   const behind = Math.floor((majority - 1) / 2);
-  return ring.flatMap((listener, index) => {
-    const heard = new Set(
-      Array.from({ length: majority }, (_, step) => ring[(index - behind + step + n) % n]),
-    );
-    return one(
-      ring.filter((node) => !heard.has(node)),
-      [listener],
-    );
+  return ring.flatMap((receiver, index) => {
+    const visible = Array.from({ length: majority }, (_, step) => ring[(index - behind + step + n) % n]);
+    const hidden = ring.filter((node) => !visible.includes(node));
+    return linksBetween(hidden, [receiver]);
   });
 }
 
-/**
- * Random values from which the links of every shape are derived. No shape needs all of them, but a shape can then be
- * changed alone.
- */
-interface Draw {
-  /** A permutation of the nodes. */
-  readonly order: readonly string[];
-  readonly pairs: readonly (readonly [Link, Link])[];
-  /** Nodes that are cut off from clients; and if only one direction is cut, whether it is that of the answers. */
-  readonly far: readonly string[];
-  readonly answers: boolean;
-}
-
-/** Returns the links that a shape cuts. */
-function links(shape: Shape, nodes: readonly string[], { order, pairs, far, answers }: Draw): Link[] {
+function blockedLinks(shape: Shape, nodes: readonly string[], choices: Choices): Link[] {
+  const { order, pairs, isolated, dropsResponses } = choices;
   const half = Math.ceil(order.length / 2);
   switch (shape) {
     case 'halves':
-      return both(nodes.slice(0, half), nodes.slice(half));
+      return split(nodes.slice(0, half), nodes.slice(half));
     case 'random-halves':
-      return both(order.slice(0, half), order.slice(half));
+      return split(order.slice(0, half), order.slice(half));
     case 'isolate-one':
-      return both(order.slice(0, 1), order.slice(1));
+      return split(order.slice(0, 1), order.slice(1));
     case 'majorities-ring':
       return majoritiesRing(order);
     case 'bridge':
-      return both(order.slice(1, half), order.slice(half));
+      return split(order.slice(1, half), order.slice(half));
     case 'one-way':
-      return one(order.slice(0, half), order.slice(half));
+      return linksBetween(order.slice(0, half), order.slice(half));
     case 'partial':
-      return pairs.flat();
+      return pairs;
     case 'clients':
-      return both([CLIENTS], far);
+      return split([CLIENTS], isolated);
     case 'clients-one-way':
-      return answers ? one(far, [CLIENTS]) : one([CLIENTS], far);
+      return dropsResponses ? linksBetween(isolated, [CLIENTS]) : linksBetween([CLIENTS], isolated);
   }
 }
 
-/**
- * The network falls apart:
- *
- * - `halves` and `random-halves`: into two halves.
- * - `isolate-one`: into one node and the rest.
- * - `majorities-ring`: each node hears a majority, but no two hear the same one.
- * - `bridge`: into two halves, with one node that talks to both.
- * - `one-way`: one half hears the other, but is not heard by it.
- * - `partial`: some pairs of nodes do not hear each other.
- * - `clients`: some nodes are cut off from clients, while all nodes hear each other.
- * - `clients-one-way`: the same, but only requests or only answers are lost.
- *
- * Except in the last two, clients can reach every node.
- */
-export const partition: Fault<PartitionFields> = {
+const block = (port: FaultPort, links: readonly Link[]): Heal | Promise<Heal> =>
+  healedBy(port.partition(links), () => port.heal(links));
+
+/** Partitions the network, in the shapes that Jepsen uses. Except in the `clients` shapes, clients reach every node. */
+export const partition: Fault<{ readonly shape: Shape; readonly links: readonly Link[] }> = {
   kind: 'partition',
-  summary: `cuts the network between nodes, or clients from nodes: ${shapes.join(', ')}`,
+  summary: `partitions nodes from each other or from clients: ${shapes.join(', ')}`,
   needs: ['partition'],
-  fields: z.object({
-    shape: z.enum(shapes),
-    links: linkList,
-  }),
+  fields: z.object({ shape: z.enum(shapes), links: linkList }),
   draw: (nodes) =>
     fc
       .record({
         shape: fc.constantFrom(...shapes),
         order: fc.shuffledSubarray([...nodes], { minLength: nodes.length }),
-        pairs: someOf(pairsOf(nodes)),
-        far: someNodes(nodes),
-        answers: fc.boolean(),
+        pairs: somePairs(nodes),
+        isolated: someNodes(nodes),
+        dropsResponses: fc.boolean(),
       })
-      .map(({ shape, ...draw }) => ({ shape, links: links(shape, nodes, draw) })),
+      .map(({ shape, ...choices }) => ({ shape, links: blockedLinks(shape, nodes, choices) })),
   describe({ links, shape }) {
-    const cut = linksOf(links);
-    if (!cut) return undefined;
+    const blocked = linksOf(links);
+    if (!blocked) return undefined;
     const name = typeof shape === 'string' ? `partition (${showText(shape, 60)})` : 'partition';
-    return cut.length === 0 ? `${name}: no link cut` : `${name}: ${describeLinks(cut)}`;
+    return `${name}: ${blocked.length === 0 ? 'no links' : describeLinks(blocked)}`;
   },
-  inject(port, { links }) {
-    const cut = port.partition(links);
-    const heal = () => port.heal(links);
-    return cut ? cut.then(() => heal) : heal;
+  inject: (port, { links }) => block(port, links),
+};
+
+/** Partitions these nodes from all other endpoints. */
+function isolate(
+  port: FaultPort,
+  nodes: readonly string[],
+  endpoints: readonly string[],
+): Heal | Promise<Heal> {
+  const others = endpoints.filter((endpoint) => !nodes.includes(endpoint));
+  const links = nodes.flatMap((node) => others.flatMap((other) => bothWays(node, other)));
+  return block(port, links);
+}
+
+const outageModes = ['cut-off', 'down'] as const;
+
+/** Takes down all nodes of a region, or partitions them from the other regions while clients still reach them. */
+export const outage: Fault<NodesFields & { readonly how: (typeof outageModes)[number] }> = {
+  kind: 'outage',
+  summary: 'kills all nodes of a region, or partitions it from the others (needs --regions)',
+  needs: ['partition', 'kill'],
+  needsRegions: true,
+  fields: z.object({ nodes: nodeList.min(1), how: z.enum(outageModes) }),
+  draw: (nodes, _quorum, regions = []) =>
+    fc.record({
+      nodes: fc.constantFrom(...(regions.length > 0 ? regions : [nodes])),
+      how: fc.constantFrom(...outageModes),
+    }),
+  describe({ nodes, how }) {
+    const list = nodesOf(nodes);
+    return list === undefined ? undefined : `outage: ${list} ${how === 'down' ? 'down' : 'cut off'}`;
+  },
+  inject: (port, { nodes, how }) =>
+    how === 'down'
+      ? healedBy(port.kill(nodes, 'kept'), () => port.restart(nodes))
+      : isolate(port, nodes, port.nodes),
+};
+
+const minorityModes = ['isolated', 'down', 'paused'] as const;
+
+/**
+ * Tests liveness, like the liveness mode of TigerBeetle's simulator. After the other faults have healed, all nodes
+ * outside one quorum fail, and that quorum must keep serving clients.
+ */
+export const minority: Fault<NodesFields & { readonly how: (typeof minorityModes)[number] }> = {
+  kind: 'minority',
+  summary: 'after the other faults, leaves only a quorum healthy, which must keep serving clients',
+  needs: ['partition', 'kill', 'pause'],
+  // Long enough for the quorum to recover and then respond.
+  atEnd: { durationMs: 4_500 },
+  fields: z.object({ nodes: nodeList, how: z.enum(minorityModes) }),
+  draw(nodes, quorum = nodes.length) {
+    const count = Math.max(0, nodes.length - quorum);
+    return fc.record({
+      nodes: fc.shuffledSubarray([...nodes], { minLength: count, maxLength: count }),
+      how: fc.constantFrom(...minorityModes),
+    });
+  },
+  describe({ nodes, how }) {
+    const list = nodesOf(nodes);
+    if (list === undefined) return undefined;
+    return `only a quorum healed: ${list} ${showText(typeof how === 'string' ? how : 'broken', 20)}`;
+  },
+  inject(port, { nodes, how }) {
+    if (how === 'down') return healedBy(port.kill(nodes, 'kept'), () => port.restart(nodes));
+    if (how === 'paused') return healedBy(port.pause(nodes), () => port.resume(nodes));
+    return isolate(port, nodes, [...port.nodes, CLIENTS]);
   },
 };

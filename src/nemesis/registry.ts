@@ -1,27 +1,23 @@
+// The built-in faults. The nemesis (Jepsen's term) is the part of a test that injects them.
+//
+// A fault generates its fields with fast-check when a plan is drawn, and applies them through a `FaultPort` when the
+// plan runs. Two invariants hold for all of them:
+// - `inject` and healing are synchronous whenever the port is, because the simulator cannot await.
+// - The structure of a generator never changes, because seeds would no longer produce the same plans.
+//
+// Each family of faults has a file: partition.ts, links.ts, clock.ts, process.ts, disk.ts and admin.ts. What they
+// have in common is in building-blocks.ts.
+
 import type { Fault, KnownFaults } from '../api/fault.js';
 import { findNamed } from '../base/collections.js';
-import { badMemory } from './bad-memory.js';
+import { badMemory, members, promote } from './admin.js';
 import { clock } from './clock.js';
-import { clog } from './clog.js';
-import { corrupt } from './corrupt.js';
-import { bitFlip, wipe } from './damaged-disk.js';
-import { diskError, diskFull, lyingDisk } from './failing-disk.js';
-import { kill } from './kill.js';
-import { loss } from './loss.js';
-import { members } from './members.js';
-import { minority } from './minority.js';
-import { outage } from './outage.js';
-import { partition } from './partition.js';
-import { pause } from './pause.js';
-import { powerLoss } from './power-loss.js';
-import { promote } from './promote.js';
-import { restore } from './restore.js';
-import { rollingRestart } from './rolling-restart.js';
-import { slowDisk } from './slow-disk.js';
-import { slowLink } from './slow-link.js';
-import { slowNode } from './slow-node.js';
+import { bitFlip, diskError, diskFull, lyingDisk, restore, slowDisk, wipe } from './disk.js';
+import { clog, corrupt, loss, slowLink } from './links.js';
+import { minority, outage, partition } from './partition.js';
+import { kill, pause, powerLoss, rollingRestart, slowNode } from './process.js';
 
-/** Every kind of fault, in the order in which they are listed. */
+/** All built-in faults, in the order of `splitbrain list faults`. */
 export const faults: readonly Fault[] = [
   partition,
   outage,
@@ -48,14 +44,14 @@ export const faults: readonly Fault[] = [
   minority,
 ] as readonly Fault[];
 
-/** The faults that come with splitbrain. */
+/** The built-in faults, indexed by kind. */
 export const builtInFaults: KnownFaults = knownFaults(faults);
 
-/** Makes a collection in which faults are found by their kinds. */
+/** Indexes faults by kind. */
 export function knownFaults(all: readonly Fault[]): KnownFaults {
-  const byKind = new Map(all.map((one) => [one.kind, one]));
+  const byKind = new Map(all.map((fault) => [fault.kind, fault]));
   return {
     faults: all,
-    fault: (kind) => byKind.get(kind) ?? findNamed('fault', all, kind, (one) => one.kind),
+    fault: (kind) => byKind.get(kind) ?? findNamed('fault', all, kind, (fault) => fault.kind),
   };
 }

@@ -11,12 +11,12 @@ import type { Plan } from '../api/plan.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
 import { compiledFile, dist } from '../base/compiled-file.js';
-import { atDistance } from '../cluster/at-distance.js';
 import type { MaelstromOptions } from '../cluster/maelstrom/definition.js';
-import { findProgram } from '../cluster/maelstrom/find-program.js';
 import { createMaelstromCluster } from '../cluster/maelstrom/maelstrom-cluster.js';
-import type { Carried } from '../cluster/maelstrom/message-network.js';
+import type { RoutedMessage } from '../cluster/maelstrom/node-message.js';
+import { findProgram } from '../cluster/maelstrom/program.js';
 import { topologyOf } from '../cluster/maelstrom/topologies.js';
+import { withRegionLatency } from '../cluster/real/latency.js';
 import { type Revealed, Simulation } from '../cluster/simulation/simulation.js';
 import { ModuleError, type Source } from './catalog.js';
 
@@ -36,7 +36,7 @@ export interface ClusterRequest {
   /** Called for each write that a simulated replica records. */
   readonly onGroundTruth: (event: Revealed) => void;
   /** Called for each message that passes through the harness in real time, with its outcome. */
-  readonly onMessage: (carried: Carried) => void;
+  readonly onMessage: (carried: RoutedMessage) => void;
   /** Called with a description of each slow startup step, such as building an image. */
   readonly onNote: (quote: string) => void;
 }
@@ -45,7 +45,7 @@ export interface ClusterRequest {
 export async function createCluster(request: ClusterRequest): Promise<Cluster> {
   const cluster = await clusterOf(request);
   const { regions } = request.plan;
-  return regions && request.kind !== 'simulation' ? atDistance(cluster, regions) : cluster;
+  return regions && request.kind !== 'simulation' ? withRegionLatency(cluster, regions) : cluster;
 }
 
 async function clusterOf(request: ClusterRequest): Promise<Cluster> {
@@ -104,7 +104,7 @@ function maelstromCluster({ plan, dir, onMessage }: ClusterRequest): Cluster {
     network: { ...plan.network, ...fixedLatency, loss, duplication },
     ...(plan.workload === 'broadcast' && { topology: topologyOf(topology, plan.nodes) }),
     dir,
-    onCarried: onMessage,
+    onMessage,
   });
 }
 

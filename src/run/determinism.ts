@@ -2,8 +2,8 @@
 
 import type { Plan } from '../api/plan.js';
 import type { Target } from '../api/target.js';
+import { Trace, type TracedEvent } from '../cluster/simulation/events.js';
 import { type Checkpoint, EVENTS_PER_CHECKPOINT } from '../cluster/simulation/timeline.js';
-import { Trace, type TracedEvent } from '../cluster/simulation/trace.js';
 import type { Catalog } from './catalog.js';
 import { simulate } from './controller/simulate.js';
 import { withAllOptions } from './draw-plan.js';
@@ -37,12 +37,7 @@ export function describeDivergence({ number, one, other }: Divergence): string {
 
 function describeEvent(event: TracedEvent | undefined): string {
   if (!event) return 'nothing, because the run had ended';
-  const parts = [
-    event.kind,
-    event.type,
-    event.from && `from ${event.from}`,
-    event.place && `at ${event.place}`,
-  ];
+  const parts = [event.kind, event.type, event.from && `from ${event.from}`, event.to && `at ${event.to}`];
   return `${parts.filter(Boolean).join(' ')} at ${(event.at / 1e6).toFixed(6)} ms`;
 }
 

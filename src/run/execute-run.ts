@@ -10,7 +10,7 @@ import type { Cluster, ClusterKind } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
 import { definedFields } from '../base/collections.js';
 import { LineWriter } from '../base/files.js';
-import { discardNodeFiles } from '../cluster/log-file.js';
+import { discardNodeFiles } from '../cluster/real/node-log.js';
 import { Simulation } from '../cluster/simulation/simulation.js';
 import type { HistoryEvent } from '../history/event.js';
 import { hashFile, HistoryWriter } from '../history/formats/jsonl.js';

@@ -6,8 +6,7 @@ import type { Plan } from '../api/plan.js';
 import { definedFields } from '../base/collections.js';
 import { LineWriter } from '../base/files.js';
 import { latenciesOf } from '../base/statistics.js';
-import type { Carried } from '../cluster/maelstrom/message-network.js';
-import { isClient } from '../cluster/maelstrom/node-message.js';
+import { isClient, type RoutedMessage } from '../cluster/maelstrom/node-message.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../history/event.js';
 import { formatJson } from '../history/json.js';
@@ -44,7 +43,7 @@ export class MessageLog {
     this.#path = path;
   }
 
-  add({ message: { from, to, line, body }, sentAt, arrivedAt, lost }: Carried): void {
+  add({ message: { from, to, line, body }, sentAt, arrivedAt, lost }: RoutedMessage): void {
     this.#counts.all++;
     this.#counts[isClient(from) || isClient(to) ? 'clients' : 'servers']++;
     const { type, msg_id, in_reply_to } = body;

@@ -20,8 +20,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { formatOmittedLines, parseLogRecord } from '../api/node-log.js';
 import { compareNames } from '../base/collections.js';
 import { fileNameFor } from '../base/file-name.js';
-import { logFileOf } from '../cluster/log-file.js';
-import { OPERATIONS_BEGIN } from '../cluster/real-time.js';
+import { logFileOf, OPERATIONS_BEGIN } from '../cluster/real/node-log.js';
 import type { LogScanner } from './controller/log-scanner.js';
 import type { NodeLog } from './record.js';
 

@@ -2,12 +2,11 @@
 // derived from that definition.
 
 import { z } from 'zod';
-import { clusterKinds } from '../api/cluster.js';
+import { clusterKinds, DEFAULT_MEMORY_MB, MIN_MEMORY_MB } from '../api/cluster.js';
 import { regionNames } from '../api/regions.js';
 import { requirementSchemas } from '../api/verdict.js';
 import { fileNameSchema } from '../base/file-name.js';
 import { thresholdOptions } from '../check/pipeline/evidence.js';
-import { DEFAULT_MEMORY_MB, MIN_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import type { Value } from '../history/event.js';
 
 /** Thrown if settings are inconsistent or contain an unknown name. The message says what to change. */

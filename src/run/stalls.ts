@@ -2,7 +2,7 @@
 // overloaded. A long stall can explain an anomaly that depends on time; see quiescence.ts.
 
 import { parseLogRecord } from '../api/node-log.js';
-import { startHeartbeat } from '../cluster/replica/heartbeat.js';
+import { startHeartbeat } from '../cluster/replica/timers.js';
 import type { NodeLog } from './record.js';
 
 /** The stalls of one process during the workload. */
@@ -41,7 +41,7 @@ export function stallInLog(log: string): Stall | undefined {
     const record = parseLogRecord(text);
     if (record?.type === 'stall') stalls.push({ from: Math.max(0, time - record.data.ms), to: time });
     else if (text === '--- paused') pauses.push({ from: time, to: Infinity });
-    else if (lastPause?.to === Infinity && /^--- (resumed|ended|started)/.test(text)) lastPause.to = time;
+    else if (lastPause?.to === Infinity && /^--- (resumed|exited|started)/.test(text)) lastPause.to = time;
   }
   const gaps = stalls.map(({ from, to }) => {
     const overlaps = pauses.map((pause) => Math.max(0, Math.min(to, pause.to) - Math.max(from, pause.from)));

@@ -1,14 +1,13 @@
 // Rejects settings that cannot run, with a message that says what to change.
 
 import { z } from 'zod';
-import type { ClusterKind } from '../api/cluster.js';
+import { type ClusterKind, MIN_MEMORY_MB } from '../api/cluster.js';
 import { regionNames } from '../api/regions.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
 import type { Workload } from '../api/workload.js';
 import { groupBy } from '../base/collections.js';
 import { formatCount } from '../base/format.js';
-import { MIN_MEMORY_MB } from '../cluster/docker/memory-limit.js';
 import { INSPECT } from '../history/operation.js';
 import type { Catalog } from './catalog.js';
 import { type RunSettings, SettingsError } from './settings.js';

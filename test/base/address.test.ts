@@ -12,8 +12,8 @@ test.each([
 });
 
 test.each(['', 'n1', 'n1:', ':7000', 'n1:65536', 'n1:-1', '::1:7000', 'a b:1', 'n1:7000/x'])(
-  'parseAddress refuses %j with an example',
+  'parseAddress rejects %j with an example',
   (text) => {
-    expect(() => parseAddress(text)).toThrow(/is no address. Expected host:port/);
+    expect(() => parseAddress(text)).toThrow(/is not an address. Expected host:port/);
   },
 );

@@ -69,7 +69,7 @@ test('the config file may name the node', async () => {
 });
 
 test.each([
-  ['nodee x.js', /There is no program nodee on the PATH/],
+  ['nodee x.js', /Cannot find the program nodee on the PATH/],
   ['./plain.js', /plain\.js is not executable.*chmod \+x/],
 ])('%s cannot be started, and leaves no run', async (command, why) => {
   const { code, err } = await splitbrain(['test', '--bin', command, ...brief, '--store', 'none'], { cwd });

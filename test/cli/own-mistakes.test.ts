@@ -36,7 +36,11 @@ test.concurrent.each([
   ['--target', 'later', /start function of target own must return a replica synchronously/],
   ['--target', 'connect', /\.\/connect\.ts threw an error: Error: boom\n/],
   ['--target', 'invoke', /\.\/invoke\.ts threw an error: TypeError: .*boom/],
-  ['--target', 'elsewhere', /\.\/elsewhere\.ts threw an error: Error: There is no node boom\. Nodes: n1, /],
+  [
+    '--target',
+    'elsewhere',
+    /\.\/elsewhere\.ts threw an error: Error: Unknown node "boom"\. Available nodes: n1, /,
+  ],
   ['--target', 'promises', /\.\/promises\.ts threw an error: Error: boom\n/],
   ['--target', 'options', /\.\/options\.ts threw an error: Error: boom\n/],
   ['--workload', 'step', /\.\/step\.ts threw an error: Error: boom\n/],
@@ -62,7 +66,7 @@ test('a fault that throws is told with its error', async () => {
   const words = ['test', '--faults', './fault.ts', '--time-limit', '3s', '--seed', '1'];
   const { out } = await splitbrain(words, { cwd });
   expect(out.replace(/\s+/g, ' ')).toMatch(
-    /The fault odd failed \d×: it could not be injected: There is no node n9/,
+    /The fault odd failed \d×: it could not be injected: Unknown node "n9"/,
   );
 });
 

@@ -41,7 +41,7 @@ const underTest = ['test', '--seed', '1', '--time-limit', '10s', '--target'];
 
 test('a wrong call of the host ends a run with the name of the target and a right call', async () => {
   const { err, code } = await splitbrain([...underTest, './wrong.ts', '--faults', 'none'], { cwd });
-  expect(err).toMatch(/target kv called host\.reveal wrongly: .*A right call: host\.reveal\(\{ key/);
+  expect(err).toMatch(/target kv called host\.record incorrectly: .*Example: host\.record\(\{ key/);
   expect(code).toBe(254);
 });
 

@@ -8,7 +8,7 @@ import type { Plan } from '../../src/api/plan.js';
 import type { Verdict } from '../../src/api/verdict.js';
 import { builtIn } from '../../src/cli/builtins.js';
 import { splitbrainProgram } from '../../src/cli/commands/program.js';
-import { commandWords } from '../../src/cluster/maelstrom/command-words.js';
+import { splitCommand } from '../../src/cluster/maelstrom/program.js';
 import { projectFolder } from '../examples/project-folder.js';
 import { runInProcess } from './run-in-process.js';
 import { splitbrain } from './splitbrain.js';
@@ -191,7 +191,7 @@ test('the printed option does allow the code, so the attacks are real', async ()
   for (const name of ['file', 'bin']) {
     rmSync(marker, { force: true });
     const { err } = await run('replay', `store/${name}/run`);
-    const option = commandWords(err.split('add: ')[1] ?? '');
+    const option = splitCommand(err.split('add: ')[1] ?? '');
     await splitbrain(['replay', '--no-check', `store/${name}/run/plan.json`, ...option], { cwd });
     expect(existsSync(marker), name).toBe(true);
   }
@@ -242,7 +242,7 @@ test('the commands printed for a run work when pasted', async () => {
   const { out } = await run('replay', 'own/run', '--target', './store.ts');
   for (const label of ['Reproduce', 'Details']) {
     const [, line = ''] = new RegExp(`^${label} +npx splitbrain (.*)$`, 'm').exec(out) ?? [];
-    const pasted = await run(...commandWords(line));
+    const pasted = await run(...splitCommand(line));
     expect(pasted.code, line).toBe(1);
     expect(line).toContain('--load ./store.ts');
   }

@@ -115,8 +115,8 @@ describe.runIf(why === '')(`an existing cluster, over SSH${why && ` (${why})`}`,
     );
     rmSync(join(folder, 'broken'));
     expect(code).toBe(255);
-    expect(err).toMatch(/The command resume for n\d failed: it ended with exit code 1:\nno right to do that/);
-    const [, commands = ''] = /The cluster is not healed\. .*type:\n([^]*)$/.exec(err) ?? [];
+    expect(err).toMatch(/The resume command for n\d failed: it exited with code 1:\nno right to do that/);
+    const [, commands = ''] = /The cluster has not been healed\. .*run:\n([^]*)$/.exec(err) ?? [];
     expect(commands).toMatch(/^ {2}ssh 127\.0\.0\.\d 'sudo systemctl kill -s CONT kv'$/m);
     expect(await execa('sh', ['-c', commands], { env, reject: false })).toMatchObject({ exitCode: 0 });
   });

@@ -2,8 +2,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { dockerAvailability } from '../../src/cluster/docker/images.js';
 import { splitbrain } from '../cli/splitbrain.js';
-import { dockerAvailability } from '../../src/cluster/docker/availability.js';
 import { projectFolder } from './project-folder.js';
 
 const examples = join(import.meta.dirname, '..', '..', 'examples');

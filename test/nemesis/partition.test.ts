@@ -9,22 +9,22 @@ const clusters = fc
 
 const key = (from: string, to: string) => `${from}→${to}`;
 
-/** Returns the nodes that each node hears, itself included. */
-function hearing(
+/** Returns the nodes from which each node receives, including itself. */
+function sendersOf(
   nodes: readonly string[],
   links: readonly (readonly [string, string])[],
 ): Map<string, Set<string>> {
-  const cut = new Set(links.map(([from, to]) => key(from, to)));
+  const blocked = new Set(links.map(([from, to]) => key(from, to)));
   return new Map(
-    nodes.map((to) => [to, new Set(nodes.filter((from) => from === to || !cut.has(key(from, to))))]),
+    nodes.map((to) => [to, new Set(nodes.filter((from) => from === to || !blocked.has(key(from, to))))]),
   );
 }
 
-test('every shape cuts the links that its name promises', () => {
+test('each shape blocks the links that its name implies', () => {
   fc.assert(
     fc.property(clusters, ({ nodes, fields: { shape, links } }) => {
-      const heard = hearing(nodes, links);
-      const sizes = [...heard.values()].map(({ size }) => size);
+      const senders = sendersOf(nodes, links);
+      const sizes = [...senders.values()].map(({ size }) => size);
       const symmetric = links.every(([from, to]) => links.some(([a, b]) => a === to && b === from));
       for (const [from, to] of links) expect(from).not.toBe(to);
       const half = Math.ceil(nodes.length / 2);
@@ -41,7 +41,7 @@ test('every shape cuts the links that its name promises', () => {
         case 'majorities-ring': {
           const majority = Math.floor(nodes.length / 2) + 1;
           expect(sizes.every((size) => size === majority)).toBe(true);
-          const sets = [...heard.values()].map((set) => [...set].sort().join());
+          const sets = [...senders.values()].map((set) => [...set].sort().join());
           if (majority < nodes.length) expect(new Set(sets).size).toBe(nodes.length);
           break;
         }

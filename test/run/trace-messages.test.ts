@@ -9,7 +9,7 @@ import { defaultSettings, type RunSettings } from '../../src/run/settings.js';
 import { traceMessages } from '../../src/run/trace-messages.js';
 
 const pace = vi.hoisted(() => ({ step: 0, looks: 0 }));
-vi.mock('../../src/cluster/real-pace.js', async (original) => {
+vi.mock('../../src/cluster/simulation/forbidden-globals.js', async (original) => {
   const real = await original<{ realNowMs: () => number }>();
   return { ...real, realNowMs: () => real.realNowMs() + pace.step * (pace.step > 0 ? pace.looks++ : 0) };
 });

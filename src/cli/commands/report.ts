@@ -5,7 +5,7 @@ import { renderReport } from '../../../reports/html/run/page.js';
 import { serveStore } from '../../../reports/serve/server.js';
 import { requirementsIn } from '../../api/verdict.js';
 import { shortPath } from '../../base/files.js';
-import { isMachineError } from '../../cluster/replica/machine-error.js';
+import { isMachineError } from '../../cluster/replica/exit-codes.js';
 import { hashFile, readHistory } from '../../history/formats/jsonl.js';
 import type { RunRecord } from '../../run/record.js';
 import { RunFolder } from '../../run/run-folder.js';

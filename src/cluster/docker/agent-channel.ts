@@ -1,112 +1,80 @@
 import { createInterface } from 'node:readline';
-import { PassThrough, Writable } from 'node:stream';
-import type { AgentLine, AgentRequest, AgentResults } from './agent/protocol.js';
+import { type Duplex, PassThrough } from 'node:stream';
+import { PendingRequests } from '../real/pending-requests.js';
+import type { AgentLine, AgentMethods, AgentRequest } from './agent/protocol.js';
 import type { Engine } from './engine.js';
 
-/** Callbacks for events that a container's agent reports. */
-export interface AgentEvents {
+interface AgentEvents {
   /** Called when the agent is ready. */
   onHello(): void;
-  /** Called when the server has ended. */
-  onExit(exit: { pid: number; code: number | null; signal: string | null }): void;
-  /** Called with output of the server, or of the agent if it crashed. */
+  /** Called when the server has exited. */
+  onExit(code: number | null, signal: string | null): void;
+  /** Called with output of the server, or of the agent if it crashes. */
   onOutput(chunk: Buffer): void;
-  /** Called once, when the container or the connection to the engine has ended; also after `close`. */
+  /** Called once, when the connection has closed for any reason. */
   onClose(): void;
-}
-
-interface Pending {
-  readonly resolve: (result: unknown) => void;
-  readonly reject: (error: Error) => void;
 }
 
 /** The controller's connection to a container's agent. */
 export class AgentChannel {
   readonly #node: string;
   readonly #engine: Engine;
-  readonly #stream: NodeJS.ReadWriteStream;
+  readonly #stream: Duplex;
   readonly #events: AgentEvents;
-  readonly #pending = new Map<number, Pending>();
-  #requests = 0;
-  #closed = false;
+  readonly #pending = new PendingRequests<{ readonly result: unknown } | Error>();
+  #lastId = 0;
+  #closeReason: Error | undefined;
 
-  /** @param stream stream attached to the container's standard input and output */
+  /** @param stream the container's attached standard streams */
   constructor(node: string, engine: Engine, stream: NodeJS.ReadWriteStream, events: AgentEvents) {
     this.#node = node;
     this.#engine = engine;
-    this.#stream = stream;
+    this.#stream = stream as Duplex;
     this.#events = events;
-    const output = new PassThrough();
-    const errors = new Writable({
-      write: (chunk: Buffer, _encoding, done) => {
-        events.onOutput(chunk);
-        done();
-      },
-    });
-    engine.modem.demuxStream(stream, output, errors);
-    createInterface({ input: output }).on('line', (line) => this.#read(line));
-    stream.on('error', () => this.#end());
-    stream.on('end', () => this.#end());
-    stream.on('close', () => this.#end());
+    const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+    engine.modem.demuxStream(stream, stdout, stderr);
+    createInterface({ input: stdout }).on('line', (line) => this.#receive(JSON.parse(line) as AgentLine));
+    stderr.on('data', (chunk: Buffer) => events.onOutput(chunk));
+    for (const event of ['error', 'end', 'close']) stream.on(event, () => this.#onClose());
   }
 
-  /**
-   * Sends a request to the agent, and resolves with its result. Rejects with the agent's error, or if the container or
-   * the engine ends before the answer.
-   */
-  ask<Request extends AgentRequest>(request: Request): Promise<AgentResults[Request['do']]> {
+  /** Calls a method of the agent. Rejects with its error, or if the container or the engine goes away first. */
+  call<Method extends keyof AgentMethods>(
+    method: Method,
+    ...args: Parameters<AgentMethods[Method]>
+  ): Promise<ReturnType<AgentMethods[Method]>> {
     return new Promise((resolve, reject) => {
-      if (this.#closed) {
-        reject(this.#gone());
-        return;
-      }
-      const id = ++this.#requests;
-      // The request goes through the engine, which may hang.
+      if (this.#closeReason) throw this.#closeReason;
+      const id = ++this.#lastId;
+      // The call passes through the engine, which may hang.
       const { signal, settled } = this.#engine.watch.expect();
-      const pending: Pending = {
-        resolve: (result) => {
-          settled();
-          resolve(result as AgentResults[Request['do']]);
-        },
-        reject: (error) => {
-          settled();
-          reject(error);
-        },
-      };
-      signal.addEventListener('abort', () => pending.reject(signal.reason as Error));
-      this.#pending.set(id, pending);
-      this.#stream.write(JSON.stringify({ id, ...request }) + '\n');
+      signal.addEventListener('abort', () => this.#pending.settle(id, signal.reason as Error));
+      this.#pending.add(id, undefined, (outcome) => {
+        settled();
+        if (outcome instanceof Error) reject(outcome);
+        else resolve(outcome.result as ReturnType<AgentMethods[Method]>);
+      });
+      this.#stream.write(`${JSON.stringify({ id, method, args } satisfies AgentRequest)}\n`);
     });
   }
 
-  /** Closes the connection, which ends the agent. */
+  /** Closes the connection, which makes the agent exit. */
   close(): void {
-    (this.#stream as NodeJS.ReadWriteStream & { destroy?(): void }).destroy?.();
-    this.#end();
+    this.#stream.destroy();
+    this.#onClose();
   }
 
-  #gone(): Error {
-    return new Error(`The container of ${this.#node} has ended.`);
+  #receive(line: AgentLine): void {
+    if ('id' in line)
+      this.#pending.settle(line.id, 'error' in line ? new Error(`${this.#node}: ${line.error}`) : line);
+    else if (line.event === 'hello') this.#events.onHello();
+    else this.#events.onExit(line.code, line.signal);
   }
 
-  #read(text: string): void {
-    const line = JSON.parse(text) as AgentLine;
-    if ('event' in line) {
-      if (line.event === 'hello') this.#events.onHello();
-      else this.#events.onExit(line);
-      return;
-    }
-    const pending = this.#pending.get(line.id);
-    this.#pending.delete(line.id);
-    if ('error' in line) pending?.reject(new Error(`${this.#node}: ${line.error}`));
-    else pending?.resolve(line.result);
-  }
-
-  #end(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    for (const { reject } of this.#pending.values()) reject(this.#gone());
-    this.#pending.clear();
+  #onClose(): void {
+    if (this.#closeReason) return;
+    this.#closeReason = new Error(`The container of ${this.#node} has stopped.`);
+    this.#pending.settleAll(this.#closeReason);
     this.#events.onClose();
   }
 }

@@ -1,17 +1,21 @@
+// Packs compiled code for containers. Code is copied in rather than built into the image, so a change needs no
+// rebuild.
+
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
-import { dist } from '../../base/compiled-file.js';
+import { compiledFile, dist } from '../../base/compiled-file.js';
+import { type ContainerContents, ROOT_DIR } from './container-settings.js';
 
-/** The code for a container, as a tar that is unpacked at its root. */
-export interface CodeArchive {
+/** A tar archive of code, to be extracted at a container's root. */
+interface CodeArchive {
   readonly tar: Buffer;
-  /** Returns the path of an entry in the container. */
+  /** Returns the path of a packed module in the container. */
   readonly pathOf: (entry: string) => string;
 }
 
-/** Finds `import` and `export … from` at the beginning of a line, and `import()` with a relative path. */
+/** Matches `import` and `export … from` at the start of a line, and `import()` of a relative path. */
 const IMPORTS =
   /^\s*(?:import|export)\b[^'";]*?\bfrom\s*['"]([^'"]+)['"]|^\s*import\s*['"]([^'"]+)['"]|\bimport\(\s*['"](\.[^'"]+)['"]\s*\)/gm;
 
@@ -27,7 +31,7 @@ function importsOf(file: string): string[] {
     }
     if (!name.startsWith('.')) {
       throw new Error(
-        `${file} imports "${name}", but in a container a replica has only node:* and the files that it imports by relative paths: bundle it into one file, and let the target's "module" name that.`,
+        `${file} imports "${name}", but in a container a replica can import only node:* and relative paths. Bundle it into one file, and point the target's "module" to that.`,
       );
     }
     found.push(resolve(dirname(file), name));
@@ -35,49 +39,45 @@ function importsOf(file: string): string[] {
   return found.filter((path) => existsSync(path));
 }
 
-/** Returns these modules and all files that they import, directly or not. */
+/** Returns these modules and their transitive imports. */
 function reachable(entries: readonly string[]): string[] {
-  const files = new Set<string>();
-  const add = (file: string): void => {
-    if (files.has(file)) return;
-    files.add(file);
-    importsOf(file).forEach(add);
-  };
-  entries.forEach(add);
+  const files = new Set(entries);
+  for (const file of files) for (const imported of importsOf(file)) files.add(imported);
   return [...files];
 }
 
-function commonFolder(files: readonly string[]): string {
-  let folder = dirname(files[0] ?? '/');
-  const holds = (file: string): boolean => file.startsWith(folder.endsWith(sep) ? folder : folder + sep);
-  while (!files.every(holds) && folder !== dirname(folder)) folder = dirname(folder);
-  return folder;
+function commonDirectory(files: readonly string[]): string {
+  let directory = dirname(files[0] ?? '/');
+  const contains = (file: string): boolean =>
+    file.startsWith(directory.endsWith(sep) ? directory : directory + sep);
+  while (!files.every(contains) && directory !== dirname(directory)) directory = dirname(directory);
+  return directory;
 }
 
-/** Returns the nearest package.json above a module, which says whether a `.js` file is an ECMAScript module. */
+/** Returns the nearest package.json above a module, which determines whether a `.js` file is an ECMAScript module. */
 function packageOf(file: string): string | undefined {
-  for (let folder = dirname(file); ; folder = dirname(folder)) {
-    const candidate = join(folder, 'package.json');
+  for (let directory = dirname(file); ; directory = dirname(directory)) {
+    const candidate = join(directory, 'package.json');
     if (existsSync(candidate)) return candidate;
-    if (folder === dirname(folder)) return undefined;
+    if (directory === dirname(directory)) return undefined;
   }
 }
 
 /**
- * Packs modules with all files that they import by relative paths, in the same arrangement.
+ * Packs modules and their relative imports, preserving the directory layout.
  * @param entries absolute paths of the modules
- * @param folder folder for them in the container
+ * @param directory their destination in the container
  * @throws Error if one of them imports a package
  */
-export async function packCode(entries: readonly string[], folder: string): Promise<CodeArchive> {
+export async function packCode(entries: readonly string[], directory: string): Promise<CodeArchive> {
   const files = reachable(entries);
-  const common = commonFolder(files);
+  const common = commonDirectory(files);
   const inside = (file: string): string => relative(common, file).split(sep).join('/');
-  const place = (name: string): string => `${folder}/${name}`.slice(1);
+  const entryName = (name: string): string => `${directory}/${name}`.slice(1);
   const tar = pack();
   const packages = new Map<string, string>();
   for (const file of files) {
-    tar.entry({ name: place(inside(file)) }, readFileSync(file));
+    tar.entry({ name: entryName(inside(file)) }, readFileSync(file));
     const source = packageOf(file);
     if (source === undefined) continue;
     const within = inside(source).startsWith('..') ? 'package.json' : inside(source);
@@ -87,8 +87,17 @@ export async function packCode(entries: readonly string[], folder: string): Prom
     const manifest = JSON.parse(readFileSync(source, 'utf8')) as { type?: string };
     // The built-in stores resolve `splitbrain/replica` through the exports of the compiled package.
     const kept = dirname(source) === dist ? manifest : { type: manifest.type ?? 'commonjs' };
-    tar.entry({ name: place(name) }, JSON.stringify(kept));
+    tar.entry({ name: entryName(name) }, JSON.stringify(kept));
   }
   tar.finalize();
-  return { tar: await buffer(tar), pathOf: (entry) => `/${place(inside(entry))}` };
+  return { tar: await buffer(tar), pathOf: (entry) => `/${entryName(inside(entry))}` };
+}
+
+/** Packs the compiled agent and these modules for a container. */
+export async function packAgent(
+  modules: readonly string[] = [],
+): Promise<Omit<ContainerContents, 'image'> & Pick<CodeArchive, 'pathOf'>> {
+  const agent = compiledFile(new URL('./agent/agent.js', import.meta.url));
+  const { tar, pathOf } = await packCode([agent, ...modules], `${ROOT_DIR}/code`);
+  return { files: [{ tar, path: '/' }], agent: pathOf(agent), pathOf };
 }

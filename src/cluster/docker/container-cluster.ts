@@ -1,143 +1,162 @@
-import { randomBytes } from 'node:crypto';
-import { CLIENTS, type Cluster, type FaultPort, type Link } from '../../api/cluster.js';
-import { logFileOf } from '../log-file.js';
-import { OPERATIONS_BEGIN, RealTime } from '../real-time.js';
-import type { Drops } from './agent/protocol.js';
-import type { Note } from './base-image.js';
-import type { ContainedServers } from './contained-servers.js';
-import type { DockerError } from './docker-error.js';
-import { type Engine, openEngine } from './engine.js';
-import { RUN_LABEL } from './labels.js';
-import { type Delay, LinkFaults } from './link-faults.js';
-import { DEFAULT_MEMORY_MB } from './memory-limit.js';
-import { NodeContainer } from './node-container.js';
-import { NodeLog } from './node-log.js';
-import { removeLabelled } from './removal.js';
-import { createRunNetwork, type Reach } from './run-network.js';
-import { sweep } from './sweep.js';
+// A cluster with one Docker container per node, on a private bridge network. An agent in each container (./agent) runs the
+// server and injects faults with nftables, NFQUEUE, FUSE and a preloaded clock library.
+//
+// Invariants:
+// - Containers live as long as the cluster. Killing a node kills only its server, so addresses and packet filters persist.
+// - Everything is labeled with its run and its owner, so that it can be removed even after the controller has died.
+// - No request to the engine can hang forever.
+//
+// Reading order: this file, container-settings.ts, node-container.ts, agent-channel.ts, then link-faults.ts and
+// node-disk.ts. docker-cluster.ts runs replicas on top of this, and ../servers runs servers. engine.ts, engine-watch.ts,
+// images.ts, resources.ts and code-archive.ts deal with Docker itself.
 
-/** Options that all clusters of containers have. */
+import { randomBytes } from 'node:crypto';
+import { CLIENTS, type Cluster, DEFAULT_MEMORY_MB, type FaultPort, type Link } from '../../api/cluster.js';
+import { anySignal } from '../../base/timeout.js';
+import { type ClusterWithoutClients, Supervisor } from '../real/supervisor.js';
+import type { Drops } from './agent/protocol.js';
+import type { ContainerProgram } from './container-settings.js';
+import { type Engine, openEngine } from './engine.js';
+import { type LinkState, LinkTable } from './link-faults.js';
+import { NodeContainer } from './node-container.js';
+import { createRunNetwork, type Reach, removeRun, sweep } from './resources.js';
+
+/** Options of any cluster of containers. */
 export interface ContainerClusterOptions {
   readonly nodes: readonly string[];
-  /** Folder of the run. Each node's log is written to `logs/<node>.log` while the run goes on. */
+  /** The run's directory. Logs are streamed there during the run. */
   readonly dir: string;
-  /** Megabytes of memory that each container may use; by default `DEFAULT_MEMORY_MB`. */
+  /** The memory limit of each container. */
   readonly memoryMb?: number | undefined;
-  /**
-   * True if the nodes' disks can fail, be slow, and lose what was not synced. Their containers may then mount file systems
-   * (SYS_ADMIN, /dev/fuse). Default: false.
-   */
+  /** Enables all disk faults, for which containers get SYS_ADMIN and /dev/fuse. */
   readonly hasFaultyDisks?: boolean;
-  /** Called with notes about steps that take long, such as the first build of the image. */
-  readonly note?: Note;
-  /**
-   * Way in which clients reach the nodes; by default at the containers' own addresses if this machine can reach them.
-   */
+  /** Receives notices about slow steps, such as building an image. */
+  readonly note?: (text: string) => void;
+  /** How clients reach the nodes. Default: at the containers' addresses, if this machine can reach them. */
   readonly reach?: Reach;
 }
 
-/** A cluster without its clients. */
-export interface ContainerCluster {
-  readonly cluster: Omit<Cluster, 'request' | 'roundTripMs'> & { readonly runId: string };
-  readonly time: RealTime;
-  /** Returns the container of a node. Throws an Error if it has not been created. */
-  readonly containerOf: (node: string) => NodeContainer;
+/** A cluster whose containers and network carry its `runId` in the label `splitbrain.run`. */
+export interface DockerCluster extends Cluster {
+  readonly runId: string;
 }
 
-/**
- * Creates a cluster with a Docker container for each node, on a network of its own. Servers and the network stack are
- * real, and all faults of containers are available. Only the image remains after the run.
- */
+interface ContainerCluster {
+  readonly cluster: ClusterWithoutClients;
+  readonly supervisor: Supervisor<NodeContainer>;
+  readonly runId: string;
+}
+
+/** Like `Promise.all`, but waits for all promises before rejecting, so that cleanup does not race with creation. */
+async function whenAllSettled<T extends readonly unknown[] | []>(
+  promises: T,
+): Promise<{ -readonly [Index in keyof T]: Awaited<T[Index]> }> {
+  await Promise.allSettled(promises);
+  return Promise.all(promises);
+}
+
+function createFaultPort(supervisor: Supervisor<NodeContainer>, nodes: readonly string[]): FaultPort {
+  const table = new LinkTable();
+  const hostOf = (node: string): string => supervisor.node(node).peerHost;
+
+  function dropsOf({ id, ports }: NodeContainer): Drops {
+    const { blocked, lossy, dropsRequests: requests, dropsResponses: responses } = table.filterOf(id);
+    return {
+      sources: blocked.map(hostOf),
+      lossy: lossy.map(([from, fraction]) => [hostOf(from), fraction]),
+      ...((requests || responses) && { clients: { ports, peers: nodes.map(hostOf), requests, responses } }),
+    };
+  }
+
+  async function updateDrops(links: readonly Link[], change: LinkState): Promise<void> {
+    for (const end of links.flat()) if (end !== CLIENTS) supervisor.node(end);
+    await supervisor.each(table.update(links, change), (node) => node.agent.call('setDrops', dropsOf(node)));
+  }
+
+  async function updateDelays(links: readonly Link[], change: LinkState): Promise<void> {
+    for (const end of links.flat()) supervisor.node(end);
+    await supervisor.each(table.update(links, change), ({ id, agent }) => {
+      const delays = table.filterOf(id).delayed.map(([from, latency]) => [hostOf(from), latency] as const);
+      return agent.call('setDelays', delays);
+    });
+  }
+
+  return {
+    ...supervisor.faults,
+    partition: (links) => updateDrops(links, { isPartitioned: true }),
+    heal: (links) => updateDrops(links, { isPartitioned: false }),
+    async impair(links, { loss, corruption, ...latency }) {
+      if (corruption !== undefined) throw new Error('Packets between containers cannot be corrupted.');
+      if (loss !== undefined) await updateDrops(links, { loss });
+      if (Object.keys(latency).length > 0) await updateDelays(links, latency);
+    },
+    addLatency: (link, distanceMs) => updateDelays([link], { distanceMs }),
+    setClock: (id, setting) => supervisor.each([id], ({ agent }) => agent.call('setClock', setting)),
+    losePower: (ids) => supervisor.each(ids, (node) => node.kill().then(() => node.disk.losePower())),
+    failDisk: (ids, failure) => supervisor.each(ids, ({ disk }) => disk.fail(failure)),
+    healDisk: (ids) => supervisor.each(ids, (node) => node.healDisk()),
+    slowDisk: (ids, syncMs) => supervisor.each(ids, ({ disk }) => disk.slow(syncMs)),
+    disks: {
+      wipe: (ids) => supervisor.each(ids, ({ disk }) => disk.apply('wipeDisk')),
+      copy: (ids) => supervisor.each(ids, ({ disk }) => disk.apply('backUpDisk')),
+      restore: (ids) => supervisor.each(ids, ({ disk }) => disk.apply('restoreDisk')),
+    },
+  };
+}
+
+/** Creates a cluster of containers that run a program. Only images remain after it has stopped. */
 export function createContainerCluster(
-  servers: ContainedServers,
-  { nodes, dir, memoryMb = DEFAULT_MEMORY_MB, hasFaultyDisks = false, note, reach }: ContainerClusterOptions,
+  program: ContainerProgram,
+  options: ContainerClusterOptions,
 ): ContainerCluster {
+  const { nodes, dir, memoryMb = DEFAULT_MEMORY_MB, hasFaultyDisks = false, note, reach } = options;
   const runId = randomBytes(4).toString('hex');
-  const time = new RealTime();
-  const containers = new Map<string, NodeContainer>();
-  const logs: NodeLog[] = [];
-  const links = new LinkFaults();
-  const stopped = new AbortController();
+  const supervisor = new Supervisor<NodeContainer>(nodes, dir);
+  const containers = (): NodeContainer[] => [...supervisor.nodes.values()];
   let engine: Engine | undefined;
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
-  const crashListeners: ((node: string, why: string) => void)[] = [];
-  /** Faults that are being injected or healed. */
-  const pending = new Set<Promise<unknown>>();
 
-  const containerOf = (node: string): NodeContainer => {
-    const container = containers.get(node);
-    if (container) return container;
-    throw nodes.includes(node)
-      ? new Error(`Node ${node} has never been started.`)
-      : new Error(`There is no node ${node}. Nodes: ${nodes.join(', ')}.`);
-  };
-
-  const each = async (
-    ids: readonly string[],
-    action: (container: NodeContainer) => Promise<void>,
-  ): Promise<void> => {
-    if (stopped.signal.aborted) return;
-    const all = Promise.all(ids.map(containerOf).map(action));
-    pending.add(all);
-    try {
-      await all;
-    } catch (error) {
-      // An error of a fault that was still under way when the containers were removed does not matter.
-      if (!stopped.signal.aborted) throw error;
-    } finally {
-      pending.delete(all);
-    }
-  };
-
-  /** Ends the run with this error, because the history after it would say nothing about the target. */
-  const onOutOfMemory = (error: DockerError): void => {
-    if (!stopped.signal.aborted) time.fail(error);
-  };
-
-  async function makeContainers(signal: AbortSignal): Promise<void> {
+  async function createContainers(signal: AbortSignal): Promise<void> {
     engine = await openEngine();
     signal.throwIfAborted();
-    const [contents, network] = await allSettled([
-      servers.prepare(engine, { signal, ...(note && { note }) }),
+    const [contents, network] = await whenAllSettled([
+      program.prepare(engine, { signal, note }),
       createRunNetwork(engine, runId, reach),
-      sweep(engine).catch((error: Error) => note?.(`Leftovers of earlier runs stay: ${error.message}`)),
+      sweep(engine).catch((error: Error) =>
+        note?.(`Cannot remove the leftovers of earlier runs: ${error.message}`),
+      ),
     ]);
     signal.throwIfAborted();
     for (const [index, id] of nodes.entries()) {
-      const log = new NodeLog(logFileOf(dir, id), () => time.now() / 1e6);
-      logs.push(log);
-      const onCrash = (why: string): void => {
-        if (!stopped.signal.aborted) for (const listener of crashListeners) listener(id, why);
-      };
-      containers.set(
-        id,
-        new NodeContainer({
-          ...{ engine, runId, id, network, servers, contents, ports: servers.portsOf(index) },
-          ...{ log, memoryMb, onCrash, onOutOfMemory, hasFaultyDisk: hasFaultyDisks },
-        }),
-      );
+      const container = new NodeContainer({
+        ...{ engine, runId, id, network, program, contents, memoryMb, hasFaultyDisk: hasFaultyDisks },
+        ports: program.portsOf(index),
+        log: supervisor.log(id),
+        onCrash: (reason) => supervisor.reportCrash(id, reason),
+        onOutOfMemory: (error) => supervisor.stopped.aborted || supervisor.time.fail(error),
+      });
+      supervisor.nodes.set(id, container);
     }
-    await allSettled([...containers.values()].map((container) => container.create(signal)));
+    await whenAllSettled(containers().map((container) => container.create(signal)));
   }
 
-  const remove = async (): Promise<void> => {
+  async function remove(): Promise<void> {
     try {
-      if (engine) await removeLabelled(engine, `${RUN_LABEL}=${runId}`);
+      if (engine) await removeRun(engine, runId);
     } finally {
-      for (const container of containers.values()) container.close();
+      for (const container of containers()) container.close();
     }
-  };
+  }
 
-  async function start(outer?: AbortSignal): Promise<void> {
-    const signal = outer ? AbortSignal.any([outer, stopped.signal]) : stopped.signal;
+  async function start(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     try {
-      await makeContainers(signal);
-      await allSettled([...containers.values()].map((container) => container.start(signal)));
+      await createContainers(signal);
+      await whenAllSettled(containers().map((container) => container.start(signal)));
       signal.throwIfAborted();
     } catch (error) {
-      // The reason of the failed start matters more than an error here, and `stop` tries again.
+      // The original error matters more than one during cleanup, which `stop` retries.
       await remove().catch(() => {});
       signal.throwIfAborted();
       throw error;
@@ -145,112 +164,26 @@ export function createContainerCluster(
   }
 
   async function stop(): Promise<void> {
-    stopped.abort(new Error('The cluster was stopped while it started.'));
-    time.close();
-    // A failed start removes its containers before it rejects.
-    await starting?.catch(() => {});
-    await remove();
-    await Promise.allSettled(pending);
+    try {
+      await supervisor.stop(() => Promise.allSettled([starting]).then(remove));
+    } catch (error) {
+      // Allow another attempt.
+      stopping = undefined;
+      throw error;
+    }
   }
 
-  const hostOf = (node: string): string => containerOf(node).peerHost;
-
-  /** Returns the packets that a node has to drop now. */
-  const dropsOf = (node: string): Drops => {
-    const { unheard, missed, unheardClients, unheardByClients } = links.at(node);
-    return {
-      sources: unheard.map(hostOf),
-      lossy: missed.map(([from, share]) => [hostOf(from), share]),
-      ...((unheardClients || unheardByClients) && {
-        clients: {
-          ports: containerOf(node).ports,
-          peers: nodes.map(hostOf),
-          requests: unheardClients,
-          answers: unheardByClients,
-        },
-      }),
-    };
-  };
-
-  /** Changes faults of existing links, then the packet filters of the nodes concerned. */
-  const change = async (which: readonly Link[], how: () => readonly string[]): Promise<void> => {
-    for (const end of which.flat()) if (end !== CLIENTS) containerOf(end);
-    await each(how(), (container) => container.drop(dropsOf(container.id)));
-  };
-
-  /** Changes the time that messages take on existing links between nodes. */
-  const delay = async (which: readonly Link[], how: Delay): Promise<void> => {
-    for (const end of which.flat()) containerOf(end);
-    await each(links.delay(which, how), (container) =>
-      container.delay(links.at(container.id).late.map(([from, latency]) => [hostOf(from), latency])),
-    );
-  };
-
-  const faults: FaultPort = {
-    nodes,
-    partition: (which) => change(which, () => links.cut(which)),
-    heal: (which) => change(which, () => links.heal(which)),
-    impair: async (which, { loss, corruption, ...latency }) => {
-      if (corruption !== undefined) throw new Error('Packets between containers cannot be damaged.');
-      if (loss !== undefined) await change(which, () => links.lose(which, loss));
-      if (Object.keys(latency).length > 0) await delay(which, latency);
-    },
-    addLatency: (link, distanceMs) => delay([link], { distanceMs }),
-    setClock: (node, setting) => each([node], (container) => container.setClock(setting)),
-    kill: (ids) => each(ids, (container) => container.kill()),
-    shutDown: (ids) => each(ids, (container) => container.shutDown()),
-    losePower: (ids) => each(ids, (container) => container.losePower()),
-    restart: (ids) => each(ids, (container) => container.start()),
-    pause: (ids) => each(ids, (container) => container.pause()),
-    resume: (ids) => each(ids, (container) => container.resume()),
-    failDisk: (ids, how) => each(ids, (container) => container.disk.fail(how)),
-    healDisk: (ids) => each(ids, (container) => container.healDisk()),
-    slowDisk: (ids, syncMs) => each(ids, (container) => container.disk.slow(syncMs)),
-    disks: {
-      wipe: (ids) => each(ids, (container) => container.disk.change('wipe')),
-      copy: (ids) => each(ids, (container) => container.disk.change('copy')),
-      restore: (ids) => each(ids, (container) => container.disk.change('put-back')),
-    },
-    after: (delayMs, action) => time.after(delayMs, action),
-  };
-
-  const cluster: ContainerCluster['cluster'] = {
+  const cluster: ClusterWithoutClients = {
+    ...supervisor.cluster,
     kind: 'docker',
-    runId,
-    nodes,
-    faults,
-    start: (signal) => {
-      starting = start(signal);
-      return starting;
-    },
-    now: () => time.now(),
-    after: (delayMs, action) => time.after(delayMs, action),
-    onCrash: (listener) => {
-      crashListeners.push(listener);
-    },
-    run: async (main, runOptions) => {
-      await Promise.all([...containers.values()].map((container) => container.disk.settle()));
-      for (const log of logs) log.note(OPERATIONS_BEGIN);
-      return time.run(main, runOptions);
-    },
-    stop: () => {
-      stopping ??= stop().catch((error: Error) => {
-        stopping = undefined;
-        throw error;
-      });
-      return stopping;
+    faults: createFaultPort(supervisor, nodes),
+    start: (signal) => (starting = start(anySignal(signal, supervisor.stopped))),
+    stop: () => (stopping ??= stop()),
+    async run(main, runOptions) {
+      // A power loss must not roll back the servers' initialization.
+      await Promise.all(containers().map(({ disk }) => disk.flush()));
+      return supervisor.cluster.run(main, runOptions);
     },
   };
-  return { cluster, time, containerOf };
-}
-
-/**
- * Resolves like Promise.all, but rejects only after all promises have settled: nothing may still be in creation when
- * the caller removes it.
- */
-async function allSettled<T extends readonly unknown[] | []>(
-  promises: T,
-): Promise<{ -readonly [At in keyof T]: Awaited<T[At]> }> {
-  await Promise.allSettled(promises);
-  return Promise.all(promises);
+  return { cluster, supervisor, runId };
 }

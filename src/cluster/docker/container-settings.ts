@@ -1,77 +1,103 @@
+// What runs in a node's container, and the settings with which the container is created.
+
 import type { ContainerCreateOptions } from 'dockerode';
-import { NODE_LABEL, runLabels } from './labels.js';
-import type { ContainedServers, ContainerContents } from './contained-servers.js';
-import type { RunNetwork } from './run-network.js';
+import type { Exit } from '../real/process-group.js';
+import type { ServerCommand } from './agent/protocol.js';
+import type { Engine } from './engine.js';
+import type { ImageOptions } from './images.js';
+import { NODE_LABEL, runLabels, type RunNetwork } from './resources.js';
 
-/** Folder in a container for all files of splitbrain. */
-export const FOLDER = '/splitbrain';
+/** The directory for all of splitbrain's files in a container. */
+export const ROOT_DIR = '/splitbrain';
+/** The node's disk, which is a tmpfs if its size is limited. */
+const DISK_DIR = `${ROOT_DIR}/disk`;
+/** The server's data directory. */
+export const DATA_DIR = `${DISK_DIR}/data`;
 
-/** Folder for a node's disk. It is a file system of its own if the size of the disks is limited. */
-const DISK_FOLDER = `${FOLDER}/disk`;
+/** The image and files of a cluster's containers. */
+export interface ContainerContents {
+  readonly image: string;
+  /** Archives to extract into each container before it starts. */
+  readonly files: readonly { readonly tar: Buffer; readonly path: string }[];
+  /** The path of the agent in the container. */
+  readonly agent: string;
+}
 
-/** Folder for a server's data. */
-export const DATA_FOLDER = `${DISK_FOLDER}/data`;
+/** What a cluster's containers run: replica servers, or a user's servers. */
+export interface ContainerProgram {
+  /** Returns the ports of the node with this zero-based index. Clients use the first. */
+  readonly portsOf: (index: number) => readonly number[];
+  readonly prepare: (engine: Engine, options: ImageOptions) => Promise<ContainerContents>;
+  /** Returns a node's command. Called before each start, when all containers have addresses. */
+  readonly commandOf: (node: string) => ServerCommand;
+  /** Resolves when a node's server, running as this process, is ready. Rejects on a timeout or an abort. */
+  readonly untilReady: (node: string, pid: number, signal: AbortSignal) => Promise<void>;
+  /** Returns the reason for an exit that counts as a crash of the target, or else undefined. */
+  readonly crashReasonOf: (
+    exit: Omit<Exit, 'wasSpawned'> & { wasReady: boolean; logTail: string },
+  ) => string | undefined;
+  /** The size of a private disk that can be filled. Without one, nodes write to this machine's disk. */
+  readonly diskMb?: number;
+  /** Whether the server may fork and needs root's default capabilities, for example to switch users. */
+  readonly isFullSystem: boolean;
+}
 
-/** A node's container, before it is created. */
-export interface ContainerPlan {
+/** The specification of a node's container. */
+export interface ContainerSpec {
   readonly runId: string;
   readonly id: string;
   readonly network: RunNetwork;
-  readonly servers: ContainedServers;
+  readonly program: ContainerProgram;
   readonly contents: ContainerContents;
-  /** Ports on which the server listens; clients use the first. */
   readonly ports: readonly number[];
-  /** Megabytes of memory that the container may use, apart from its disk. */
+  /** The memory limit, excluding the disk. */
   readonly memoryMb: number;
-  /** True if the node's disk can fail, be slow, and lose what was not synced. */
+  /** Whether the data directory is a FUSE mount that supports all disk faults. */
   readonly hasFaultyDisk: boolean;
 }
 
-/** Returns the settings with which the engine creates a node's container: its image, rights, memory, disk and ports. */
-export function containerSettings(plan: ContainerPlan): ContainerCreateOptions {
-  const { runId, id, network, servers, contents, ports, memoryMb, hasFaultyDisk } = plan;
-  const published = network.reach === 'published-port';
-  const { diskMb = 0 } = servers;
-  // Swapping is off: a replica that waits for swapped memory would look like a slow one.
+/** Returns the Docker options for a node's container. */
+export function containerSettings(spec: ContainerSpec): ContainerCreateOptions {
+  const { runId, id, network, program, contents, ports, memoryMb, hasFaultyDisk } = spec;
+  const { diskMb = 0, isFullSystem } = program;
+  const isPublished = network.reach === 'published-port';
   const memory = (memoryMb + diskMb) * 1024 ** 2;
+  const forEachPort = <Value>(value: Value): Record<string, Value> =>
+    Object.fromEntries(ports.map((port) => [`${port}/tcp`, value]));
   return {
     name: `splitbrain-${runId}-${id}`,
     Hostname: id,
     Image: contents.image,
-    // An image of the user's may have an entry point of its own.
+    // This overrides the entry point of a custom image.
     Entrypoint: ['node'],
-    Cmd: [contents.agent, FOLDER, ...(hasFaultyDisk ? ['faulty-disk'] : [])],
+    Cmd: [contents.agent, ROOT_DIR, ...(hasFaultyDisk ? ['faulty-disk'] : [])],
     Labels: { ...runLabels(runId), [NODE_LABEL]: id },
-    // With these the agent notices at once when the controller ends or closes the connection.
+    // The agent's standard input closes as soon as the controller disconnects.
     OpenStdin: true,
     StdinOnce: true,
     AttachStdin: true,
     AttachStdout: true,
     AttachStderr: true,
-    ...(published && { ExposedPorts: forEachPort(ports, {}) }),
+    ...(isPublished && { ExposedPorts: forEachPort({}) }),
     HostConfig: {
       NetworkMode: network.name,
       AutoRemove: true,
-      // The engine's own first process waits for what a killed server leaves behind. A replica has no children.
-      Init: servers.isWholeMachine,
-      // A replica runs as root without any capabilities, except the one over the container's own network.
-      ...(!servers.isWholeMachine && { CapDrop: ['ALL'] }),
+      // Docker's init reaps the orphans of a killed server. A replica has no children.
+      Init: isFullSystem,
+      ...(!isFullSystem && { CapDrop: ['ALL'] }),
       CapAdd: ['NET_ADMIN', ...(hasFaultyDisk ? ['SYS_ADMIN'] : [])],
       SecurityOpt: ['no-new-privileges', ...(hasFaultyDisk ? ['apparmor=unconfined'] : [])],
-      // Such a disk is a file system of its own, which a program in the container provides.
       ...(hasFaultyDisk && {
         Devices: [{ PathOnHost: '/dev/fuse', PathInContainer: '/dev/fuse', CgroupPermissions: 'rwm' }],
       }),
       PidsLimit: 512,
       Memory: memory,
+      // This disables swap, which would make a replica look slow.
       MemorySwap: memory,
-      // A file system in memory can have a maximum size without rights over this machine's file systems.
-      ...(diskMb > 0 && { Tmpfs: { [DISK_FOLDER]: `rw,exec,mode=755,size=${diskMb}m` } }),
+      // A tmpfs can be size-limited without any privileges on this machine's file systems.
+      ...(diskMb > 0 && { Tmpfs: { [DISK_DIR]: `rw,exec,mode=755,size=${diskMb}m` } }),
       LogConfig: { Type: 'none', Config: {} },
-      ...(published && { PortBindings: forEachPort(ports, [{ HostIp: '127.0.0.1', HostPort: '' }]) }),
+      ...(isPublished && { PortBindings: forEachPort([{ HostIp: '127.0.0.1', HostPort: '' }]) }),
     },
   };
 }
-
-const forEachPort = <Value>(ports: readonly number[], value: Value): Record<string, Value> =>
-  Object.fromEntries(ports.map((port) => [`${port}/tcp`, value]));

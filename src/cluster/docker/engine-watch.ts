@@ -1,172 +1,135 @@
+// A failure detector for the Docker engine. An engine that has died or was stopped may leave its connections open, so
+// requests could hang forever. While a response is overdue, the engine is pinged to tell a slow one from a dead one.
+
 import type Dockerode from 'dockerode';
-import { DockerError, engineMessage, statusOf } from './docker-error.js';
+import { anySignal } from '../../base/timeout.js';
+import { DockerError } from '../real/errors.js';
 
-type Modem = Dockerode['modem'];
+/** The interval between pings while a response is outstanding. */
+export const PING_INTERVAL_MS = 2_000;
+const PING_TIMEOUT_MS = 10_000;
+/** How long a request other than a build or a pull may take, even if pings succeed. */
+const REQUEST_TIMEOUT_MS = 120_000;
 
-/** Timeouts for requests to an engine, in milliseconds. */
-export interface WatchTimes {
-  /** Time without an answer after which the engine is pinged, again and again until the answer comes. */
-  readonly askAfterMs: number;
-  /** Maximum time for the answer to a ping. */
-  readonly aliveWithinMs: number;
-  /** Maximum time for any other answer while pings are answered. Builds and pulls have no limit. */
-  readonly answerWithinMs: number;
+/** Returns the HTTP status of an error response, or undefined for other errors. */
+export function statusOf(error: unknown): number | undefined {
+  const { statusCode } = error as { statusCode?: unknown };
+  return typeof statusCode === 'number' ? statusCode : undefined;
 }
 
-/** Default timeouts for requests to an engine. */
-export const watchTimes: WatchTimes = {
-  askAfterMs: 2_000,
-  aliveWithinMs: 10_000,
-  answerWithinMs: 120_000,
-};
-
-/** An answer that is expected from an engine. */
-interface Expectation {
-  /** Aborted with a DockerError if the answer will not come. */
-  readonly signal: AbortSignal;
-  /** Must be called when the answer has come. */
-  readonly settled: () => void;
+/** Returns the engine's error message on one line, without dockerode's prefix or a final period. */
+export function engineMessage(error: unknown): string {
+  const { json, message } = error as { json?: { message?: unknown }; message?: unknown };
+  const text = String(json?.message ?? message ?? error).trim();
+  return text.replace(/\s*\n\s*/g, ' ').replace(/\.$/, '');
 }
 
-/**
- * Distinguishes a slow engine from one that is gone. Each expected answer either comes or ends with a DockerError.
- * Without this a command could hang for ever, because an engine that died or was stopped may leave its connections
- * open.
- */
+/** Returns an error's code, or else its message. */
+export const codeOf = (error: unknown): string =>
+  (error as NodeJS.ErrnoException).code ?? engineMessage(error);
+
+const engineError = (address: string, problem: string): DockerError =>
+  new DockerError(
+    `The Docker engine at ${address} ${problem}. Restart it if necessary, then run "splitbrain clean".`,
+  );
+
+/** Tracks the outstanding responses of an engine, and aborts them if it is gone. */
 export class EngineWatch {
-  readonly #place: string;
-  readonly #times: WatchTimes;
+  readonly #address: string;
   readonly #ping: (signal: AbortSignal) => Promise<unknown>;
-  readonly #expected = new Set<AbortController>();
-  #asking: NodeJS.Timeout | undefined;
-  /** True if the engine did not answer the last ping. */
+  readonly #outstanding = new Set<AbortController>();
+  #pingTimer: NodeJS.Timeout | undefined;
+  /** Whether the last ping failed. */
   #isLost = false;
 
-  /** @param ping asks the engine for a sign of life */
-  constructor(place: string, ping: (signal: AbortSignal) => Promise<unknown>, times = watchTimes) {
-    this.#place = place;
+  constructor(address: string, ping: (signal: AbortSignal) => Promise<unknown>) {
+    this.#address = address;
     this.#ping = ping;
-    this.#times = times;
   }
 
   /**
-   * Begins to expect an answer.
-   * @param withinMs maximum time for the answer while the engine answers pings
+   * Registers an outstanding response. `signal` is aborted with a DockerError if it will not arrive, and `settled` must
+   * be called in either case.
    */
-  expect(withinMs = this.#times.answerWithinMs): Expectation {
+  expect(timeoutMs = REQUEST_TIMEOUT_MS): { readonly signal: AbortSignal; readonly settled: () => void } {
     const controller = new AbortController();
-    this.#expected.add(controller);
-    const late = Number.isFinite(withinMs)
-      ? setTimeout(() => {
-          const why = `did not finish a request within ${withinMs / 1000} s, although it runs`;
-          controller.abort(this.#lost(why));
-        }, withinMs)
-      : undefined;
-    this.#schedule();
-    return {
-      signal: controller.signal,
-      settled: () => {
-        clearTimeout(late);
-        this.#expected.delete(controller);
-        if (this.#expected.size > 0) return;
-        clearTimeout(this.#asking);
-        this.#asking = undefined;
-      },
+    const timeOut = (): void =>
+      controller.abort(
+        engineError(this.#address, `is running, but did not complete a request within ${timeoutMs / 1000} s`),
+      );
+    const timer = Number.isFinite(timeoutMs) ? setTimeout(timeOut, timeoutMs) : undefined;
+    const settled = (): void => {
+      clearTimeout(timer);
+      this.#outstanding.delete(controller);
+      if (this.#outstanding.size > 0) return;
+      clearTimeout(this.#pingTimer);
+      this.#pingTimer = undefined;
     };
+    this.#outstanding.add(controller);
+    this.#schedulePing();
+    return { signal: controller.signal, settled };
   }
 
-  #lost(why: string): DockerError {
-    return new DockerError(
-      `The Docker engine at ${this.#place} ${why}: restart it, then remove what was left with "splitbrain clean".`,
-    );
+  #schedulePing(): void {
+    this.#pingTimer ??= setTimeout(() => void this.#check(), this.#isLost ? 0 : PING_INTERVAL_MS);
   }
 
-  #schedule(): void {
-    this.#asking ??= setTimeout(() => void this.#ask(), this.#isLost ? 0 : this.#times.askAfterMs);
-  }
-
-  async #ask(): Promise<void> {
-    // The removal of containers from an engine that is gone should not take as long again.
-    const aliveWithinMs = this.#isLost ? this.#times.askAfterMs / 2 : this.#times.aliveWithinMs;
-    const waiting = [...this.#expected];
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), aliveWithinMs);
+  async #check(): Promise<void> {
+    // Cleanup after an engine was lost should fail fast.
+    const timeoutMs = this.#isLost ? PING_INTERVAL_MS / 2 : PING_TIMEOUT_MS;
+    const waiting = [...this.#outstanding];
+    const timeout = AbortSignal.timeout(timeoutMs);
     try {
-      await this.#ping(late.signal);
+      await this.#ping(timeout);
       this.#isLost = false;
     } catch (error) {
-      // An engine that answers a ping with an error is alive.
+      // An engine that responds with an error is alive.
       this.#isLost = statusOf(error) === undefined;
-      if (this.#isLost) {
-        const why = late.signal.aborted
-          ? `does not answer any more (nothing within ${aliveWithinMs / 1000} s)`
-          : `is gone (${codeOf(error)})`;
-        for (const controller of waiting) controller.abort(this.#lost(why));
-      }
+      const problem = timeout.aborted
+        ? `has not responded for ${timeoutMs / 1000} s`
+        : `is gone (${codeOf(error)})`;
+      if (this.#isLost)
+        for (const controller of waiting) controller.abort(engineError(this.#address, problem));
     } finally {
-      clearTimeout(timer);
-      this.#asking = undefined;
-      if (this.#expected.size > 0) this.#schedule();
+      this.#pingTimer = undefined;
+      if (this.#outstanding.size > 0) this.#schedulePing();
     }
   }
 }
 
-/** Returns an error's code, or else its message. */
-export function codeOf(error: unknown): string {
-  return (error as NodeJS.ErrnoException).code ?? engineMessage(error);
-}
-
-/**
- * Watches every request made through this modem from now on, until it is answered. A broken connection also becomes a
- * DockerError.
- */
-export function watchModem(modem: Modem, place: string, times?: WatchTimes): EngineWatch {
+/** Watches all future requests of a modem. Broken connections and garbled responses also become DockerErrors. */
+export function watchModem(modem: Dockerode['modem'], address: string): EngineWatch {
   const dial = modem.dial.bind(modem);
-  const watch = new EngineWatch(
-    place,
-    (signal) =>
-      new Promise((resolve, reject) => {
-        const options = { path: '/_ping', method: 'GET', statusCodes: { 200: true }, abortSignal: signal };
-        dial(options, (error, said) => (error ? reject(error) : resolve(said)));
-        // The modem does not call back if a connection breaks in the middle of an answer.
-        signal.addEventListener('abort', () => reject(signal.reason as Error));
-      }),
-    times,
-  );
+  const ping = (abortSignal: AbortSignal): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      const options = { path: '/_ping', method: 'GET', statusCodes: { 200: true }, abortSignal };
+      dial(options, (error, result) => (error ? reject(error) : resolve(result)));
+      // The modem does not call back if the connection breaks in the middle of a response.
+      abortSignal.addEventListener('abort', () => reject(abortSignal.reason as Error));
+    });
+  const watch = new EngineWatch(address, ping);
 
   modem.dial = (options, callback = () => {}) => {
-    // A build or a pull may take long before the first part of its answer.
+    // A build or a pull may take arbitrarily long to send its first byte.
     const { signal, settled } = watch.expect(options.isStream ? Infinity : undefined);
-    const given = options.abortSignal;
-    let ended = false;
-    const end: typeof callback = (error, result) => {
-      if (ended) return;
-      ended = true;
+    let isFinished = false;
+    const finish: typeof callback = (error, result) => {
+      if (isFinished) return;
+      isFinished = true;
       settled();
       callback(error, result);
     };
-    signal.addEventListener('abort', () => end(signal.reason as Error, null));
-    dial({ ...options, abortSignal: given ? AbortSignal.any([given, signal]) : signal }, (error, result) => {
-      const isBroken = error !== null && statusOf(error) === undefined && !given?.aborted;
-      // The modem returns an answer that is not JSON as bytes.
-      const garbage = !options.isStream && Buffer.isBuffer(result) && result.length > 0 ? result : undefined;
-      if (isBroken) end(brokenOff(place, error), null);
-      else if (garbage) end(notUnderstood(place, garbage), null);
-      else end(error, result);
+    signal.addEventListener('abort', () => finish(signal.reason as Error, null));
+    dial({ ...options, abortSignal: anySignal(options.abortSignal, signal) }, (error, result) => {
+      if (error !== null && statusOf(error) === undefined && !options.abortSignal?.aborted) {
+        return finish(engineError(address, `closed the connection (${codeOf(error)})`), null);
+      }
+      // The modem returns a response that is not JSON as a buffer.
+      if (options.isStream || !Buffer.isBuffer(result) || result.length === 0) return finish(error, result);
+      const start = JSON.stringify(result.toString('utf8', 0, 60));
+      const message = `The Docker engine at ${address} sent a response that is not JSON (${start}). Check that DOCKER_HOST points to an engine.`;
+      finish(new DockerError(message), null);
     });
   };
   return watch;
-}
-
-function brokenOff(place: string, error: Error): DockerError {
-  return new DockerError(
-    `The Docker engine at ${place} broke off the connection (${codeOf(error)}): see whether it still runs, then remove what was left with "splitbrain clean".`,
-  );
-}
-
-function notUnderstood(place: string, answer: Buffer): DockerError {
-  const beginning = JSON.stringify(answer.toString('utf8', 0, 60));
-  return new DockerError(
-    `The Docker engine at ${place} gave an answer that is not JSON (${beginning}): see whether DOCKER_HOST points to an engine.`,
-  );
 }

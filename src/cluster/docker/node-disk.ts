@@ -1,103 +1,96 @@
 import type { DiskFailure } from '../../api/cluster.js';
+import type { NodeLog } from '../real/node-log.js';
 import type { AgentChannel } from './agent-channel.js';
-import type { NodeLog } from './node-log.js';
 
-/** Milliseconds after a disk was mended in which a server may still end because it had failed. Some write long reports first. */
-const BLAMED_FOR_MS = 5_000;
+/** For how long after healing a server's exit is still blamed on the disk. Some write long crash reports first. */
+const BLAME_MS = 5_000;
 
-/** Notes about each failure in a node's log. */
 const failureNotes: Readonly<Record<DiskFailure, string>> = {
   full: 'disk full',
-  error: 'disk fails to sync',
-  lying: 'disk only says that it syncs',
+  error: 'fsync fails',
+  lying: 'fsync is silently ignored',
 };
+const operationNotes = {
+  wipeDisk: 'disk wiped',
+  backUpDisk: 'disk backed up',
+  restoreDisk: 'disk restored',
+} as const;
 
-/** Notes about each change in a node's log. */
-const changeNotes = { wipe: 'disk wiped', copy: 'disk copied', 'put-back': 'old disk put back' } as const;
-
-/** The disk of a node in a container, with its faults. */
+/** The disk faults of one container, as the controller sees them. */
 export class NodeDisk {
-  readonly #agent: Pick<AgentChannel, 'ask'>;
+  readonly #agent: AgentChannel;
   readonly #log: NodeLog;
   readonly #isFaulty: boolean;
   readonly #canBeFull: boolean;
   #failure: DiskFailure | undefined;
-  /** Number of times that the disk began to fail. */
-  #failures = 0;
-  /** Time at which a failure ended that a server may have noticed, by `performance.now()`. */
+  #failureCount = 0;
+  /** When the last failure that a server could notice was healed, by `performance.now()`. */
   #healedAt = -Infinity;
 
   /**
-   * @param isFaulty true if the disk can have all faults
-   * @param canBeFull true if the disk can at least run full
+   * @param isFaulty whether the disk supports all faults
+   * @param canBeFull whether it can at least be filled
    */
-  constructor(agent: Pick<AgentChannel, 'ask'>, log: NodeLog, isFaulty: boolean, canBeFull: boolean) {
+  constructor(agent: AgentChannel, log: NodeLog, isFaulty: boolean, canBeFull: boolean) {
     this.#agent = agent;
     this.#log = log;
     this.#isFaulty = isFaulty;
     this.#canBeFull = canBeFull;
   }
 
-  /** True if the disk fails in a way that may end a server. */
-  get endsServers(): boolean {
+  /** Whether the disk is returning errors, which may make a server exit. */
+  get isFailing(): boolean {
     return this.#failure !== undefined && this.#failure !== 'lying';
   }
 
-  /** True if a server that ends now may do so because the disk failed until lately. */
-  get endedServers(): boolean {
-    return performance.now() < this.#healedAt + BLAMED_FOR_MS;
+  /** Whether the disk was returning errors so recently that they may explain an exit now. */
+  get hasFailedRecently(): boolean {
+    return performance.now() < this.#healedAt + BLAME_MS;
   }
 
-  /**
-   * Lets the disk fail from now on.
-   * @throws Error if it is that of this machine
-   */
-  async fail(how: DiskFailure): Promise<void> {
-    if (!this.#isFaulty && !(this.#canBeFull && how === 'full')) {
+  async fail(failure: DiskFailure): Promise<void> {
+    if (!this.#isFaulty && !(this.#canBeFull && failure === 'full')) {
       throw new Error(
-        "Nodes write to the disk of this machine, which must not fail. A fault that needs others says so: needs: ['syncs'].",
+        "The nodes write to this machine's disk, which cannot be made to fail. Declare needs: ['fsync'] in the fault.",
       );
     }
-    this.#failure = how;
-    this.#failures++;
-    await this.#agent.ask({ do: 'fail-disk', how });
-    this.#log.note(failureNotes[how]);
+    this.#failure = failure;
+    this.#failureCount++;
+    await this.#agent.call('failDisk', failure);
+    this.#log.note(failureNotes[failure]);
   }
 
-  /** Mends the disk. Resolves with false if it had not failed, or fails again. */
+  /** Heals the disk. Returns false if it was not failing, or if another fault has started in the meantime. */
   async heal(): Promise<boolean> {
     if (!this.#failure) return false;
-    const failures = this.#failures;
-    await this.#agent.ask({ do: 'mend-disk' });
-    // The next fault may have begun meanwhile.
-    if (failures !== this.#failures) return false;
-    if (this.endsServers) this.#healedAt = performance.now();
+    const failureCount = this.#failureCount;
+    await this.#agent.call('healDisk');
+    if (failureCount !== this.#failureCount) return false;
+    if (this.isFailing) this.#healedAt = performance.now();
     this.#failure = undefined;
-    this.#log.note('disk works again');
+    this.#log.note('disk healed');
     return true;
   }
 
-  /** Lets each sync take so many milliseconds more. */
   async slow(syncMs: number): Promise<void> {
-    await this.#agent.ask({ do: 'slow-disk', syncMs });
-    this.#log.note(syncMs > 0 ? `syncs take ${syncMs} ms more` : 'syncs are as fast as before');
+    await this.#agent.call('slowDisk', syncMs);
+    this.#log.note(syncMs > 0 ? `fsync delayed by ${syncMs} ms` : 'fsync no longer delayed');
   }
 
-  /** Takes back what a server that has ended had not synced, if the disk can do that. */
+  /** Discards the writes that were not fsynced, if the disk supports that. The server must be down. */
   async losePower(): Promise<void> {
-    if (!this.#isFaulty) return;
-    const writes = await this.#agent.ask({ do: 'lose-unsynced' });
-    this.#log.note(`lost power, and ${writes} writes that were not synced`);
+    if (this.#isFaulty)
+      this.#log.note(`power loss discarded ${await this.#agent.call('losePower')} unsynced writes`);
   }
 
   /** Makes all writes durable. */
-  async settle(): Promise<void> {
-    if (this.#isFaulty) await this.#agent.ask({ do: 'settle' });
+  async flush(): Promise<void> {
+    if (this.#isFaulty) await this.#agent.call('flushDisk');
   }
 
-  /** Empties the data of a server that is down, copies them, or replaces them by the last copy. */
-  async change(how: keyof typeof changeNotes): Promise<void> {
-    await this.#agent.ask({ do: how });
-    this.#log.note(changeNotes[how]);
+  /** Wipes, backs up or restores the disk. */
+  async apply(operation: keyof typeof operationNotes): Promise<void> {
+    await this.#agent.call(operation);
+    this.#log.note(operationNotes[operation]);
   }
 }

@@ -2,207 +2,184 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS, type ClockSetting, type FaultPort, type Link } from '../../api/cluster.js';
 import type { Command, ExistingNode, FaultCommands } from '../../api/existing.js';
 import { formatAddress } from '../../base/address.js';
-import type { RealTime } from '../real-time.js';
-import { whyNoConnection } from '../tcp/connection.js';
-import { ExistingClusterError } from './existing-error.js';
-import type { InjectedFaults, NodeCommand } from './injected-faults.js';
+import { ExistingClusterError } from '../real/errors.js';
+import { connectionError } from '../real/probes.js';
+import type { RealTime } from '../real/real-time.js';
+import { errorsOf, type InjectedFaults, type NodeCommand } from './injected-faults.js';
 
 const POLL_MS = 50;
 
-/** The nodes into which faults are injected, and the commands that do it. */
-export interface CommandFaultsOptions {
+/** The command that undoes each fault command. */
+const inverseOf = {
+  kill: 'restart',
+  pause: 'resume',
+  partition: 'heal',
+  setClock: 'resetClock',
+  fillDisk: 'freeDisk',
+} as const;
+
+type FaultName = keyof typeof inverseOf;
+
+/** The argument of a command: a node, or the receiving end of a link. */
+type Subject = ExistingNode & { readonly from?: ExistingNode };
+
+const idOf = (name: FaultName, node: string, from = ''): string => `${name} ${node} ${from}`;
+
+const isCommand = (value: unknown): value is Command =>
+  Array.isArray(value)
+    ? value.length > 0 && value.every((arg) => typeof arg === 'string' || typeof arg === 'number')
+    : typeof value === 'string' && value.trim() !== '';
+
+interface CommandFaultsOptions {
   readonly nodes: readonly string[];
-  /** Returns a node's address. */
-  readonly at: (node: string) => ExistingNode;
+  readonly nodeOf: (node: string) => ExistingNode;
   readonly commands: FaultCommands;
-  /** Maximum milliseconds until a restarted node answers. */
+  /** How long a restarted node may take to accept connections. */
   readonly startTimeoutMs: number;
   readonly time: RealTime;
   readonly injected: InjectedFaults;
 }
 
-/** Injects faults into the nodes of an existing cluster with the user's commands. */
+/** Implements `FaultPort` with the user's commands. However faults overlap, each is injected once and undone once. */
 export class CommandFaults {
   readonly port: FaultPort;
+  /** For each killed node, when it was first seen to refuse connections, by `performance.now()`. */
+  readonly downSince = new Map<string, number>();
   readonly #options: CommandFaultsOptions;
-  /**
-   * Cut links to and from clients. They are simulated here, because a command could cut off the other commands as well.
-   */
-  readonly #silent = new Set<string>();
-  /** Time at which connections to a killed node were first refused, by `performance.now()`. */
-  readonly #goneSince = new Map<string, number>();
+  /** Partitioned client links. They are emulated here, because a real one could also block the commands. */
+  readonly #blockedClientLinks = new Set<string>();
   #isStopping = false;
 
   constructor(options: CommandFaultsOptions) {
     this.#options = options;
-    const { nodes, injected, time } = options;
+    const kill = (nodes: readonly string[]): Promise<void> => this.#each(nodes, (node) => this.#kill(node));
     this.port = {
-      nodes,
-      partition: (links) =>
-        this.#ofLinks(
-          links,
-          (link) => this.#silent.add(link),
-          (id, place) => injected.inject(id, this.#command('partition', place), this.#command('heal', place)),
-        ),
-      heal: (links) =>
-        this.#ofLinks(
-          links,
-          (link) => this.#silent.delete(link),
-          (id) => injected.undo(id),
-        ),
-      impair: () => Promise.reject(new Error('A cluster that is there already can only have its links cut.')),
-      kill: (some) => this.#each(some, (node) => this.#kill(node)),
-      shutDown: (some) => this.#each(some, (node) => this.#kill(node)),
-      restart: (some) => this.#restart(some),
-      pause: (some) =>
-        this.#each(some, (node) =>
-          injected.has(`kill ${node}`)
-            ? Promise.resolve()
-            : this.#inject(`pause ${node}`, 'pause', 'resume', node),
-        ),
-      resume: (some) => this.#each(some, (node) => injected.undo(`pause ${node}`)),
-      setClock: (one, setting) => this.#each([one], (node) => this.#setClock(node, setting)),
-      failDisk: (some) =>
-        this.#each(some, (node) => this.#inject(`fill ${node}`, 'fillDisk', 'freeDisk', node)),
-      healDisk: (some) => this.#each(some, (node) => injected.undo(`fill ${node}`)),
-      after: (delayMs, action) => time.after(delayMs, action),
+      nodes: options.nodes,
+      after: options.time.after,
+      partition: (links) => this.#setBlocked(links, true),
+      heal: (links) => this.#setBlocked(links, false),
+      impair: () => Promise.reject(new Error('The links of an existing cluster can only be partitioned.')),
+      kill,
+      shutDown: kill,
+      restart: (nodes) => this.#restart(nodes),
+      pause: (nodes) =>
+        this.#each(nodes, async (node) => this.#has('kill', node) || this.#inject('pause', node)),
+      resume: (nodes) => this.#each(nodes, (node) => this.#undo('pause', node)),
+      setClock: (node, setting) => this.#each([node], () => this.#setClock(node, setting)),
+      failDisk: (nodes) => this.#each(nodes, (node) => this.#inject('fillDisk', node)),
+      healDisk: (nodes) => this.#each(nodes, (node) => this.#undo('fillDisk', node)),
     };
   }
 
-  /** Returns whether messages between clients and a node are lost in a direction. */
-  isCut(...link: Link): boolean {
-    return this.#silent.has(link.join(' '));
+  /** Returns whether a link to or from the clients is partitioned. */
+  isBlocked(...link: Link): boolean {
+    return this.#blockedClientLinks.has(link.join(' '));
   }
 
-  /** Returns the time at which connections to a killed node were first refused; undefined if it was not killed. */
-  goneSince(node: string): number | undefined {
-    return this.#goneSince.get(node);
-  }
-
-  /** Undoes all faults, and waits until restarted nodes answer. Returns the errors of what could not be undone. */
+  /** Undoes all faults and waits for restarted nodes. Returns the errors. */
   async stop(): Promise<readonly Error[]> {
     this.#isStopping = true;
-    const { nodes, injected } = this.#options;
-    const isDown = (node: string): boolean => injected.has(`kill ${node}`);
-    const down = nodes.filter(isDown);
-    const failures = [...(await injected.undoAll())];
-    const back = down.filter((node) => !isDown(node));
-    await Promise.all(
-      back.map((node) => this.#answers(node).catch((error: unknown) => failures.push(error as Error))),
-    );
-    return failures;
+    const killed = this.#options.nodes.filter((node) => this.#has('kill', node));
+    const errors = await this.#options.injected.undoAll();
+    const restarted = killed.filter((node) => !this.#has('kill', node));
+    return [...errors, ...(await errorsOf(restarted.map((node) => this.#untilReachable(node))))];
   }
 
-  /** @throws ExistingClusterError when the user's function returns no command */
-  #command<Name extends keyof FaultCommands>(
-    name: Name,
-    place: Parameters<FaultCommands[Name] & {}>[0],
-  ): NodeCommand {
-    const command = this.#options.commands[name] as ((told: typeof place) => Command) | undefined;
-    if (!command) throw new Error(`existing({ commands }) has no ${name}.`);
-    const made: unknown = command(place);
-    const { node, from } = place as ExistingNode & { readonly from?: ExistingNode };
-    if (isCommand(made)) return { name, node, from: from?.node, command: made };
+  #command(name: keyof FaultCommands, subject: Subject): NodeCommand {
+    const create = this.#options.commands[name] as ((subject: Subject) => unknown) | undefined;
+    if (!create) throw new Error(`existing({ commands }) has no ${name}.`);
+    const command = create(subject);
+    if (isCommand(command)) return { name, node: subject.node, from: subject.from?.node, command };
     throw new ExistingClusterError(
-      `The command ${name} for ${place.node} is ${JSON.stringify(made) ?? 'undefined'}. Return a list of words or a text: ${name}: ({ host }) => ['ssh', host, '…'].`,
+      `The ${name} command for ${subject.node} is ${JSON.stringify(command) ?? 'undefined'}. Return an array or a string: ${name}: ({ host }) => ['ssh', host, '…'].`,
     );
   }
 
-  #inject(
-    id: string,
-    name: 'kill' | 'pause' | 'fillDisk',
-    undoing: 'restart' | 'resume' | 'freeDisk',
-    node: string,
-  ): Promise<void> {
-    const place = this.#options.at(node);
-    return this.#options.injected.inject(id, this.#command(name, place), this.#command(undoing, place));
+  #has(name: FaultName, node: string): boolean {
+    return this.#options.injected.has(idOf(name, node));
   }
 
-  /**
-   * Runs `action` for each node or link, after earlier actions for the same node. An error ends the run, because the
-   * state of the cluster is unknown then.
-   */
-  async #each<T>(
-    some: readonly T[],
-    action: (one: T) => Promise<void>,
-    nodeOf: (one: T) => string = String,
-  ): Promise<void> {
-    if (this.#isStopping) return;
-    const { injected, time } = this.#options;
+  /** Injects a fault unless it is already in effect. */
+  async #inject(name: FaultName, node: string, from?: string): Promise<void> {
+    const { injected, nodeOf } = this.#options;
+    const id = idOf(name, node, from);
+    if (injected.has(id)) return;
+    const subject = { ...nodeOf(node), ...(from !== undefined && { from: nodeOf(from) }) };
+    await injected.inject(id, this.#command(name, subject), this.#command(inverseOf[name], subject));
+  }
+
+  #undo(name: FaultName, node: string, from?: string): Promise<void> {
+    return this.#options.injected.undo(idOf(name, node, from));
+  }
+
+  /** Queues an action on each of these nodes. */
+  #each(nodes: readonly string[], action: (node: string) => Promise<unknown>): Promise<void> {
+    const run = async (node: string): Promise<void> => {
+      if (!this.#isStopping) await action(node);
+    };
+    return this.#failingRun(nodes.map((node) => this.#options.injected.enqueue(node, () => run(node))));
+  }
+
+  /** Waits for all steps. An error also rejects the run, because the state of the cluster is then unknown. */
+  async #failingRun(steps: readonly Promise<void>[]): Promise<void> {
     try {
-      await Promise.all(
-        some.map((one) =>
-          injected.inTurn(nodeOf(one), async () => (this.#isStopping ? undefined : action(one))),
-        ),
-      );
+      await Promise.all(steps);
     } catch (error) {
-      time.fail(error as Error);
+      this.#options.time.fail(error as Error);
       throw error;
     }
   }
 
-  async #ofLinks(
-    links: readonly Link[],
-    ofClients: (link: string) => void,
-    action: (id: string, place: ExistingNode & { readonly from: ExistingNode }) => Promise<void>,
-  ): Promise<void> {
-    const { at } = this.#options;
-    for (const link of links.filter((link) => link.includes(CLIENTS))) ofClients(link.join(' '));
-    await this.#each(
-      links.filter((link) => !link.includes(CLIENTS)),
-      ([from, to]) => action(`cut ${from} ${to}`, { ...at(to), from: at(from) }),
-      ([, to]) => to,
-    );
+  async #setBlocked(links: readonly Link[], isBlocked: boolean): Promise<void> {
+    const changes = links.map(async ([from, to]) => {
+      if (from === CLIENTS || to === CLIENTS)
+        this.#blockedClientLinks[isBlocked ? 'add' : 'delete'](`${from} ${to}`);
+      else
+        await this.#each([to], () =>
+          isBlocked ? this.#inject('partition', to, from) : this.#undo('partition', to, from),
+        );
+    });
+    await Promise.all(changes);
   }
 
   async #kill(node: string): Promise<void> {
-    const { injected, at } = this.#options;
-    if (injected.has(`kill ${node}`)) return;
+    if (this.#has('kill', node)) return;
     // Some tools cannot kill a frozen process.
-    await injected.undo(`pause ${node}`);
-    await this.#inject(`kill ${node}`, 'kill', 'restart', node);
-    if ((await whyNoConnection(at(node))) === 'ECONNREFUSED') this.#goneSince.set(node, performance.now());
+    await this.#undo('pause', node);
+    await this.#inject('kill', node);
+    const error = await connectionError(this.#options.nodeOf(node));
+    if (error === 'ECONNREFUSED') this.downSince.set(node, performance.now());
   }
 
-  async #restart(some: readonly string[]): Promise<void> {
-    const { injected, time } = this.#options;
-    await this.#each(some, (node) => {
-      this.#goneSince.delete(node);
-      return injected.undo(`kill ${node}`);
+  async #restart(nodes: readonly string[]): Promise<void> {
+    await this.#each(nodes, (node) => {
+      this.downSince.delete(node);
+      return this.#undo('kill', node);
     });
-    // This does not wait in the queue of the node's commands, because the node may answer only after a link was healed.
-    await Promise.all(some.map((node) => this.#answers(node))).catch((error: unknown) => {
-      time.fail(error as Error);
-      throw error;
-    });
+    // This waits outside the node's queue, because the node may become reachable only after a partition has healed.
+    await this.#failingRun(nodes.map((node) => this.#untilReachable(node)));
   }
 
   #setClock(node: string, setting: ClockSetting): Promise<void> {
-    const { injected, at } = this.#options;
-    const id = `clock ${node}`;
-    if (setting.offsetMs === 0 && setting.driftPpm === 0) return injected.undo(id);
-    const set = this.#command('setClock', { ...at(node), ...setting });
-    return injected.inject(id, set, this.#command('resetClock', at(node)), true);
+    if (setting.offsetMs === 0 && setting.driftPpm === 0) return this.#undo('setClock', node);
+    const { injected, nodeOf } = this.#options;
+    const command = this.#command('setClock', { ...nodeOf(node), ...setting });
+    return injected.inject(idOf('setClock', node), command, this.#command('resetClock', nodeOf(node)));
   }
 
-  /** Resolves when a restarted node accepts connections, or is killed or paused again. */
-  async #answers(node: string): Promise<void> {
-    const { injected, at, startTimeoutMs } = this.#options;
-    const began = performance.now();
+  /** Resolves when a restarted node accepts connections, or has been killed or paused again. */
+  async #untilReachable(node: string): Promise<void> {
+    const { nodeOf, startTimeoutMs } = this.#options;
+    const deadline = performance.now() + startTimeoutMs;
     for (;;) {
-      const why = await whyNoConnection(at(node));
-      if (why === undefined || injected.has(`kill ${node}`) || injected.has(`pause ${node}`)) return;
-      if (performance.now() - began > startTimeoutMs) {
+      const error = await connectionError(nodeOf(node));
+      if (error === undefined || this.#has('kill', node) || this.#has('pause', node)) return;
+      if (performance.now() > deadline) {
         throw new ExistingClusterError(
-          `Node ${node} did not answer at ${formatAddress(at(node))} within ${startTimeoutMs / 1000} s after its command restart: ${why}.`,
+          `Node ${node} was not reachable at ${formatAddress(nodeOf(node))} within ${startTimeoutMs / 1000} s of its restart command: ${error}.`,
         );
       }
       await sleep(POLL_MS);
     }
   }
 }
-
-const isCommand = (made: unknown): made is Command =>
-  Array.isArray(made)
-    ? made.length > 0 && made.every((word) => typeof word === 'string' || typeof word === 'number')
-    : typeof made === 'string' && made.trim() !== '';

@@ -1,6 +1,6 @@
-// Faults in an existing cluster outlive a splitbrain that is killed. Each run therefore records a fault before injecting it and
-// removes it after healing. The journals are kept per user, so that a run finds them from any project or store, also after a
-// reboot. A journal holds no commands: those that a warning suggests come from the current target, and are never run.
+// Faults in an existing cluster outlive a controller that is killed, so each run journals a fault before injecting it
+// and removes the entry after healing it. Journals are stored per user, so that any later run finds them, even after
+// a reboot. They contain no commands: those in a warning come from the current target, and are never executed.
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -8,15 +8,14 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { ExistingDefinition, ExistingNode } from '../../api/existing.js';
 import { parseAddress } from '../../base/address.js';
-import type { NodeCommand } from './injected-faults.js';
-import { typed } from './run-command.js';
+import { type NodeCommand, formatCommand } from './injected-faults.js';
 
-/** The state that each healing command ends. */
+/** The state that a node is in until each undo command runs. */
 const states = {
   restart: 'killed',
   resume: 'paused',
   heal: 'partitioned',
-  resetClock: 'running with a wrong clock',
+  resetClock: 'running with a skewed clock',
   freeDisk: 'running with a full disk',
 } as const;
 
@@ -31,57 +30,57 @@ const journalSchema = z.object({
   ),
 });
 
-/** Returns the folder of the journals: in the XDG state folder, or among temporary files if that cannot be created. */
-function journalFolder(): string {
+/** Returns the journal directory, which is under `XDG_STATE_HOME` or, failing that, the temporary directory. */
+function journalDirectory(): string {
   try {
     const state = process.env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state');
-    const folder = join(state, 'splitbrain', 'faults');
-    mkdirSync(folder, { recursive: true });
-    return folder;
+    const directory = join(state, 'splitbrain', 'faults');
+    mkdirSync(directory, { recursive: true });
+    return directory;
   } catch {
-    const folder = join(tmpdir(), `splitbrain-faults-${process.getuid?.() ?? 0}`);
-    mkdirSync(folder, { recursive: true });
-    return folder;
+    const directory = join(tmpdir(), `splitbrain-faults-${process.getuid?.() ?? 0}`);
+    mkdirSync(directory, { recursive: true });
+    return directory;
   }
 }
 
-/** The record of the faults that one run has injected into an existing cluster and not healed. */
+/** The faults that one run has injected into an existing cluster and not yet healed. */
 export class FaultJournal {
-  /** Path of the journal. The file exists only while there are such faults. */
+  /** The file exists only while there are such faults. */
   readonly file: string;
-  readonly #folder = journalFolder();
+  readonly #directory = journalDirectory();
   readonly #startedAt = new Date().toISOString();
   readonly #definition: ExistingDefinition;
 
   constructor(definition: ExistingDefinition) {
     this.#definition = definition;
-    this.file = join(this.#folder, `${randomUUID()}.json`);
+    this.file = join(this.#directory, `${randomUUID()}.json`);
   }
 
-  /** Durably replaces the journal by the faults that these commands would heal. */
-  record(healing: readonly NodeCommand[]): void {
-    if (healing.length === 0) {
+  /** Atomically and durably replaces the journal with the faults that these commands would undo. */
+  record(undos: readonly NodeCommand[]): void {
+    if (undos.length === 0) {
       rmSync(this.file, { force: true });
       return;
     }
     const withAddress = (node: string) => ({ node, address: this.#definition.addresses[node] });
-    const faults = healing.map(({ name, node, from }) => ({
+    const faults = undos.map(({ name, node, from }) => ({
       healedBy: name,
       ...withAddress(node),
       ...(from !== undefined && { from: withAddress(from) }),
     }));
-    const draft = `${this.file}.new`;
-    writeFileSync(draft, JSON.stringify({ startedAt: this.#startedAt, faults }), { flush: true });
-    renameSync(draft, this.file);
+    const temporary = `${this.file}.new`;
+    writeFileSync(temporary, JSON.stringify({ startedAt: this.#startedAt, faults }), { flush: true });
+    renameSync(temporary, this.file);
   }
 
   /**
-   * Returns a warning for each earlier run that left faults at any address of this cluster.
-   * @param cwd working directory of the target's commands
+   * Returns a warning for each earlier run that left faults at any of this cluster's addresses.
+   * @param cwd the working directory of the target's commands
    */
   warnings(cwd: string): string[] {
-    const files = readdirSync(this.#folder).filter((name) => name.endsWith('.json'));
-    return files.flatMap((name) => this.#warning(join(this.#folder, name), cwd) ?? []);
+    const files = readdirSync(this.#directory).filter((name) => name.endsWith('.json'));
+    return files.flatMap((name) => this.#warning(join(this.#directory, name), cwd) ?? []);
   }
 
   #warning(file: string, cwd: string): string | undefined {
@@ -89,14 +88,14 @@ export class FaultJournal {
     try {
       journal = journalSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
     } catch {
-      // Its run has just healed the last fault, or it is not a journal.
+      // Its run has just healed the last fault, or the file is not a journal.
       return undefined;
     }
-    const found = journal.faults.flatMap(({ healedBy, from, ...at }) => {
-      const node = this.#nodeAt(at);
+    const found = journal.faults.flatMap(({ healedBy, from, ...recorded }) => {
+      const node = this.#nodeAt(recorded);
       if (!node) return [];
       const peer = from && this.#nodeAt(from);
-      const state = `${node.node} (${at.address}) may still be ${states[healedBy]}${peer ? ` from ${peer.node}` : ''}`;
+      const state = `${node.node} (${recorded.address}) may still be ${states[healedBy]}${peer ? ` from ${peer.node}` : ''}`;
       const { commands = {} } = this.#definition;
       const command =
         healedBy === 'heal' ? peer && commands.heal?.({ ...node, from: peer }) : commands[healedBy]?.(node);
@@ -111,12 +110,12 @@ export class FaultJournal {
     return [
       `warning: A run that started at ${journal.startedAt} injected faults that were never undone. They can distort this run.`,
       ...found.map(({ state }) => `  ${state}`),
-      'To heal the cluster and clear this warning, type:',
-      ...commands.map((command) => `  ${typed(command)}`),
+      'To heal the cluster and clear this warning, run:',
+      ...commands.map((command) => `  ${formatCommand(command)}`),
     ].join('\n');
   }
 
-  /** Returns this cluster's node at a recorded address. Its name may have changed since. */
+  /** Returns the node that now has a recorded address. It may have been renamed. */
   #nodeAt({ node, address }: z.infer<typeof nodeSchema>): ExistingNode | undefined {
     const { addresses } = this.#definition;
     const name = [node, ...Object.keys(addresses)].find((candidate) => addresses[candidate] === address);

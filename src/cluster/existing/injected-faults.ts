@@ -1,116 +1,151 @@
+// Runs the user's fault commands, and remembers how to undo each fault that is in effect.
+
+import { spawn } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from '../../api/existing.js';
-import { ExistingClusterError } from './existing-error.js';
-import { typed } from './run-command.js';
+import { shellQuote } from '../../base/escape.js';
+import { ExistingClusterError } from '../real/errors.js';
+import type { NodeLog } from '../real/node-log.js';
+import { describeExit, signalGroup } from '../real/process-group.js';
 
-/** Maximum number of times that a command which undoes a fault is tried. */
-const TRIES = 3;
-const PAUSE_MS = 500;
+/** Maximum number of characters of a command's output in an error message. */
+const MAX_OUTPUT = 2_000;
+const UNDO_ATTEMPTS = 3;
+const UNDO_RETRY_MS = 500;
 
-/** A command for a node, which injects or undoes a fault. */
+/** A command that injects or undoes a fault on a node. */
 export interface NodeCommand {
-  /** Name of the command, such as `kill`. */
+  /** The command's name in `FaultCommands`, such as `kill`. */
   readonly name: string;
   readonly node: string;
-  /** The other end, if the command is about a link. */
+  /** The other end, if the command concerns a link. */
   readonly from?: string | undefined;
   readonly command: Command;
 }
 
-/**
- * The faults that commands have injected into a cluster, with the commands that undo them. Commands for the same node
- * run one after the other.
- */
-export class InjectedFaults {
-  /** Commands that undo the present faults, by the fault's id. */
-  readonly #open = new Map<string, NodeCommand>();
-  readonly #last = new Map<string, Promise<unknown>>();
-  /** Runs a command. Resolves like `runCommand`. */
-  readonly #run: (command: NodeCommand) => Promise<string | undefined>;
-  /** Called with all commands that would heal the cluster, whenever they change. */
-  readonly #keep: (undoing: readonly NodeCommand[]) => void;
+const argvOf = (command: Command): readonly string[] =>
+  typeof command === 'string' ? ['sh', '-c', command] : command.map(String);
 
+/** Formats a command for a shell. */
+export const formatCommand = (command: Command): string => argvOf(command).map(shellQuote).join(' ');
+
+/**
+ * Runs a command with its output going to the node's log. On a timeout, its whole process group is killed.
+ * @throws ExistingClusterError with the output, unless the command exits with 0
+ */
+export async function runCommand(
+  { name, node, command }: NodeCommand,
+  log: NodeLog,
+  cwd: string,
+  timeoutMs: number,
+): Promise<void> {
+  const [program = '', ...args] = argvOf(command);
+  log.note(name);
+  const { size } = statSync(log.file);
+  // The output goes to a file and not a pipe, because a server that the command starts may keep writing to it. In its own
+  // session the command is safe from Ctrl-C, which matters while undoing faults, and cannot prompt for a password.
+  const child = spawn(program, args, {
+    cwd,
+    stdio: ['ignore', log.descriptor, log.descriptor],
+    detached: true,
+  });
+  let timer: NodeJS.Timeout | undefined;
+  const failure = await new Promise<string | undefined>((resolve) => {
+    timer = setTimeout(() => {
+      resolve(`timed out after ${timeoutMs / 1000} s`);
+      signalGroup(child.pid, 'SIGKILL');
+    }, timeoutMs);
+    child.once('error', (error) => resolve(`cannot be run: ${error.message}`));
+    child.once('exit', (code, signal) => resolve(code === 0 ? undefined : describeExit(code, signal)));
+  });
+  clearTimeout(timer);
+  if (failure === undefined) return;
+  const output = readFileSync(log.file).subarray(size).toString('utf8').trim();
+  const details = output === '' ? ' (no output)' : `:\n${output.slice(-MAX_OUTPUT)}`;
+  throw new ExistingClusterError(
+    `The ${name} command for ${node} failed: it ${failure}${details}\nCommand: ${formatCommand(command)}`,
+  );
+}
+
+/** The faults that are in effect, by ID, with the commands that undo them. */
+export class InjectedFaults {
+  readonly #undoCommands = new Map<string, NodeCommand>();
+  /** The last queued action of each node. These promises never reject. */
+  readonly #queues = new Map<string, Promise<unknown>>();
+  readonly #run: (command: NodeCommand) => Promise<void>;
+  readonly #onChange: (undoCommands: readonly NodeCommand[]) => void;
+
+  /** @param onChange called with the commands that would heal the cluster, whenever they change */
   constructor(
-    run: (command: NodeCommand) => Promise<string | undefined>,
-    keep: (undoing: readonly NodeCommand[]) => void,
+    run: (command: NodeCommand) => Promise<void>,
+    onChange: (undoCommands: readonly NodeCommand[]) => void,
   ) {
     this.#run = run;
-    this.#keep = keep;
+    this.#onChange = onChange;
   }
 
-  /** Commands that would heal the cluster. The latest fault is undone first. */
-  get undoing(): readonly NodeCommand[] {
-    return [...this.#open.values()].reverse();
+  /** The commands that would heal the cluster. The latest fault comes first, because it may mask earlier ones. */
+  get #pendingUndos(): readonly NodeCommand[] {
+    return [...this.#undoCommands.values()].reverse();
   }
 
-  /** Returns true if a fault was injected, even in part, and not undone. */
+  /** Returns whether a fault has been injected, even partially, and not undone. */
   has(id: string): boolean {
-    return this.#open.has(id);
+    return this.#undoCommands.has(id);
   }
 
-  /** Runs `action` after the earlier actions for the same node have ended. */
-  inTurn<T>(node: string, action: () => Promise<T>): Promise<T> {
-    const turn = (this.#last.get(node) ?? Promise.resolve()).then(action);
-    this.#last.set(
-      node,
-      turn.catch(() => {}),
-    );
-    return turn;
+  /** Runs `action` after all earlier actions for the same node have finished. */
+  enqueue(node: string, action: () => Promise<void>): Promise<void> {
+    const result = (this.#queues.get(node) ?? Promise.resolve()).then(action);
+    this.#queues.set(node, Promise.allSettled([result]));
+    return result;
   }
 
-  /**
-   * Injects a fault unless it is there already. With `anew` it is injected again.
-   * @throws ExistingClusterError if the command fails
-   */
-  async inject(id: string, injecting: NodeCommand, undoing: NodeCommand, anew = false): Promise<void> {
-    if (this.#open.has(id) && !anew) return;
-    // A command that fails may still have had part of its effect, so it must be undone too.
-    this.#open.set(id, undoing);
-    this.#keep(this.undoing);
-    const why = await this.#run(injecting);
-    if (why !== undefined) throw new ExistingClusterError(failure(injecting, why));
+  /** Injects a fault, even if it is already in effect. */
+  async inject(id: string, command: NodeCommand, undo: NodeCommand): Promise<void> {
+    // The undo command is recorded first, because a command that fails may have had a partial effect.
+    this.#undoCommands.set(id, undo);
+    this.#onChange(this.#pendingUndos);
+    await this.#run(command);
   }
 
-  /**
-   * Undoes a fault if it was injected.
-   * @throws ExistingClusterError if the command fails each time that it is tried
-   */
+  /** Undoes a fault if it is in effect, with a few retries. */
   async undo(id: string): Promise<void> {
-    const undoing = this.#open.get(id);
-    for (let tries = 1; undoing; tries++) {
-      const why = await this.#run(undoing);
-      if (why === undefined) {
-        this.#open.delete(id);
-        this.#keep(this.undoing);
-        return;
+    const command = this.#undoCommands.get(id);
+    if (!command) return;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await this.#run(command);
+        break;
+      } catch (error) {
+        if (attempt === UNDO_ATTEMPTS) throw error;
+        await sleep(UNDO_RETRY_MS);
       }
-      if (tries === TRIES) throw new ExistingClusterError(failure(undoing, why));
-      await sleep(PAUSE_MS);
     }
+    this.#undoCommands.delete(id);
+    this.#onChange(this.#pendingUndos);
   }
 
-  /** Undoes all faults. Returns the errors of those that could not be undone. */
-  async undoAll(): Promise<readonly Error[]> {
-    // Some commands may still run.
-    await Promise.all(this.#last.values());
-    const failures: Error[] = [];
-    // The latest fault is undone first, because it may hide or depend on earlier ones.
-    const undone = [...this.#open].reverse().map(([id, { node }]) =>
-      this.inTurn(node, () => this.undo(id)).catch((error: unknown) => {
-        failures.push(error as Error);
-      }),
-    );
-    await Promise.all(undone);
-    return failures;
+  /** Waits for running commands, and then undoes all faults, latest first. Returns the errors. */
+  async undoAll(): Promise<Error[]> {
+    await Promise.all(this.#queues.values());
+    const undos = [...this.#undoCommands]
+      .reverse()
+      .map(([id, { node }]) => this.enqueue(node, () => this.undo(id)));
+    return errorsOf(undos);
   }
 
-  /** Returns a text with the commands for the faults that were not undone; undefined if there are none. */
-  remaining(): string | undefined {
-    if (this.#open.size === 0) return undefined;
-    const lines = this.undoing.map(({ command }) => `  ${typed(command)}`);
-    return `The cluster is not healed. To undo what was done to it, type:\n${lines.join('\n')}`;
+  /** Returns instructions for undoing the remaining faults, or undefined if there are none. */
+  instructions(): string | undefined {
+    if (this.#undoCommands.size === 0) return undefined;
+    const commands = this.#pendingUndos.map(({ command }) => formatCommand(command));
+    return ['The cluster has not been healed. To undo the remaining faults, run:', ...commands].join('\n  ');
   }
 }
 
-const failure = ({ name, node, command }: NodeCommand, why: string): string =>
-  `The command ${name} for ${node} failed: ${why}\nThe command: ${typed(command)}`;
+/** Waits for all promises, and returns the errors of those that reject. */
+export async function errorsOf(promises: readonly Promise<unknown>[]): Promise<Error[]> {
+  const results = await Promise.allSettled(promises);
+  return results.flatMap((result) => (result.status === 'rejected' ? [result.reason as Error] : []));
+}

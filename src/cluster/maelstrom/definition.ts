@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { ForeignNodes } from '../../api/cluster.js';
-import { findProgram } from './find-program.js';
+import { findProgram } from './program.js';
 import { topologyNames } from './topologies.js';
 
 const probability = z.number().min(0).max(1).default(0);

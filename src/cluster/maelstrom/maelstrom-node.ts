@@ -1,64 +1,56 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Body } from '../../api/message.js';
-import { logTail } from '../log-tail.js';
-import type { Reaper } from '../processes/guardian.js';
-import type { RealTime } from '../real-time.js';
-import type { Program } from './find-program.js';
-import { exactBody, type NodeMessage, readMessage } from './node-message.js';
-import { NodeProcess } from './node-process.js';
-import { NodeStartError } from './node-start-error.js';
+import { LineSplitter } from '../../base/line-splitter.js';
+import { NodeStartError } from '../real/errors.js';
+import type { NodeLog } from '../real/node-log.js';
+import { NodeProcess, type Reaper } from '../real/process-group.js';
+import type { SupervisedNode } from '../real/supervisor.js';
+import { exactBody, type NodeMessage, parseNodeMessage } from './node-message.js';
+import type { Program } from './program.js';
 import type { Topology } from './topologies.js';
 
-/**
- * Milliseconds for a node's first answer. On a busy machine it may have to compile itself or start a virtual machine.
- */
-const ANSWER_TIMEOUT_MS = 30_000;
-/**
- * Maximum milliseconds during which other messages wait for a node's answer to `init`. Before that the node may not
- * know its own name.
- */
-const MAX_HELD_MS = 1_000;
-/** Name of the client that sends `init` and `topology`. */
-const GREETER = 'c0';
+/** How long a node may take to respond to `init` or `topology`. It may have to compile itself or start a JVM first. */
+const SETUP_TIMEOUT_MS = 30_000;
+/** How long other messages are buffered while a node has not acknowledged `init`, and so may not know its name. */
+const MAX_BUFFER_MS = 1_000;
+/** How long output is still read after a node has exited. A descendant outside its group may hold the pipe open. */
+const DRAIN_MS = 1_000;
+/** The client that sends `init` and `topology`. */
+const SETUP_CLIENT = 'c0';
 
-/** Options of a Maelstrom node. */
-export interface MaelstromNodeOptions {
+interface MaelstromNodeOptions {
   readonly id: string;
   readonly nodes: readonly string[];
   readonly program: Program;
   readonly topology: Topology | undefined;
-  readonly logFile: string;
+  /** Receives the node's standard error. */
+  readonly log: NodeLog;
   readonly reaper: Reaper;
-  readonly time: RealTime;
   readonly nextMessageId: () => number;
-  /** Called with each message that the node writes. */
   readonly onMessage: (message: NodeMessage) => void;
-  /** Called with each violation of the protocol, as a sentence without its subject, the node. */
-  readonly onProtocolViolation: (what: string) => void;
-  /** Called when the node has ended. `how` is undefined if the cluster ended it, or if it ended before it was ready. */
-  readonly onEnd: (how: string | undefined) => void;
+  /** Called with a description that follows the node's name. */
+  readonly onProtocolViolation: (description: string) => void;
+  /** Called when the process has exited and its output has been read, with a reason if it crashed after startup. */
+  readonly onExit: (crashReason: string | undefined) => void;
 }
 
-interface Question {
-  readonly id: number;
-  readonly answered: (body: Body) => void;
-  readonly failed: (why: Error) => void;
-}
+/** The outcome of a setup request: a response, a description of the failure, or undefined if the node was killed. */
+type SetupResult = Body | string | undefined;
 
-/** A node of the cluster: a process that is started, greeted with `init`, and sent messages as lines. */
-export class MaelstromNode {
+/** A node whose program exchanges messages as lines on standard input and output. */
+export class MaelstromNode implements SupervisedNode {
+  readonly id: string;
   readonly #options: MaelstromNodeOptions;
   #process: NodeProcess | undefined;
-  /** Lines that wait for the answer to `init`; undefined after it. */
-  #held: string[] | undefined;
-  #question: Question | undefined;
+  #closed: Promise<void> = Promise.resolve();
+  /** The lines that are waiting for `init_ok`. */
+  #buffered: string[] | undefined;
+  #setup: { readonly id: number; readonly settle: (result: SetupResult) => void } | undefined;
   #isPaused = false;
 
   constructor(options: MaelstromNodeOptions) {
+    this.id = options.id;
     this.#options = options;
-  }
-
-  get id(): string {
-    return this.#options.id;
   }
 
   get isRunning(): boolean {
@@ -66,67 +58,52 @@ export class MaelstromNode {
   }
 
   /**
-   * Starts the process unless it runs, and sends `init`. Resolves when the node has answered, or was killed before it
-   * could.
-   * @throws NodeStartError with the end of the node's log; the process is gone then
+   * Starts the process unless it is running, and sends `init`.
+   * @throws NodeStartError, after which the process is gone
    */
   async start(): Promise<void> {
     if (this.#process) return;
-    const { id, nodes, program, logFile, reaper, time, onMessage, onProtocolViolation, onEnd } =
-      this.#options;
-    this.#held = [];
-    const process = new NodeProcess({
-      program,
-      logFile,
-      reaper,
-      nowMs: () => time.now() / 1e6,
-      onLine: (line) => {
-        const message = readMessage(id, line);
-        if (typeof message === 'string') onProtocolViolation(message);
-        else if (!this.#takesAnswer(message)) onMessage(message);
-      },
-      onEnd: (how) => {
-        this.#process = undefined;
-        const asked = this.#question;
-        asked?.failed(new Error(how === undefined ? KILLED : `It ended ${how}.`));
-        // The failure to start is reported by `start`, and not as a crash of a running cluster.
-        onEnd(asked ? undefined : how);
-      },
-    });
-    this.#process = process;
+    const { id, nodes, program, log, reaper } = this.#options;
+    // This note differs from `started` because the node's log lines have no timestamps to align.
+    log.note('launched');
+    const argv = [program.file, ...program.arguments];
+    this.#process = new NodeProcess(argv, { stdio: ['pipe', 'pipe', log.descriptor] }, log, reaper);
+    this.#closed = this.#readUntilExit(this.#process);
+    this.#buffered = [];
     this.#isPaused = false;
-    const release = setTimeout(() => this.#release(), MAX_HELD_MS);
-    try {
-      await this.#ask({ type: 'init', node_id: id, node_ids: nodes });
-    } finally {
-      clearTimeout(release);
-    }
-    this.#release();
+    const timer = setTimeout(() => this.#flush(), MAX_BUFFER_MS);
+    await this.#setUp({ type: 'init', node_id: id, node_ids: nodes }).finally(() => clearTimeout(timer));
+    this.#flush();
   }
 
   /**
-   * Tells the node its neighbours if the workload has a topology.
-   * @throws NodeStartError if the node does not answer
+   * Sends `topology` if the workload has one.
+   * @throws NodeStartError if the node does not acknowledge it
    */
-  async introduce(): Promise<void> {
+  async sendTopology(): Promise<void> {
     const { topology } = this.#options;
-    if (topology && this.#process) await this.#ask({ type: 'topology', topology });
+    if (topology && this.#process) await this.#setUp({ type: 'topology', topology });
   }
 
-  /** Sends the node a line. Returns false if it does not run. */
-  write(line: string): boolean {
-    if (this.#held) this.#held.push(line);
-    else this.#process?.write(line);
-    return this.#process !== undefined;
+  /** Sends a line, and returns whether the node is running. */
+  send(line: string): boolean {
+    if (this.#buffered) this.#buffered.push(line);
+    else this.#write(line);
+    return this.isRunning;
   }
 
   async kill(): Promise<void> {
-    await this.#process?.kill();
+    this.#process?.kill();
+    await this.#closed;
+  }
+
+  /** The protocol has no graceful shutdown. */
+  shutDown(): Promise<void> {
+    return this.kill();
   }
 
   pause(): void {
-    this.#isPaused = this.#process !== undefined;
-    this.#process?.pause();
+    this.#isPaused = this.#process?.pause() ?? false;
   }
 
   resume(): void {
@@ -134,55 +111,71 @@ export class MaelstromNode {
     this.#process?.resume();
   }
 
-  /** Writes a line of the controller into the node's log. */
-  note(what: string): void {
-    this.#process?.note(what);
+  #write(line: string): void {
+    const stdin = this.#process?.child.stdin;
+    if (stdin?.writable) stdin.write(`${line}\n`);
   }
 
-  #release(): void {
-    const held = this.#held ?? [];
-    this.#held = undefined;
-    for (const line of held) this.#process?.write(line);
+  #flush(): void {
+    for (const line of this.#buffered ?? []) this.#write(line);
+    this.#buffered = undefined;
   }
 
-  /** Returns true if a message answers the pending `init` or `topology`. */
-  #takesAnswer(message: NodeMessage): boolean {
-    const asked = this.#question;
-    if (!asked || message.to !== GREETER || message.body.in_reply_to !== asked.id) return false;
-    asked.answered(exactBody(message));
-    return true;
+  async #readUntilExit(process: NodeProcess): Promise<void> {
+    const { stdout } = process.child;
+    const lines = new LineSplitter((line) => this.#receive(line));
+    stdout?.on('data', (chunk: Buffer) => lines.add(chunk));
+    const drained = new Promise((resolve) => process.child.once('close', resolve));
+    const { description } = await process.exited;
+    await Promise.race([drained, sleep(DRAIN_MS, undefined, { ref: false })]);
+    stdout?.destroy();
+    // A kill may have truncated the last line.
+    if (!process.wasKilled) lines.end();
+    this.#process = undefined;
+    // `start` reports a failure during setup, so that is not a crash.
+    const hasCrashed = !process.wasKilled && !this.#setup;
+    this.#setup?.settle(process.wasKilled ? undefined : `It ${description}.`);
+    this.#options.onExit(hasCrashed ? `its program ${description}${this.#lastError()}` : undefined);
   }
 
-  /**
-   * Sends a request that the node must answer before anything else. It does not pass the simulated network, so no fault
-   * can stop it.
-   */
-  async #ask(body: Body): Promise<void> {
-    const { id: node, nextMessageId, logFile } = this.#options;
+  #receive(line: string): void {
+    if (line.trim() === '') return;
+    const message = parseNodeMessage(this.id, line);
+    if (typeof message === 'string') return this.#options.onProtocolViolation(message);
+    const setup = this.#setup;
+    if (setup && message.to === SETUP_CLIENT && message.body.in_reply_to === setup.id)
+      setup.settle(exactBody(message));
+    else this.#options.onMessage(message);
+  }
+
+  /** Quotes the last log line that looks like an error, or else the last line, as the end of a sentence. */
+  #lastError(): string {
+    const trimmed = this.#options.log.lastLines().map((line) => line.trim());
+    const lines = trimmed.filter((line) => line !== '' && !line.startsWith('--- '));
+    const line = lines.findLast((text) => /error|panic|exception|fatal/i.test(text)) ?? lines.at(-1);
+    return line === undefined ? '' : `; its log ends with “${line.slice(0, 200)}”`;
+  }
+
+  /** Sends a setup request and waits for the acknowledgment. It bypasses the network, so faults cannot drop it. */
+  async #setUp(body: Body): Promise<void> {
     const { type } = body;
-    const id = nextMessageId();
+    const id = this.#options.nextMessageId();
     let timer: NodeJS.Timeout | undefined;
-    try {
-      const answer = await new Promise<Body>((answered, failed) => {
-        this.#question = { id, answered, failed };
-        const late = `It did not answer ${type} within ${ANSWER_TIMEOUT_MS / 1000} s. Expected on standard output: {"src": "${node}", "dest": "${GREETER}", "body": {"type": "${type}_ok", "in_reply_to": ${id}}}. If it has printed that: does it flush what it prints?`;
-        // A paused node cannot answer.
-        timer = setInterval(() => this.#isPaused || failed(new Error(late)), ANSWER_TIMEOUT_MS);
-        this.#process?.write(JSON.stringify({ id, src: GREETER, dest: node, body: { ...body, msg_id: id } }));
-      });
-      if (answer.type !== `${type}_ok`) {
-        throw new Error(`Expected the answer "${type}_ok" to ${type}, but got ${JSON.stringify(answer)}.`);
-      }
-    } catch (error) {
-      const { message } = error as Error;
-      if (message === KILLED) return;
-      await this.kill();
-      throw new NodeStartError(`Node ${node} did not start. ${message}\n${logTail(logFile)}`);
-    } finally {
-      this.#question = undefined;
-      clearInterval(timer);
-    }
+    const result = await new Promise<SetupResult>((settle) => {
+      this.#setup = { id, settle };
+      const timeout = `It did not respond to ${type} within ${SETUP_TIMEOUT_MS / 1000} s. Expected on standard output: {"src": "${this.id}", "dest": "${SETUP_CLIENT}", "body": {"type": "${type}_ok", "in_reply_to": ${id}}}. If it prints that, make sure that it flushes its output.`;
+      // A paused node gets more time.
+      timer = setInterval(() => this.#isPaused || settle(timeout), SETUP_TIMEOUT_MS);
+      this.#write(JSON.stringify({ id, src: SETUP_CLIENT, dest: this.id, body: { ...body, msg_id: id } }));
+    });
+    clearInterval(timer);
+    this.#setup = undefined;
+    if (result === undefined || (typeof result !== 'string' && result.type === `${type}_ok`)) return;
+    await this.kill();
+    const reason =
+      typeof result === 'string'
+        ? result
+        : `Expected the response "${type}_ok" to ${type}, but got ${JSON.stringify(result)}.`;
+    throw new NodeStartError(`Node ${this.id} did not start. ${reason}\n${this.#options.log.tail()}`);
   }
 }
-
-const KILLED = 'killed';

@@ -1,47 +1,29 @@
 import type { Link } from '../../api/cluster.js';
 import type { NetworkPlan } from '../../api/plan.js';
 import { type DrawsOf, stream } from '../../base/random.js';
-import type { RealTime } from '../real-time.js';
-import type { Troubles } from '../simulation/link-trouble.js';
-import type { Loss } from '../simulation/message-trace.js';
-import { Network } from '../simulation/network.js';
-import { isClient, type NodeMessage } from './node-message.js';
+import type { RealTime } from '../real/real-time.js';
+import { type LinkChange, Network, type NetworkLink } from '../simulation/network.js';
+import { isClient, type NodeMessage, type RoutedMessage } from './node-message.js';
 
-/** A message and its fate. Times are nanoseconds of the cluster's clock. */
-export interface Carried {
-  readonly message: NodeMessage;
-  readonly sentAt: number;
-  /** Time at which the message arrived; absent if it was lost when it was sent. */
-  readonly arrivedAt?: number;
-  readonly lost?: Loss;
-}
-
-/** Options of a network for messages. */
-export interface MessageNetworkOptions {
+interface MessageNetworkOptions {
   readonly seed: string;
   readonly plan: NetworkPlan;
   readonly nodes: readonly string[];
   readonly time: RealTime;
-  /** Delivers a message. Returns false if its receiver does not run. */
+  /** Delivers a message, and returns whether its receiver is running. */
   readonly deliver: (message: NodeMessage) => boolean;
-  readonly onCarried: (carried: Carried) => void;
+  readonly onRouted: (routed: RoutedMessage) => void;
 }
 
-interface OnItsWay {
-  readonly message: NodeMessage;
-  readonly sentAt: number;
-}
+type InFlight = Pick<RoutedMessage, 'message' | 'sentAt'>;
 
-/**
- * Delivers messages in real time over a simulation's network. Latencies, losses and duplicates are drawn from the seed,
- * and faults act on the links. The links to services have no faults.
- */
+/** Routes messages in real time, using the simulator's model of latency, loss, duplication and link faults. */
 export class MessageNetwork {
   readonly #options: MessageNetworkOptions;
   readonly #nodes: ReadonlySet<string>;
-  readonly #links: Network<OnItsWay>;
-  /** Links to and from services, which have no faults. */
-  readonly #serviceLinks: Network<OnItsWay>;
+  readonly #links: Network<InFlight>;
+  /** The links to and from services, which faults do not affect. */
+  readonly #serviceLinks: Network<InFlight>;
 
   constructor(options: MessageNetworkOptions) {
     const { seed, plan, nodes } = options;
@@ -53,53 +35,43 @@ export class MessageNetwork {
   }
 
   send(message: NodeMessage): void {
-    const { time, onCarried } = this.#options;
     const { from, to } = message;
-    const sentAt = time.now();
+    const inFlight = { message, sentAt: this.#options.time.now() };
     const link = this.#linkOf(message);
-    // A client has a connection, and a node's messages to itself always arrive.
-    const isBetweenNodes = this.#nodes.has(from) && this.#nodes.has(to) && from !== to;
-    if (isBetweenNodes && link.loses()) {
-      onCarried({ message, sentAt, lost: 'dropped' });
-      return;
-    }
-    this.#carry({ message, sentAt });
-    if (isBetweenNodes && link.doubles()) this.#carry({ message, sentAt });
+    // Clients have reliable connections, and a node's messages to itself always arrive.
+    const isUnreliable = this.#nodes.has(from) && this.#nodes.has(to) && from !== to;
+    if (isUnreliable && link.loses()) return this.#options.onRouted({ ...inFlight, lost: 'dropped' });
+    this.#transmit(inFlight);
+    if (isUnreliable && link.duplicates()) this.#transmit(inFlight);
   }
 
   /** Changes the faults of links. */
-  change(links: readonly Link[], change: Partial<Troubles>): void {
-    for (const [from, to] of links) {
-      const { clogged } = this.#links.link(from, to).trouble;
-      for (const held of this.#links.change(from, to, change)) {
-        if (clogged === 'spread') this.#carry(held);
-        else this.#arrive(held);
-      }
+  change(links: readonly Link[], change: LinkChange): void {
+    for (const link of links) {
+      this.#links.change(link, change, (held, isSpread) =>
+        isSpread ? this.#transmit(held) : this.#arrive(held),
+      );
     }
   }
 
-  #linkOf({ from, to }: NodeMessage) {
-    const isKnown = (name: string): boolean => this.#nodes.has(name) || isClient(name);
-    return (isKnown(from) && isKnown(to) ? this.#links : this.#serviceLinks).link(from, to);
+  #linkOf({ from, to }: NodeMessage): NetworkLink<InFlight> {
+    const isService = (name: string): boolean => !this.#nodes.has(name) && !isClient(name);
+    return (isService(from) || isService(to) ? this.#serviceLinks : this.#links).link(from, to);
   }
 
-  #carry(one: OnItsWay): void {
+  #transmit(inFlight: InFlight): void {
     const { time } = this.#options;
     const now = time.now();
-    time.after((this.#linkOf(one.message).arrival(now) - now) / 1e6, () => this.#arrive(one));
+    time.after((this.#linkOf(inFlight.message).arrival(now) - now) / 1e6, () => this.#arrive(inFlight));
   }
 
-  #arrive(one: OnItsWay): void {
-    const { time, deliver, onCarried } = this.#options;
-    const { message } = one;
-    const { trouble } = this.#linkOf(message);
-    const arrivedAt = time.now();
-    if (trouble.cut && message.from !== message.to) onCarried({ ...one, arrivedAt, lost: 'cut' });
-    else if (trouble.clogged) trouble.held.push(one);
-    else {
-      // The delivery may cause other messages to be sent before it returns.
-      const isDelivered = deliver(message);
-      onCarried({ ...one, arrivedAt, ...(!isDelivered && { lost: 'down' }) });
-    }
+  #arrive(inFlight: InFlight): void {
+    const { time, deliver, onRouted } = this.#options;
+    const { message } = inFlight;
+    const { faults } = this.#linkOf(message);
+    const arrived = { ...inFlight, arrivedAt: time.now() };
+    if (faults.cut && message.from !== message.to) onRouted({ ...arrived, lost: 'cut' });
+    else if (faults.clogged) faults.held.push(inFlight);
+    else onRouted(deliver(message) ? arrived : { ...arrived, lost: 'down' });
   }
 }

@@ -1,67 +1,71 @@
-import type { Body } from '../../api/message.js';
-import { parseJson } from '../../history/parser.js';
+// Messages as Maelstrom nodes write them.
 
-/**
- * A message under way. It keeps the line that the sender wrote, so that the receiver gets the same digits of every
- * number.
- */
+import type { Body } from '../../api/message.js';
+import { isRecord } from '../../base/collections.js';
+import { formatJson } from '../../history/json.js';
+import { parseJson } from '../../history/parser.js';
+import type { Loss } from '../simulation/message-trace.js';
+
+/** A message in flight. It keeps the sender's exact line, so that numbers reach the receiver with all their digits. */
 export interface NodeMessage {
   readonly from: string;
   readonly to: string;
   readonly line: string;
-  /** Body of the message. Only fields of Maelstrom's protocol are read. */
+  /** The parsed body. Use it only for the protocol's own fields; see `exactBody`. */
   readonly body: Partial<Body>;
-  /** True if the line has an `id` beside `src`, `dest` and `body`. */
-  readonly isNumbered?: boolean;
+  /** Whether the line has a top-level `id`. */
+  readonly hasId?: boolean;
 }
 
-/** Returns whether a name is that of a client, such as `c1`. */
+/** A message and its outcome. Times are nanoseconds. */
+export interface RoutedMessage {
+  readonly message: NodeMessage;
+  readonly sentAt: number;
+  /** Absent if the message was dropped when it was sent. */
+  readonly arrivedAt?: number;
+  readonly lost?: Loss;
+}
+
+/** Returns whether a name, such as `c1`, belongs to a client. */
 export const isClient = (name: string): boolean => /^c\d+$/.test(name);
 
-/** Form of a valid line, for error messages. */
-const EXPECTED =
-  'Expected one JSON object a line, {"src": …, "dest": …, "body": {…}}; write everything else to standard error.';
+const MAX_QUOTED = 160;
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+/** Quotes the start of a line for an error message. */
+export const quoteLine = (line: string): string =>
+  `“${line.length > MAX_QUOTED ? `${line.slice(0, MAX_QUOTED)}…` : line}”`;
 
-/**
- * Parses a line that a node wrote.
- * @returns the message, or a sentence about the error that begins with the node's action
- */
-export function readMessage(node: string, line: string): NodeMessage | string {
+/** Parses a line of a node's output. Returns the message, or a description of the violation that follows the node's name. */
+export function parseNodeMessage(node: string, line: string): NodeMessage | string {
+  const violation = (problem: string): string =>
+    `wrote ${quoteLine(line)} on standard output, ${problem}. Expected one JSON object per line, {"src": …, "dest": …, "body": {…}}. Write everything else to standard error.`;
   let parsed: unknown;
   try {
     parsed = JSON.parse(line);
   } catch {
-    return `wrote ${shortened(line)} on standard output, which is not a message. ${EXPECTED}`;
+    return violation('which is not a message');
   }
-  const { src, dest, body } = isObject(parsed) ? parsed : {};
-  const wrong = !isObject(parsed)
-    ? 'which is no object'
-    : typeof src !== 'string'
-      ? 'a message without "src", the name of the node that sends it'
-      : typeof dest !== 'string'
-        ? 'a message without "dest", the name of the node that it is for'
-        : isObject(body)
-          ? undefined
-          : 'a message whose "body" is not an object';
-  if (wrong !== undefined) return `wrote ${shortened(line)} on standard output, ${wrong}. ${EXPECTED}`;
-  const isNumbered = Object.hasOwn(parsed as object, 'id');
-  return { from: node, to: dest as string, line, body: body as Partial<Body>, isNumbered };
+  if (!isRecord(parsed)) return violation('which is not an object');
+  const { src, dest, body } = parsed;
+  if (typeof src !== 'string') return violation('a message without "src", the name of its sender');
+  if (typeof dest !== 'string') return violation('a message without "dest", the name of its receiver');
+  if (!isRecord(body)) return violation('a message whose "body" is not an object');
+  return { from: node, to: dest, line, body, hasId: Object.hasOwn(parsed, 'id') };
 }
 
-/** Parses the body of a message without loss of digits in its numbers. */
+/** Creates a message from a client or a service. */
+export const createMessage = (from: string, to: string, body: Body): NodeMessage => ({
+  from,
+  to,
+  body,
+  line: formatJson({ src: from, dest: to, body }),
+});
+
+/** Parses a message's body without losing the precision of large numbers. */
 export function exactBody({ line }: Pick<NodeMessage, 'line'>): Body {
   return (parseJson(line) as { readonly body: Body }).body;
 }
 
-/** Returns a message's line with an `id`, which Maelstrom gives to each message. The rest of the line is unchanged. */
-export const numberedLine = ({ line, isNumbered }: NodeMessage, id: number): string =>
-  isNumbered ? line : line.replace(/^\s*\{/, `{"id":${id},`);
-
-const LONGEST_SHOWN = 160;
-
-/** Returns the beginning of a line in quotation marks, for an error's message. */
-export const shortened = (line: string): string =>
-  `“${line.length > LONGEST_SHOWN ? `${line.slice(0, LONGEST_SHOWN)}…` : line}”`;
+/** Returns a message's line with the top-level `id` that Maelstrom adds to every message. */
+export const lineWithId = ({ line, hasId }: NodeMessage, id: number): string =>
+  hasId ? line : line.replace(/^\s*\{/, `{"id":${id},`);

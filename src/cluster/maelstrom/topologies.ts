@@ -1,41 +1,44 @@
-/** Neighbours of each node. */
+/** The neighbors of each node. */
 export type Topology = Readonly<Record<string, readonly string[]>>;
 
-type Neighbors = (at: number, count: number) => readonly number[];
+type Neighbors = (index: number, count: number) => readonly number[];
 
-/**
- * Returns the neighbours in a tree whose nodes have `width` children each. The children of node `i` begin at
- * `i * width + 1`.
- */
+/** A tree in which node `i` has `width` children, starting at `i * width + 1`. */
 const tree =
   (width: number): Neighbors =>
-  (at) => [
-    ...(at === 0 ? [] : [Math.floor((at - 1) / width)]),
-    ...Array.from({ length: width }, (_, child) => at * width + 1 + child),
+  (index) => [
+    ...(index === 0 ? [] : [Math.floor((index - 1) / width)]),
+    ...Array.from({ length: width }, (_, child) => index * width + 1 + child),
   ];
 
 const topologies = {
   /** A grid with about as many rows as columns. */
-  grid: (at, count) => {
+  grid: (index, count) => {
     const side = Math.ceil(Math.sqrt(count));
-    const column = at % side;
-    return [at + side, at - side, ...(column + 1 < side ? [at + 1] : []), ...(column > 0 ? [at - 1] : [])];
+    const column = index % side;
+    return [
+      index + side,
+      index - side,
+      ...(column + 1 < side ? [index + 1] : []),
+      ...(column > 0 ? [index - 1] : []),
+    ];
   },
-  line: (at) => [at - 1, at + 1],
-  total: (at, count) => Array.from({ length: count }, (_, other) => other).filter((other) => other !== at),
+  line: (index) => [index - 1, index + 1],
+  total: (index, count) =>
+    Array.from({ length: count }, (_, other) => other).filter((other) => other !== index),
   tree: tree(2),
   tree2: tree(2),
   tree3: tree(3),
   tree4: tree(4),
 } as const satisfies Readonly<Record<string, Neighbors>>;
 
-/** Name of an arrangement of nodes, as in Maelstrom's option `--topology`. */
+/** A value of Maelstrom's `--topology` option. */
 export type TopologyName = keyof typeof topologies;
 
-/** Names of all arrangements of nodes. */
+/** The names of the topologies that Maelstrom nodes can be given. */
 export const topologyNames = Object.keys(topologies) as [TopologyName, ...TopologyName[]];
 
-/** Returns the neighbours of each node, arranged as in Maelstrom's workload `broadcast`. */
+/** Arranges nodes in a topology, as Maelstrom's `broadcast` workload does. */
 export function topologyOf(name: TopologyName, nodes: readonly string[]): Topology {
   const neighbors: Neighbors = topologies[name];
   return Object.fromEntries(

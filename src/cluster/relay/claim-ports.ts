@@ -1,25 +1,25 @@
 import { createServer, type Server } from 'node:net';
 
 /**
- * Lowest port that is claimed. The range ends below the ports that Linux, macOS and Windows give to outgoing
- * connections, because a killed node's port must not be given to a client that connects to it.
+ * The range ends below the ephemeral ports of Linux, macOS and Windows. Otherwise a client that connects to a killed
+ * node could be assigned that node's port.
  */
 const LOWEST = 10_000;
 const HIGHEST = 32_767;
 
-/** Number of ports in a block. A process that listens on a block's first port has claimed all others of the block. */
+/** The size of a block of ports. Listening on a block's first port claims the whole block. */
 const BLOCK = 128;
 const BLOCKS = Math.floor((HIGHEST - LOWEST + 1) / BLOCK);
 
-/** Ports on 127.0.0.1 that no other cluster takes until they are released, even if nobody listens on them. */
+/** Ports on 127.0.0.1 that no other cluster will take until they are released, even while nothing listens on them. */
 export interface ClaimedPorts {
   readonly ports: readonly number[];
   release(): void;
 }
 
 /**
- * Claims distinct ports on 127.0.0.1 on which nobody listens now. They become free when this process ends, however it
- * ends. A program that is no cluster of splitbrain may still take one, so the caller must be ready to try again.
+ * Claims distinct free ports on 127.0.0.1 until they are released or this process exits. Unrelated programs can still
+ * take them, so callers must be prepared to retry.
  * @throws Error if there are not enough free ports
  */
 export async function claimPorts(count: number): Promise<ClaimedPorts> {
@@ -32,9 +32,7 @@ export async function claimPorts(count: number): Promise<ClaimedPorts> {
     const claim = await listen(begin);
     if (!claim) continue;
     claims.push(claim);
-    const others = Array.from({ length: BLOCK - 1 }, (_, index) => begin + 1 + index);
-    for (const port of others) {
-      if (ports.length === count) break;
+    for (let port = begin + 1; port < begin + BLOCK && ports.length < count; port++) {
       const probe = await listen(port);
       if (!probe) continue;
       await new Promise((closed) => probe.close(closed));
@@ -43,10 +41,10 @@ export async function claimPorts(count: number): Promise<ClaimedPorts> {
   }
   if (ports.length === count) return { ports, release };
   release();
-  throw new Error(`${count} free ports were not found on 127.0.0.1 between ${LOWEST} and ${HIGHEST}.`);
+  throw new Error(`Cannot find ${count} free ports on 127.0.0.1 between ${LOWEST} and ${HIGHEST}.`);
 }
 
-/** Listens on a port. Returns undefined if the port is in use. The server does not keep the process alive. */
+/** Listens on a port without keeping the process alive. Returns undefined if the port is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy());

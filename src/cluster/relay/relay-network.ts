@@ -1,169 +1,134 @@
-import { connect } from 'node:net';
+// Network faults for local processes, without root privileges, in the manner of Toxiproxy.
+//
+// Each node, and the clients as a group, reach every other node at a distinct address. A TCP proxy (a relay) listens
+// there, so it knows which link a connection uses. Relays preserve TCP's guarantees: faults delay bytes or reset a
+// connection, but never lose, duplicate or reorder them. A connection to a node that is down is refused, not accepted.
+//
+// Reading order: this file, relay.ts, link.ts, claim-ports.ts. relays.ts and relay-process.ts run all this in a separate
+// process.
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLIENTS, type Link } from '../../api/cluster.js';
+import { CLIENTS, type Link, unknownNodeError } from '../../api/cluster.js';
 import type { Address } from '../../base/address.js';
+import type { LinkSettings } from '../real/latency.js';
+import { connectionError } from '../real/probes.js';
+import type { Addresses } from '../real/server-clients.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
-import { type LinkChange, LinkCondition } from './link-condition.js';
+import { LinkCondition } from './link.js';
 import { Relay } from './relay.js';
 
-const LOOPBACK = '127.0.0.1';
-
-/** Milliseconds between two checks whether a server listens. */
 const POLL_MS = 10;
 
-/** Addresses of a node's ports, by the port's name. */
-export type Addresses = Readonly<Record<string, Address>>;
+/** The addresses at which each viewer (a node or `CLIENTS`) reaches each node. A node's own are those it listens on. */
+export type AddressBook = ReadonlyMap<string, ReadonlyMap<string, Addresses>>;
 
-interface Place {
-  readonly own: Addresses;
-  readonly relays: readonly { readonly relay: Relay; readonly port: string }[];
-  /** Aborted when the node goes down. */
-  up: AbortController | undefined;
+/** Looks up the addresses at which a viewer reaches a node. */
+export function lookUp(book: AddressBook, viewer: string, node: string): Addresses {
+  const addresses = book.get(viewer)?.get(node);
+  if (!addresses) throw unknownNodeError(node, [...(book.get(CLIENTS)?.keys() ?? [])]);
+  return addresses;
 }
 
-/**
- * A network between servers on one machine, with faults that need no administrator's rights. Each node, and the clients
- * as a group, reach every other node at separate addresses. A relay listens at each address and applies the faults of
- * its link.
- */
-export class RelayNetwork {
-  readonly #regions: ReadonlyMap<string, Place>;
-  /** Addresses by viewer, a node or `CLIENTS`, then by node. */
-  readonly views: ReadonlyMap<string, ReadonlyMap<string, Addresses>>;
-  readonly #links: ReadonlyMap<string, ReadonlyMap<string, LinkCondition>>;
-  readonly #claim: ClaimedPorts;
+/** One port of a node, with the relays in front of it. */
+interface Listener {
+  readonly target: Address;
+  readonly relays: readonly Relay[];
+}
 
-  private constructor(
-    nodes: readonly string[],
-    ports: readonly string[],
-    free: number[],
-    claim: ClaimedPorts,
-  ) {
+/** The relays of all routes in a cluster. */
+export class RelayNetwork {
+  readonly book: AddressBook;
+  readonly #nodes: readonly string[];
+  readonly #claim: ClaimedPorts;
+  readonly #links = new Map<string, LinkCondition>();
+  readonly #listeners = new Map<string, readonly Listener[]>();
+  /** For each node that is up, a controller that is aborted when it goes down. */
+  readonly #up = new Map<string, AbortController>();
+
+  private constructor(nodes: readonly string[], ports: readonly string[], claim: ClaimedPorts) {
+    this.#nodes = nodes;
     this.#claim = claim;
-    const next = (): Address => ({ host: LOOPBACK, port: free.pop() as number });
-    const addresses = (): Addresses => Object.fromEntries(ports.map((port) => [port, next()]));
-    const ends = [...nodes, CLIENTS];
-    const table = <T>(make: (from: string, to: string) => T): Map<string, Map<string, T>> =>
-      new Map(ends.map((from) => [from, new Map(ends.map((to) => [to, make(from, to)]))]));
-    this.#links = table(() => new LinkCondition());
-    const own = new Map(nodes.map((node) => [node, addresses()]));
-    this.views = new Map(
-      ends.map((viewer) => [
-        viewer,
-        new Map(nodes.map((node) => [node, node === viewer ? (own.get(node) as Addresses) : addresses()])),
-      ]),
-    );
-    this.#regions = new Map(
-      [...own].map(([node, targets]) => {
-        const relays = ends
-          .filter((viewer) => viewer !== node)
-          .flatMap((viewer) =>
-            ports.map((port) => {
-              const route = {
-                target: targets[port] as Address,
-                there: this.#link(viewer, node),
-                back: this.#link(node, viewer),
-              };
-              return { relay: new Relay(this.addresses(viewer, node)[port] as Address, route), port };
-            }),
-          );
-        return [node, { own: targets, relays, up: undefined }];
-      }),
-    );
+    const free = [...claim.ports];
+    const allocate = (): Addresses =>
+      Object.fromEntries(ports.map((port) => [port, { host: '127.0.0.1', port: free.pop() as number }]));
+    const viewers = [...nodes, CLIENTS];
+    this.book = new Map(viewers.map((viewer) => [viewer, new Map(nodes.map((node) => [node, allocate()]))]));
+    for (const node of nodes) {
+      const others = viewers.filter((viewer) => viewer !== node);
+      const listeners = Object.entries(this.addresses(node, node)).map(([port, target]) => {
+        const relays = others.map((viewer) => {
+          const route = { target, forward: this.#link(viewer, node), backward: this.#link(node, viewer) };
+          return new Relay(this.addresses(viewer, node)[port] as Address, route);
+        });
+        return { target, relays };
+      });
+      this.#listeners.set(node, listeners);
+    }
   }
 
   /**
-   * Creates the relays.
-   * @param ports names of the ports that each node has
+   * Claims ports and creates the relays.
+   * @param ports the names of each node's ports
    */
   static async create(nodes: readonly string[], ports: readonly string[]): Promise<RelayNetwork> {
-    // Each node has addresses for all other nodes, for the clients and for itself.
-    const claimed = await claimPorts(nodes.length * (nodes.length + 1) * ports.length);
-    return new RelayNetwork(nodes, ports, [...claimed.ports], claimed);
+    return new RelayNetwork(nodes, ports, await claimPorts((nodes.length + 1) * nodes.length * ports.length));
   }
 
-  /**
-   * Returns the addresses at which `viewer`, a node or `CLIENTS`, reaches a node. For the node itself these are the
-   * addresses at which it listens.
-   */
+  /** Returns the addresses at which a viewer reaches a node. */
   addresses(viewer: string, node: string): Addresses {
-    const addresses = this.views.get(viewer)?.get(node);
-    if (!addresses) throw this.#unknown(node);
-    return addresses;
+    return lookUp(this.book, viewer, node);
   }
 
-  /**
-   * Accepts connections to a node whose server is starting, to each port as soon as the server listens there. Resolves
-   * when it listens on all ports, or when the node goes down.
-   */
+  /** Opens the relays of each port of a starting node once it listens there. Resolves when all are open or it is down. */
   async up(node: string): Promise<void> {
-    const place = this.#place(node);
-    place.up?.abort();
-    const { signal } = (place.up = new AbortController());
+    this.#up.get(node)?.abort();
+    const up = new AbortController();
+    this.#up.set(node, up);
     await Promise.all(
-      Object.entries(place.own).map(async ([port, address]) => {
-        while (!signal.aborted && !(await listens(address))) await sleep(POLL_MS);
-        if (signal.aborted) return;
-        await Promise.all(
-          place.relays.filter((relay) => relay.port === port).map(({ relay }) => relay.open()),
-        );
+      this.#listenersOf(node).map(async ({ target, relays }) => {
+        while (!up.signal.aborted && (await connectionError(target)) !== undefined) await sleep(POLL_MS);
+        if (!up.signal.aborted) await Promise.all(relays.map((relay) => relay.open()));
       }),
     );
   }
 
-  /** Refuses connections to a node whose server has ended or will end now. */
+  /** Refuses connections to a node that has exited or is about to. */
   down(node: string): void {
-    const place = this.#place(node);
-    place.up?.abort();
-    place.up = undefined;
-    for (const { relay } of place.relays) relay.shut();
+    this.#up.get(node)?.abort();
+    for (const { relays } of this.#listenersOf(node)) for (const relay of relays) relay.close();
   }
 
   partition(links: readonly Link[]): void {
-    for (const link of links) this.#link(...link).cut();
+    for (const link of links) this.#link(...link).partition();
   }
 
   heal(links: readonly Link[]): void {
     for (const link of links) this.#link(...link).heal();
   }
 
-  impair(links: readonly Link[], impairment: LinkChange): void {
-    for (const link of links) this.#link(...link).impair(impairment);
+  impair(links: readonly Link[], change: LinkSettings): void {
+    for (const link of links) this.#link(...link).impair(change);
   }
 
-  /** Closes all connections, and releases the ports. */
+  /** Closes all connections and releases the ports. */
   stop(): void {
-    for (const [node, { relays }] of this.#regions) {
-      this.down(node);
-      for (const { relay } of relays) relay.stop();
-    }
+    for (const up of this.#up.values()) up.abort();
+    for (const { relays } of [...this.#listeners.values()].flat()) for (const relay of relays) relay.stop();
     this.#claim.release();
   }
 
-  #place(node: string): Place {
-    const place = this.#regions.get(node);
-    if (!place) throw this.#unknown(node);
-    return place;
+  #listenersOf(node: string): readonly Listener[] {
+    const listeners = this.#listeners.get(node);
+    if (!listeners) throw unknownNodeError(node, this.#nodes);
+    return listeners;
   }
 
   #link(from: string, to: string): LinkCondition {
-    const row = this.#links.get(from);
-    if (!row) throw this.#unknown(from);
-    const link = row.get(to);
-    if (!link) throw this.#unknown(to);
+    const unknown = [from, to].find((end) => !this.book.has(end));
+    if (unknown !== undefined) throw unknownNodeError(unknown, this.#nodes);
+    const key = JSON.stringify([from, to]);
+    const link = this.#links.get(key) ?? new LinkCondition();
+    this.#links.set(key, link);
     return link;
   }
-
-  #unknown(node: string): Error {
-    return new Error(`There is no node ${node}. Nodes: ${[...this.#regions.keys()].join(', ')}.`);
-  }
-}
-
-function listens({ host, port }: Address): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, host);
-    socket.once('connect', () => resolve(true));
-    socket.once('error', () => resolve(false));
-    socket.once('connect', () => socket.destroy());
-  });
 }

@@ -1,29 +1,29 @@
+// The relay process: a `RelayNetwork` that takes calls over IPC from `Relays`.
+
 import { RelayNetwork } from './relay-network.js';
-import type { Answer, Order, RelayPlan } from './relays.js';
+import type { RelayConfig, RelayGreeting, RelayRequest, RelayResponse } from './relays.js';
 
-type Call = (...given: readonly unknown[]) => void | Promise<void>;
+const send = (message: RelayGreeting | RelayResponse): void => void process.send?.(message);
 
-const tell = (message: unknown): void => void process.send?.(message);
-
-async function obey(network: RelayNetwork, { id, call, given }: Order): Promise<Answer> {
+async function handle(network: RelayNetwork, { id, method, args }: RelayRequest): Promise<RelayResponse> {
   try {
-    await (network[call].bind(network) as Call)(...given);
+    await (network[method] as (...args: readonly unknown[]) => unknown).apply(network, [...args]);
     return { id };
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
-    return { id, error: { message, ...(code !== undefined && { code }) } };
+    return { id, error: { message, code } };
   }
 }
 
-// The controller has ended.
+// The controller has exited.
 process.on('disconnect', () => process.exit());
 
-process.once('message', ({ nodes, ports }: RelayPlan) => {
+process.once('message', ({ nodes, ports }: RelayConfig) => {
   RelayNetwork.create(nodes, ports).then(
     (network) => {
-      process.on('message', (order: Order) => void obey(network, order).then(tell));
-      tell({ views: network.views });
+      process.on('message', (request: RelayRequest) => void handle(network, request).then(send));
+      send({ book: network.book });
     },
-    (error: Error) => tell({ error: error.message }),
+    (error: Error) => send({ error: error.message }),
   );
 });

@@ -1,140 +1,120 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import type { Link } from '../../api/cluster.js';
-import { compiledFile } from '../../base/compiled-file.js';
-import type { LinkChange } from './link-condition.js';
-import type { Addresses, RelayNetwork } from './relay-network.js';
+// The controller's side of the relay process. It is a separate process so that traffic between nodes keeps flowing while
+// the controller is busy, for example checking another run.
 
-/** Nodes and ports of a network of relays. */
-export interface RelayPlan {
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { compiledFile } from '../../base/compiled-file.js';
+import { PendingRequests } from '../real/pending-requests.js';
+import { describeExit } from '../real/process-group.js';
+import type { Addresses } from '../real/server-clients.js';
+import { type AddressBook, lookUp, type RelayNetwork } from './relay-network.js';
+
+/** The first message to the relay process. */
+export interface RelayConfig {
   readonly nodes: readonly string[];
-  /** Names of the ports that each node has. */
+  /** The names of each node's ports. */
   readonly ports: readonly string[];
 }
 
-/** A call of a method of `RelayNetwork`, sent to the process of the relays. */
-export interface Order {
+/** The first message from the relay process. */
+export type RelayGreeting = { readonly book: AddressBook } | { readonly error: string };
+
+/** A remote call of a `RelayNetwork` method. */
+export interface RelayRequest {
   readonly id: number;
-  readonly call: 'up' | 'down' | 'partition' | 'heal' | 'impair';
-  readonly given: readonly unknown[];
+  readonly method: 'up' | 'down' | 'partition' | 'heal' | 'impair';
+  readonly args: readonly unknown[];
 }
 
-/** The end of a call, with its error if it failed. */
-export interface Answer {
+/** The result of a remote call. */
+export interface RelayResponse {
   readonly id: number;
-  readonly error?: { readonly message: string; readonly code?: string };
-}
-
-/** First message of the process of the relays: the addresses, or the reason why it could not start. */
-interface Begun {
-  readonly views?: RelayNetwork['views'];
-  readonly error?: string;
-}
-
-interface Waiting {
-  readonly resolve: () => void;
-  readonly reject: (error: Error) => void;
+  readonly error?: { readonly message: string; readonly code: string | undefined };
 }
 
 const module = new URL(import.meta.url.replace(/relays\.(\w+)$/, 'relay-process.$1'));
 
-/**
- * A network of relays in a separate process, so that traffic between nodes does not wait while this process checks
- * another run. The methods do the same as those of `RelayNetwork`; after `stop` they do nothing.
- */
+/** A `RelayNetwork` in a child process. */
 export class Relays {
-  readonly #process: ChildProcess;
-  readonly #views: RelayNetwork['views'];
-  readonly #waiting = new Map<number, Waiting>();
-  #orders = 0;
-  #stopped = false;
+  readonly #child: ChildProcess;
+  readonly #book: AddressBook;
+  readonly #pending = new PendingRequests<RelayResponse['error']>();
+  #lastId = 0;
+  #isStopped = false;
 
-  private constructor(child: ChildProcess, views: RelayNetwork['views'], failed: (error: Error) => void) {
-    this.#process = child;
-    this.#views = views;
-    child.on('message', ({ id, error }: Answer) => {
-      const waiting = this.#waiting.get(id);
-      this.#waiting.delete(id);
-      if (this.#waiting.size === 0) child.channel?.unref();
-      if (error) waiting?.reject(Object.assign(new Error(error.message), error));
-      else waiting?.resolve();
+  private constructor(child: ChildProcess, book: AddressBook, onFailure: (error: Error) => void) {
+    this.#child = child;
+    this.#book = book;
+    child.on('message', ({ id, error }: RelayResponse) => {
+      this.#pending.settle(id, error);
+      if (this.#pending.size === 0) child.channel?.unref();
     });
     child.once('exit', (code, signal) => {
-      for (const { resolve } of this.#waiting.values()) resolve();
-      this.#waiting.clear();
-      if (this.#stopped) return;
-      this.#stopped = true;
-      failed(
-        new Error(`The relays between the nodes ended by themselves (${signal ?? `exit code ${code}`}).`),
-      );
+      this.#pending.settleAll(undefined);
+      if (this.#isStopped) return;
+      this.#isStopped = true;
+      onFailure(new Error(`The relay process between the nodes unexpectedly ${describeExit(code, signal)}.`));
     });
   }
 
   /**
    * Starts the process. Rejects if there are not enough free ports.
-   * @param failed called if the relays end by themselves, after which no node can reach another
+   * @param onFailure called if the process exits unexpectedly, which disconnects all nodes
    */
-  static async start(plan: RelayPlan, failed: (error: Error) => void): Promise<Relays> {
-    // The argument shows in a list of processes to which controller this one belongs.
+  static async start(config: RelayConfig, onFailure: (error: Error) => void): Promise<Relays> {
+    // The argument only identifies the controller in `ps`.
     const child = fork(compiledFile(module), [`--controller=${process.pid}`], {
-      // A signal to the controller's process group must not end the relays first. They end when the controller is gone.
+      // The relays must survive a signal to the controller's process group. They exit when the IPC channel closes.
       detached: true,
       execArgv: [],
       env: { ...process.env, NODE_OPTIONS: '' },
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
-    const { views, error } = await new Promise<Begun>((resolve, reject) => {
-      child.once('message', (begun: Begun) => resolve(begun));
+    const greeting = await new Promise<RelayGreeting>((resolve, reject) => {
+      child.once('message', resolve);
       child.once('error', reject);
-      child.once('exit', (code) => reject(new Error(`The relays did not start: exit code ${code}.`)));
-      child.send(plan);
+      child.once('exit', (code, signal) =>
+        reject(new Error(`The relay process ${describeExit(code, signal)}.`)),
+      );
+      child.send(config);
     });
     child.unref();
     child.channel?.unref();
-    if (views) return new Relays(child, views, failed);
+    if ('book' in greeting) return new Relays(child, greeting.book, onFailure);
     child.kill('SIGKILL');
-    throw new Error(error);
+    throw new Error(greeting.error);
   }
 
-  /**
-   * Returns the addresses at which `viewer`, a node or `CLIENTS`, reaches a node. For the node itself these are the
-   * addresses at which it listens.
-   */
+  /** Returns the addresses at which a viewer reaches a node. */
   addresses(viewer: string, node: string): Addresses {
-    const addresses = this.#views.get(viewer)?.get(node);
-    if (addresses) return addresses;
-    throw new Error(
-      `There is no node ${node}. Nodes: ${[...(this.#views.get(viewer)?.keys() ?? [])].join(', ')}.`,
-    );
+    return lookUp(this.#book, viewer, node);
   }
 
-  up = (node: string): Promise<void> => this.#order('up', node);
-  down = (node: string): Promise<void> => this.#order('down', node);
-  cut = (links: readonly Link[]): Promise<void> => this.#order('partition', links);
-  heal = (links: readonly Link[]): Promise<void> => this.#order('heal', links);
-  impair = (links: readonly Link[], impairment: LinkChange): Promise<void> =>
-    this.#order('impair', links, impairment);
-
-  /** Ends the process and with it all connections. */
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    const child = this.#process;
-    if (child.exitCode !== null || child.signalCode !== null) return;
-    const ended = new Promise((resolve) => child.once('exit', resolve));
-    child.ref();
-    child.kill('SIGKILL');
-    await ended;
-  }
-
-  #order(call: Order['call'], ...given: readonly unknown[]): Promise<void> {
-    if (this.#stopped) return Promise.resolve();
+  /** Calls a method of the network. Does nothing after `stop`. */
+  call<Method extends RelayRequest['method']>(
+    method: Method,
+    ...args: Parameters<RelayNetwork[Method]>
+  ): Promise<void> {
+    if (this.#isStopped) return Promise.resolve();
     return new Promise((resolve, reject) => {
-      const id = ++this.#orders;
-      this.#waiting.set(id, { resolve, reject });
-      // The process must stay alive until the answer comes.
-      this.#process.channel?.ref();
-      // An error here means that the relays have ended, which the `exit` event reports.
-      this.#process.send({ id, call, given } satisfies Order, () => {});
+      const id = ++this.#lastId;
+      this.#pending.add(id, undefined, (error) =>
+        error ? reject(Object.assign(new Error(error.message), error)) : resolve(),
+      );
+      // Keep this process alive until the response arrives.
+      this.#child.channel?.ref();
+      // A send error means that the child has exited, which the `exit` event reports.
+      this.#child.send({ id, method, args } satisfies RelayRequest, () => {});
     });
+  }
+
+  /** Kills the process, and with it all connections. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    this.#child.ref();
+    this.#child.kill('SIGKILL');
+    await once(this.#child, 'exit');
   }
 }

@@ -21,10 +21,10 @@ interface PendingSync {
 }
 
 /**
- * A replica's files in one folder. Appended text is handed to the operating system at once, so it survives the end of
- * the process. After a `sync` it also survives the end of the machine.
+ * A replica's files in a directory. Appends go straight to the operating system, so they survive a process crash;
+ * after `sync` they also survive a power failure.
  *
- * A disk error is thrown and ends the server: after a failed sync the content of the disk is unknown.
+ * Disk errors are thrown and terminate the server, because the contents are unknown after a failed fsync.
  */
 export class RealDisk implements Disk {
   readonly #dir: string;
@@ -32,10 +32,10 @@ export class RealDisk implements Disk {
   #waiting: PendingSync[] = [];
   #syncing = false;
   #closed = false;
-  /** True if a file was created whose name is not durable in the folder yet. */
-  #folderChanged = false;
+  /** Whether a file was created since the directory was last fsynced. */
+  #isDirDirty = false;
 
-  /** @param dir folder for the files; created if it does not exist */
+  /** @param dir the directory, which is created if necessary */
   constructor(dir: string) {
     this.#dir = dir;
     mkdirSync(dir, { recursive: true });
@@ -59,19 +59,19 @@ export class RealDisk implements Disk {
     if (length < fstatSync(descriptor).size) ftruncateSync(descriptor, length);
   }
 
-  /** Makes the file durable, then calls back. Syncs that are requested while one is running share the next one. */
+  /** Fsyncs a file and calls `done`. Calls made while an fsync is in progress share the next one (group commit). */
   sync(file: string, done: () => void): void {
     this.#path(file);
     this.#waiting.push({ file, done });
     if (!this.#syncing) this.#syncNext();
   }
 
-  /** Makes everything durable and drops pending callbacks, because the server ends. */
+  /** Fsyncs all files and drops pending callbacks, for shutdown. */
   close(): void {
     this.#closed = true;
     this.#waiting = [];
     for (const descriptor of this.#open.values()) fsyncSync(descriptor);
-    // A sync that is still running uses its file descriptor. The process ends soon, which closes it.
+    // An fsync in progress still needs its descriptor, which is closed when the process exits.
     if (!this.#syncing) for (const descriptor of this.#open.values()) closeSync(descriptor);
     this.#open.clear();
   }
@@ -80,29 +80,29 @@ export class RealDisk implements Disk {
     const batch = this.#waiting;
     this.#waiting = [];
     this.#syncing = true;
-    let running = 1;
-    const arrive = (error?: Error | null): void => {
+    let remaining = 1;
+    const onSynced = (error?: Error | null): void => {
       if (error) throw error;
-      if (--running > 0) return;
-      // The callbacks may ask for another sync, so the next batch begins after them.
+      if (--remaining > 0) return;
+      // Callbacks may request further fsyncs, which then join the next batch.
       for (const { done } of batch) if (!this.#closed) done();
       this.#syncing = false;
       if (this.#waiting.length > 0) this.#syncNext();
     };
     for (const file of new Set(batch.map(({ file }) => file))) {
-      running++;
-      fdatasync(this.#descriptor(file), arrive);
+      remaining++;
+      fdatasync(this.#descriptor(file), onSynced);
     }
-    if (this.#folderChanged) {
-      this.#folderChanged = false;
-      running++;
-      const folder = openSync(this.#dir, 'r');
-      fsync(folder, (error) => {
-        closeSync(folder);
-        arrive(error);
+    if (this.#isDirDirty) {
+      this.#isDirDirty = false;
+      remaining++;
+      const dir = openSync(this.#dir, 'r');
+      fsync(dir, (error) => {
+        closeSync(dir);
+        onSynced(error);
       });
     }
-    arrive();
+    onSynced();
   }
 
   #descriptor(file: string): number {
@@ -112,8 +112,8 @@ export class RealDisk implements Disk {
       const isNew = !existsSync(path);
       descriptor = openSync(path, 'a');
       this.#open.set(file, descriptor);
-      // An earlier life may have left the file unsynced, and what a replica recovers must not be lost later.
-      if (isNew) this.#folderChanged = true;
+      // A previous incarnation may not have fsynced the file, and recovered data must be durable.
+      if (isNew) this.#isDirDirty = true;
       else fdatasyncSync(descriptor);
     }
     return descriptor;
@@ -122,7 +122,7 @@ export class RealDisk implements Disk {
   #path(file: string): string {
     if (!/^[A-Za-z0-9_-][A-Za-z0-9._-]*$/.test(file)) {
       throw new Error(
-        `${JSON.stringify(file)} is no name for a replica's file. Expected letters, digits, ".", "_" and "-", not beginning with a dot.`,
+        `Invalid file name ${JSON.stringify(file)}. Use letters, digits, ".", "_" and "-", and do not start with a dot.`,
       );
     }
     return join(this.#dir, file);

@@ -1,26 +1,27 @@
+// The replica runtime: implements `Host` with real sockets, files and clocks, so that the code that runs in the
+// simulator also runs as a process or in a container. Containers have no node_modules, so nothing in this directory
+// imports a package.
+//
+// Reading order: serve.ts (the program), server-config.ts, this file, transport.ts and connection.ts (network),
+// real-disk.ts, timers.ts. The simulator shares checked-start.ts, and replicas use record-log.ts on any host.
+
 import { getRandomValues } from 'node:crypto';
 import type { Clock, Host, Replica, StartReplica } from '../../api/host.js';
 import { metricsLog, probeLog } from '../../api/node-log.js';
 import { formatAddress } from '../../base/address.js';
 import { checkedStart } from './checked-start.js';
-import type { LinkTimes } from './peer-link.js';
 import { RealDisk } from './real-disk.js';
 import type { ServerConfig } from './server-config.js';
-import { TimerQueue } from './timer-queue.js';
-import { Transport } from './transport.js';
+import { TimerQueue } from './timers.js';
+import { type LinkTimes, Transport } from './transport.js';
 
-/**
- * The machine's clocks. The wall clock is read anew each time, never derived from the monotonic one, because it may
- * jump: an administrator can set it.
- */
+/** The machine's clocks. Wall time is never derived from monotonic time, so that clock faults take effect. */
 export const realClock: Clock = {
   wall: () => Date.now(),
   monotonic: () => performance.now(),
 };
 
-/**
- * Returns a generator of random numbers, uniform in [0, 1), with 53 bits from the operating system, fetched in blocks.
- */
+/** Returns a generator of uniform 53-bit numbers in [0, 1), which reads operating system entropy in blocks. */
 export function createRandom(): () => number {
   const block = new Uint32Array(512);
   let used = block.length;
@@ -35,11 +36,11 @@ export function createRandom(): () => number {
   };
 }
 
-/** A replica that runs on a real machine. */
+/** A replica server that is running. */
 export interface RunningServer {
-  /** Address at which it listens. */
+  /** The address on which it listens. */
   readonly address: string;
-  /** Makes written data durable, and ends connections, timers and callbacks. */
+  /** Fsyncs its files, closes its connections and cancels its timers. */
   close(): void;
 }
 
@@ -48,27 +49,21 @@ export interface StartServerOptions {
   readonly config: Pick<ServerConfig, 'id' | 'nodes' | 'listen' | 'dataDir' | 'options'>;
   readonly start: StartReplica;
   readonly log: (text: string) => void;
-  /** Times of the links to other nodes; for tests. */
+  /** Overrides the link timeouts, for tests. */
   readonly times?: LinkTimes;
 }
 
 /**
- * Starts a replica with real TCP connections, disk and clocks. Resolves when it has recovered and listens. Errors that
- * the replica throws later leave the event loop, and so end the process.
+ * Starts a replica on a real host, and resolves once it has recovered and is listening. Later errors in the replica
+ * are uncaught and terminate the process.
  */
 export async function startServer({ config, start, log, times }: StartServerOptions): Promise<RunningServer> {
   const { id, nodes, listen, dataDir, options } = config;
   const disk = new RealDisk(dataDir);
   const timers = new TimerQueue(() => realClock.monotonic());
   let replica: Replica | undefined;
-  const transport = new Transport({
-    id,
-    nodes,
-    listen,
-    log,
-    receive: (from, body) => replica?.receive(from, body),
-    ...(times && { times }),
-  });
+  const receive: Replica['receive'] = (from, body) => replica?.receive(from, body);
+  const transport = new Transport({ id, nodes, listen, log, receive, times });
   const close = (): void => {
     replica = undefined;
     transport.close();

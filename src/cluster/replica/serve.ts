@@ -4,31 +4,30 @@ import { dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { StartReplica } from '../../api/host.js';
 import { formatLogRecord } from '../../api/node-log.js';
-import { startHeartbeat } from './heartbeat.js';
-import { isMachineError } from './machine-error.js';
+import { isMachineError, serverExit } from './exit-codes.js';
 import { type RunningServer, startServer } from './real-host.js';
 import { ConfigError, parseServerConfig, type ServerConfig } from './server-config.js';
-import { serverExit } from './server-exit.js';
+import { startHeartbeat } from './timers.js';
 
-const usage = `Usage: node serve.js <config.json>   (or - for a configuration on standard input)
+const usage = `Usage: node serve.js <config.json>   (or - to read standard input)
 
-Runs one replica server. The configuration:
+Runs one replica server. Configuration:
   {
     "id": "n1",
     "nodes": { "n1": "127.0.0.1:7001", "n2": "127.0.0.1:7002" },
     "listen": "0.0.0.0:7001",          default: this node's address
     "dataDir": "data/n1",
     "module": "replica.js",            exports start(host, options); relative to the configuration
-    "options": {},                     handed to the replica
-    "supervised": false                true: end when standard input closes
+    "options": {},                     passed to the replica
+    "supervised": false                if true, exit when standard input closes
   }
-Prints "ready <id> <address>" when it has recovered and listens.`;
+Prints "ready <id> <address>" once it has recovered and is listening.`;
 
 function log(text: string): void {
   process.stdout.write(`${performance.now().toFixed(3)} ${text}\n`);
 }
 
-function end(code: number, text: string): never {
+function exit(code: number, text: string): never {
   log(text);
   process.exit(code);
 }
@@ -43,7 +42,7 @@ function readConfig(argument: string | undefined): { config: ServerConfig; base:
   try {
     json = readFileSync(path, 'utf8');
   } catch (error) {
-    throw new ConfigError(`The configuration cannot be read: ${(error as Error).message}`);
+    throw new ConfigError(`Cannot read the configuration: ${(error as Error).message}`);
   }
   return { config: parseServerConfig(json), base: path === 0 ? process.cwd() : dirname(path) };
 }
@@ -71,14 +70,14 @@ function exitCodeOf(error: unknown): number {
 }
 
 async function main(): Promise<void> {
-  // The server must not end because a reader of its log has gone away.
+  // The server must survive the loss of its log's reader.
   process.stdout.on('error', () => {});
   process.on('uncaughtException', (error) => {
-    end(exitCodeOf(error), `crash: ${error instanceof Error ? error.stack : String(error)}`);
+    exit(exitCodeOf(error), `crash: ${error instanceof Error ? error.stack : String(error)}`);
   });
   let server: RunningServer | undefined;
-  const stop = (why: string): void => {
-    log(`stopping: ${why}`);
+  const stop = (reason: string): void => {
+    log(`stopping: ${reason}`);
     server?.close();
     process.exit(0);
   };
@@ -87,7 +86,7 @@ async function main(): Promise<void> {
     const { config, base } = readConfig(process.argv[2]);
     if (config.supervised) {
       process.on('SIGINT', () => {});
-      process.stdin.on('error', () => stop('standard input broke'));
+      process.stdin.on('error', () => stop('standard input failed'));
       process.stdin.on('end', () => stop('standard input was closed')).resume();
     } else {
       process.on('SIGINT', () => stop('SIGINT'));
@@ -97,8 +96,8 @@ async function main(): Promise<void> {
     startHeartbeat((ms) => log(formatLogRecord('stall', { ms })));
     process.stdout.write(`ready ${config.id} ${server.address}\n`);
   } catch (error) {
-    const known = error instanceof ConfigError;
-    end(exitCodeOf(error), known ? error.message : `cannot start: ${(error as Error).stack}`);
+    const isConfigError = error instanceof ConfigError;
+    exit(exitCodeOf(error), isConfigError ? error.message : `cannot start: ${(error as Error).stack}`);
   }
 }
 

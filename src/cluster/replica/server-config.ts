@@ -1,53 +1,49 @@
 import { type Address, parseAddress } from '../../base/address.js';
+import { isRecord } from '../../base/collections.js';
 
-/** The configuration of a replica server, read from JSON when it starts. */
+/** The configuration of a replica server. */
 export interface ServerConfig {
-  /** Name of this node: one of `nodes`. */
+  /** This node's name, which is one of `nodes`. */
   readonly id: string;
-  /** Address of each node of the cluster, this one included, in the cluster's order. */
+  /** The addresses of all nodes, including this one, in cluster order. */
   readonly nodes: ReadonlyMap<string, Address>;
-  /** Address at which this server listens; by default its own address in `nodes`. */
+  /** The address to listen on. Default: this node's address in `nodes`. */
   readonly listen: Address;
-  /** Folder for the replica's files; created if it does not exist. */
+  /** The directory for the replica's files, which is created if necessary. */
   readonly dataDir: string;
-  /** Path (or file: URL) of the compiled module that exports `start`; relative to the configuration file. */
+  /** The path or file URL of the compiled module that exports `start`, relative to the configuration file. */
   readonly module: string;
   /** Options that are passed to the replica unchanged. */
   readonly options: Record<string, unknown>;
   /**
-   * True if a supervisor started the server and holds its standard input. The server then ends when that is closed, and
-   * ignores interrupts from the terminal.
+   * Whether a supervisor holds the server's standard input. The server then exits when that closes, and ignores
+   * SIGINT.
    */
   readonly supervised: boolean;
 }
 
 const fields = ['id', 'nodes', 'listen', 'dataDir', 'module', 'options', 'supervised'];
 
-/** An error in a server's configuration; the message names it. */
+/** An invalid server configuration. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /**
- * Reads a server's configuration. It uses no schema library, because the server runs in containers without
- * node_modules.
- * @throws ConfigError that names the wrong field, what was expected and what came
+ * Parses a server's configuration. It does not use zod, because containers have no node_modules.
+ * @throws ConfigError naming the field, the expected value and the actual one
  */
 export function parseServerConfig(json: string): ServerConfig {
-  let given: unknown;
+  let parsed: unknown;
   try {
-    given = JSON.parse(json);
+    parsed = JSON.parse(json);
   } catch (error) {
     throw new ConfigError(`The configuration is not JSON: ${(error as Error).message}`);
   }
-  if (!isRecord(given)) {
-    throw new ConfigError(`The configuration must be an object; got ${describe(given)}.`);
+  if (!isRecord(parsed)) {
+    throw new ConfigError(`The configuration must be an object; got ${describe(parsed)}.`);
   }
-  const record = given;
+  const record = parsed;
   const unknown = Object.keys(record).filter((name) => !fields.includes(name));
   if (unknown.length > 0) {
     throw new ConfigError(
@@ -58,7 +54,7 @@ export function parseServerConfig(json: string): ServerConfig {
   const text = (name: string): string => {
     const value = record[name];
     if (typeof value === 'string' && value !== '') return value;
-    throw new ConfigError(`"${name}" must be a text that is not empty; got ${describe(value)}.`);
+    throw new ConfigError(`"${name}" must be a nonempty string; got ${describe(value)}.`);
   };
   const address = (name: string, value: unknown): Address => {
     if (typeof value !== 'string') {
@@ -74,14 +70,14 @@ export function parseServerConfig(json: string): ServerConfig {
   const id = text('id');
   if (!isRecord(record['nodes'])) {
     throw new ConfigError(
-      `"nodes" must be an object from names to addresses; got ${describe(record['nodes'])}.`,
+      `"nodes" must be an object that maps names to addresses; got ${describe(record['nodes'])}.`,
     );
   }
   const nodes = new Map<string, Address>();
   for (const [name, value] of Object.entries(record['nodes']))
     nodes.set(name, address(`nodes.${name}`, value));
-  const own = nodes.get(id);
-  if (!own) {
+  const ownAddress = nodes.get(id);
+  if (!ownAddress) {
     throw new ConfigError(`"id" is ${id}, which is not among the nodes: ${[...nodes.keys()].join(', ')}.`);
   }
   const options = record['options'] ?? {};
@@ -93,7 +89,7 @@ export function parseServerConfig(json: string): ServerConfig {
   return {
     id,
     nodes,
-    listen: record['listen'] === undefined ? own : address('listen', record['listen']),
+    listen: record['listen'] === undefined ? ownAddress : address('listen', record['listen']),
     dataDir: text('dataDir'),
     module: text('module'),
     options,

@@ -1,62 +1,69 @@
-import { join } from 'node:path';
-import type { OpenClient } from '../../api/client-functions.js';
-import type { Cluster } from '../../api/cluster.js';
-import type { ServerContext, ServerDefinition } from '../../api/server.js';
-import type { Value } from '../../history/event.js';
-import { createLocalCluster, DATA } from '../processes/local-cluster.js';
-import { installOnce } from './install.js';
-import type { Joins } from './kept-nodes.js';
-import { addressOf, placeOf } from './node-address.js';
-import { ServerProcess } from './server-process.js';
-import { withClients } from './with-clients.js';
+// Runs servers as local processes.
 
-/** Options of a cluster of servers in any language. */
-export interface ServerClusterOptions {
-  readonly definition: ServerDefinition;
-  readonly client: OpenClient;
-  readonly nodes: readonly string[];
-  readonly options: Readonly<Record<string, Value>>;
-  readonly bugs: readonly string[];
-  /** Names of all keys that the run's operations are about. Default: none. */
-  readonly keys?: readonly string[];
-  /** Folder of the run; see `LocalClusterOptions`. */
-  readonly dir: string;
-  /** Working directory of the commands if the definition has none. */
-  readonly cwd: string;
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Cluster } from '../../api/cluster.js';
+import type { ServerContext } from '../../api/server.js';
+import { withTimeout } from '../../base/timeout.js';
+import { createLocalCluster, DATA, type NodeEnvironment } from '../processes/local-cluster.js';
+import type { LocalProgram } from '../processes/local-node.js';
+import { NodeStartError } from '../real/errors.js';
+import { nodeAddressOf } from '../real/server-clients.js';
+import { type ServerClusterOptions, Servers } from './servers.js';
+
+const quote = (arg: string): string => (/^[^\s"']+$/.test(arg) ? arg : JSON.stringify(arg));
+
+/** Returns a hint if a program's name looks like a whole command line. */
+function hintFor(program: string): string {
+  const words = program.split(/\s+/).filter(Boolean);
+  if (words.length < 2) return '';
+  return ` (Pass the program and each argument separately: [${words.map((word) => `'${word}'`).join(', ')}, …])`;
 }
 
-/**
- * Creates a cluster of servers in any language, as local processes. Clients call them through the target's own
- * functions.
- */
-export function createServerCluster(request: ServerClusterOptions): Cluster {
-  const { definition, client, nodes, options, bugs, keys = [], dir } = request;
-  const cwd = definition.cwd ?? request.cwd;
-  const servers = new Map<string, ServerProcess>();
-  const regions = new Map<string, () => ServerContext>();
-  const joins: Joins = new Map();
-  const { cluster, time, addresses } = createLocalCluster({
-    nodes,
-    ports: definition.ports ?? ['main'],
-    dir,
-    makeNode(place) {
-      const all = [...place.addresses].map(([id, its]) => addressOf(id, its));
-      const more = { dir: join(place.dir, DATA), options, bugs, keys };
-      const tell = (): ServerContext => placeOf(place.id, all, { ...more, joins: joins.get(place.id) });
-      const server = new ServerProcess(place, tell, definition, cwd);
-      servers.set(place.id, server);
-      regions.set(place.id, tell);
-      return server;
-    },
-    isPortTaken: (error) => /EADDRINUSE|address already in use/i.test((error as Error).message),
-  });
-  const start = async (signal?: AbortSignal): Promise<void> => {
-    await installOnce(definition, cwd);
-    await cluster.start(signal);
-  };
-  const goneSince = (node: string): number | undefined => servers.get(node)?.goneSince;
-  return withClients({
-    ...{ cluster: { ...cluster, start }, time, addresses, goneSince, dir, client, options },
-    joining: { definition, nodes, joins, placeOf: (node) => (regions.get(node) as () => ServerContext)() },
-  });
+/** Creates a cluster of servers that run as local processes. */
+export function createServerCluster(options: ServerClusterOptions): Cluster {
+  const servers = new Servers(options);
+  const { cwd, ports, startTimeoutMs } = servers;
+  const environments = new Map<string, NodeEnvironment>();
+
+  function contextOf(id: string): ServerContext {
+    const { addresses, dir } = environments.get(id) as NodeEnvironment;
+    const nodes = [...addresses].map(([node, itsPorts]) => nodeAddressOf(node, itsPorts));
+    return servers.context(id, nodes, join(dir, DATA));
+  }
+
+  function programOf(environment: NodeEnvironment): LocalProgram {
+    const { id, supervisor } = environment;
+    environments.set(id, environment);
+    return {
+      command() {
+        const context = contextOf(id);
+        mkdirSync(context.dir, { recursive: true });
+        const { argv, env } = servers.command(context);
+        return { argv, cwd, env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] };
+      },
+      stopSignal: options.definition.stopSignal ?? 'SIGTERM',
+      startTimeoutMs,
+      untilReady(_pid, listening, signal) {
+        const poll = (polling: AbortSignal) =>
+          listening.then(() => servers.untilReady(contextOf(id), polling));
+        return withTimeout(startTimeoutMs, `it was not ready within ${startTimeoutMs} ms`, poll, signal);
+      },
+      startError(reason, { wasSpawned }, argv) {
+        const hint = wasSpawned ? '' : hintFor(argv[0] ?? '');
+        const command = `Command (in ${cwd}): ${argv.map(quote).join(' ')}`;
+        const message = `Node ${id} did not start: ${reason}${hint}.\n${command}\n${supervisor.log(id).tail()}`;
+        // Only its output can reveal why an arbitrary program failed.
+        return new NodeStartError(message, /EADDRINUSE|address already in use/i.test(message));
+      },
+      onExit({ description }, isUnexpected) {
+        if (isUnexpected) supervisor.reportCrash(id, `it ${description}`);
+      },
+    };
+  }
+
+  const local = createLocalCluster({ nodes: options.nodes, ports, dir: options.dir, programOf });
+  const start = (signal?: AbortSignal): Promise<void> =>
+    servers.install().then(() => local.cluster.start(signal));
+  return servers.withClients({ ...local, cluster: { ...local.cluster, start }, contextOf });
 }

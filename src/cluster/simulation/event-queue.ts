@@ -1,88 +1,145 @@
-import { before, EventHeap, type Timed } from './event-heap.js';
+/** An event's position in the total order of events. */
+export interface Timed {
+  /** The virtual time of the event, in nanoseconds. */
+  readonly at: number;
+  /** The order in which the event was scheduled, which breaks ties. */
+  readonly sequence: number;
+}
 
-/** An event with a virtual time, as the queue needs it. */
+function before(a: Timed, b: Timed): boolean {
+  return a.at < b.at || (a.at === b.at && a.sequence < b.sequence);
+}
+
+/** A min-heap of events. It is 4-ary, which makes it half as deep as a binary heap. */
+class EventHeap<E extends Timed> {
+  readonly #heap: E[] = [];
+
+  get top(): E | undefined {
+    return this.#heap.length > 0 ? this.#heap[0] : undefined;
+  }
+
+  push(event: E): void {
+    const heap = this.#heap;
+    let hole = heap.length;
+    heap.push(event);
+    while (hole > 0) {
+      const parent = (hole - 1) >> 2;
+      const parentEvent = heap[parent] as E;
+      if (!before(event, parentEvent)) break;
+      heap[hole] = parentEvent;
+      hole = parent;
+    }
+    heap[hole] = event;
+  }
+
+  removeTop(): void {
+    const last = this.#heap.pop();
+    if (last && this.#heap.length > 0) this.#siftDown(last);
+  }
+
+  /** Sifts an event down from the root. */
+  #siftDown(event: E): void {
+    const heap = this.#heap;
+    const size = heap.length;
+    let hole = 0;
+    for (;;) {
+      const firstChild = (hole << 2) + 1;
+      if (firstChild >= size) break;
+      let smallest = firstChild;
+      const end = Math.min(firstChild + 4, size);
+      for (let child = firstChild + 1; child < end; child++) {
+        if (before(heap[child] as E, heap[smallest] as E)) smallest = child;
+      }
+      const candidate = heap[smallest] as E;
+      if (!before(candidate, event)) break;
+      heap[hole] = candidate;
+      hole = smallest;
+    }
+    heap[hole] = event;
+  }
+}
+
+/** What the queue needs to know about an event. */
 export interface Scheduled<Self> extends Timed {
-  /** The event's action; undefined once the event was cancelled. */
+  /** Undefined once the event has been canceled. */
   readonly action: unknown;
-  /** Next event of the same list. Only the queue sets it. */
+  /** The link of an intrusive list, which belongs to the queue. */
   next?: Self | undefined;
 }
 
-/** Length of one slot of the timing wheel in nanoseconds: about two milliseconds, in which few events happen. */
-export const STRETCH_NS = 2 ** 21;
-/** Number of slots in the timing wheel, which together span about two seconds. */
-export const STRETCHES = 1024;
-/** Bits of a number that are its remainder when divided by `STRETCHES`; `&` is faster than `%`. */
-const MASK = STRETCHES - 1;
+/** The width of a slot of the timing wheel: about 2 ms, which usually contain few events. */
+export const SLOT_NS = 2 ** 21;
+/** The number of slots, which together span about 2 s. */
+export const SLOTS = 1024;
+/** `& MASK` is a faster `% SLOTS`. */
+const MASK = SLOTS - 1;
 
-/** Maximum number of events that a new one passes in the sorted list, so that crowded slots do not take quadratic time. */
-export const MAX_PASSED = 24;
+/** Maximum number of events that an insertion scans, so that a crowded slot does not take quadratic time. */
+export const MAX_SCAN = 24;
 
 /**
- * A priority queue by time, then by order of scheduling. The events of the present slot are in a sorted list. Those of each
- * later slot are in an unordered one, which is sorted when time reaches the slot (a timing wheel; Varghese and Lauck, "Hashed
- * and hierarchical timing wheels", SOSP 1987). Most timers are cancelled before that, and are never sorted.
+ * A priority queue ordered by time and then by sequence number, implemented as a timing wheel (Varghese and Lauck,
+ * "Hashed and Hierarchical Timing Wheels", SOSP 1987). The current slot is a sorted list. Later slots are unsorted
+ * until time reaches them, and most timers are canceled before that.
  *
- * Time never runs backwards: no event may be added before the last one removed.
+ * An event must not be earlier than the last one that was popped.
  */
 export class EventQueue<E extends Scheduled<E>> {
-  /** First event of the present slot's list. */
+  /** The head of the current slot's list. */
   #first: E | undefined;
-  /** Lists of the later slots, each at its slot's number modulo `STRETCHES`. */
-  readonly #lists = new Array<E | undefined>(STRETCHES).fill(undefined);
-  /** Number of these lists that are not empty. */
-  #filled = 0;
-  /** End of the present slot, in virtual nanoseconds. */
-  #until = STRETCH_NS;
-  /** Events that are too far ahead for the wheel, or too far back in the present slot's list. */
-  readonly #others = new EventHeap<E>();
+  /** The lists of later slots, indexed by slot number modulo `SLOTS`. */
+  readonly #wheel = new Array<E | undefined>(SLOTS).fill(undefined);
+  #usedSlots = 0;
+  /** The end of the current slot, in virtual nanoseconds. */
+  #slotEnd = SLOT_NS;
+  /** Events beyond the wheel's horizon, or too deep in the current slot's list. */
+  readonly #overflow = new EventHeap<E>();
 
-  /** Adds an event. */
   push(event: E): void {
-    const ahead = event.at - this.#until;
+    const ahead = event.at - this.#slotEnd;
     if (ahead < 0) this.#insert(event);
-    else if (ahead >= STRETCH_NS * (STRETCHES - 1)) this.#others.push(event);
+    else if (ahead >= SLOT_NS * (SLOTS - 1)) this.#overflow.push(event);
     else {
-      const place = (event.at / STRETCH_NS) & MASK;
-      event.next = this.#lists[place];
-      if (event.next === undefined) this.#filled++;
-      this.#lists[place] = event;
+      const slot = (event.at / SLOT_NS) & MASK;
+      event.next = this.#wheel[slot];
+      if (event.next === undefined) this.#usedSlots++;
+      this.#wheel[slot] = event;
     }
   }
 
-  /** Removes and returns the earliest event, which may have been cancelled. Returns undefined if the queue is empty. */
+  /** Removes and returns the earliest event, which may be canceled, or undefined if the queue is empty. */
   pop(): E | undefined {
     while (
       this.#first === undefined &&
-      this.#filled > 0 &&
-      (this.#others.top?.at ?? Infinity) >= this.#until
+      this.#usedSlots > 0 &&
+      (this.#overflow.top?.at ?? Infinity) >= this.#slotEnd
     ) {
       this.#advance();
     }
     const first = this.#first;
-    const other = this.#others.top;
-    if (other !== undefined && (first === undefined || before(other, first))) {
-      if (other.at >= this.#until) this.#until = (Math.floor(other.at / STRETCH_NS) + 1) * STRETCH_NS;
-      this.#others.removeTop();
-      return other;
+    const overflow = this.#overflow.top;
+    if (overflow !== undefined && (first === undefined || before(overflow, first))) {
+      if (overflow.at >= this.#slotEnd) this.#slotEnd = (Math.floor(overflow.at / SLOT_NS) + 1) * SLOT_NS;
+      this.#overflow.removeTop();
+      return overflow;
     }
     if (first === undefined) return undefined;
     this.#first = first.next;
-    // Otherwise a dead event would keep later ones from early garbage collection.
+    // Unlink it, or a promoted dead event would keep its successors out of minor garbage collections.
     first.next = undefined;
     return first;
   }
 
-  /** Goes on to the next slot that has events, and sorts them. */
+  /** Advances to the next nonempty slot and sorts its events. */
   #advance(): void {
-    const from = (this.#until / STRETCH_NS) & MASK;
+    const from = (this.#slotEnd / SLOT_NS) & MASK;
     let skipped = 0;
-    while (this.#lists[(from + skipped) & MASK] === undefined) skipped++;
-    const place = (from + skipped) & MASK;
-    this.#until += (skipped + 1) * STRETCH_NS;
-    let event = this.#lists[place];
-    this.#lists[place] = undefined;
-    this.#filled--;
+    while (this.#wheel[(from + skipped) & MASK] === undefined) skipped++;
+    const slot = (from + skipped) & MASK;
+    this.#slotEnd += (skipped + 1) * SLOT_NS;
+    let event = this.#wheel[slot];
+    this.#wheel[slot] = undefined;
+    this.#usedSlots--;
     while (event !== undefined) {
       const { next }: { next?: E | undefined } = event;
       event.next = undefined;
@@ -91,13 +148,13 @@ export class EventQueue<E extends Scheduled<E>> {
     }
   }
 
-  /** Adds an event of the present slot. */
+  /** Inserts an event into the current slot. */
   #insert(event: E): void {
     let earlier: E | undefined;
     let later = this.#first;
-    for (let passed = 0; later !== undefined && before(later, event); passed++) {
-      if (passed === MAX_PASSED) {
-        this.#others.push(event);
+    for (let scanned = 0; later !== undefined && before(later, event); scanned++) {
+      if (scanned === MAX_SCAN) {
+        this.#overflow.push(event);
         return;
       }
       earlier = later;

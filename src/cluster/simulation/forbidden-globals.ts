@@ -1,8 +1,10 @@
+// Enforces determinism: while simulated code runs, real time, real randomness and Node's own queues are off limits.
+
 import { createHook } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 import { ReplicaError } from '../../api/host.js';
 
-/** Replacements on `Host` that simulated code must use, by the name of the forbidden global. */
+/** What to use instead of each forbidden global. */
 const remedies: Readonly<Record<string, string>> = {
   Date: 'host.clock.wall()',
   performance: 'host.clock.monotonic()',
@@ -15,22 +17,22 @@ const remedies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Thrown when simulated code uses a source of nondeterminism. It stops the run instead of counting as a crash of the
- * node, because the same code may be correct on a real cluster.
+ * Thrown when simulated code uses a source of nondeterminism. It aborts the run instead of counting as a crash,
+ * because the same code may be correct on a real cluster.
  */
 export class NondeterminismError extends ReplicaError {
   constructor(global: string, remedy: string) {
     super(
-      `${global} is not available in a simulation, where a run must depend on its plan alone. Use ${remedy} instead.`,
+      `${global} is not available in simulation, where a run must be determined by its plan. Use ${remedy} instead.`,
     );
   }
 }
 
 function trap(name: string, remedy: string): unknown {
-  const refuse = (): never => {
+  const fail = (): never => {
     throw new NondeterminismError(name, remedy);
   };
-  return new Proxy(function forbidden() {}, { get: refuse, apply: refuse, construct: refuse });
+  return new Proxy(function forbidden() {}, { get: fail, apply: fail, construct: fail });
 }
 
 const traps = Object.entries(remedies).map(([name, remedy]) => [name, trap(name, remedy)] as const);
@@ -39,7 +41,7 @@ const forbiddenRandom = (): never => {
 };
 
 /** Returns the stack frames above `callee`, such as `replicate (kv.ts:8:40)`. */
-function framesAbove(callee: (...given: never[]) => unknown): string[] {
+function framesAbove(callee: (...args: never[]) => unknown): string[] {
   const holder = { stack: '' };
   Error.captureStackTrace(holder, callee);
   return holder.stack
@@ -51,35 +53,36 @@ function framesAbove(callee: (...given: never[]) => unknown): string[] {
 const NODE_OR_BUILT_IN_FRAME = /(^|[\s(])node:|<anonymous>\)$/;
 const STREAM_FRAME = /node:internal\/(streams|console|worker)\//;
 
-/** What code has used, by the type of the asynchronous resource that Node creates for it. */
+/** The call that creates each type of async resource. */
 const DEFERRING_CALLS: ReadonlyMap<string, string> = new Map([
   ['TickObject', 'process.nextTick()'],
   ['Microtask', 'queueMicrotask()'],
-  ['Timeout', 'a timer of Node.js'],
+  ['Timeout', 'a Node.js timer'],
   ['Immediate', 'setImmediate()'],
   ['FSREQCALLBACK', 'an asynchronous file operation'],
 ]);
 
 /**
- * Starts watching for code that is deferred to Node's own queues, also through functions that were imported or saved before
- * the globals were replaced. The simulator does not drain those queues between events, so that code would not run when the
- * replica expects it to.
- * @returns a function that stops watching, and returns an error for the first deferral, if there was one
+ * Starts watching for callbacks that are deferred to Node's own queues, even through functions that were captured
+ * before the globals were replaced. The simulator does not drain those queues between events, so such callbacks would
+ * not run when the replica expects.
+ * @returns a function that stops watching and returns an error for the first deferral, if any
  */
 function watchDeferrals(): () => ReplicaError | undefined {
   let first: string | undefined;
-  const isOwn = (frame: string): boolean => !NODE_OR_BUILT_IN_FRAME.test(frame);
-  // Only a continuation has a parent. An async function that never awaits runs to its end, and is harmless.
+  const isUserCode = (frame: string): boolean => !NODE_OR_BUILT_IN_FRAME.test(frame);
+  // Only a continuation has a parent. An async function that never awaits runs to completion and is harmless.
   const stopHook = promiseHooks.onInit(function onInit(_, parent?: Promise<unknown>) {
-    if (parent) first ??= `await or then() at ${framesAbove(onInit).find(isOwn) ?? 'an unknown location'}`;
+    if (parent)
+      first ??= `await or then() at ${framesAbove(onInit).find(isUserCode) ?? 'an unknown location'}`;
   }) as () => void;
   const hook = createHook({
     init: function init(_, type) {
       const call = DEFERRING_CALLS.get(type);
       if (call === undefined || first !== undefined) return;
       // Node's streams defer their own bookkeeping, for example in console.log().
-      const site = framesAbove(init).find((frame) => isOwn(frame) || STREAM_FRAME.test(frame));
-      if (site !== undefined && isOwn(site)) first = `${call} at ${site}`;
+      const site = framesAbove(init).find((frame) => isUserCode(frame) || STREAM_FRAME.test(frame));
+      if (site !== undefined && isUserCode(site)) first = `${call} at ${site}`;
     },
   }).enable();
   return () => {
@@ -93,9 +96,8 @@ function watchDeferrals(): () => ReplicaError | undefined {
 }
 
 /**
- * Calls `action` while all globals that are sources of nondeterminism throw. `action` must be synchronous, because the
- * globals are restored when it returns.
- * @throws ReplicaError if `action` deferred code, as with `await`, `then` or `process.nextTick`
+ * Calls a synchronous `action` with all nondeterministic globals replaced by traps that throw.
+ * @throws ReplicaError if `action` deferred code, for example with `await`, `then` or `process.nextTick`
  */
 export function withForbiddenGlobals<T>(action: () => T): T {
   const saved = traps.map(([name, value]) => replaceGlobal(name, value));
@@ -115,11 +117,11 @@ export function withForbiddenGlobals<T>(action: () => T): T {
   return result;
 }
 
-/** Gives a global another value. Returns a function that restores it. */
+/** Replaces a global, and returns a function that restores it. */
 function replaceGlobal(name: string, value: unknown): () => void {
   const scope = globalThis as unknown as Record<string, unknown>;
   const before = Object.getOwnPropertyDescriptor(scope, name);
-  // Only globals with a getter need a new definition.
+  // Assignment is faster, but does not work on accessors.
   if (before?.writable) {
     scope[name] = value;
     return () => void (scope[name] = before.value);
@@ -129,7 +131,7 @@ function replaceGlobal(name: string, value: unknown): () => void {
     void (before ? Object.defineProperty(scope, name, before) : Reflect.deleteProperty(scope, name));
 }
 
-/** Calls `action`, and passes a copy of all that it writes to stdout or stderr to `listener`. `action` must be synchronous. */
+/** Calls a synchronous `action`, and copies everything that it writes to stdout or stderr to `listener`. */
 export function withOutputCopied(listener: (text: string) => void, action: () => void): void {
   const restores = [process.stdout, process.stderr].map((stream) => {
     const write = Reflect.get(stream, 'write');
@@ -145,3 +147,11 @@ export function withOutputCopied(listener: (text: string) => void, action: () =>
     for (const restore of restores) restore();
   }
 }
+
+/** Returns real time in milliseconds, even while `performance` is forbidden. For event loops, not for simulated code. */
+export const realNowMs: () => number = performance.now.bind(performance);
+
+const realSetImmediate = setImmediate;
+
+/** Yields to Node's event loop. */
+export const realPause = (): Promise<void> => new Promise((resume) => realSetImmediate(resume));

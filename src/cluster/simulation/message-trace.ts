@@ -1,81 +1,73 @@
-import type { Body } from '../../api/message.js';
-import type { SimulatedEvent } from './simulated-event.js';
+// Records selected messages of a simulation with their causes, for the diagrams in reports.
 
-/**
- * Reason why a message was not received: a partition, the network's loss, damage on the way, or a receiver that was
- * down.
- */
+import type { Body } from '../../api/message.js';
+import type { SimulatedEvent } from './events.js';
+
+/** Why a message was not received: a partition, random loss, corruption, or a receiver that was down. */
 export type Loss = 'cut' | 'dropped' | 'damaged' | 'down';
 
-/** A message of a simulated cluster. Times are virtual nanoseconds. */
+/** A message in a simulation. Times are virtual nanoseconds. */
 export interface TracedMessage {
   readonly kind: 'request' | 'reply' | 'message';
-  /** Names of the sender and the receiver; a client has the name under which it sends. */
   readonly from: string;
   readonly to: string;
-  /** Type of the message's body. */
+  /** The type of the message's body. */
   readonly type: string;
-  /** Key in the message's body, or in the message that it answers; absent if neither has one. */
+  /** The key in the body, or in the request that the message responds to. */
   readonly key?: string;
   readonly sentAt: number;
   /**
-   * Virtual time at which the message arrived, received or not. Absent if it never arrived, or arrived after the
-   * recorded time.
+   * When the message arrived, whether or not it was received. Absent if it did not arrive within the recorded period.
    */
   readonly arrivedAt?: number;
-  /** Reason why the message was not received; absent if it was received or may still be. */
+  /** Why the message was not received. Absent if it was received or is still in flight. */
   readonly lost?: Loss;
-  /**
-   * `Operation.index` of the operation that the message belongs to: as its request, or sent because of it before it was
-   * answered.
-   */
+  /** The `Operation.index` of the operation whose request this is, or whose request caused it before completing. */
   readonly operation?: number;
-  /** Virtual times at which writes arrived at the receiver because of the message. */
+  /** When the receiver applied writes as a result of this message. */
   readonly brought: readonly number[];
 }
 
-type Growing = { -readonly [Field in keyof TracedMessage]: TracedMessage[Field] } & { brought: number[] };
+type MutableMessage = { -readonly [Field in keyof TracedMessage]: TracedMessage[Field] } & {
+  brought: number[];
+};
 
-/** Conditions that decide which messages are recorded. */
+/** Selects the messages to record. */
 export interface WantedMessages {
-  /**
-   * End of the recorded time, in virtual nanoseconds. It is fixed, so that the record does not depend on how long a run
-   * goes on.
-   */
+  /** The end of the recorded period. It is fixed so that the trace does not depend on how long the run continues. */
   readonly until: number;
-  /** Returns the operation for which a client sends a request now; undefined if its messages are not wanted. */
+  /** Returns the operation for which a client is sending a request, or undefined if its messages are not wanted. */
   operationOf(client: string, now: number): { readonly index: number; readonly until: number } | undefined;
-  /** Returns true if messages that bring writes to this node now are wanted. */
+  /** Returns whether to record messages that deliver writes to this node at this time. */
   wantsArrival(node: string, now: number): boolean;
 }
 
-/** A client's request. Messages sent because of it belong to its operation until it is answered or times out. */
+/** A client request. The messages that it causes belong to its operation until it completes or times out. */
 interface Request {
   readonly operation: number;
   until: number;
 }
 
 /**
- * Cause of a planned event: the message that it is or results from, and the request that it belongs to. An event that a
- * node sends to itself results from the message that the node received before.
+ * The cause of a scheduled event: the message that it delivers or follows from, and the client request behind that.
+ * An event that a node schedules for itself follows from the message that the node was handling.
  */
 interface Cause {
-  readonly message: Growing | undefined;
+  readonly message: MutableMessage | undefined;
   readonly request: Request | undefined;
 }
 
 /**
- * Records the messages of a run that belong to wanted operations or bring writes to replicas, and what happens to them.
- * If a node sends a message while it handles another, or after a sync or a timer that it began meanwhile, the new
- * message belongs to the same request. Writes that arrive during a timer's action were brought by no message. The
- * memory used does not grow with the length of the run.
+ * Records the messages that belong to selected operations or deliver writes to replicas, along with their outcomes. A
+ * message belongs to the request that its sender was handling, even across an fsync or a timer. Writes that a timer
+ * applies are not attributed to any message. Memory use does not grow with the length of the run.
  */
 export class MessageTrace {
   readonly #wanted: WantedMessages;
-  readonly #kept = new Set<Growing>();
-  /** Causes by event. The map is weak because cancelled timers never happen. */
+  readonly #recorded = new Set<MutableMessage>();
+  /** The map is weak because canceled timers never fire. */
   readonly #causes = new WeakMap<SimulatedEvent, Cause>();
-  /** Wanted requests without an answer, by message id. */
+  /** Selected requests by message ID. */
   readonly #requests = new Map<number, Request>();
   #current: Cause | undefined;
 
@@ -83,25 +75,25 @@ export class MessageTrace {
     this.#wanted = wanted;
   }
 
-  /** Recorded messages in the order in which they were sent. */
+  /** The recorded messages in send order. */
   get messages(): readonly TracedMessage[] {
-    return [...this.#kept].sort((a, b) => a.sentAt - b.sentAt);
+    return [...this.#recorded].sort((a, b) => a.sentAt - b.sentAt);
   }
 
-  /** Records the cause of an event that was planned just now. */
-  planned(event: SimulatedEvent, now: number): void {
+  /** Records the cause of an event that has just been scheduled. */
+  scheduled(event: SimulatedEvent, now: number): void {
     if (now > this.#wanted.until) return;
     const cause = this.#causeOf(event, now);
     if (cause) this.#causes.set(event, cause);
   }
 
   #causeOf({ group, type, body = { type } }: SimulatedEvent, now: number): Cause | undefined {
-    const { kind, place: to, from } = group;
+    const { kind, to, from } = group;
     switch (kind) {
       case 'request':
       case 'reply':
       case 'message':
-        // A message that a node sends to itself does not travel.
+        // A message from a node to itself does not cross the network.
         return from === to ? this.#current : this.#send(kind, from, to, body, now);
       case 'sync':
         return this.#current;
@@ -112,44 +104,44 @@ export class MessageTrace {
     }
   }
 
-  /** Makes an event that happens now the cause of all events planned during it. */
+  /** Makes the current event the cause of all events that it schedules. */
   happened(event: SimulatedEvent): void {
     this.#current = this.#causes.get(event);
     const message = this.#arriving(event);
     if (message && event.at <= this.#wanted.until) message.arrivedAt = event.at;
   }
 
-  /** Returns the message that arrives with an event; undefined if no message arrives. */
-  #arriving({ group: { kind, from, place } }: SimulatedEvent): Growing | undefined {
+  /** Returns the message that an event delivers, if any. */
+  #arriving({ group: { kind, from, to } }: SimulatedEvent): MutableMessage | undefined {
     const isMessage = kind === 'request' || kind === 'reply' || kind === 'message';
-    return isMessage && from !== place ? this.#current?.message : undefined;
+    return isMessage && from !== to ? this.#current?.message : undefined;
   }
 
   /** Records that a message arrived but was not received. */
-  lost(event: SimulatedEvent, why: Loss): void {
+  lost(event: SimulatedEvent, reason: Loss): void {
     const message = this.#arriving(event);
-    if (message?.arrivedAt !== undefined) message.lost = why;
+    if (message?.arrivedAt !== undefined) message.lost = reason;
   }
 
-  /** Records a message that was dropped when it was sent, or damaged beyond use. */
-  lostAtOnce(from: string, to: string, body: Body, now: number, why: Loss): void {
+  /** Records a message that was dropped or irreparably corrupted when it was sent. */
+  lostOnSend(from: string, to: string, body: Body, now: number, reason: Loss): void {
     if (now > this.#wanted.until) return;
     const { message } = this.#send('message', from, to, body, now);
-    if (message) message.lost = why;
+    if (message) message.lost = reason;
   }
 
-  /** Records that a message waits at a clogged link. It will arrive as another event. */
+  /** Records that a clogged link is holding a message. A later event will deliver it. */
   held(event: SimulatedEvent): void {
     const message = this.#arriving(event);
     if (message) delete message.arrivedAt;
   }
 
   /**
-   * Wraps an action that a node postpones because it is paused or slow. The action keeps its cause, and its message
-   * counts as received when the action runs.
+   * Wraps an action that a paused or slow node defers. The action keeps its cause, and its message counts as received
+   * when the action runs.
    * @param now returns the virtual time
    */
-  putOff(action: () => void, now: () => number): () => void {
+  defer(action: () => void, now: () => number): () => void {
     const cause = this.#current;
     const { message } = cause ?? {};
     const { arrivedAt } = message ?? {};
@@ -161,24 +153,24 @@ export class MessageTrace {
     };
   }
 
-  /** Passes the cause of a message that a link held back on to the event with which it arrives. */
+  /** Transfers the cause of a held message to the event that finally delivers it. */
   moved(event: SimulatedEvent, later: SimulatedEvent): void {
     const cause = this.#causes.get(event);
     if (cause) this.#causes.set(later, cause);
   }
 
-  /** Records that a write arrives at a node now. */
+  /** Records that a node is applying a write. */
   noteWrite(node: string, now: number): void {
     const message = this.#current?.message;
     if (!message || message.to !== node || !this.#wanted.wantsArrival(node, now)) return;
     if (message.brought.at(-1) !== now) message.brought.push(now);
-    this.#kept.add(message);
+    this.#recorded.add(message);
   }
 
-  #send(kind: Growing['kind'], from: string, to: string, body: Body, now: number): Cause {
-    const request = this.#requestBehind(kind, from, body, now);
+  #send(kind: MutableMessage['kind'], from: string, to: string, body: Body, now: number): Cause {
+    const request = this.#causingRequest(kind, from, body, now);
     const key = this.#keyOf(body);
-    const message: Growing = {
+    const message: MutableMessage = {
       kind,
       from,
       to,
@@ -188,12 +180,12 @@ export class MessageTrace {
       ...(request && { operation: request.operation }),
       brought: [],
     };
-    if (request) this.#kept.add(message);
+    if (request) this.#recorded.add(message);
     return { message, request };
   }
 
-  /** Returns the request that a message is sent for. A reply names it in `in_reply_to`. */
-  #requestBehind(kind: Growing['kind'], from: string, body: Body, now: number): Request | undefined {
+  /** Returns the client request that caused a message. A reply identifies it by `in_reply_to`. */
+  #causingRequest(kind: MutableMessage['kind'], from: string, body: Body, now: number): Request | undefined {
     const { msg_id = NaN, in_reply_to = NaN } = body;
     if (kind === 'request') {
       const operation = this.#wanted.operationOf(from, now);

@@ -1,23 +1,149 @@
-import { CLIENTS } from '../../api/cluster.js';
-import type { NetworkPlan } from '../../api/plan.js';
-import type { DrawsOf } from '../../base/random.js';
-import { LinkTrouble, type Troubles } from './link-trouble.js';
-import { NetworkLink } from './network-link.js';
+// The simulated network: directed links with latency, loss, duplication and faults. `Held` is whatever represents a
+// message in flight, which is an event in the simulator.
 
-/** Returns the factor of latency that a random number in [0, 1) stands for: from 1/11 to 11, and mostly near 1. */
+import { CLIENTS, type Link, type LinkImpairment } from '../../api/cluster.js';
+import type { NetworkPlan } from '../../api/plan.js';
+import type { Draws, DrawsOf } from '../../base/random.js';
+import { NS_PER_MS } from './events.js';
+
+/** A change to the faults of a link. */
+export interface LinkChange extends LinkImpairment {
+  /** Adds (true) or removes (false) one partition. */
+  readonly cut?: boolean;
+}
+
+/** The active faults of a directed link. They apply on top of the loss and latency in the plan. */
+export class LinkFaults<Held> {
+  readonly #drawsOf: DrawsOf;
+  readonly #name: string;
+  #random: Draws | undefined;
+  /** Number of active partitions that block the link. */
+  cuts = 0;
+  clogged: false | 'at-once' | 'spread' = false;
+  latencyFactor = 1;
+  loss = 0;
+  corruption = 0;
+  /** The messages that a clogged link is holding, in arrival order. */
+  held: Held[] = [];
+
+  constructor(drawsOf: DrawsOf, name: string) {
+    this.#drawsOf = drawsOf;
+    this.#name = name;
+  }
+
+  get cut(): boolean {
+    return this.cuts > 0;
+  }
+
+  /** Whether the link is partitioned or clogged. */
+  get isBlocked(): boolean {
+    return this.cut || this.clogged !== false;
+  }
+
+  /** A separate random source, so that a fault does not shift the link's other draws. */
+  get random(): Draws {
+    this.#random ??= this.#drawsOf(`trouble/${this.#name}`);
+    return this.#random;
+  }
+
+  /** Draws whether the next message is lost. */
+  loses(): boolean {
+    return this.loss > 0 && this.random.unit('loss') < this.loss;
+  }
+
+  /** Draws whether the next message is corrupted. */
+  corrupts(): boolean {
+    return this.corruption > 0 && this.random.unit('damage') < this.corruption;
+  }
+}
+
+/** The mean of `min(1/(1-u) - 1, 100)` for uniform u, which is ln 101. It is a literal so that all engines agree. */
+const TAIL_MEAN = 4.61512051684126;
+
+/** The latency cap of a slow link, which keeps it from lingering long after it has healed. */
+const MAX_SLOWED_MS = 1_000;
+
+function slowed(latencyMs: number, latencyFactor: number): number {
+  return Math.max(latencyMs, Math.min(latencyMs * latencyFactor, MAX_SLOWED_MS));
+}
+
+/** A directed link with its own random source. It decides whether and when each message arrives. */
+export class NetworkLink<Held> {
+  readonly #plan: NetworkPlan;
+  readonly #random: Draws;
+  readonly #pace: number;
+  readonly #distanceMs: number;
+  readonly faults: LinkFaults<Held>;
+  /** The arrival time of the previous message. Without reordering, no later message overtakes it. */
+  #lastArrival = 0;
+
+  /**
+   * @param pace a multiplier for the latency above the minimum
+   * @param distanceMs the inter-region latency
+   */
+  constructor(plan: NetworkPlan, random: Draws, pace: number, distanceMs: number, faults: LinkFaults<Held>) {
+    this.#plan = plan;
+    this.#random = random;
+    this.#pace = pace;
+    this.#distanceMs = distanceMs;
+    this.faults = faults;
+  }
+
+  /** Draws whether the next message between nodes is lost. */
+  loses(): boolean {
+    const { loss } = this.#plan;
+    return this.faults.loses() || (loss > 0 && this.#random.unit('loss') < loss);
+  }
+
+  /** Draws whether the message just sent is duplicated. */
+  duplicates(): boolean {
+    const { duplication } = this.#plan;
+    return duplication > 0 && this.#random.unit('duplication') < duplication;
+  }
+
+  /** Draws the arrival time of a message between nodes that is sent now. Times are virtual nanoseconds. */
+  arrival(now: number): number {
+    const time = now + this.#latency();
+    this.#lastArrival = this.#plan.reordering ? time : Math.max(time, this.#lastArrival);
+    return this.#lastArrival;
+  }
+
+  /** Draws the arrival time of a message between a client and a node, whose connection preserves order. */
+  connectionArrival(now: number): number {
+    this.#lastArrival = Math.max(this.#lastArrival, now + this.#latency());
+    return this.#lastArrival;
+  }
+
+  /**
+   * Draws a latency in nanoseconds, using only basic arithmetic, because logarithms can differ in the last bit
+   * between machines.
+   */
+  #latency(): number {
+    const { minLatencyMs, meanLatencyMs, latency } = this.#plan;
+    const u = this.#random.unit('latency');
+    const factor =
+      latency === 'heavy-tailed' ? Math.min(1 / (1 - u) - 1, 100) / TAIL_MEAN : 2 * u * this.#pace;
+    const latencyMs = minLatencyMs + meanLatencyMs * factor + this.#distanceMs;
+    const { latencyFactor } = this.faults;
+    return Math.round((latencyFactor === 1 ? latencyMs : slowed(latencyMs, latencyFactor)) * NS_PER_MS);
+  }
+}
+
+/** Maps a uniform number in [0, 1) to a latency multiplier between 1/11 and 11, usually near 1. */
 export const paceOf = (u: number): number => (0.1 + u) / (1.1 - u);
 
-/** The links between nodes, and between nodes and clients, with their faults. */
+/** All links between nodes and clients. They are created on first use. */
 export class Network<Held> {
   readonly #drawsOf: DrawsOf;
   readonly #plan: NetworkPlan;
   readonly #nodes: ReadonlySet<string>;
   readonly #distanceMs: (from: string, to: string) => number;
   readonly #links = new Map<string, Map<string, NetworkLink<Held>>>();
-  #stops = 0;
-  readonly #troubles = new Map<string, LinkTrouble<Held>>();
+  /** Number of links that are partitioned or clogged. */
+  #blockedLinks = 0;
+  readonly #faults = new Map<string, LinkFaults<Held>>();
 
-  /** @param distanceMs returns the latency because of the distance between two nodes, or between a client and a node */
+  /** @param distanceMs returns the inter-region latency between two endpoints */
   constructor(
     drawsOf: DrawsOf,
     plan: NetworkPlan,
@@ -30,7 +156,7 @@ export class Network<Held> {
     this.#nodes = new Set(nodes);
   }
 
-  /** Returns the directed link between two ends. `CLIENTS` stands for all clients. */
+  /** Returns the directed link between two endpoints. */
   link(from: string, to: string): NetworkLink<Held> {
     let row = this.#links.get(from);
     if (!row) this.#links.set(from, (row = new Map<string, NetworkLink<Held>>()));
@@ -38,13 +164,13 @@ export class Network<Held> {
     if (!link) {
       const random = this.#drawsOf(`network/${from}→${to}`);
       const distanceMs = this.#distanceMs(from, to);
-      link = new NetworkLink(this.#plan, random, this.#pace(from, to), distanceMs, this.#troubleOn(from, to));
+      link = new NetworkLink(this.#plan, random, this.#pace(from, to), distanceMs, this.#faultsOn(from, to));
       row.set(to, link);
     }
     return link;
   }
 
-  /** Returns a link's factor of latency: 1, or from 1/11 to 11 and mostly near 1 if the plan's links differ. */
+  /** Draws a link's latency multiplier, which is 1 unless the plan makes links differ. */
   #pace(from: string, to: string): number {
     const { latency } = this.#plan;
     const differs =
@@ -53,35 +179,32 @@ export class Network<Held> {
     return paceOf(this.#drawsOf(`pace/${from}→${to}`).unit('pace'));
   }
 
-  /** Returns the faults of a link. All clients of a node share them. */
-  #troubleOn(from: string, to: string): LinkTrouble<Held> {
+  /** Returns the faults of a link, which all clients of a node share. */
+  #faultsOn(from: string, to: string): LinkFaults<Held> {
     const end = (name: string): string => (this.#nodes.has(name) ? name : CLIENTS);
     const name = `${end(from)}→${end(to)}`;
-    let trouble = this.#troubles.get(name);
-    if (!trouble) this.#troubles.set(name, (trouble = new LinkTrouble(this.#drawsOf, name)));
-    return trouble;
+    let faults = this.#faults.get(name);
+    if (!faults) this.#faults.set(name, (faults = new LinkFaults(this.#drawsOf, name)));
+    return faults;
   }
 
-  /** True if any link is cut or clogged now. */
-  get stops(): boolean {
-    return this.#stops > 0;
+  /** Whether any link is partitioned or clogged. */
+  get hasBlockedLinks(): boolean {
+    return this.#blockedLinks > 0;
   }
 
-  /**
-   * Changes the faults of a link, where `CLIENTS` stands for all clients. Returns the messages that it no longer holds
-   * back.
-   */
-  change(from: string, to: string, change: Partial<Troubles>): readonly Held[] {
-    const { trouble } = this.link(from, to);
-    const stopped = trouble.stops;
-    const { cut, ...others } = change;
-    // Several faults may cut the same link. It works again when all of them are healed.
-    if (cut !== undefined) trouble.cuts = Math.max(0, trouble.cuts + (cut ? 1 : -1));
-    Object.assign(trouble, others);
-    this.#stops += Number(trouble.stops) - Number(stopped);
-    if (trouble.clogged) return [];
-    const { held } = trouble;
-    trouble.held = [];
-    return held;
+  /** Changes the faults of a link. If that unclogs it, calls `release` with each held message and the release mode. */
+  change(
+    [from, to]: Link,
+    { cut, ...impairment }: LinkChange,
+    release: (held: Held, isSpread: boolean) => void,
+  ): void {
+    const { faults } = this.link(from, to);
+    const { isBlocked: wasBlocked, clogged } = faults;
+    // Partitions may overlap. The link works again when all of them have healed.
+    if (cut !== undefined) faults.cuts = Math.max(0, faults.cuts + (cut ? 1 : -1));
+    Object.assign(faults, impairment);
+    this.#blockedLinks += Number(faults.isBlocked) - Number(wasBlocked);
+    if (!faults.clogged) for (const held of faults.held.splice(0)) release(held, clogged === 'spread');
   }
 }

@@ -1,79 +1,87 @@
-import type { Cluster, FaultPort, RequestResult, RunOptions, UnsyncedOutcome } from '../../api/cluster.js';
+// Deterministic simulation testing, in the style of FoundationDB (Zhou et al., SIGMOD 2021): a whole cluster runs in
+// one thread, as a discrete-event simulation in virtual time.
+//
+// Invariants:
+// - A run is a pure function of the code and the plan. Real time and real randomness are forbidden while it runs.
+// - Events are totally ordered by time and then by scheduling order, and each runs to completion.
+// - Every link, disk and incarnation draws from its own random stream, so one component never shifts another's draws.
+// - Observers (logs, traces, ground truth) do not change the run.
+//
+// Reading order: this file, events.ts, timeline.ts, event-queue.ts, node.ts, disk.ts, messaging.ts, network.ts. Then
+// forbidden-globals.ts (enforcement) and message-trace.ts (diagrams).
+
+import {
+  type Cluster,
+  type FaultPort,
+  type Link,
+  type RequestResult,
+  type RunOptions,
+  unknownNodeError,
+  type UnsyncedOutcome,
+} from '../../api/cluster.js';
 import { type AppliedWrite, ReplicaError, type StartReplica } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
 import type { Plan } from '../../api/plan.js';
 import { distanceBetween } from '../../api/regions.js';
 import { type DrawsOf, stream } from '../../base/random.js';
-import { realNowMs, realPause } from '../real-pace.js';
 import { checkedStart } from '../replica/checked-start.js';
-import { DiskError } from '../replica/disk-error.js';
-import { ClientRequests, numbered } from './client-requests.js';
-import { faultPort } from './fault-port.js';
-import { withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
-import { freezeDeep } from './freeze-deep.js';
+import { DiskError } from '../replica/record-log.js';
+import { freezeDeep } from './disk.js';
+import {
+  type Action,
+  EventGroup,
+  type EventNode,
+  NS_PER_MS,
+  type SimulatedEvent,
+  toDelayNs,
+  type Trace,
+} from './events.js';
+import { realNowMs, realPause, withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
 import type { MessageTrace } from './message-trace.js';
-import type { NetworkLink } from './network-link.js';
-import { Network } from './network.js';
-import { NodeMessages } from './node-messages.js';
-import { SimulatedClock } from './simulated-clock.js';
-import { type Action, EventGroup, type EventNode, type SimulatedEvent } from './simulated-event.js';
-import { SimulatedNode } from './simulated-node.js';
+import { ClientRequests, NodeMessages, numbered } from './messaging.js';
+import { type LinkChange, Network, type NetworkLink } from './network.js';
+import { SimulatedNode } from './node.js';
 import { type Checkpoint, Timeline } from './timeline.js';
-import type { Trace } from './trace.js';
 
-const NS_PER_MS = 1_000_000;
-
-/** Number of events between two looks at the real clock. */
-const EVENTS_PER_LOOK = 1_000;
-/** Milliseconds of real time after which the loop lets the rest of the program run, for progress and signals. */
+const EVENTS_PER_CLOCK_CHECK = 1_000;
+/** How much real time the loop runs before it yields, so that progress and signals are handled. */
 const SLICE_MS = 40;
 
-/** An arrival that a replica revealed, with its node and time. */
+/** A write that a replica has recorded as ground truth. */
 export interface Revealed extends AppliedWrite {
   /** Virtual time in nanoseconds. */
   readonly at: number;
   readonly node: string;
-  /** Incarnation of the node. Each one starts from what is on the node's disk. */
+  /** The node's incarnation. Each incarnation starts from the contents of the disk. */
   readonly life: number;
 }
 
-/** The part of a plan that a simulation runs on. */
+/** The parts of a plan that a simulation needs. */
 export type SimulationPlan = Pick<
   Plan,
   'seed' | 'nodes' | 'options' | 'bugs' | 'network' | 'clocks' | 'disk'
 > &
   Partial<Pick<Plan, 'target' | 'regions' | 'capacity' | 'failOnLog'>>;
 
-/** Callbacks and recorders of a simulation. They do not change the run. */
+/** The observers of a simulation. */
 export interface SimulationOptions {
-  /** Called with every line that a node logs, and the virtual time in milliseconds. */
+  /** Called with each line that a node logs. */
   readonly onLog?: (node: string, atMs: number, text: string) => void;
-  /** Called with everything that replicas reveal. */
-  readonly onGroundTruth?: (revealed: Revealed) => void;
-  /** Called with the name of every probe that a replica reaches. */
+  /** Called with each write that a replica records. */
+  readonly onGroundTruth?: (write: Revealed) => void;
+  /** Called whenever a replica hits a probe. */
   readonly onProbe?: (name: string) => void;
-  /**
-   * True to freeze every message and every record on a disk, so that a replica that changes one fails at once. For tests
-   * of replicas.
-   */
+  /** Freezes all messages and disk records, so that a replica that mutates one fails immediately. For tests. */
   readonly freeze?: boolean;
-  /** Records every event, so that two runs can be compared event by event. */
+  /** Records all events, so that two runs can be compared. */
   readonly trace?: Trace;
-  /** Records some of the messages, so that they can be drawn. */
+  /** Records selected messages for diagrams. */
   readonly messages?: MessageTrace;
-  /** Source of all random numbers of the simulation; default: the streams of the plan's seed. */
+  /** Overrides the random sources. Default: the streams of the plan's seed. */
   readonly drawsOf?: DrawsOf;
 }
 
-/** Returns the function that tells the latency because of a distance, between nodes and clients at their places. */
-function distancesIn({ regions }: SimulationPlan): ((from: string, to: string) => number) | undefined {
-  return regions && ((from, to) => distanceBetween(regions, from, to));
-}
-
-/**
- * A cluster in one process and in virtual time. A run depends only on the code and the plan. Everything that happens is
- * an event on one timeline, and only events advance time.
- */
+/** A simulated cluster. */
 export class Simulation implements Cluster {
   readonly kind = 'simulation';
   readonly nodes: readonly string[];
@@ -84,21 +92,23 @@ export class Simulation implements Cluster {
   readonly #byName = new Map<string, SimulatedNode>();
   readonly #options: SimulationOptions;
   readonly #controller = new EventGroup('controller');
-  readonly #crashListeners: ((node: string, why: string) => void)[] = [];
-  /** The node whose code is running; undefined while clients and the controller run. */
+  readonly #crashListeners: ((node: string, reason: string) => void)[] = [];
+  /** The node whose code is running, or undefined for clients and the controller. */
   #running: string | undefined;
-  /** True if logs are searched for forbidden patterns, and so must include what nodes write to stdout and stderr. */
+  /** Whether stdout and stderr must be copied to the logs, because `--fail-on-log` searches them. */
   readonly #logsOutput: boolean;
 
   constructor(plan: SimulationPlan, start: StartReplica | undefined, options: SimulationOptions = {}) {
-    if (!start) throw new Error('Only replicas that are written on Host can be simulated.');
+    if (!start) throw new Error('Only replicas that use the Host interface can be simulated.');
     this.nodes = plan.nodes;
     this.#options = options;
     this.#logsOutput = (plan.failOnLog ?? []).length > 0;
     const timeline = new Timeline(options.trace, options.messages);
     this.#timeline = timeline;
     const { drawsOf = (label) => stream(plan.seed, label) } = options;
-    this.#network = new Network(drawsOf, plan.network, plan.nodes, distancesIn(plan));
+    const { regions } = plan;
+    const distanceMs = regions && ((from: string, to: string) => distanceBetween(regions, from, to));
+    this.#network = new Network(drawsOf, plan.network, plan.nodes, distanceMs);
     this.#requests = new ClientRequests(timeline, this.#network, options.messages);
     const messages = new NodeMessages({
       timeline,
@@ -114,12 +124,12 @@ export class Simulation implements Cluster {
       capacity: plan.capacity,
       timeline,
       messages,
-      log: (node: string, text: string) => options.onLog?.(node, timeline.now / NS_PER_MS, text),
+      log: (node: string, text: string) => this.#log(node, text),
       freezes: options.freeze ?? false,
-      isRead: options.onLog !== undefined,
-      putOff: this.#putOff.bind(this),
+      isLogged: options.onLog !== undefined,
+      defer: this.#defer.bind(this),
       probe: options.onProbe ?? (() => {}),
-      reveal: ({ id, incarnation }: SimulatedNode, { key, version, value, holds }: AppliedWrite) => {
+      record: ({ id, incarnation }: SimulatedNode, { key, version, value, holds }: AppliedWrite) => {
         options.messages?.noteWrite(id, timeline.now);
         options.onGroundTruth?.({
           at: timeline.now,
@@ -135,37 +145,23 @@ export class Simulation implements Cluster {
     const replicaOptions = { ...plan.options, bugs: plan.bugs };
     const startChecked = checkedStart(start, plan.target);
     for (const id of plan.nodes) {
-      const clock = new SimulatedClock(
-        () => timeline.now / NS_PER_MS,
-        plan.clocks[id] ?? { offsetMs: 0, driftPpm: 0 },
-      );
-      this.#byName.set(id, new SimulatedNode(id, clock, world, startChecked, replicaOptions));
+      const skew = plan.clocks[id] ?? { offsetMs: 0, driftPpm: 0 };
+      this.#byName.set(id, new SimulatedNode(id, skew, world, startChecked, replicaOptions));
     }
-    this.faults = faultPort({
-      nodes: plan.nodes,
-      timeline,
-      network: this.#network,
-      node: this.#node.bind(this),
-      live: this.#live.bind(this),
-      end: this.#end.bind(this),
-      after: this.after.bind(this),
-    });
+    this.faults = this.#createFaultPort();
   }
 
-  /**
-   * Hash of all events as 16 hexadecimal digits. Two runs have the same hash only if the same events happened in the
-   * same order.
-   */
+  /** The hash of all events, as 16 hexadecimal digits. Equal hashes mean the same events in the same order. */
   get hash(): string {
     return this.#timeline.hash;
   }
 
-  /** Rolling hash before every thousandth event, which shows where two runs begin to differ. */
+  /** The hash before every thousandth event, which shows where two runs diverge. */
   get checkpoints(): readonly Checkpoint[] {
     return this.#timeline.checkpoints;
   }
 
-  /** Number of events that have happened. */
+  /** Number of events so far. */
   get events(): number {
     return this.#timeline.events;
   }
@@ -181,7 +177,7 @@ export class Simulation implements Cluster {
   }
 
   async stop(): Promise<void> {
-    // There is nothing to release outside this object.
+    // A simulation has no external resources.
   }
 
   now(): number {
@@ -189,8 +185,7 @@ export class Simulation implements Cluster {
   }
 
   after(delayMs: number, action: () => void): () => void {
-    const delayNs = Math.max(0, Math.round(delayMs * NS_PER_MS));
-    const event = this.#timeline.schedule(delayNs, this.#controller, action);
+    const event = this.#timeline.schedule(toDelayNs(delayMs), this.#controller, action);
     return () => event.cancel();
   }
 
@@ -214,7 +209,7 @@ export class Simulation implements Cluster {
       this.#simulate(() => {
         if (isFirst) main(() => (finished = true));
         while (!finished && realNowMs() < until) {
-          for (let step = 0; step < EVENTS_PER_LOOK && !finished; step++) this.#step();
+          for (let step = 0; step < EVENTS_PER_CLOCK_CHECK && !finished; step++) this.#step();
         }
       });
       onSlice?.();
@@ -222,16 +217,69 @@ export class Simulation implements Cluster {
     }
   }
 
-  onCrash(listener: (node: string, why: string) => void): void {
+  onCrash(listener: (node: string, reason: string) => void): void {
     this.#crashListeners.push(listener);
   }
 
-  /** Runs simulated code, isolated from the real world. */
+  #createFaultPort(): FaultPort {
+    const timeline = this.#timeline;
+    const each = (ids: readonly string[], action: (node: SimulatedNode) => void): void => {
+      for (const id of ids) action(this.#node(id));
+    };
+    const start = (node: SimulatedNode): void => this.#runOn(node, () => node.start());
+    const release = (event: SimulatedEvent, isSpread: boolean): void => {
+      const { link } = event.group;
+      timeline.reschedule(link && isSpread ? link.arrival(timeline.now) - timeline.now : 0, event);
+    };
+    const changeLinks = (links: readonly Link[], change: LinkChange): void => {
+      for (const link of links) this.#network.change(link, change, release);
+    };
+    const restoreBackup = new Map<string, () => void>();
+    return {
+      nodes: this.nodes,
+      partition: (links) => changeLinks(links, { cut: true }),
+      heal: (links) => changeLinks(links, { cut: false }),
+      impair: changeLinks,
+      kill: (ids, unsynced) => each(ids, (node) => this.#kill(node, unsynced)),
+      losePower: (ids) => each(ids, (node) => this.#kill(node, 'lost')),
+      shutDown: (ids) => each(ids, (node) => this.#kill(node, 'kept')),
+      restart: (ids) => each(ids, start),
+      pause: (ids) => each(ids, (node) => (node.paused = node.alive)),
+      resume: (ids) =>
+        each(ids, (node) => {
+          node.paused = false;
+          for (const action of node.backlog.splice(0)) this.#runOn(node, action);
+        }),
+      setClock: (id, setting) => this.#node(id).clock.set(setting),
+      failDisk: (ids, failure) => each(ids, ({ disk }) => (disk.failing = failure)),
+      healDisk: (ids) =>
+        each(ids, (node) => {
+          node.disk.failing = undefined;
+          if (node.diedOfDiskFailure) start(node);
+        }),
+      slowDisk: (ids, syncMs) => each(ids, ({ disk }) => (disk.extraSyncMs = syncMs)),
+      disks: {
+        wipe: (ids) => each(ids, ({ disk }) => disk.wipe()),
+        copy: (ids) => each(ids, ({ id, disk }) => restoreBackup.set(id, disk.copy())),
+        restore: (ids) => each(ids, ({ id }) => restoreBackup.get(id)?.()),
+      },
+      machines: {
+        slow: (ids, messageMs) => each(ids, (node) => this.#runOn(node, () => node.slow(messageMs))),
+        flipBit: (id) => this.#node(id).flipBit(),
+      },
+      after: (delayMs, action) => this.after(delayMs, action),
+    };
+  }
+
+  #log(node: string, text: string): void {
+    this.#options.onLog?.(node, this.#timeline.now / NS_PER_MS, text);
+  }
+
+  /** Runs simulated code with the real world locked out. */
   #simulate(action: () => void): void {
-    const { onLog } = this.#options;
     if (!this.#logsOutput) return withForbiddenGlobals(action);
     const log = (text: string): void => {
-      if (this.#running !== undefined) onLog?.(this.#running, this.#timeline.now / NS_PER_MS, text);
+      if (this.#running !== undefined) this.#log(this.#running, text);
     };
     withOutputCopied(log, () => withForbiddenGlobals(action));
   }
@@ -240,73 +288,66 @@ export class Simulation implements Cluster {
   #step(): void {
     const event = this.#timeline.next();
     const { node, link } = event.group;
-    if (link && this.#network.stops && this.#isStopped(event, link)) return;
+    if (link && this.#network.hasBlockedLinks && this.#isBlocked(event, link)) return;
     if (!node) event.action?.(event);
-    else if (event.body) this.#live(node, event.action as Action, event);
-    else if (node.incarnation === event.life) {
-      if (node.paused) this.#postpone(node, event);
-      else this.#live(node, event.action as () => void);
+    else if (event.body) this.#runOn(node, event.action as Action, event);
+    else if (node.incarnation === event.incarnation) {
+      if (node.paused) this.#deferTimer(node, event);
+      else this.#runOn(node, event.action as () => void);
     }
   }
 
-  /** Keeps a timer of a paused node until it goes on, unless an earlier one of the backlog cancels it. */
-  #postpone(node: EventNode, event: SimulatedEvent): void {
-    node.backlog.push(this.#putOff(() => (event.action as (() => void) | undefined)?.()));
+  /** Defers a paused node's timer until it resumes. An earlier action in the backlog may still cancel it. */
+  #deferTimer(node: EventNode, event: SimulatedEvent): void {
+    node.backlog.push(this.#defer(() => (event.action as (() => void) | undefined)?.()));
   }
 
-  /** Returns true if a cut or clogged link stops a message that would arrive now. A clogged link keeps the message. */
-  #isStopped(event: SimulatedEvent, { trouble }: NetworkLink<SimulatedEvent>): boolean {
-    if (trouble.cut) this.#options.messages?.lost(event, 'cut');
-    else if (trouble.clogged) {
-      trouble.held.push(event);
+  /** Returns whether a link blocks an arriving message. A partition drops the message, and a clog holds it. */
+  #isBlocked(event: SimulatedEvent, { faults }: NetworkLink<SimulatedEvent>): boolean {
+    if (faults.cut) this.#options.messages?.lost(event, 'cut');
+    else if (faults.clogged) {
+      faults.held.push(event);
       this.#options.messages?.held(event);
     }
-    return trouble.stops;
+    return faults.isBlocked;
   }
 
-  /** Runs `action` on a node. An error thrown by it ends that node and nothing else. */
-  #live<Given>(node: EventNode, action: (given: Given) => void, given?: Given): void {
+  /** Runs `action` on a node. If it throws, that node crashes and the simulation continues. */
+  #runOn<Argument>(node: EventNode, action: (argument: Argument) => void, argument?: Argument): void {
     this.#running = node.id;
     try {
-      action(given as Given);
+      action(argument as Argument);
     } catch (thrown) {
       this.#crash(this.#node(node.id), thrown);
     }
     this.#running = undefined;
   }
 
-  /** Ends a node that threw an error. */
   #crash(node: SimulatedNode, thrown: unknown): void {
-    // Such a replica cannot be tested at all.
+    // A replica that misuses its host cannot be tested at all.
     if (thrown instanceof ReplicaError) throw thrown;
     const error = thrown instanceof Error ? thrown : new Error(String(thrown));
     const isDisk = error instanceof DiskError;
-    this.#options.onLog?.(
-      node.id,
-      this.#timeline.now / NS_PER_MS,
-      `ended: ${isDisk ? error.message : (error.stack ?? error.message)}`,
-    );
-    this.#end(node, isDisk && error.code === 'EIO' ? 'lost' : 'kept');
-    node.lostDisk = isDisk;
+    this.#log(node.id, `exited: ${isDisk ? error.message : (error.stack ?? error.message)}`);
+    this.#kill(node, isDisk && error.code === 'EIO' ? 'lost' : 'kept');
+    node.diedOfDiskFailure = isDisk;
     if (!isDisk) for (const listener of this.#crashListeners) listener(node.id, error.message);
   }
 
-  /** Ends a node's process and resets its clients' connections. */
-  #end(node: SimulatedNode, unsynced: UnsyncedOutcome): void {
+  /** Kills a node and resets its clients' connections. */
+  #kill(node: SimulatedNode, unsynced: UnsyncedOutcome): void {
     node.kill(unsynced);
-    this.#requests.breakAll(node.id);
+    this.#requests.resetAll(node.id);
   }
 
   #node(id: string): SimulatedNode {
     const node = this.#byName.get(id);
-    if (!node) throw new Error(`There is no node ${id}. Nodes: ${this.nodes.join(', ')}.`);
+    if (!node) throw unknownNodeError(id, this.nodes);
     return node;
   }
 
-  /**
-   * Wraps an action that a node postpones because it is paused or slow, so that the trace of messages can follow it.
-   */
-  #putOff(action: () => void): () => void {
-    return this.#options.messages?.putOff(action, () => this.#timeline.now) ?? action;
+  /** Wraps an action that a paused or slow node defers, so that the message trace can follow it. */
+  #defer(action: () => void): () => void {
+    return this.#options.messages?.defer(action, () => this.#timeline.now) ?? action;
   }
 }

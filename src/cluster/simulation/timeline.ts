@@ -1,21 +1,19 @@
 import type { Body } from '../../api/message.js';
 import { EventQueue } from './event-queue.js';
+import { type Action, type EventGroup, RollingHash, SimulatedEvent, type Trace } from './events.js';
 import type { MessageTrace } from './message-trace.js';
-import { RollingHash } from './rolling-hash.js';
-import { type Action, type EventGroup, SimulatedEvent } from './simulated-event.js';
-import type { Trace } from './trace.js';
 
-/** Number of events between two checkpoints of the hash. */
+/** Number of events between checkpoints. */
 export const EVENTS_PER_CHECKPOINT = 1_000;
 
-/** The rolling hash at some moment of a run. */
+/** The rolling hash at one point of a run. */
 export interface Checkpoint {
   /** Virtual time in nanoseconds. */
   readonly at: number;
   readonly hash: string;
 }
 
-/** Virtual time, with a queue of planned events and a hash of all past ones. Only events advance time. */
+/** Virtual time: a queue of future events and a hash of past ones. Time advances only by running events. */
 export class Timeline {
   readonly #queue = new EventQueue<SimulatedEvent>();
   readonly #hash = new RollingHash();
@@ -26,10 +24,6 @@ export class Timeline {
   #sequence = 0;
   #events = 0;
 
-  /**
-   * @param trace records every event
-   * @param messages records some of the messages
-   */
   constructor(trace: Trace | undefined, messages: MessageTrace | undefined) {
     this.#trace = trace;
     this.#messages = messages;
@@ -40,58 +34,59 @@ export class Timeline {
     return this.#now;
   }
 
-  /** Number of events that have happened. */
+  /** Number of events so far. */
   get events(): number {
     return this.#events;
   }
 
-  /** Hash of all past events as 16 hexadecimal digits. */
+  /** The hash of all events so far, as 16 hexadecimal digits. */
   get hash(): string {
     return this.#hash.digest();
   }
 
-  /** Rolling hash before every thousandth event. */
+  /** The hash before every thousandth event. */
   get checkpoints(): readonly Checkpoint[] {
     return this.#checkpoints;
   }
 
   /**
-   * Plans an event `delayNs` from now.
-   * @param life incarnation of the node for which the event is meant
+   * Schedules an event `delayNs` from now.
+   * @param incarnation the incarnation of the node that the event is meant for
    */
-  schedule(delayNs: number, group: EventGroup, action: Action, body?: Body, life = 0): SimulatedEvent {
-    const event = new SimulatedEvent(this.#now + delayNs, this.#sequence++, group, action, body, life);
+  schedule(delayNs: number, group: EventGroup, action: Action, body?: Body, incarnation = 0): SimulatedEvent {
+    const event = new SimulatedEvent(this.#now + delayNs, this.#sequence++, group, action, body, incarnation);
     this.#queue.push(event);
-    this.#messages?.planned(event, this.#now);
+    this.#messages?.scheduled(event, this.#now);
     return event;
   }
 
-  /** Plans a second arrival for a message that was held back when it arrived. */
+  /** Schedules the delivery of a message that a clogged link had held. */
   reschedule(delayNs: number, held: SimulatedEvent): void {
-    const { group, action, body, life } = held;
+    const { group, action, body, incarnation } = held;
     if (!action) return;
-    const event = new SimulatedEvent(this.#now + delayNs, this.#sequence++, group, action, body, life);
+    const event = new SimulatedEvent(this.#now + delayNs, this.#sequence++, group, action, body, incarnation);
     this.#queue.push(event);
     this.#messages?.moved(held, event);
   }
 
   /**
-   * Removes the next event from the queue and advances time to it. Returns the event.
-   * @throws Error if no event is planned any more
+   * Advances time to the next event and returns it.
+   * @throws Error if no events are left
    */
   next(): SimulatedEvent {
     for (;;) {
       const event = this.#queue.pop();
       if (!event) throw new Error('The simulation has run out of events before the run was finished.');
       if (!event.action) continue;
+      if (event.at < this.#now) throw new Error('Virtual time must not run backward.');
       this.#now = event.at;
-      this.#note(event);
+      this.#record(event);
       this.#messages?.happened(event);
       return event;
     }
   }
 
-  #note(event: SimulatedEvent): void {
+  #record(event: SimulatedEvent): void {
     const hash = this.#hash;
     const { at, group, body } = event;
     if (++this.#events % EVENTS_PER_CHECKPOINT === 1) this.#checkpoints.push({ at, hash: hash.digest() });

@@ -8,11 +8,10 @@
 
 import type { Client, Completion } from '../../api/client.js';
 import type { Cluster } from '../../api/cluster.js';
-import type { KnownFaults } from '../../api/fault.js';
+import { type KnownFaults, RECOVERY_MS } from '../../api/fault.js';
 import { defaultFinalRounds, type Plan, type PlannedFault, type PlannedOperation } from '../../api/plan.js';
 import type { Target } from '../../api/target.js';
 import { type HistoryEvent, isList, QUORUM_READERS } from '../../history/event.js';
-import { RECOVERY_MS } from '../../nemesis/minority.js';
 import { builtInFaults } from '../../nemesis/registry.js';
 import { type PolledTarget, runFinalPhase } from './final-phase.js';
 import { Nemesis } from './nemesis.js';

@@ -6,7 +6,7 @@ import { readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync }
 import { join } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomic } from '../../base/files.js';
-import { type Owner, ownerState, thisOwner } from '../../cluster/docker/owner.js';
+import { type Owner, ownerState, thisOwner } from '../../cluster/real/owner.js';
 
 const schema = z.object({
   version: z.literal(1),

@@ -2,7 +2,7 @@
 // plan is tried in several variants: as perturbed plans (see `perturbPlan`), or as forks of one run.
 
 import type { Plan } from '../../api/plan.js';
-import { forkedDraws } from '../../cluster/simulation/forked-draws.js';
+import { forkedDraws } from '../../base/random.js';
 import { pair } from '../../history/pair.js';
 import { perturbPlan } from '../../plan/edit-plan.js';
 import type { Catalog } from '../../run/catalog.js';

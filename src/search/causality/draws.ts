@@ -4,10 +4,9 @@ import type { Body } from '../../api/message.js';
 import type { Plan } from '../../api/plan.js';
 import { lowerBound } from '../../base/binary-search.js';
 import { type DrawsOf, stream } from '../../base/random.js';
+import { type SimulatedEvent, Trace } from '../../cluster/simulation/events.js';
 import { type Loss, MessageTrace, type WantedMessages } from '../../cluster/simulation/message-trace.js';
 import { paceOf } from '../../cluster/simulation/network.js';
-import type { SimulatedEvent } from '../../cluster/simulation/simulated-event.js';
-import { Trace } from '../../cluster/simulation/trace.js';
 import type { Decision } from '../../run/explanation.js';
 
 /** A trace that records the time of each random draw. */
@@ -70,7 +69,7 @@ export class DrawObserver extends MessageTrace {
   #lastPlanned: SimulatedEvent | undefined;
   #event: SimulatedEvent | undefined;
   #outcome: Pick<MessageDecision, 'arrivedAt' | 'lost'> & {
-    readonly lostAtOnce?: readonly [string, string, string];
+    readonly lostOnSend?: readonly [string, string, string];
   } = {};
 
   /**
@@ -102,8 +101,8 @@ export class DrawObserver extends MessageTrace {
     else this.#isWaiting = true;
   }
 
-  override planned(event: SimulatedEvent, now: number): void {
-    super.planned(event, now);
+  override scheduled(event: SimulatedEvent, now: number): void {
+    super.scheduled(event, now);
     this.#lastPlanned = event;
     if (!this.#isWaiting) return;
     this.#isWaiting = false;
@@ -122,11 +121,11 @@ export class DrawObserver extends MessageTrace {
     if (event === this.#event) this.#outcome = { ...this.#outcome, lost: why };
   }
 
-  override lostAtOnce(from: string, to: string, body: Body, now: number, why: Loss): void {
-    super.lostAtOnce(from, to, body, now, why);
+  override lostOnSend(from: string, to: string, body: Body, now: number, why: Loss): void {
+    super.lostOnSend(from, to, body, now, why);
     if (!this.#isWaiting) return;
     this.#isWaiting = false;
-    this.#outcome = { lost: why, lostAtOnce: [from, to, body.type] };
+    this.#outcome = { lost: why, lostOnSend: [from, to, body.type] };
   }
 
   override held(event: SimulatedEvent): void {
@@ -157,16 +156,16 @@ export class DrawObserver extends MessageTrace {
       const [from = '', to = ''] = node.split('→');
       return { kind: 'pace', from, to, factor: paceOf(value) };
     }
-    const { lostAtOnce, ...outcome } = this.#outcome;
-    if (!group && !lostAtOnce) return undefined;
-    const [from = group?.from ?? '', to = group?.place ?? '', sent = type ?? ''] = lostAtOnce ?? [];
+    const { lostOnSend, ...outcome } = this.#outcome;
+    if (!group && !lostOnSend) return undefined;
+    const [from = group?.from ?? '', to = group?.to ?? '', sent = type ?? ''] = lostOnSend ?? [];
     const traced = this.messages.find(
       (message) =>
         message.sentAt === at && message.from === from && message.to === to && message.type === sent,
     );
     return {
       kind: 'message',
-      message: lostAtOnce ? 'message' : (group?.kind as MessageDecision['message']),
+      message: lostOnSend ? 'message' : (group?.kind as MessageDecision['message']),
       from,
       to,
       type: sent,

@@ -1,7 +1,7 @@
 // Maps messages and histories to small integers, so that a system state is just an array of numbers.
 
 import type { Body, Message } from '../../api/message.js';
-import { freezeDeep } from '../../cluster/simulation/freeze-deep.js';
+import { freezeDeep } from '../../cluster/simulation/disk.js';
 import type { HistoryEvent } from '../../history/event.js';
 
 /** Interns messages. Messages with the same sender, receiver and body get the same number. */

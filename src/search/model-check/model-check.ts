@@ -14,8 +14,7 @@
 import type { Guarantee } from '../../api/checker.js';
 import type { Plan } from '../../api/plan.js';
 import { stream } from '../../base/random.js';
-import { realNowMs } from '../../cluster/real-pace.js';
-import { withForbiddenGlobals } from '../../cluster/simulation/forbidden-globals.js';
+import { realNowMs, withForbiddenGlobals } from '../../cluster/simulation/forbidden-globals.js';
 import { pair } from '../../history/pair.js';
 import type { Catalog } from '../../run/catalog.js';
 import { checkRun } from '../../run/check-run.js';

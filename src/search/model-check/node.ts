@@ -12,7 +12,7 @@ import {
   type Timer,
 } from '../../api/host.js';
 import { stream } from '../../base/random.js';
-import { SimulatedDisk } from '../../cluster/simulation/simulated-disk.js';
+import { SimulatedDisk } from '../../cluster/simulation/disk.js';
 import { Fingerprint, INSTRUMENTED } from './fingerprint.js';
 import type { Messages } from './interning.js';
 

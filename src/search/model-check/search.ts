@@ -1,8 +1,7 @@
 // Breadth-first exploration of the state space, one depth at a time. Schedules that reach the same state at the same
 // depth are merged, and only their number is tracked.
 
-import { realNowMs, realPause } from '../../cluster/real-pace.js';
-import { withForbiddenGlobals } from '../../cluster/simulation/forbidden-globals.js';
+import { realNowMs, realPause, withForbiddenGlobals } from '../../cluster/simulation/forbidden-globals.js';
 import type { Outcome, Step, System, SystemState } from './system.js';
 
 /** A step of a schedule, with the states before and after it. */

@@ -2,19 +2,20 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { createDockerCluster, type DockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
-import { scribe } from './ask.js';
+import type { DockerCluster } from '../../../src/cluster/docker/container-cluster.js';
+import { createDockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
+import { scribe } from './requests.js';
 
-/** A cluster that the tests of a describe block share. */
+/** A cluster that is shared by the tests of a describe block. */
 export interface ClusterForTests {
   readonly cluster: DockerCluster;
-  /** Folder of the run. */
+  /** The run's directory. */
   readonly dir: string;
   readonly logOf: (node: string) => string;
   readonly containerOf: (node: string) => string;
 }
 
-/** Names of the nodes of that cluster. */
+/** The nodes of that cluster. */
 export const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /** Starts a cluster of five replicas before the tests of this block, and stops it after them. */

@@ -27,7 +27,7 @@ async function unpack(tar: Buffer): Promise<Record<string, string>> {
   return files;
 }
 
-test('packCode packs a module with all files that it imports by relative paths, and no others', async () => {
+test('packCode packs a module and its relative imports, and nothing else', async () => {
   write({
     'package.json': '{ "name": "x", "type": "module", "scripts": {} }',
     'a/main.js': `import fs from 'node:fs';\nimport {\n  b,\n} from './b.js';\nexport * from "../c/c.mjs";\n// import x from './commented.js'\nawait import('./d.js');\n`,
@@ -52,7 +52,7 @@ test('packCode packs a module with all files that it imports by relative paths, 
   expect(pathOf(join(dir, 'a', 'main.js'))).toBe('/code/a/main.js');
 });
 
-test('packCode keeps the module type of the nearest package.json, even from a folder above', async () => {
+test('packCode preserves the module type of the nearest package.json, even from a parent directory', async () => {
   write({
     'package.json': '{ "type": "module" }',
     'src/one/main.js': `import '../two/old.js';`,
@@ -64,18 +64,20 @@ test('packCode keeps the module type of the nearest package.json, even from a fo
   expect(files['code/two/package.json']).toBe('{"type":"commonjs"}');
 });
 
-test('packCode refuses a module that imports a package, which a container does not have', async () => {
+test('packCode rejects a module that imports a package', async () => {
   write({ 'main.js': `import { chunk } from 'lodash';` });
   await expect(packCode([join(dir, 'main.js')], '/code')).rejects.toThrow(
     /main\.js imports "lodash", but in a container .* bundle it into one file/,
   );
 });
 
-test('the server and the replicas of this project import no packages', async () => {
+test('the replica server and the built-in replicas import no packages', async () => {
   const replica = join(dist, 'targets', 'reference', 'leaderless', 'replica.js');
   const { tar, pathOf } = await packCode([serverFile(), replica], '/code');
-  expect(pathOf(replica)).toBe('/code/targets/leaderless/replica.js');
+  expect(pathOf(replica)).toBe('/code/targets/reference/leaderless/replica.js');
   const files = Object.keys(await unpack(tar));
-  expect(files).toContain('code/src/replica/real-host.js');
-  expect(files.filter((file) => !/^code\/(src\/replica|targets)\/|package\.json$/.test(file))).toEqual([]);
+  expect(files).toContain('code/src/cluster/replica/real-host.js');
+  const allowed =
+    /^code\/(src\/(api|base|history|cluster\/replica)|targets\/reference)\/|src\/replica\.js$|package\.json$/;
+  expect(files.filter((file) => !allowed.test(file))).toEqual([]);
 });

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { createDockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
-import { ask, bodyOf, scribe, untilHeard } from './ask.js';
 import { clusterForTests, nodes } from './cluster-for-tests.js';
 import { docker, execIn, inDocker } from './inspect-docker.js';
+import { bodyOf, scribe, send, untilReachable } from './requests.js';
 import { timed } from './timed.js';
 import { describeWithDocker } from './with-docker.js';
 
@@ -24,7 +24,7 @@ describeWithDocker('a cluster of containers', () => {
       }
     });
 
-    test('a container has no capabilities except the one over its own network', async () => {
+    test('a container has no capabilities except NET_ADMIN', async () => {
       for (const node of nodes) {
         const { HostConfig } = await docker.getContainer(containerOf(node)).inspect();
         expect(HostConfig).toMatchObject({
@@ -41,7 +41,7 @@ describeWithDocker('a cluster of containers', () => {
       expect(status).toMatch(/^NoNewPrivs:\t1$/m);
     });
 
-    test('logs are written to the folder of the run while it goes on', () => {
+    test("logs are streamed to the run's directory", () => {
       for (const node of nodes) {
         expect(logOf(node)).toMatch(/^--- started at [\d.]+ ms$/m);
         expect(logOf(node)).toMatch(/^[\d.]+ options \{"some":"option"\}$/m);
@@ -53,47 +53,47 @@ describeWithDocker('a cluster of containers', () => {
   describe('kill, restart, pause and resume', () => {
     const pidOf = async (node: string) => (await bodyOf(cluster, node, { type: 'echo' }))['pid'];
 
-    test('a cluster reports a replica that ends by itself, but not a killed one', async () => {
+    test('a crash is reported, but a kill is not', async () => {
       const crashes: string[] = [];
-      cluster.onCrash((node, why) => crashes.push(`${node}: ${why}`));
+      cluster.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
       await cluster.faults.kill(['n1'], 'kept');
-      await ask(cluster, 'n2', { type: 'throw' });
+      await send(cluster, 'n2', { type: 'throw' });
       await expect.poll(() => crashes).toEqual([expect.stringMatching(/^n2: /)]);
       await cluster.faults.restart(['n1', 'n2']);
     });
 
-    test('a killed node refuses requests, and has its data again after a restart, when its peers reach it', async () => {
+    test('a killed node refuses requests, and after a restart has its data and is reachable by its peers', async () => {
       await bodyOf(cluster, 'n1', { type: 'append', text: 'x', sync: false });
       const pid = await pidOf('n1');
       await timed('kill two nodes', () => cluster.faults.kill(['n1', 'n2'], 'kept'));
-      expect(await ask(cluster, 'n1', { type: 'read' })).toEqual({ kind: 'refused' });
+      expect(await send(cluster, 'n1', { type: 'read' })).toEqual({ kind: 'refused' });
       await timed('restart two nodes', () => cluster.faults.restart(['n1', 'n2', 'n3']));
       expect(await bodyOf(cluster, 'n1', { type: 'read' })).toMatchObject({ text: 'x' });
       expect(await pidOf('n1')).not.toBe(pid);
-      await untilHeard(cluster, 'n3', 'n1');
-      expect(logOf('n1')).toMatch(/^--- ended by SIGKILL at [\d.]+ ms$/m);
+      await untilReachable(cluster, 'n3', 'n1');
+      expect(logOf('n1')).toMatch(/^--- exited on SIGKILL at [\d.]+ ms$/m);
     });
 
     test('a pending request is reset if its node is killed', async () => {
-      const waiting = ask(cluster, 'n1', { type: 'silence' }, 10_000);
+      const waiting = send(cluster, 'n1', { type: 'silence' }, 10_000);
       await sleep(50);
       await cluster.faults.kill(['n1'], 'kept');
       expect(await waiting).toEqual({ kind: 'reset' });
       await cluster.faults.restart(['n1']);
     });
 
-    test('a paused node does not answer, and then answers the requests that it received meanwhile', async () => {
+    test('a paused node responds to queued requests when it resumes', async () => {
       await timed('pause two nodes', () => cluster.faults.pause(['n1', 'n2']));
-      expect(await ask(cluster, 'n1', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
-      const waiting = ask(cluster, 'n1', { type: 'echo' }, 5_000);
+      expect(await send(cluster, 'n1', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
+      const waiting = send(cluster, 'n1', { type: 'echo' }, 5_000);
       await sleep(100);
       await timed('resume two nodes', () => cluster.faults.resume(['n1', 'n2']));
       expect((await waiting).kind).toBe('reply');
-      // The node reports its stall as soon as it runs again, which may be before the controller's note.
+      // The node logs its stall as soon as it resumes, which may be before the controller's note.
       expect(logOf('n2')).toMatch(/^--- paused at [^]*^--- resumed at /m);
     });
 
-    test('faults have their effect on nodes in any state, such as dead or paused ones', async () => {
+    test('faults work on nodes in any state, including dead and paused ones', async () => {
       const { faults } = cluster;
       await faults.pause(['n1']);
       await faults.pause(['n1']);
@@ -112,35 +112,35 @@ describeWithDocker('a cluster of containers', () => {
       const restart = faults.restart(['n1']);
       await faults.kill(['n1'], 'kept');
       await restart;
-      expect(await ask(cluster, 'n1', { type: 'echo' })).toEqual({ kind: 'refused' });
+      expect(await send(cluster, 'n1', { type: 'echo' })).toEqual({ kind: 'refused' });
       await faults.restart(['n1']);
       await faults.setClock('n1', { offsetMs: 0, driftPpm: 0 });
     });
 
-    test('a node that ends by itself stays down, and its log has the reason', async () => {
-      await ask(cluster, 'n5', { type: 'throw' });
+    test('a node that crashes stays down, and its log has the reason', async () => {
+      await send(cluster, 'n5', { type: 'throw' });
       await sleep(200);
-      expect(await ask(cluster, 'n5', { type: 'echo' })).toEqual({ kind: 'refused' });
+      expect(await send(cluster, 'n5', { type: 'echo' })).toEqual({ kind: 'refused' });
       expect(logOf('n5')).toMatch(/crash: Error: told to throw/);
-      expect(logOf('n5')).toMatch(/^--- ended with exit code 70 at [\d.]+ ms$/m);
+      expect(logOf('n5')).toMatch(/^--- exited with code 70 at [\d.]+ ms$/m);
       await cluster.faults.restart(['n5']);
       expect(await bodyOf(cluster, 'n5', { type: 'echo' })).toBeDefined();
     });
   });
 
   test('start makes five replicas ready, and stop removes them', async () => {
-    const own = join(dir, 'timed');
-    const another = createDockerCluster({ target: scribe, nodes, options: {}, dir: own });
+    const timedDir = join(dir, 'timed');
+    const another = createDockerCluster({ target: scribe, nodes, options: {}, dir: timedDir });
     try {
       await timed('five replicas ready', () => another.start());
     } finally {
       await timed('five replicas gone', () => another.stop());
     }
     expect(await inDocker(another.runId)).toEqual([]);
-    expect(existsSync(join(own, 'logs', 'n5.log'))).toBe(true);
+    expect(existsSync(join(timedDir, 'logs', 'n5.log'))).toBe(true);
   });
 
-  test("clients use ports published only on 127.0.0.1 if they cannot reach the containers' addresses", async () => {
+  test('clients can use ports that are published only on 127.0.0.1', async () => {
     const few = nodes.slice(0, 2);
     const published = createDockerCluster({
       target: scribe,

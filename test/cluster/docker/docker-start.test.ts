@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { createDockerCluster, type DockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
-import { scribe } from './ask.js';
+import type { DockerCluster } from '../../../src/cluster/docker/container-cluster.js';
+import { createDockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
 import { inDocker } from './inspect-docker.js';
+import { scribe } from './requests.js';
 import { describeWithDocker } from './with-docker.js';
 
 const nodes = ['n1', 'n2', 'n3'];
@@ -31,57 +32,57 @@ function stuck(): URL {
   return pathToFileURL(module);
 }
 
-describeWithDocker('a start in containers that fails leaves nothing behind', () => {
+describeWithDocker('a failed start leaves no containers or networks behind', () => {
   afterEach(async () => {
     for (const { runId } of created.splice(0)) expect(await inDocker(runId)).toEqual([]);
   });
 
-  test('start rejects with the end of the log if a replica fails', async () => {
+  test('start rejects with the tail of the log if a replica fails', async () => {
     await expect(create({ failAtStart: true }).start()).rejects.toThrow(
-      /Node n\d did not start: it ended with exit code 70\.\nThe end of .*n\d\.log:\n[^]*told to fail at the start/,
+      /Node n\d did not start: it exited with code 70\.\nLast lines of .*n\d\.log:\n[^]*told to fail at the start/,
     );
   });
 
-  /** Stages of a start, with the number of containers and networks that then exist. */
+  /** The stages of a start, with the number of containers and networks that exist at each. */
   const stages = {
-    'before anything is made': 0,
+    'before anything is created': 0,
     'when there is a network': 1,
     'when there is a container': 2,
     'while the replicas start': 4,
   };
 
   /** Starts a cluster that never becomes ready. Resolves when the given number of containers and networks exist. */
-  async function startUntil(things: number, signal?: AbortSignal) {
+  async function startUntil(count: number, signal?: AbortSignal) {
     const cluster = create({}, stuck());
     const starting = cluster.start(signal);
     // The test checks the outcome later.
     starting.catch(() => {});
-    while ((await inDocker(cluster.runId)).length < things) await sleep(5);
-    if (things === 4) await sleep(500);
+    while ((await inDocker(cluster.runId)).length < count) await sleep(5);
+    if (count === 4) await sleep(500);
     return { cluster, outcome: () => starting };
   }
 
-  test.each(Object.entries(stages))('start rejects if it is interrupted %s', async (_stage, things) => {
+  test.each(Object.entries(stages))('start rejects if it is interrupted %s', async (_stage, count) => {
     const controller = new AbortController();
-    const { outcome } = await startUntil(things, controller.signal);
+    const { outcome } = await startUntil(count, controller.signal);
     controller.abort(new Error('enough'));
     await expect(outcome()).rejects.toThrow('enough');
   });
 
-  test.each(Object.entries(stages))('start rejects if the cluster is stopped %s', async (_stage, things) => {
-    const { cluster, outcome } = await startUntil(things);
+  test.each(Object.entries(stages))('start rejects if the cluster is stopped %s', async (_stage, count) => {
+    const { cluster, outcome } = await startUntil(count);
     await cluster.stop();
     expect(await inDocker(cluster.runId)).toEqual([]);
-    await expect(outcome()).rejects.toThrow(/was stopped while it started/);
+    await expect(outcome()).rejects.toThrow('The cluster was stopped.');
   });
 
-  test('start rejects if the replica imports a package, which a container does not have', async () => {
+  test('start rejects if the replica imports a package', async () => {
     const module = join(dir, 'replica.mjs');
     writeFileSync(
       module,
       `import { chunk } from 'lodash';\nexport const start = () => ({ receive() {} });\n`,
     );
-    await expect(create({}, pathToFileURL(module)).start()).rejects.toThrow(/imports "lodash".*bundle it/);
+    await expect(create({}, pathToFileURL(module)).start()).rejects.toThrow(/imports "lodash".*Bundle it/);
   });
 
   test('stop may be called before start, more than once, and concurrently', async () => {
@@ -92,7 +93,7 @@ describeWithDocker('a start in containers that fails leaves nothing behind', () 
     await cluster.start();
     await Promise.all([cluster.stop(), cluster.stop()]);
     await cluster.stop();
-    // Faults that are injected or healed after the stop have no effect.
+    // Faults after the stop have no effect.
     await cluster.faults.restart(['n1']);
     await cluster.faults.partition([['n1', 'n2']]);
   });
@@ -102,9 +103,9 @@ describeWithDocker('a start in containers that fails leaves nothing behind', () 
     await cluster.start();
     await cluster.faults.kill(['n1', 'n2'], 'kept');
     await cluster.faults.pause(['n3']);
-    const did: string[] = [];
-    void (cluster.faults.restart(['n1', 'n2']) as Promise<void>).then(() => did.push('restarted'));
+    const events: string[] = [];
+    void (cluster.faults.restart(['n1', 'n2']) as Promise<void>).then(() => events.push('restarted'));
     await cluster.stop();
-    expect(did).toEqual(['restarted']);
+    expect(events).toEqual(['restarted']);
   });
 });

@@ -2,16 +2,16 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import Docker from 'dockerode';
 
-/** Connection of the tests to the engine. */
+/** The tests' connection to the engine. */
 export const docker = new Docker();
 
 /** A command that runs in a container. */
 export interface RunningCommand {
   /** Resolves when it has printed its first line. */
-  readonly begun: Promise<void>;
+  readonly started: Promise<void>;
   /** Writes to the command's standard input. */
-  readonly tell: (text: string) => void;
-  /** Resolves with the command's output when it has ended; rejects if it failed. */
+  readonly write: (text: string) => void;
+  /** Resolves with the output when the command has exited, or rejects if it failed. */
   readonly printed: Promise<string>;
 }
 
@@ -24,16 +24,16 @@ export async function runIn(container: string, command: readonly string[]): Prom
   const output = new PassThrough();
   docker.modem.demuxStream(stream, output, output);
   stream.on('end', () => output.end());
-  const ended = async (): Promise<string> => {
+  const exited = async (): Promise<string> => {
     const printed = await text(output);
     const { ExitCode } = await exec.inspect();
-    if (ExitCode !== 0) throw new Error(`${command.join(' ')} ended with ${ExitCode}: ${printed}`);
+    if (ExitCode !== 0) throw new Error(`${command.join(' ')} exited with ${ExitCode}: ${printed}`);
     return printed;
   };
   return {
-    begun: new Promise((resolve) => stream.once('data', () => resolve())),
-    tell: (line) => stream.write(line),
-    printed: ended(),
+    started: new Promise((resolve) => stream.once('data', () => resolve())),
+    write: (line) => stream.write(line),
+    printed: exited(),
   };
 }
 

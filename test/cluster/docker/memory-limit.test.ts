@@ -7,10 +7,10 @@ import { createDockerCluster } from '../../../src/cluster/docker/docker-cluster.
 import { parsePlan } from '../../../src/plan/parse-plan.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../src/run/settings.js';
-import { scribe } from './ask.js';
+import { scribe } from './requests.js';
 import { describeWithDocker } from './with-docker.js';
 
-test('a plan keeps the memory of its containers, and refuses too little', () => {
+test("a plan stores the containers' memory limit, and rejects one that is too low", () => {
   const settings = { ...defaultSettings, cluster: 'docker', faults: [], seed: 'a1' } as const;
   const plan = drawPlan({ ...settings, containerMemoryMb: 200 }, builtIn);
   expect(parsePlan(JSON.stringify(plan), builtIn).containerMemoryMb).toBe(200);
@@ -18,7 +18,7 @@ test('a plan keeps the memory of its containers, and refuses too little', () => 
   expect(() => drawPlan({ ...settings, containerMemoryMb: 12 }, builtIn)).toThrow(/at least 128 MB .* is 12/);
 });
 
-describeWithDocker('a replica that needs more memory than it may have', () => {
+describeWithDocker('a replica that exceeds its memory limit', () => {
   test('run rejects with the reason, and the replica does not count as crashed', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'splitbrain-memory-'));
     const cluster = createDockerCluster({ target: scribe, nodes: ['n1'], options: {}, dir, memoryMb: 200 });
@@ -28,7 +28,7 @@ describeWithDocker('a replica that needs more memory than it may have', () => {
       await cluster.start();
       const run = cluster.run(() => cluster.request('c1', 'n1', { type: 'hoard' }, 60_000, () => {}));
       await expect(run).rejects.toThrow(
-        /^Replica n1 was ended by SIGKILL, most likely for lack of memory: its container may use 200 MB/,
+        /^Replica n1 was terminated by SIGKILL, most likely for lack of memory: its container is limited to 200 MB/,
       );
       expect(crashes).toEqual([]);
     } finally {

@@ -1,8 +1,8 @@
 import { docker, runIn } from './inspect-docker.js';
 
 /**
- * Code that runs in each container. After a signal it sends its name to every other node several times, then prints the
- * names that it received. It uses datagrams, because a TCP connection that is cut in one direction is silent in both.
+ * Runs in each container. On a signal it sends its name to all other nodes several times, and prints the names that
+ * it received. It uses UDP, because a TCP connection that is blocked in one direction stalls in both.
  */
 const prober = `
   const [self, peers] = JSON.parse(process.argv[1]);
@@ -35,8 +35,8 @@ async function addressesOf(runId: string): Promise<Map<string, string>> {
   );
 }
 
-/** Returns for each node of a run the nodes whose datagrams reach it. */
-export async function whoHearsWhom(runId: string): Promise<Record<string, string[]>> {
+/** Returns, for each node of a run, the nodes whose datagrams reach it. */
+export async function reachability(runId: string): Promise<Record<string, string[]>> {
   const addresses = await addressesOf(runId);
   const nodes = [...addresses.keys()].sort();
   const probers = await Promise.all(
@@ -46,9 +46,9 @@ export async function whoHearsWhom(runId: string): Promise<Record<string, string
       return runIn(`splitbrain-${runId}-${node}`, ['node', '-e', prober, argument]);
     }),
   );
-  await Promise.all(probers.map(({ begun }) => begun));
-  for (const { tell } of probers) tell('go\n');
+  await Promise.all(probers.map(({ started }) => started));
+  for (const { write } of probers) write('go\n');
   const printed = await Promise.all(probers.map((prober) => prober.printed));
-  const heard = printed.map((text) => JSON.parse(text.replace('listening\n', '')) as string[]);
-  return Object.fromEntries(nodes.map((node, index) => [node, heard[index] ?? []]));
+  const received = printed.map((text) => JSON.parse(text.replace('listening\n', '')) as string[]);
+  return Object.fromEntries(nodes.map((node, index) => [node, received[index] ?? []]));
 }

@@ -79,11 +79,11 @@ describeWithDocker('servers in any language, in containers', () => {
     }
   });
 
-  test('servers can be cut off, paused and killed, and have their files again after a restart', async () => {
+  test('servers can be partitioned, paused and killed, and keep their files across a restart', async () => {
     const cluster = create(notes);
     const { faults, runId } = cluster;
     const crashes: string[] = [];
-    cluster.onCrash((node, why) => crashes.push(`${node}: ${why}`));
+    cluster.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
     await cluster.start();
     await spread(cluster, 1, 'n3');
 
@@ -94,7 +94,7 @@ describeWithDocker('servers in any language, in containers', () => {
     await spread(cluster, 3, 'n3');
 
     await faults.partition([['clients', 'n2']]);
-    // A read is used here, because a write would still arrive when the link is healed.
+    // This is a read, because a write would still arrive after healing.
     expect((await invoke(cluster, 'n2', 'read', null, 300)).error).toEqual({ kind: 'timeout' });
     await faults.heal([['clients', 'n2']]);
     await faults.pause(['n2']);
@@ -114,10 +114,10 @@ describeWithDocker('servers in any language, in containers', () => {
       '-c',
       'import glob, os; [os.kill(int(p.split("/")[2]), 15) for p in glob.glob("/proc/[0-9]*/cmdline") if b"notes.py\\0" in open(p, "rb").read()]',
     ]);
-    await expect.poll(() => crashes).toEqual(['n3: it ended by SIGTERM']);
+    await expect.poll(() => crashes).toEqual(['n3: it exited on SIGTERM']);
     const log = readFileSync(join(dir, 'logs', 'n1.log'), 'utf8');
     expect(log).toMatch(
-      /^[\d.]+ primary with 0 notes$[^]*^--- ended by SIGKILL[^]*^[\d.]+ primary with 1 notes$/m,
+      /^[\d.]+ primary with 0 notes$[^]*^--- exited on SIGKILL[^]*^[\d.]+ primary with 1 notes$/m,
     );
   });
 
@@ -132,11 +132,11 @@ describeWithDocker('servers in any language, in containers', () => {
     );
     const cluster = create(
       {
-        // The shell does not replace itself with the command, so it stays the parent process.
+        // The shell does not exec the command, so it remains the parent.
         command: ({ host, ports }) => [
           'sh',
           '-c',
-          // Some servers give their children a session, which a signal to the server's group does not reach.
+          // Some servers put their children in a new session, which a signal to the process group does not reach.
           `setsid --wait node clock.mjs ${host} ${Object.values(ports).join(' ')}; true`,
         ],
         ports: ['client', 'peer'],
@@ -145,15 +145,15 @@ describeWithDocker('servers in any language, in containers', () => {
     );
     await cluster.start();
     await cluster.faults.kill(['n1'], 'kept');
-    // A container may have 512 processes, and those that nobody has waited for count as well.
-    const ended = () =>
+    // Zombies count against the container's limit of 512 processes.
+    const zombies = () =>
       execIn(`splitbrain-${cluster.runId}-n1`, [
         'sh',
         '-c',
         "cat /proc/[0-9]*/stat | grep -c ') Z ' || true",
       ]);
-    await expect.poll(ended).toMatch(/^0\s*$/);
-    // The ports would be in use if the child still ran.
+    await expect.poll(zombies).toMatch(/^0\s*$/);
+    // The ports would still be in use if the child had survived.
     await cluster.faults.restart(['n1']);
     await cluster.faults.setClock('n1', { offsetMs: 3_600_000, driftPpm: 0 });
     const now = (await read(cluster, 'n1')) as number;
@@ -165,7 +165,7 @@ describeWithDocker('servers in any language, in containers', () => {
     mkdirSync(cwd, { recursive: true });
     writeFileSync(
       join(cwd, 'journal.mjs'),
-      // The end of the server is reported late, because the program that it leaves behind holds its output.
+      // The exit is reported late, because the orphan that the server leaves behind holds its output open.
       `import { spawn } from 'node:child_process';
        import { appendFileSync, readFileSync } from 'node:fs';
        import { createServer } from 'node:http';
@@ -183,16 +183,16 @@ describeWithDocker('servers in any language, in containers', () => {
     ];
     const cluster = create({ command }, { cwd, nodes: ['n1'], hasFaultyDisks: true });
     const crashes: string[] = [];
-    cluster.onCrash((_, why) => crashes.push(why));
+    cluster.onCrash((_, reason) => crashes.push(reason));
     await cluster.start();
     expect((await invoke(cluster, 'n1', 'write', 1)).type).toBe('ok');
     await cluster.faults.failDisk(['n1'], 'full');
     expect(await read(cluster, 'n1')).toBe(10_000);
-    // The server ends because it does not catch the error. It cannot restart either.
+    // The server exits on the uncaught error, and cannot restart either.
     expect((await invoke(cluster, 'n1', 'write', 1)).type).toBe('info');
     await cluster.faults.restart(['n1']);
     expect((await invoke(cluster, 'n1', 'write', 1)).type).not.toBe('ok');
-    // Faults follow each other closely where the machine is slow.
+    // On a slow machine, one fault can follow another this closely.
     await Promise.all([cluster.faults.healDisk(['n1']), cluster.faults.failDisk(['n1'], 'full')]);
     await cluster.faults.healDisk(['n1']);
     expect((await invoke(cluster, 'n1', 'write', 1)).type).toBe('ok');
@@ -201,7 +201,7 @@ describeWithDocker('servers in any language, in containers', () => {
     expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toContain('ENOSPC');
   });
 
-  test('a node that loses power loses what it had not synced, and syncs can be slow, fail or be lies', async () => {
+  test('a power loss discards unsynced writes, and fsync can be slow, fail or lie', async () => {
     const cwd = join(dir, 'power');
     mkdirSync(cwd, { recursive: true });
     writeFileSync(
@@ -228,29 +228,31 @@ describeWithDocker('servers in any language, in containers', () => {
     ];
     const cluster = create({ command, stopSignal: 'SIGINT' }, { cwd, nodes: ['n1'], hasFaultyDisks: true });
     await cluster.start();
-    // Writes from before the run are durable, as if they had been synced.
+    // Writes from before the run are durable, as if they had been fsynced.
     await new Promise<void>((begin) => {
       cluster.run(() => begin()).catch(() => {});
     });
     for (const value of [0, 1, 0, 0]) expect((await invoke(cluster, 'n1', 'write', value)).type).toBe('ok');
     expect(await read(cluster, 'n1')).toBe('s0100');
-    // A node that is only killed loses nothing, whatever would become of its data in simulation.
+    // A plain kill loses nothing, whatever the plan specifies for the simulator.
     await cluster.faults.kill(['n1'], 'lost');
     await cluster.faults.restart(['n1']);
     expect(await read(cluster, 'n1')).toBe('s0100s');
-    await timed('take the power of a node', () => cluster.faults.losePower?.(['n1']));
+    await timed('cut power to a node', () => cluster.faults.losePower?.(['n1']));
     await cluster.faults.restart(['n1']);
     expect(await read(cluster, 'n1')).toBe('s01s');
-    expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toContain('lost power, and 3 writes');
+    expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toContain(
+      'power loss discarded 3 unsynced writes',
+    );
 
     await cluster.faults.slowDisk?.(['n1'], 300);
     expect(await timed('write with a slow sync', () => invoke(cluster, 'n1', 'write', 1))).toBeGreaterThan(
       300,
     );
     await cluster.faults.slowDisk?.(['n1'], 0);
-    // The server ends because it does not catch the error, and starts again when the disk works.
+    // The server exits on the uncaught error, and is restarted when the disk heals.
     const crashes: string[] = [];
-    cluster.onCrash((_, why) => crashes.push(why));
+    cluster.onCrash((_, reason) => crashes.push(reason));
     await cluster.faults.failDisk(['n1'], 'error');
     expect((await invoke(cluster, 'n1', 'write', 0)).type).toBe('ok');
     expect((await invoke(cluster, 'n1', 'write', 2)).type).toBe('info');
@@ -263,16 +265,16 @@ describeWithDocker('servers in any language, in containers', () => {
     await cluster.faults.healDisk(['n1']);
     await cluster.faults.restart(['n1']);
     expect(await read(cluster, 'n1')).toBe('s01s1s');
-    // A server that is told to end may first finish what it does.
+    // A graceful shutdown lets the server finish its work.
     await cluster.faults.shutDown(['n1']);
     await cluster.faults.restart(['n1']);
     expect(await read(cluster, 'n1')).toBe('s01s1ses');
     expect(crashes).toEqual([]);
   });
 
-  // It builds two images.
+  // This test builds two images.
   test(
-    'a server runs in its own image, which is named or built from a Dockerfile',
+    'a server runs in a custom image, given by name or built from a Dockerfile',
     { timeout: 400_000 },
     async () => {
       const cwd = join(dir, 'image');
@@ -285,13 +287,13 @@ describeWithDocker('servers in any language, in containers', () => {
       await built.start();
       expect(await read(built, 'n1')).toBe(42);
       const { Config } = await docker.getContainer(`splitbrain-${built.runId}-n1`).inspect();
-      const own = docker.getImage(String(Config.Labels['splitbrain.base']));
-      await own.tag({ repo: 'splitbrain-test', tag: 'own' });
+      const custom = docker.getImage(String(Config.Labels['splitbrain.base']));
+      await custom.tag({ repo: 'splitbrain-test', tag: 'own' });
       try {
         const named = create({ command, image: 'splitbrain-test:own' }, { cwd, nodes: ['n1'] });
         await named.start();
         expect(await read(named, 'n1')).toBe(42);
-        // The user's image takes the place of the base.
+        // The user's image replaces the base.
         writeFileSync(join(cwd, 'OnBase'), 'ARG BASE=debian:trixie-slim\nFROM $BASE\n');
         const image = 'splitbrain-test:own';
         const chosen = create({ command, dockerfile: 'OnBase' }, { cwd, nodes: ['n1'], image });
@@ -306,17 +308,17 @@ describeWithDocker('servers in any language, in containers', () => {
   test('start rejects with the reason if a server cannot run, and leaves nothing behind', async () => {
     const missing = create({ command: () => ['no-such-program'] }, { nodes: ['n1'] });
     await expect(missing.start()).rejects.toThrow(/Node n1 did not start: .*no-such-program.*packages/);
-    const deaf = create(
+    const notListening = create(
       { command: () => ['node', '-e', 'setInterval(() => {}, 1000)'], startTimeoutMs: 300 },
       { nodes: ['n1'] },
     );
-    await expect(deaf.start()).rejects.toThrow(
-      /did not serve within 300 ms\. In a container it has to listen on/,
+    await expect(notListening.start()).rejects.toThrow(
+      /was not ready within 300 ms\. In a container it must listen on/,
     );
   });
 });
 
-test('server throws if the definition of its image is invalid', () => {
+test('server rejects an invalid image definition', () => {
   const command = () => ['true'];
   expect(() => server({ command, packages: ['python3; reboot'] })).toThrow('is not a Debian package name');
   expect(() => server({ command, image: 'own', dockerfile: 'Dockerfile' })).toThrow('not both');

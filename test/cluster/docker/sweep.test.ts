@@ -1,18 +1,18 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { execa, type Subprocess } from 'execa';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { dist } from '../../../src/base/compiled-file.js';
 import { createDockerCluster } from '../../../src/cluster/docker/docker-cluster.js';
-import { OWNER_LABEL } from '../../../src/cluster/docker/labels.js';
-import { thisOwner } from '../../../src/cluster/docker/owner.js';
-import { replicaImageTag } from '../../../src/cluster/docker/replica-image.js';
-import { sweepLeftovers } from '../../../src/cluster/docker/sweep.js';
-import { bodyOf, scribe } from './ask.js';
+import { replicaImageTag } from '../../../src/cluster/docker/images.js';
+import { OWNER_LABEL, sweepLeftovers } from '../../../src/cluster/docker/resources.js';
+import { thisOwner } from '../../../src/cluster/real/owner.js';
 import { docker, inDocker } from './inspect-docker.js';
+import { bodyOf, scribe } from './requests.js';
 import { describeWithDocker } from './with-docker.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'splitbrain-docker-'));
@@ -44,14 +44,14 @@ async function spawnController(then: string): Promise<Controller> {
   const controller = execa('node', [script], { reject: false, stdout: 'pipe' });
   const runId = await new Promise<string>((resolve, reject) => {
     controller.stdout.once('data', (text: Buffer) => resolve(text.toString().trim()));
-    void controller.then(({ stderr }) => reject(new Error(`the controller ended too soon: ${stderr}`)));
+    void controller.then(({ stderr }) => reject(new Error(`the controller exited too early: ${stderr}`)));
   });
   return { runId, process: controller, ended: controller };
 }
 
 const network = (runId: string): string => `splitbrain-${runId}`;
 
-/** Waits until a run's containers have ended by themselves. The network stays until some test removes it. */
+/** Waits until a run's containers have stopped on their own. The network remains until it is swept. */
 async function untilNoContainers(runId: string): Promise<void> {
   const deadline = performance.now() + 10_000;
   while ((await inDocker(runId)).length > 1 && performance.now() < deadline) await sleep(50);
@@ -59,7 +59,7 @@ async function untilNoContainers(runId: string): Promise<void> {
 }
 
 describeWithDocker('leftovers in Docker', () => {
-  test('the containers of a controller killed with -9 end by themselves, and sweepLeftovers removes their network', async () => {
+  test('the containers of a killed controller stop on their own, and sweepLeftovers removes their network', async () => {
     const { runId, process, ended } = await spawnController('setInterval(() => {}, 1000);');
     expect(await inDocker(runId)).toHaveLength(4);
     await sweepLeftovers();
@@ -71,7 +71,7 @@ describeWithDocker('leftovers in Docker', () => {
     expect(await inDocker(runId)).toEqual([]);
   });
 
-  test('the containers of a controller that ends without stop end by themselves, and the next run removes the rest', async () => {
+  test('the containers of a controller that exits without stop go away, and the next run removes the rest', async () => {
     const { runId, ended } = await spawnController('process.exit(3);');
     await ended;
     await untilNoContainers(runId);
@@ -86,7 +86,15 @@ describeWithDocker('leftovers in Docker', () => {
   });
 
   test('sweepLeftovers removes containers of dead controllers in any state, and no others', async () => {
+    // Every cluster that another test starts sweeps the engine too. Under a different host name, it leaves these alone.
+    const hostname = vi.spyOn(os, 'hostname').mockReturnValue(`sweep-test-${process.pid}`);
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      hostname.mockRestore();
+      syncBuiltinESMExports();
+    });
     const me = thisOwner();
+    expect(me.host).toBe(`sweep-test-${process.pid}`);
     const owners = {
       dead: { ...me, started: '1' },
       'earlier-boot': { ...me, boot: 'another' },

@@ -31,18 +31,18 @@ afterEach(async () => {
   rmSync(dir, { recursive: true });
 });
 
-/** Returns a command that appends its name and nodes to the file `deeds`. */
-const say = (name: string) => (place: { node: string; from?: { node: string } }) =>
-  `echo ${[name, place.from?.node, place.node].filter(Boolean).join(' ')} >> deeds`;
+/** Returns a command that appends its name and nodes to the file `calls`. */
+const record = (name: string) => (subject: { node: string; from?: { node: string } }) =>
+  `echo ${[name, subject.from?.node, subject.node].filter(Boolean).join(' ')} >> calls`;
 
 const commands: FaultCommands = {
-  ...{ kill: say('kill'), restart: say('restart'), pause: say('pause'), resume: say('resume') },
-  ...{ partition: say('cut'), heal: say('heal') },
-  setClock: ({ node, offsetMs }) => `echo clock ${node} ${offsetMs} >> deeds`,
-  resetClock: say('right'),
+  ...{ kill: record('kill'), restart: record('restart'), pause: record('pause'), resume: record('resume') },
+  ...{ partition: record('partition'), heal: record('heal') },
+  setClock: ({ node, offsetMs }) => `echo clock ${node} ${offsetMs} >> calls`,
+  resetClock: record('reset'),
 };
-const deeds = (): string[] =>
-  existsSync(join(dir, 'deeds')) ? readFileSync(join(dir, 'deeds'), 'utf8').trim().split('\n') : [];
+const calls = (): string[] =>
+  existsSync(join(dir, 'calls')) ? readFileSync(join(dir, 'calls'), 'utf8').trim().split('\n') : [];
 
 const http: OpenClient = ({ url }) => ({
   read: async (key, _, { signal }) => (await fetch(`${url}/${key}`, { signal })).json(),
@@ -69,7 +69,7 @@ const invoke = (cluster: Cluster, type: string, more: object = {}): Promise<Comp
     ),
   );
 
-test('each command runs once and is undone once, however faults overlap', async () => {
+test('each fault is injected once and undone once, however faults overlap', async () => {
   const cluster = create();
   await cluster.start();
   const { faults } = cluster;
@@ -86,14 +86,14 @@ test('each command runs once and is undone once, however faults overlap', async 
   await faults.setClock('b', { offsetMs: 5, driftPpm: 0 });
   await faults.setClock('b', { offsetMs: 7, driftPpm: 0 });
   await faults.setClock('b', { offsetMs: 0, driftPpm: 0 });
-  const done = ['cut a b', 'mend a b', 'pause a', 'resume a', 'kill a', 'restart a'];
-  expect(deeds()).toEqual([...done, 'clock b 5', 'clock b 7', 'right b']);
+  const done = ['partition a b', 'heal a b', 'pause a', 'resume a', 'kill a', 'restart a'];
+  expect(calls()).toEqual([...done, 'clock b 5', 'clock b 7', 'reset b']);
   await cluster.stop();
-  expect(deeds()).toHaveLength(9);
+  expect(calls()).toHaveLength(9);
 });
 
-test('stop undoes all faults, the latest first, even one whose command still runs', async () => {
-  const cluster = create({ kill: ({ node }) => `sleep 0.3; echo kill ${node} >> deeds` });
+test('stop undoes all faults, latest first, including one whose command is still running', async () => {
+  const cluster = create({ kill: ({ node }) => `sleep 0.3; echo kill ${node} >> calls` });
   await cluster.start();
   await cluster.faults.partition([['b', 'a']]);
   await cluster.faults.pause(['a']);
@@ -101,20 +101,24 @@ test('stop undoes all faults, the latest first, even one whose command still run
   await new Promise((resolve) => setTimeout(resolve, 100));
   await cluster.stop();
   await killed;
-  expect(deeds()).toEqual(['cut b a', 'pause a', 'resume a', 'kill a', 'restart a', 'mend b a']);
+  expect(calls()).toEqual(['partition b a', 'pause a', 'resume a', 'kill a', 'restart a', 'heal b a']);
 });
 
 test.each<[string, FaultCommands, RegExp]>([
-  ['fails', { kill: () => 'echo no such unit; exit 5' }, /kill for a failed: .*exit code 5:\nno such unit/],
-  ['says nothing', { kill: () => ['false'] }, /exit code 1, and said nothing\nThe command: false/],
-  ['hangs', { kill: () => 'echo waiting; sleep 60 | cat' }, /did not end within 1 s:\nwaiting/],
+  [
+    'fails',
+    { kill: () => 'echo no such unit; exit 5' },
+    /kill command for a failed: it exited with code 5:\nno such unit/,
+  ],
+  ['fails silently', { kill: () => ['false'] }, /exited with code 1 \(no output\)\nCommand: false/],
+  ['hangs', { kill: () => 'echo waiting; sleep 60 | cat' }, /timed out after 1 s:\nwaiting/],
   [
     'does not exist',
     { kill: () => ['no-such-tool', 'a b'] },
-    /cannot be run: .*ENOENT.*\nThe command: no-such-tool 'a b'$/,
+    /cannot be run: .*ENOENT.*\nCommand: no-such-tool 'a b'$/,
   ],
   [
-    'cannot be made',
+    'throws when it is created',
     {
       kill: () => {
         throw new Error('no such host');
@@ -122,80 +126,80 @@ test.each<[string, FaultCommands, RegExp]>([
     },
     /no such host/,
   ],
-])('a command that %s ends the run with the reason, and is undone', async (_, more, message) => {
+])('a command that %s fails the run with the reason, and is undone', async (_, more, message) => {
   const cluster = create(more);
   await cluster.start();
   const run = cluster.run(() => void Promise.resolve(cluster.faults.kill(['a'], 'kept')).catch(() => {}));
   await expect(run).rejects.toThrow(message);
   await cluster.stop();
-  expect(deeds()).toEqual(_ === 'cannot be made' ? [] : ['restart a']);
+  expect(calls()).toEqual(_ === 'throws when it is created' ? [] : ['restart a']);
 });
 
 test.each([[undefined], [[]], [''], [['ssh', undefined]], [{ run: 'ssh' }]])(
   'a function that returns %j instead of a command makes the fault reject, and no command runs',
-  async (made) => {
-    const cluster = create({ restart: () => made as never });
+  async (returned) => {
+    const cluster = create({ restart: () => returned as never });
     await cluster.start();
     await expect(cluster.faults.kill(['a'], 'kept')).rejects.toThrow(
-      /command restart for a is .*Return a list/,
+      /restart command for a is .*Return an array/,
     );
     await cluster.stop();
-    expect(deeds()).toEqual([]);
+    expect(calls()).toEqual([]);
   },
 );
 
-test('a command that undoes a fault is repeated, and stop rejects with the command to type if it keeps failing', async () => {
-  const flaky = 'test -e tried || { touch tried; exit 1; }; echo resumed >> deeds';
+test('an undo command is retried, and stop rejects with instructions if it keeps failing', async () => {
+  const flaky = 'test -e tried || { touch tried; exit 1; }; echo resumed >> calls';
   const cluster = create({ resume: () => flaky, heal: ({ from }) => ['false', `it's ${from.node}`] });
   await cluster.start();
   await cluster.faults.pause(['a']);
   await cluster.faults.resume(['a']);
-  expect(deeds()).toEqual(['pause a', 'resumed']);
+  expect(calls()).toEqual(['pause a', 'resumed']);
   await cluster.faults.partition([['b', 'a']]);
-  await expect(cluster.stop()).rejects.toThrow(/not healed\. [^]*type:\n {2}false "it's b"$/);
+  await expect(cluster.stop()).rejects.toThrow(/not been healed\. [^]*run:\n {2}false "it's b"$/);
 });
 
 test("undo.sh in the run's folder heals the cluster if splitbrain was killed", async () => {
-  const cluster = create({ heal: () => 'echo "mended"  >> deeds; exit 0' });
+  const cluster = create({ heal: () => 'echo "healed"  >> calls; exit 0' });
   await cluster.start();
   await cluster.faults.partition([['b', 'a']]);
   await cluster.faults.kill(['a'], 'kept');
   await execa('sh', [join(dir, 'undo.sh')], { cwd: '/' });
-  expect(deeds()).toEqual(['cut b a', 'kill a', 'restart a', 'mended']);
+  expect(calls()).toEqual(['partition b a', 'kill a', 'restart a', 'healed']);
   await cluster.stop();
   expect(existsSync(join(dir, 'undo.sh'))).toBe(false);
 });
 
-test('restart rejects if the node does not answer afterwards', async () => {
+test('restart rejects if the node does not become reachable', async () => {
   const cluster = create({ restart: () => 'true' });
   await cluster.start();
   await cluster.faults.kill(['a'], 'kept');
   server.closeAllConnections();
   server.close();
   await expect(cluster.faults.restart(['a'])).rejects.toThrow(
-    /Node a did not answer at .* within 0\.5 s after its command restart: ECONNREFUSED/,
+    /Node a was not reachable at .* within 0\.5 s of its restart command: ECONNREFUSED/,
   );
 });
 
-test('start rejects with the names of nodes that do not answer', async () => {
+test('start rejects with the names of unreachable nodes', async () => {
   const cluster = create({}, http, { a: address, b: '127.0.0.1:9' });
-  await expect(cluster.start()).rejects.toThrow(/^Node b does not answer at 127\.0\.0\.1:9: ECONNREFUSED\./);
+  await expect(cluster.start()).rejects.toThrow(/^Node b is not reachable at 127\.0\.0\.1:9: ECONNREFUSED\./);
 });
 
-test('links to clients are cut without a command: requests or answers are lost', async () => {
-  const heard: string[] = [];
-  const cluster = create({}, () => ({ write: (key) => heard.push(key), read: () => 1 }));
+test('client links are partitioned without a command, and drop requests or responses', async () => {
+  const received: string[] = [];
+  const cluster = create({}, () => ({ write: (key) => received.push(key), read: () => 1 }));
   await cluster.start();
   await cluster.faults.partition([[CLIENTS, 'a']]);
   expect(await invoke(cluster, 'write')).toBe('timeout');
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   await cluster.faults.heal([[CLIENTS, 'a']]);
   await cluster.faults.partition([['a', CLIENTS]]);
   expect(await invoke(cluster, 'write')).toBe('timeout');
-  expect(heard).toHaveLength(1);
+  expect(received).toHaveLength(1);
   await cluster.faults.heal([['a', CLIENTS]]);
   expect(await invoke(cluster, 'read')).toMatchObject({ type: 'ok', value: 1 });
-  expect(deeds()).toEqual([]);
+  expect(calls()).toEqual([]);
 });
 
 test("runs never read each other's data, whatever type of operation names the keys", async () => {
@@ -223,7 +227,7 @@ test("runs never read each other's data, whatever type of operation names the ke
   expect(Object.keys(stored)).toHaveLength(4);
 });
 
-test('stop aborts operations that have no answer', async () => {
+test('stop aborts operations in flight', async () => {
   let isAborted = false;
   const silent: OpenClient = () => ({
     read: (_key, _value, { signal }) =>
@@ -244,20 +248,20 @@ test.each<[string, unknown, RegExp]>([
     { addresses: { n1: 'db1' } },
     /address of n1: "db1" is not an address\. Expected host:port/,
   ],
-  ['a deed without its undoing', { commands: { kill: say('') } }, /has kill but not restart/],
-  ['an undoing without its deed', { commands: { heal: say('') } }, /has mend but not cut/],
+  ['a command without its inverse', { commands: { kill: record('') } }, /has kill but not restart/],
+  ['an inverse without its command', { commands: { heal: record('') } }, /has heal but not partition/],
   [
     'an unknown command',
-    { commands: { freeze: say('') } },
+    { commands: { freeze: record('') } },
     /unknown command "freeze"\. Available: kill, restart/,
   ],
-  ['a command that is no function', { commands: { kill: 'kill' } }, /kill must be a function/],
+  ['a command that is not a function', { commands: { kill: 'kill' } }, /kill must be a function/],
 ])('existing throws a helpful error for %s', (_, definition, message) => {
   const whole = { ...(_ !== 'no addresses' && { addresses: { n1: 'db1:80' } }), ...(definition as object) };
   expect(() => existing(whole as never)).toThrow(message);
 });
 
-test('the round trip to its nodes is measured, so that clients of a distant cluster wait longer', async () => {
+test('the round-trip time is measured, so that clients of a distant cluster get longer timeouts', async () => {
   const cluster = create();
   await cluster.start();
   const ms = await cluster.roundTripMs?.();

@@ -3,10 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 
-/**
- * Code of a server that stores registers in a folder shared by all nodes, so that each write is visible on all nodes at
- * once.
- */
+/** A server that stores registers in a directory that all nodes share, so writes are immediately visible everywhere. */
 const store = `
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -31,7 +28,7 @@ createServer(async (request, response) => {
 }).listen(port, host);
 `;
 
-/** Stands for `sudo` on a machine. It runs the commands that the tests need, and records each one. */
+/** A fake `sudo`, which runs the commands that the tests need and records each one. */
 const sudo = `#!/bin/sh
 echo "$HOST $*" >> "$FOLDER/deeds"
 test -e "$FOLDER/broken" && { echo "no right to do that" >&2; exit 1; }
@@ -45,7 +42,7 @@ case "$*" in
 esac
 `;
 
-/** A simulated machine with its own address in the loopback network. */
+/** A fake machine with its own loopback address. */
 export interface Machine {
   readonly host: string;
   readonly port: number;
@@ -54,7 +51,7 @@ export interface Machine {
   readonly stop: () => Promise<void>;
 }
 
-/** Writes the files that all machines share, and an `ssh` that reaches them, into the folder. */
+/** Writes the files that all machines share, and an `ssh` wrapper that reaches them. */
 export function prepareMachines(folder: string, sshPort: number): void {
   for (const name of ['bin', 'sbin', 'data']) mkdirSync(join(folder, name));
   writeFileSync(join(folder, 'store.mjs'), store);
@@ -73,7 +70,7 @@ export function prepareMachines(folder: string, sshPort: number): void {
   }
 }
 
-/** Starts a machine that can be reached over ssh. Its store runs only after a command starts it. */
+/** Starts a machine's SSH server. Its store is started separately, by a command. */
 export async function startMachine(
   folder: string,
   { host, port, sshPort }: { host: string; port: number; sshPort: number },
@@ -91,7 +88,7 @@ export async function startMachine(
   const server = new ssh2.Server({ hostKeys: [hostKey] }, (connection) => {
     connection.on('error', () => {});
     connection.on('authentication', (context) => {
-      // The client first asks whether its key is accepted, and then signs with it.
+      // The client first queries whether its key is acceptable, and then signs with it.
       const isOurs = context.method === 'publickey' && context.key.data.equals(known.getPublicSSH());
       const { blob, signature, hashAlgo } = context as ssh2.PublicKeyAuthContext;
       if (isOurs && (!signature || known.verify(blob as Buffer, signature, hashAlgo) === true))

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest';
 import type { RequestResult } from '../../../src/api/cluster.js';
 import type { Body } from '../../../src/api/message.js';
 import { createMaelstromCluster } from '../../../src/cluster/maelstrom/maelstrom-cluster.js';
-import type { Carried } from '../../../src/cluster/maelstrom/message-network.js';
+import type { RoutedMessage } from '../../../src/cluster/maelstrom/node-message.js';
 
 const network = {
   minLatencyMs: 0.1,
@@ -16,8 +16,8 @@ const network = {
   reordering: true,
 } as const;
 
-/** Code of a node that writes the `say` of each request on standard output. */
-const obedient = `
+/** A node that prints each request's `say` field and sends a message to its `forward` field. */
+const puppet = `
 let me;
 const send = (dest, body) => process.stdout.write(JSON.stringify({ src: me, dest, body }) + '\\n');
 require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
@@ -25,110 +25,110 @@ require('readline').createInterface({ input: process.stdin }).on('line', (line) 
   if (body.type === 'init') me = body.node_id;
   if (body.type === 'heard') return console.error('heard', line);
   if (body.say !== undefined) process.stdout.write(body.say + '\\n');
-  if (body.tell) send(body.tell, { type: 'heard', number: body.number });
+  if (body.forward) send(body.forward, { type: 'heard', number: body.number });
   if (body.type === 'end') process.exit(3);
   send(src, { type: body.type + '_ok', in_reply_to: body.msg_id, back: body.back });
 });`;
 
-const folders: string[] = [];
+const directories: string[] = [];
 const clusters: { stop(): Promise<void> }[] = [];
 afterEach(async () => {
   await Promise.all(clusters.splice(0).map((cluster) => cluster.stop()));
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
+  for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true });
 });
 
-async function started(code = obedient) {
+async function started(code = puppet) {
   const dir = mkdtempSync(join(tmpdir(), 'splitbrain-maelstrom-'));
-  folders.push(dir);
-  const carried: Carried[] = [];
+  directories.push(dir);
+  const carried: RoutedMessage[] = [];
   const cluster = createMaelstromCluster({
     program: { file: process.execPath, arguments: ['-e', code] },
     nodes: ['n0', 'n1'],
     seed: 'test',
     network,
     dir,
-    onCarried: (one) => carried.push(one),
+    onMessage: (message) => carried.push(message),
   });
   clusters.push(cluster);
-  const breaches: string[] = [];
+  const violations: string[] = [];
   const crashes: string[] = [];
   await cluster.start();
-  cluster.onProtocolViolation?.((node, what) => breaches.push(`${node} ${what}`));
-  cluster.onCrash((node, why) => crashes.push(`${node}: ${why}`));
-  const ask = (node: string, body: Body, timeoutMs = 5_000): Promise<RequestResult> =>
+  cluster.onProtocolViolation?.((node, description) => violations.push(`${node} ${description}`));
+  cluster.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
+  const send = (node: string, body: Body, timeoutMs = 5_000): Promise<RequestResult> =>
     new Promise((resolve) => cluster.request('c1', node, body, timeoutMs, resolve));
   const logOf = (node: string): string => readFileSync(join(dir, 'logs', `${node}.log`), 'utf8');
-  return { cluster, ask, breaches, crashes, carried, logOf };
+  return { cluster, ask: send, breaches: violations, crashes, carried, logOf };
 }
 
-test('a node receives and returns any JSON unchanged, however long', async () => {
-  const { ask } = await started();
+test('a node receives and returns any JSON unchanged, however large', async () => {
+  const { ask: send } = await started();
   const back = { text: '€\u2028'.repeat(300_000), list: [null, true, 1.5, { 'a b': [] }] };
-  expect(await ask('n0', { type: 'echo', back })).toMatchObject({
+  expect(await send('n0', { type: 'echo', back })).toMatchObject({
     kind: 'reply',
     body: { type: 'echo_ok', back },
   });
 });
 
-test('an invalid line is reported with its node and the expected form, and the node stays connected', async () => {
-  const { ask, breaches } = await started();
-  expect(await ask('n1', { type: 'x', say: 'hello' })).toMatchObject({ kind: 'reply' });
-  expect(await ask('n0', { type: 'x', say: '{"src": "n0", "dest": "n7", "body": {}}' })).toMatchObject({
+test('an invalid line is reported with the expected format, and the node stays connected', async () => {
+  const { ask: send, breaches: violations } = await started();
+  expect(await send('n1', { type: 'x', say: 'hello' })).toMatchObject({ kind: 'reply' });
+  expect(await send('n0', { type: 'x', say: '{"src": "n0", "dest": "n7", "body": {}}' })).toMatchObject({
     kind: 'reply',
   });
-  expect(breaches).toEqual([
-    expect.stringMatching(/^n1 wrote “hello” on standard output.*Expected one JSON object a line/),
+  expect(violations).toEqual([
+    expect.stringMatching(/^n1 wrote “hello” on standard output.*Expected one JSON object per line/),
     expect.stringMatching(/^n0 sent a message to "n7", which does not exist/),
   ]);
 });
 
-test('links can be cut in one direction, clogged and healed, and pass on every digit of a number', async () => {
-  const { cluster, ask, logOf } = await started();
-  const tell = async (number: number): Promise<void> => {
-    await ask('n0', { type: 'x', tell: 'n1', number });
+test('links can be partitioned one way, clogged and healed, and preserve every digit of a number', async () => {
+  const { cluster, ask: send, logOf } = await started();
+  const forward = async (number: number): Promise<void> => {
+    await send('n0', { type: 'x', forward: 'n1', number });
     await new Promise((resolve) => setTimeout(resolve, 100));
   };
   await cluster.faults.partition([['n0', 'n1']]);
-  await tell(101);
+  await forward(101);
   await cluster.faults.heal([['n0', 'n1']]);
-  await tell(102);
+  await forward(102);
   await cluster.faults.impair([['n0', 'n1']], { clogged: 'at-once' });
-  await tell(103);
+  await forward(103);
   expect(logOf('n1')).not.toContain('"number":103');
   await cluster.faults.impair([['n0', 'n1']], { clogged: false });
-  await tell(104);
+  await forward(104);
   const numbers = [...logOf('n1').matchAll(/"number":(\d+)/g)].map(([, number]) => number);
   expect(numbers).toEqual(['102', '103', '104']);
-  await ask('n0', {
+  await send('n0', {
     type: 'x',
     say: '{"src":"n0","dest":"n1","body":{"type":"heard","n":123456789012345678901234567890.10}}',
   });
   await expect.poll(() => logOf('n1')).toContain('123456789012345678901234567890.10');
 });
 
-test('a killed node refuses requests until its restart, and a node that ends by itself has crashed', async () => {
-  const { cluster, ask, crashes } = await started();
+test('a killed node refuses requests until it is restarted, and an unexpected exit is a crash', async () => {
+  const { cluster, ask: send, crashes } = await started();
   await cluster.faults.kill(['n0'], 'kept');
-  expect(await ask('n0', { type: 'x' })).toEqual({ kind: 'refused' });
+  expect(await send('n0', { type: 'x' })).toEqual({ kind: 'refused' });
   await cluster.faults.restart(['n0']);
-  expect(await ask('n0', { type: 'x' })).toMatchObject({ kind: 'reply' });
+  expect(await send('n0', { type: 'x' })).toMatchObject({ kind: 'reply' });
   expect(crashes).toEqual([]);
-  expect(await ask('n1', { type: 'end' })).toEqual({ kind: 'reset' });
-  expect(crashes).toEqual(['n1: its program ended with exit code 3']);
+  expect(await send('n1', { type: 'end' })).toEqual({ kind: 'reset' });
+  expect(crashes).toEqual(['n1: its program exited with code 3']);
 });
 
-test('a paused node answers after its pause', async () => {
-  const { cluster, ask } = await started();
+test('a paused node responds when it resumes', async () => {
+  const { cluster, ask: send } = await started();
   await cluster.faults.pause(['n0']);
-  const answer = ask('n0', { type: 'x' });
-  expect(await ask('n0', { type: 'x' }, 100)).toEqual({ kind: 'timeout' });
+  const response = send('n0', { type: 'x' });
+  expect(await send('n0', { type: 'x' }, 100)).toEqual({ kind: 'timeout' });
   await cluster.faults.resume(['n0']);
-  expect(await answer).toMatchObject({ kind: 'reply' });
+  expect(await response).toMatchObject({ kind: 'reply' });
 });
 
-test('start rejects with the end of the log if a node ends at once', async () => {
+test('start rejects with the tail of the log if a node exits immediately', async () => {
   await expect(started(`console.error('no such thing'); process.exit(7)`)).rejects.toThrow(
-    /Node n\d did not start\. It ended with exit code 7\.[^]*no such thing/,
+    /Node n\d did not start\. It exited with code 7\.[^]*no such thing/,
   );
   await expect(started(`throw new Error('broken')`)).rejects.toThrow(/Error: broken/);
 });

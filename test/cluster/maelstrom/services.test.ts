@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Body } from '../../../src/api/message.js';
-import { allServices } from '../../../src/cluster/maelstrom/services/all-services.js';
+import { createServices } from '../../../src/cluster/maelstrom/services.js';
 
 function services(seed = 'services') {
   let nowMs = 0;
-  const all = allServices(seed, () => nowMs);
+  const all = createServices(seed, () => nowMs);
   return {
-    ask: (service: string, from: string, body: Body): Body => all.get(service)?.answer(from, body) as Body,
+    ask: (service: string, from: string, body: Body): Body => all.get(service)?.(from, body) as Body,
     wait: (ms: number) => void (nowMs += ms),
   };
 }
@@ -14,7 +14,7 @@ function services(seed = 'services') {
 const read = { type: 'read', key: 'x' };
 const write = (value: unknown): Body => ({ type: 'write', key: 'x', value });
 
-test.each(['lin-kv', 'seq-kv', 'lww-kv'])('%s answers reads, writes and compare-and-sets', (name) => {
+test.each(['lin-kv', 'seq-kv', 'lww-kv'])('%s handles read, write and cas', (name) => {
   const { ask, wait } = services();
   const settled = (body: Body): Body => {
     wait(60_000);
@@ -31,7 +31,7 @@ test.each(['lin-kv', 'seq-kv', 'lww-kv'])('%s answers reads, writes and compare-
   };
   expect(settled(create)).toEqual({ type: 'cas_ok' });
   expect(settled({ type: 'cas', key: 'x', from: 7, to: 8 })).toMatchObject({ type: 'error', code: 22 });
-  // This is the same JSON with its fields in another order.
+  // The same JSON value, with its keys in a different order.
   expect(settled({ type: 'cas', key: 'x', from: { b: [2n ** 70n], a: 1 }, to: 3 })).toEqual({
     type: 'cas_ok',
   });
@@ -47,7 +47,7 @@ test('lin-tso returns increasing numbers from 0', () => {
   expect([1, 2, 3].map(() => ask('lin-tso', 'n1', { type: 'ts' })['ts'])).toEqual([0, 1, 2]);
 });
 
-test('seq-kv shows other nodes past values, never older ones than before, and finally the latest', () => {
+test('seq-kv gives other nodes stale but monotonic reads, and eventually the latest value', () => {
   let stale = 0;
   for (const seed of ['a', 'b', 'c']) {
     const { ask, wait } = services(seed);
@@ -66,7 +66,7 @@ test('seq-kv shows other nodes past values, never older ones than before, and fi
   expect(stale).toBeGreaterThan(100);
 });
 
-test('lww-kv loses acknowledged writes, the same ones for the same seed', () => {
+test('lww-kv loses acknowledged writes, deterministically for a seed', () => {
   const seenBy = (seed: string): unknown[] => {
     const { ask } = services(seed);
     return Array.from({ length: 100 }, (_, value) => {

@@ -7,9 +7,9 @@ export interface ProcessEntry {
   readonly command: string;
 }
 
-/** Returns the processes that run on this machine, without zombies. */
+/** Lists all processes except zombies. */
 export function processTable(): ProcessEntry[] {
-  // Small Linux installations lack the program ps.
+  // Minimal Linux installations lack ps.
   return existsSync('/proc/self/stat') ? fromProc() : fromPs();
 }
 
@@ -23,7 +23,7 @@ function fromProc(): ProcessEntry[] {
         const command = readFileSync(`/proc/${name}/cmdline`, 'utf8').replaceAll('\0', ' ');
         return state === 'Z' ? [] : [{ pid: Number(name), command }];
       } catch {
-        // The process has ended meanwhile.
+        // The process has exited in the meantime.
         return [];
       }
     });

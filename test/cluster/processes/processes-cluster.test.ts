@@ -38,13 +38,13 @@ async function started(): Promise<Cluster> {
   return cluster;
 }
 
-function ask(cluster: Cluster, node: string, body: Body, timeoutMs = 2_000): Promise<RequestResult> {
+function send(cluster: Cluster, node: string, body: Body, timeoutMs = 2_000): Promise<RequestResult> {
   return new Promise((resolve) => cluster.request('c1', node, body, timeoutMs, resolve));
 }
 
 async function pidOf(cluster: Cluster, node: string): Promise<number> {
-  const result = await ask(cluster, node, { type: 'echo' });
-  if (result.kind !== 'reply') throw new Error(`${node} says ${result.kind}`);
+  const result = await send(cluster, node, { type: 'echo' });
+  if (result.kind !== 'reply') throw new Error(`${node}: ${result.kind}`);
   return result.body['pid'] as number;
 }
 
@@ -59,7 +59,7 @@ describe('a cluster of processes', () => {
     expect(new Set([...pids, process.pid]).size).toBe(4);
     for (const node of nodes) {
       for (const other of nodes) {
-        expect(await ask(cluster, node, { type: 'ask', node: other })).toMatchObject({ kind: 'reply' });
+        expect(await send(cluster, node, { type: 'ask', node: other })).toMatchObject({ kind: 'reply' });
       }
     }
   });
@@ -82,42 +82,44 @@ describe('a cluster of processes', () => {
 
   test('stop waits for faults that are being healed, and cancels timers', async () => {
     const cluster = await started();
-    const did: string[] = [];
+    const events: string[] = [];
     await cluster.faults.kill(['n1', 'n2'], 'kept');
-    void (cluster.faults.restart(['n1']) as Promise<void>).then(() => did.push('restarted'));
-    cluster.after(50, () => did.push('timer'));
+    void (cluster.faults.restart(['n1']) as Promise<void>).then(() => events.push('restarted'));
+    cluster.after(50, () => events.push('timer'));
     await cluster.stop();
     // Callbacks of the fault's promise run before those of the stop.
-    expect(did).toEqual(['restarted']);
-    cluster.faults.after(1, () => did.push('later'));
+    expect(events).toEqual(['restarted']);
+    cluster.faults.after(1, () => events.push('later'));
     await sleep(80);
-    expect(did).toEqual(['restarted']);
+    expect(events).toEqual(['restarted']);
   });
 
-  test('a killed node refuses requests, and has its data again after a restart', async () => {
+  test('a killed node refuses requests, and has its data after a restart', async () => {
     const cluster = await started();
-    await ask(cluster, 'n1', { type: 'append', text: 'x', sync: false });
+    await send(cluster, 'n1', { type: 'append', text: 'x', sync: false });
     const pid = await pidOf(cluster, 'n1');
     await cluster.faults.kill(['n1'], 'lost');
     expect(isAlive(pid)).toBe(false);
     // The client may not have noticed yet that its old connection is closed.
-    await expect.poll(() => ask(cluster, 'n1', { type: 'read' })).toEqual({ kind: 'refused' });
-    expect((await ask(cluster, 'n2', { type: 'echo' })).kind).toBe('reply');
+    await expect.poll(() => send(cluster, 'n1', { type: 'read' })).toEqual({ kind: 'refused' });
+    expect((await send(cluster, 'n2', { type: 'echo' })).kind).toBe('reply');
     await cluster.faults.restart(['n1', 'n2']);
-    expect(await ask(cluster, 'n1', { type: 'read' })).toMatchObject({ body: { text: 'x' } });
+    expect(await send(cluster, 'n1', { type: 'read' })).toMatchObject({ body: { text: 'x' } });
     expect(await pidOf(cluster, 'n1')).not.toBe(pid);
-    // A message that is sent while its link is being connected may be lost, so n2 asks again.
+    // A message may be lost while its link is reconnecting, so n2 retries.
     await expect
-      .poll(async () => (await ask(cluster, 'n2', { type: 'ask', node: 'n1' }, 500)).kind, { timeout: 3_000 })
+      .poll(async () => (await send(cluster, 'n2', { type: 'ask', node: 'n1' }, 500)).kind, {
+        timeout: 3_000,
+      })
       .toBe('reply');
   });
 
-  test('a cluster reports a replica that ends by itself with the reason, but not a killed one', async () => {
+  test('a crash is reported with its reason, but a kill is not', async () => {
     const cluster = await started();
     const crashes: string[] = [];
-    cluster.onCrash((node, why) => crashes.push(`${node}: ${why}`));
+    cluster.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
     await cluster.faults.kill(['n1'], 'kept');
-    await ask(cluster, 'n2', { type: 'throw' });
+    await send(cluster, 'n2', { type: 'throw' });
     await expect.poll(() => crashes).toEqual([expect.stringMatching(/^n2: .*told to throw/)]);
     await cluster.faults.restart(['n2']);
     await cluster.stop();
@@ -126,18 +128,18 @@ describe('a cluster of processes', () => {
 
   test('a pending request is reset if its node is killed', async () => {
     const cluster = await started();
-    const waiting = ask(cluster, 'n1', { type: 'silence' }, 10_000);
+    const waiting = send(cluster, 'n1', { type: 'silence' }, 10_000);
     await sleep(50);
     await cluster.faults.kill(['n1'], 'kept');
     expect(await waiting).toEqual({ kind: 'reset' });
   });
 
-  test('a paused node does not answer, and then answers the requests that it received meanwhile', async () => {
+  test('a paused node responds to queued requests when it resumes', async () => {
     const cluster = await started();
     await pidOf(cluster, 'n1');
     await cluster.faults.pause(['n1']);
-    expect(await ask(cluster, 'n1', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
-    const waiting = ask(cluster, 'n1', { type: 'echo' }, 5_000);
+    expect(await send(cluster, 'n1', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
+    const waiting = send(cluster, 'n1', { type: 'echo' }, 5_000);
     await sleep(100);
     await cluster.faults.resume(['n1']);
     expect((await waiting).kind).toBe('reply');
@@ -145,15 +147,15 @@ describe('a cluster of processes', () => {
 
   test('the peers of a node reach it soon after a long pause', async () => {
     const cluster = await started();
-    await ask(cluster, 'n2', { type: 'ask', node: 'n1' });
+    await send(cluster, 'n2', { type: 'ask', node: 'n1' });
     await cluster.faults.pause(['n1']);
     await sleep(2_500);
     await cluster.faults.resume(['n1']);
-    expect(await ask(cluster, 'n2', { type: 'ask', node: 'n1' }, 1_000)).toMatchObject({ kind: 'reply' });
-    expect(await ask(cluster, 'n1', { type: 'ask', node: 'n2' }, 1_000)).toMatchObject({ kind: 'reply' });
+    expect(await send(cluster, 'n2', { type: 'ask', node: 'n1' }, 1_000)).toMatchObject({ kind: 'reply' });
+    expect(await send(cluster, 'n1', { type: 'ask', node: 'n2' }, 1_000)).toMatchObject({ kind: 'reply' });
   });
 
-  test('faults have their effect on nodes in any state, such as dead or paused ones, also twice', async () => {
+  test('faults are idempotent and work on nodes in any state, including dead and paused ones', async () => {
     const cluster = await started();
     const { faults } = cluster;
     await faults.pause(['n1']);
@@ -164,22 +166,24 @@ describe('a cluster of processes', () => {
     await faults.resume(['n1']);
     await faults.restart(['n1']);
     await faults.restart(['n1']);
-    expect((await ask(cluster, 'n1', { type: 'echo' })).kind).toBe('reply');
+    expect((await send(cluster, 'n1', { type: 'echo' })).kind).toBe('reply');
     // The node is killed while it starts, so the restart has nothing to wait for.
     await faults.kill(['n1'], 'kept');
     const restart = faults.restart(['n1']);
     await sleep(20);
     await faults.kill(['n1'], 'kept');
     await restart;
-    expect(await ask(cluster, 'n1', { type: 'echo' })).toEqual({ kind: 'refused' });
+    expect(await send(cluster, 'n1', { type: 'echo' })).toEqual({ kind: 'refused' });
     // The node is paused while it starts. `resume` resolves only when the node is ready.
     const another = faults.restart(['n1']);
     await sleep(20);
     await faults.pause(['n1']);
     await another;
     await faults.resume(['n1']);
-    expect((await ask(cluster, 'n1', { type: 'echo' })).kind).toBe('reply');
-    await expect(faults.kill(['n9'], 'kept')).rejects.toThrow('There is no node n9. Nodes: n1, n2, n3.');
+    expect((await send(cluster, 'n1', { type: 'echo' })).kind).toBe('reply');
+    await expect(faults.kill(['n9'], 'kept')).rejects.toThrow(
+      'Unknown node "n9". Available nodes: n1, n2, n3.',
+    );
   });
 
   test("setClock rejects, because all nodes share this machine's clock", async () => {
@@ -187,55 +191,57 @@ describe('a cluster of processes', () => {
     await expect(faults.setClock('n1', { offsetMs: 1, driftPpm: 0 })).rejects.toThrow(/cannot set clocks/);
   });
 
-  test('links between nodes and to clients can be cut in one direction, and healed', async () => {
+  test('node links and client links can be partitioned one way and healed', async () => {
     const cluster = await started();
     const { faults } = cluster;
-    const hears = async (node: string, other: string): Promise<string> =>
-      (await ask(cluster, node, { type: 'ask', node: other }, 400)).kind;
-    expect(await hears('n1', 'n2')).toBe('reply');
+    const pingVia = async (node: string, other: string): Promise<string> =>
+      (await send(cluster, node, { type: 'ask', node: other }, 400)).kind;
+    expect(await pingVia('n1', 'n2')).toBe('reply');
     await faults.partition([['n1', 'n2']]);
-    // Neither the questions of n1 nor its answers reach n2.
-    expect(await hears('n1', 'n2')).toBe('timeout');
-    expect(await hears('n2', 'n1')).toBe('timeout');
-    expect(await hears('n1', 'n3')).toBe('reply');
-    expect(await hears('n2', 'n3')).toBe('reply');
+    // Neither requests nor responses from n1 reach n2.
+    expect(await pingVia('n1', 'n2')).toBe('timeout');
+    expect(await pingVia('n2', 'n1')).toBe('timeout');
+    expect(await pingVia('n1', 'n3')).toBe('reply');
+    expect(await pingVia('n2', 'n3')).toBe('reply');
     await faults.heal([['n1', 'n2']]);
-    await expect.poll(() => hears('n1', 'n2'), { timeout: 3_000 }).toBe('reply');
+    await expect.poll(() => pingVia('n1', 'n2'), { timeout: 3_000 }).toBe('reply');
     await faults.partition([['clients', 'n3']]);
-    expect(await ask(cluster, 'n3', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
-    expect(await hears('n1', 'n3')).toBe('reply');
+    expect(await send(cluster, 'n3', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
+    expect(await pingVia('n1', 'n3')).toBe('reply');
     await faults.heal([['clients', 'n3']]);
-    await expect.poll(() => hears('n3', 'n1'), { timeout: 3_000 }).toBe('reply');
-    await expect(faults.partition([['n1', 'n9']])).rejects.toThrow('There is no node n9. Nodes: n1, n2, n3.');
+    await expect.poll(() => pingVia('n3', 'n1'), { timeout: 3_000 }).toBe('reply');
+    await expect(faults.partition([['n1', 'n9']])).rejects.toThrow(
+      'Unknown node "n9". Available nodes: n1, n2, n3.',
+    );
   });
 
-  test('run rejects if the relays end, because the history would say nothing about the target', async () => {
+  test('run rejects if the relays die, because the history would say nothing about the target', async () => {
     const cluster = await started();
     const relays = processTable().find(({ command }) => command.includes(`--controller=${process.pid} `));
     const run = cluster.run(() => process.kill(relays?.pid ?? 0, 'SIGKILL'));
-    await expect(run).rejects.toThrow('The relays between the nodes ended by themselves (SIGKILL).');
+    await expect(run).rejects.toThrow('The relay process between the nodes unexpectedly exited on SIGKILL.');
   });
 
-  test('a node that ends by itself stays down, and its log has the reason', async () => {
+  test('a node that crashes stays down, and its log has the reason', async () => {
     const cluster = await started();
-    await ask(cluster, 'n3', { type: 'throw' });
+    await send(cluster, 'n3', { type: 'throw' });
     await sleep(100);
-    expect(await ask(cluster, 'n3', { type: 'echo' })).toEqual({ kind: 'refused' });
+    expect(await send(cluster, 'n3', { type: 'echo' })).toEqual({ kind: 'refused' });
     expect(logOf('n3')).toMatch(/crash: Error: told to throw/);
-    expect(logOf('n3')).toMatch(/^--- ended with exit code 70 at [\d.]+ ms$/m);
+    expect(logOf('n3')).toMatch(/^--- exited with code 70 at [\d.]+ ms$/m);
   });
 });
 
-describe('a start that fails leaves no processes', () => {
+describe('a failed start leaves no processes', () => {
   const leftovers = (): string[] =>
     processTable()
       .map(({ command }) => command)
       .filter((command) => command.includes(dir));
 
-  test('start rejects with the end of the log if a replica fails', async () => {
+  test('start rejects with the tail of the log if a replica fails', async () => {
     const cluster = create({ failAtStart: true });
     await expect(cluster.start()).rejects.toThrow(
-      /Node n\d did not start: it ended with exit code 70\.\nThe end of .*n\d\.log:\n[^]*told to fail at the start/,
+      /Node n\d did not start: it exited with code 70\.\nLast lines of .*n\d\.log:\n[^]*told to fail at the start/,
     );
     expect(leftovers()).toEqual([]);
     expect(existsSync(join(dir, 'nodes'))).toBe(false);
@@ -249,10 +255,10 @@ describe('a start that fails leaves no processes', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  test('start rejects if the cluster is stopped meanwhile', async () => {
+  test('start rejects if the cluster is stopped in the meantime', async () => {
     const cluster = create();
     const starting = cluster.start();
-    const outcome = expect(starting).rejects.toThrow(/was stopped while it started/);
+    const outcome = expect(starting).rejects.toThrow('The cluster was stopped.');
     await sleep(40);
     await cluster.stop();
     await outcome;
@@ -261,12 +267,14 @@ describe('a start that fails leaves no processes', () => {
 
   test('start rejects if the replica was not compiled', async () => {
     const missing = pathToFileURL(join(dist, 'targets', 'missing', 'replica.js'));
-    await expect(create({}, missing).start()).rejects.toThrow(/no file .*Build it first: npm run build/);
+    await expect(create({}, missing).start()).rejects.toThrow(
+      /File not found: .*Build it first: npm run build/,
+    );
   });
 });
 
 test.each(['exit', 'SIGTERM', 'SIGKILL'])(
-  'no node outlives a controller that ends by %s, not even a paused or looping one',
+  'no node outlives a controller that terminates by %s, not even a paused or looping one',
   async (end) => {
     const script = join(dir, 'controller.mjs');
     const module = pathToFileURL(join(dist, 'src', 'cluster', 'processes', 'processes-cluster.js')).href;
@@ -289,7 +297,7 @@ test.each(['exit', 'SIGTERM', 'SIGKILL'])(
     const controller = execa('node', [script], { reject: false, stdout: 'pipe' });
     const pids = await new Promise<number[]>((resolve, reject) => {
       controller.stdout.once('data', (text: Buffer) => resolve(JSON.parse(text.toString()) as number[]));
-      controller.once('exit', () => setTimeout(reject, 100, new Error('the controller ended too soon')));
+      controller.once('exit', () => setTimeout(reject, 100, new Error('the controller exited too early')));
     });
     expect(pids).toHaveLength(3);
     if (end !== 'exit') controller.kill(end as 'SIGTERM');

@@ -8,7 +8,7 @@ test('claimPorts returns distinct ports on which a server can listen', async () 
   expect(new Set(ports).size).toBe(20);
   for (const port of ports) {
     expect(port).toBeGreaterThanOrEqual(10_000);
-    // Linux gives outgoing connections ports from here on by default.
+    // Linux's default ephemeral port range starts here.
     expect(port).toBeLessThan(32_768);
     const server = createServer().listen(port, '127.0.0.1');
     await once(server, 'listening');
@@ -16,7 +16,7 @@ test('claimPorts returns distinct ports on which a server can listen', async () 
   }
 });
 
-test('concurrent claims never share a port, although nobody listens on them', async () => {
+test('concurrent claims never share a port, even though nothing listens on them', async () => {
   // Each claim needs more than one block of ports.
   const claims = await Promise.all(Array.from({ length: 6 }, () => claimPorts(150)));
   const all = claims.flatMap(({ ports }) => ports);
@@ -25,8 +25,8 @@ test('concurrent claims never share a port, although nobody listens on them', as
   for (const claim of claims) claim.release();
 });
 
-test('claimPorts throws if there are not enough free ports, and keeps none', async () => {
-  await expect(claimPorts(30_000)).rejects.toThrow('30000 free ports were not found');
+test('claimPorts throws if there are not enough free ports, and releases what it had claimed', async () => {
+  await expect(claimPorts(30_000)).rejects.toThrow('Cannot find 30000 free ports');
   const claim = await claimPorts(1);
   expect(claim.ports).toHaveLength(1);
   claim.release();

@@ -10,8 +10,8 @@ import { RelayNetwork } from '../../../src/cluster/relay/relay-network.js';
 const undo: (() => void)[] = [];
 afterEach(() => undo.splice(0).forEach((end) => end()));
 
-const there: Link = [CLIENTS, 'n1'];
-const back: Link = ['n1', CLIENTS];
+const forward: Link = [CLIENTS, 'n1'];
+const backward: Link = ['n1', CLIENTS];
 
 interface Served {
   readonly network: RelayNetwork;
@@ -20,7 +20,7 @@ interface Served {
   readonly accepted: Socket[];
 }
 
-/** Starts a node that calls `serve` with each connection. Returns it with the address at which clients reach it. */
+/** Starts a node that passes each connection to `serve`, and returns it with its client address. */
 async function served(serve: (socket: Socket) => void): Promise<Served> {
   const network = await RelayNetwork.create(['n1'], ['main']);
   const accepted: Socket[] = [];
@@ -37,7 +37,7 @@ async function served(serve: (socket: Socket) => void): Promise<Served> {
   });
   server.listen(port, host);
   await network.up('n1');
-  // The network has opened a connection only to check that the server listens.
+  // The network has made one connection to check that the server is listening.
   accepted.length = 0;
   return { network, address: network.addresses(CLIENTS, 'n1')['main'] as Address, server, accepted };
 }
@@ -51,14 +51,14 @@ function dial({ host, port }: Address): Socket {
   return socket;
 }
 
-/** Resolves with the next data; undefined if none arrive in time. */
-async function heard(socket: Socket, withinMs = 2_000): Promise<string | undefined> {
+/** Resolves with the next chunk, or with undefined on a timeout. */
+async function nextData(socket: Socket, withinMs = 2_000): Promise<string | undefined> {
   const data = new Promise<string>((resolve) => socket.once('data', (chunk) => resolve(String(chunk))));
   return Promise.race([data, sleep(withinMs, undefined)]);
 }
 
-/** Resolves with the end of a connection: `end`, or an error's code. */
-async function ending(socket: Socket): Promise<string> {
+/** Resolves with how a connection closes: `end`, or an error code. */
+async function closeReason(socket: Socket): Promise<string> {
   const ended = new Promise<string>((resolve) => {
     socket.once('end', () => resolve('end'));
     socket.once('error', ({ code = 'error' }: NodeJS.ErrnoException) => resolve(code));
@@ -67,10 +67,10 @@ async function ending(socket: Socket): Promise<string> {
   return Promise.race([ended, sleep(15_000, 'nothing', { ref: false })]);
 }
 
-test('every byte arrives once and in order whatever faults links have, and then the end of the stream', async () => {
+test('under any faults, every byte arrives once and in order, followed by the end of the stream', async () => {
   const { network, address } = await served(echo);
   const sent = randomBytes(8 * 1024 * 1024);
-  const troubles: LinkImpairment[] = [
+  const impairments: LinkImpairment[] = [
     { clogged: 'at-once' },
     { clogged: 'spread' },
     { clogged: false },
@@ -83,53 +83,53 @@ test('every byte arrives once and in order whatever faults links have, and then 
   const chunks: Buffer[] = [];
   socket.on('data', (chunk: Buffer) => chunks.push(chunk));
   const ended = once(socket, 'end');
-  let at = 0;
-  for (let round = 0; at < sent.length; round++) {
+  let offset = 0;
+  for (let round = 0; offset < sent.length; round++) {
     const size = 1 + Math.floor(Math.random() * 400_000);
-    socket.write(sent.subarray(at, at + size));
-    at += size;
-    const links = [there, back].filter(() => Math.random() < 0.7);
+    socket.write(sent.subarray(offset, offset + size));
+    offset += size;
+    const links = [forward, backward].filter(() => Math.random() < 0.7);
     if (round % 5 === 0) network.partition(links);
-    else network.impair(links, troubles[round % troubles.length] as LinkImpairment);
+    else network.impair(links, impairments[round % impairments.length] as LinkImpairment);
     await sleep(20);
     if (round % 5 === 0) network.heal(links);
   }
-  network.impair([there, back], { clogged: false, latencyFactor: 1, loss: 0 });
+  network.impair([forward, backward], { clogged: false, latencyFactor: 1, loss: 0 });
   socket.end();
   await ended;
   const digest = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
   expect(digest(Buffer.concat(chunks))).toBe(digest(sent));
 });
 
-test('a cut holds back one direction, whose data arrive after it is healed', async () => {
+test('a partition holds back one direction until it is healed', async () => {
   const { network, address, accepted } = await served(echo);
   const socket = dial(address);
   socket.write('a');
-  expect(await heard(socket)).toBe('a');
-  const [far] = accepted as [Socket];
-  network.partition([back]);
-  const atServer = heard(far);
+  expect(await nextData(socket)).toBe('a');
+  const [serverSide] = accepted as [Socket];
+  network.partition([backward]);
+  const atServer = nextData(serverSide);
   socket.write('b');
   expect(await atServer).toBe('b');
-  expect(await heard(socket, 300)).toBeUndefined();
-  network.heal([back]);
-  expect(await heard(socket)).toBe('b');
-  network.partition([there]);
+  expect(await nextData(socket, 300)).toBeUndefined();
+  network.heal([backward]);
+  expect(await nextData(socket)).toBe('b');
+  network.partition([forward]);
   socket.write('c');
-  expect(await heard(far, 300)).toBeUndefined();
-  network.heal([there]);
-  expect(await heard(far)).toBe('c');
+  expect(await nextData(serverSide, 300)).toBeUndefined();
+  network.heal([forward]);
+  expect(await nextData(serverSide)).toBe('c');
 });
 
-test('a connection over a cut link gets no answer and no refusal until the link is healed', async () => {
+test('a connection across a partition hangs until the link is healed', async () => {
   const { network, address, accepted } = await served(echo);
-  network.partition([back]);
+  network.partition([backward]);
   const socket = dial(address);
   socket.write('hello');
-  expect(await Promise.race([ending(socket), sleep(400, 'hangs')])).toBe('hangs');
+  expect(await Promise.race([closeReason(socket), sleep(400, 'hangs')])).toBe('hangs');
   expect(accepted).toEqual([]);
-  network.heal([back]);
-  expect(await heard(socket)).toBe('hello');
+  network.heal([backward]);
+  expect(await nextData(socket)).toBe('hello');
 });
 
 test('a close or reset by one side reaches the other when the link is healed', async () => {
@@ -137,62 +137,62 @@ test('a close or reset by one side reaches the other when the link is healed', a
   for (const end of ['end', 'ECONNRESET']) {
     const socket = dial(address);
     socket.write('x');
-    await heard(socket);
-    const far = accepted.at(-1) as Socket;
-    network.partition([back]);
-    if (end === 'end') far.end();
-    else far.resetAndDestroy();
-    const ended = ending(socket);
+    await nextData(socket);
+    const serverSide = accepted.at(-1) as Socket;
+    network.partition([backward]);
+    if (end === 'end') serverSide.end();
+    else serverSide.resetAndDestroy();
+    const ended = closeReason(socket);
     expect(await Promise.race([ended, sleep(250, 'hangs')])).toBe('hangs');
-    network.heal([back]);
+    network.heal([backward]);
     expect(await ended).toBe(end);
   }
 });
 
-test('connections to a dead node are refused, and never accepted first', async () => {
+test('connections to a dead node are refused, not accepted and then reset', async () => {
   const { network, address, server, accepted } = await served(echo);
   const old = dial(address);
   old.write('x');
-  await heard(old);
+  await nextData(old);
   network.down('n1');
-  expect(await ending(dial(address))).toBe('ECONNREFUSED');
+  expect(await closeReason(dial(address))).toBe('ECONNREFUSED');
   // Open connections stay open until the server itself closes them.
   old.write('y');
-  expect(await heard(old)).toBe('y');
+  expect(await nextData(old)).toBe('y');
   server.close();
   accepted.forEach((socket) => socket.destroy());
   // A restarted node refuses connections until its server listens.
   const up = network.up('n1');
   await sleep(50);
-  expect(await ending(dial(address))).toBe('ECONNREFUSED');
+  expect(await closeReason(dial(address))).toBe('ECONNREFUSED');
   server.listen(network.addresses('n1', 'n1')['main']);
   await up;
   const fresh = dial(address);
   fresh.write('z');
-  expect(await heard(fresh)).toBe('z');
+  expect(await nextData(fresh)).toBe('z');
 });
 
-test('an accepted connection is reset if the server has just ended', async () => {
+test('an accepted connection is reset if the server has just exited', async () => {
   const { address, server } = await served(echo);
   server.close();
-  expect(await ending(dial(address))).toBe('ECONNRESET');
+  expect(await closeReason(dial(address))).toBe('ECONNRESET');
 });
 
-test("a long cut resets the sender's connection at once, and the receiver's when the link is healed", async () => {
+test("a long partition resets the sender's connection, and the receiver's once the link is healed", async () => {
   const { network, address, accepted } = await served(echo);
   const socket = dial(address);
   socket.write('x');
-  await heard(socket);
-  network.partition([there, back]);
+  await nextData(socket);
+  network.partition([forward, backward]);
   socket.write('lost');
-  const far = ending(accepted[0] as Socket);
-  expect(await ending(socket)).toBe('ECONNRESET');
-  expect(await Promise.race([far, sleep(100, 'hangs')])).toBe('hangs');
-  network.heal([there, back]);
-  expect(await far).toBe('ECONNRESET');
+  const serverSide = closeReason(accepted[0] as Socket);
+  expect(await closeReason(socket)).toBe('ECONNRESET');
+  expect(await Promise.race([serverSide, sleep(100, 'hangs')])).toBe('hangs');
+  network.heal([forward, backward]);
+  expect(await serverSide).toBe('ECONNRESET');
 });
 
-test('a receiver that does not read makes its sender wait', async () => {
+test('a receiver that does not read exerts backpressure on its sender', async () => {
   const { address } = await served((socket) => socket.pause());
   const socket = dial(address);
   const chunk = Buffer.alloc(1024 * 1024);

@@ -20,7 +20,7 @@ const plan: SimulationPlan = {
   disk: { minSyncMs: 1, maxSyncMs: 1 },
 };
 
-/** Starts a replica that calls its host when a client asks it to. */
+/** Starts a replica that runs `call` when it receives a request. */
 async function callOnRequest(call: (host: Host) => unknown): Promise<void> {
   const simulation = new Simulation(
     plan,
@@ -29,7 +29,7 @@ async function callOnRequest(call: (host: Host) => unknown): Promise<void> {
         if (type === 'go') call(host);
       },
     }),
-    // The host has `tell` only if somebody reads the logs.
+    // The host has `metrics` only if the logs are consumed.
     { onLog: () => {} },
   );
   await simulation.start();
@@ -37,7 +37,7 @@ async function callOnRequest(call: (host: Host) => unknown): Promise<void> {
 }
 
 const action = (): void => {};
-const arrival = { key: 'x', version: [1, 'n1'], value: 1, holds: null };
+const write = { key: 'x', version: [1, 'n1'], value: 1, holds: null };
 
 test.each<[string, (host: Host) => unknown]>([
   ['after', (host) => host.after(undefined as never, action)],
@@ -51,12 +51,12 @@ test.each<[string, (host: Host) => unknown]>([
   ['log', (host) => host.log(undefined as never)],
   ['record', (host) => host.record?.(undefined as never)],
   ['record', (host) => host.record?.('x' as never)],
-  ['record', (host) => host.record?.({ ...arrival, key: 7 as never })],
-  ['record', (host) => host.record?.({ ...arrival, version: 7 as never })],
-  ['record', (host) => host.record?.({ ...arrival, version: [] })],
-  ['record', (host) => host.record?.({ ...arrival, version: [null as never] })],
-  ['record', (host) => host.record?.({ ...arrival, value: undefined })],
-  ['record', (host) => host.record?.({ ...arrival, holds: undefined })],
+  ['record', (host) => host.record?.({ ...write, key: 7 as never })],
+  ['record', (host) => host.record?.({ ...write, version: 7 as never })],
+  ['record', (host) => host.record?.({ ...write, version: [] })],
+  ['record', (host) => host.record?.({ ...write, version: [null as never] })],
+  ['record', (host) => host.record?.({ ...write, value: undefined })],
+  ['record', (host) => host.record?.({ ...write, holds: undefined })],
   ['probe', (host) => host.probe?.(undefined as never)],
   ['metrics', (host) => host.metrics?.(undefined as never)],
   ['metrics', (host) => host.metrics?.('leads' as never)],
@@ -68,20 +68,20 @@ test.each<[string, (host: Host) => unknown]>([
   ['disk.truncate', (host) => host.disk.truncate('log', -1)],
   ['disk.sync', (host) => host.disk.sync('log', undefined as never)],
   ['disk.sync', (host) => host.disk.sync(action as never, action)],
-])('a wrong call of host.%s throws an error that shows a right call (%#)', async (name, call) => {
+])('an invalid call of host.%s throws an error with an example (%#)', async (name, call) => {
   const error = await callOnRequest(call).catch((thrown: unknown) => thrown as Error);
   expect(error).toBeInstanceOf(ReplicaError);
-  expect(error?.message).toMatch(`A replica of the target kv called host.${name} wrongly: `);
-  expect(error?.message).toMatch(`A right call: host.${name}(`);
+  expect(error?.message).toMatch(`A replica of the target kv called host.${name} incorrectly: `);
+  expect(error?.message).toMatch(`Example: host.${name}(`);
 });
 
-test('right calls reach the host', async () => {
+test('valid calls reach the host', async () => {
   const called: string[] = [];
   await callOnRequest((host) => {
     host.after(-1, action).cancel();
     host.send('n2', { type: 'x' });
     host.log('');
-    host.record?.(arrival);
+    host.record?.(write);
     host.probe?.('rare');
     host.metrics?.({ leads: null, position: 3 });
     host.disk.append('log', 'text');
@@ -94,5 +94,5 @@ test('right calls reach the host', async () => {
 
 test.each([undefined, {}, () => {}])('a start that returns no replica throws: %s', async (replica) => {
   const simulation = new Simulation(plan, () => replica as never);
-  await expect(simulation.start()).rejects.toThrow(/target kv has no function "receive".*A right answer/);
+  await expect(simulation.start()).rejects.toThrow(/target kv has no function "receive".*Example/);
 });

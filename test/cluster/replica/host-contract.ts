@@ -2,44 +2,41 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Host, Replica, StartReplica } from '../../../src/api/host.js';
 import type { Body } from '../../../src/api/message.js';
 
-/** Runs one replica for a test: n1 of the nodes n1 and n2, of which n2 is always down. */
+/** Runs n1 of a two-node cluster for a test. n2 is always down. */
 export interface HostLab {
-  /** Starts n1. After `crash` it has the same disk. */
+  /** Starts n1. Its disk survives `crash`. */
   boot(start: StartReplica): Promise<void>;
-  /** Ends n1 like kill -9. */
+  /** Kills n1 as kill -9 would. */
   crash(): Promise<void>;
-  /** Waits until the condition holds; rejects if that takes unreasonably long. */
+  /** Waits until the condition holds, or rejects after a timeout. */
   until(condition: () => boolean): Promise<void>;
   /** Removes everything that the lab has created. */
   close(): Promise<void>;
 }
 
-const deaf: Replica = { receive: () => {} };
+const ignoring: Replica = { receive: () => {} };
 
-/**
- * Tests the guarantees that every `Host` gives to a replica. Replicas rely on them, so the real and the simulated host
- * must both pass.
- */
+/** Tests the guarantees of `Host`, which the real and the simulated implementation must both satisfy. */
 export function hostContract(name: string, createLab: () => Promise<HostLab>): void {
-  describe(`${name} keeps the contract of a Host`, () => {
+  describe(`${name} satisfies the Host contract`, () => {
     let lab: HostLab;
     beforeEach(async () => {
       lab = await createLab();
     });
     afterEach(() => lab.close());
 
-    /** Starts a replica that ignores messages, runs `script` when it starts, and waits until it calls `done`. */
-    async function life(script: (host: Host, done: () => void) => void): Promise<void> {
-      let ended = false;
+    /** Starts a replica that runs `script` and ignores messages, and waits until the script calls `done`. */
+    async function incarnation(script: (host: Host, done: () => void) => void): Promise<void> {
+      let isDone = false;
       await lab.boot((host) => {
-        script(host, () => (ended = true));
-        return deaf;
+        script(host, () => (isDone = true));
+        return ignoring;
       });
-      await lab.until(() => ended);
+      await lab.until(() => isDone);
     }
 
     test('a replica knows its name and all nodes in order', async () => {
-      await life((host, done) => {
+      await incarnation((host, done) => {
         expect(host.id).toBe('n1');
         expect(host.nodes).toEqual(['n1', 'n2']);
         done();
@@ -47,9 +44,9 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
     });
 
     describe('timers', () => {
-      test('timers fire in the order in which they are due, and at equal times in the order in which they were set', async () => {
+      test('timers fire in deadline order, with ties in creation order', async () => {
         const fired: string[] = [];
-        await life((host, done) => {
+        await incarnation((host, done) => {
           host.after(30, () => fired.push('30'));
           host.after(10, () => fired.push('10'));
           host.after(20, () => fired.push('20'));
@@ -60,16 +57,16 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
         expect(fired).toEqual(['0a', '0b', '0c', '5', '10', '20', '30']);
       });
 
-      test('timers never fire early, nor within the call that sets them', async () => {
+      test('timers never fire early or synchronously', async () => {
         const early: string[] = [];
-        await life((host, done) => {
+        await incarnation((host, done) => {
           let waiting = 0;
           let setting = true;
           for (const delay of [0, 0.3, 1, 1.7, 4, 9.9]) {
             waiting++;
             const due = host.clock.monotonic() + delay;
             host.after(delay, () => {
-              if (setting) early.push(`${delay} at once`);
+              if (setting) early.push(`${delay} synchronously`);
               if (host.clock.monotonic() < due - 1e-6) early.push(`${delay}`);
               if (--waiting === 0) done();
             });
@@ -79,16 +76,16 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
         expect(early).toEqual([]);
       });
 
-      test('a timer does not fire if it was cancelled, even by one that is due at the same time', async () => {
+      test('a canceled timer does not fire, even if it is canceled by one with the same deadline', async () => {
         const fired: string[] = [];
-        await life((host, done) => {
-          const cancelled = host.after(5, () => fired.push('cancelled'));
+        await incarnation((host, done) => {
+          const canceled = host.after(5, () => fired.push('cancelled'));
           host.after(6, () => victim.cancel());
           const victim = host.after(6, () => fired.push('victim'));
-          cancelled.cancel();
-          cancelled.cancel();
+          canceled.cancel();
+          canceled.cancel();
           host.after(20, () => {
-            cancelled.cancel();
+            canceled.cancel();
             done();
           });
         });
@@ -97,21 +94,21 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
 
       test('timers set before a crash never fire after it', async () => {
         const fired: string[] = [];
-        await life((host, done) => {
+        await incarnation((host, done) => {
           host.after(15, () => fired.push('late'));
           host.after(1, done);
         });
         await lab.crash();
-        await life((host, done) => {
+        await incarnation((host, done) => {
           host.after(40, done);
         });
         expect(fired).toEqual([]);
       });
     });
 
-    test('the monotonic clock never runs backwards and keeps pace with timers', async () => {
+    test('the monotonic clock never runs backward and keeps pace with timers', async () => {
       const samples: number[] = [];
-      await life((host, done) => {
+      await incarnation((host, done) => {
         const tick = (): void => {
           for (let sample = 0; sample < 100; sample++) samples.push(host.clock.monotonic());
           if (samples.length < 1_000) host.after(2, tick);
@@ -124,29 +121,29 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
       expect((samples.at(-1) as number) - (samples[0] as number)).toBeGreaterThanOrEqual(18);
     });
 
-    test('random numbers lie in [0, 1) and spread evenly', async () => {
+    test('random numbers are uniform in [0, 1)', async () => {
       const drawn: number[] = [];
-      await life((host, done) => {
+      await incarnation((host, done) => {
         for (let draw = 0; draw < 4_000; draw++) drawn.push(host.random());
         done();
       });
       expect(drawn.every((value) => value >= 0 && value < 1)).toBe(true);
       expect(new Set(drawn).size).toBeGreaterThan(3_900);
       const mean = drawn.reduce((sum, value) => sum + value, 0) / drawn.length;
-      // Seven standard deviations of the mean of this many numbers.
+      // This is seven standard errors of the mean.
       expect(Math.abs(mean - 0.5)).toBeLessThan(0.032);
     });
 
     describe('disk', () => {
       test('a file is empty if nothing was written', async () => {
-        await life(({ disk }, done) => {
+        await incarnation(({ disk }, done) => {
           expect(disk.read('nothing')).toBe('');
           done();
         });
       });
 
-      test('read returns appended text at once, for each file separately', async () => {
-        await life(({ disk }, done) => {
+      test('read returns appended text immediately, for each file separately', async () => {
+        await incarnation(({ disk }, done) => {
           disk.append('a', 'one\n');
           disk.append('b', 'other');
           disk.append('a', 'two\n');
@@ -156,8 +153,8 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
         });
       });
 
-      test('truncate cuts a file and never lengthens it, and append continues after the cut', async () => {
-        await life(({ disk }, done) => {
+      test('truncate shortens a file but never extends it, and append continues from there', async () => {
+        await incarnation(({ disk }, done) => {
           disk.append('a', 'abcdef');
           disk.truncate('a', 4);
           expect(disk.read('a')).toBe('abcd');
@@ -173,39 +170,39 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
         });
       });
 
-      test('syncs call back later, in the order of the calls', async () => {
+      test('fsyncs call back asynchronously and in order', async () => {
         const synced: string[] = [];
-        await life((host, done) => {
+        await incarnation((host, done) => {
           const { disk } = host;
           const expected = 12;
-          const arrive = (what: string) => (): void => {
-            synced.push(what);
+          const onSynced = (name: string) => (): void => {
+            synced.push(name);
             if (synced.length === expected) done();
           };
           for (let round = 0; round < 3; round++) {
             disk.append('a', 'x');
-            disk.sync('a', arrive(`a${round}`));
+            disk.sync('a', onSynced(`a${round}`));
             disk.append('b', 'y');
-            disk.sync('b', arrive(`b${round}`));
+            disk.sync('b', onSynced(`b${round}`));
           }
           expect(synced).toEqual([]);
-          // These begin while the first are under way, or later.
+          // These start while the first ones are in progress, or later.
           host.after(0, () => {
             for (let round = 3; round < 5; round++) {
-              disk.sync('b', arrive(`b${round}`));
-              disk.sync('a', arrive(`a${round}`));
+              disk.sync('b', onSynced(`b${round}`));
+              disk.sync('a', onSynced(`a${round}`));
             }
             // This file was never written.
-            disk.sync('c', arrive('c'));
-            disk.sync('a', arrive('last'));
+            disk.sync('c', onSynced('c'));
+            disk.sync('a', onSynced('last'));
           });
         });
         expect(synced).toEqual(['a0', 'b0', 'a1', 'b1', 'a2', 'b2', 'b3', 'a3', 'b4', 'a4', 'c', 'last']);
       });
 
-      test('a sync can begin within the callback of another', async () => {
+      test('an fsync can start in the callback of another', async () => {
         const synced: number[] = [];
-        await life(({ disk }, done) => {
+        await incarnation(({ disk }, done) => {
           const again = (round: number): void => {
             disk.append('a', `${round}`);
             disk.sync('a', () => {
@@ -219,15 +216,15 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
         expect(synced).toEqual([1, 2, 3, 4, 5]);
       });
 
-      test('a crash keeps synced text and synced cuts', async () => {
-        await life(({ disk }, done) => {
+      test('fsynced appends and truncations survive a crash', async () => {
+        await incarnation(({ disk }, done) => {
           disk.append('a', 'kept\ntorn');
           disk.truncate('a', 5);
           disk.append('b', 'b');
           disk.sync('a', () => disk.sync('b', done));
         });
         await lab.crash();
-        await life(({ disk }, done) => {
+        await incarnation(({ disk }, done) => {
           expect(disk.read('a')).toBe('kept\n');
           expect(disk.read('b')).toBe('b');
           disk.append('a', 'more\n');
@@ -236,17 +233,17 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
         });
       });
 
-      test('a sync that began before a crash never calls back after it', async () => {
+      test('an fsync that started before a crash never calls back after it', async () => {
         const synced: string[] = [];
-        await life(({ disk }, done) => {
+        await incarnation(({ disk }, done) => {
           disk.append('a', 'x');
           disk.sync('a', () => synced.push('late'));
           done();
         });
-        // In most runs the sync is still under way here.
+        // In most runs the fsync is still in progress here.
         const before = synced.length;
         await lab.crash();
-        await life((host, done) => {
+        await incarnation((host, done) => {
           host.after(30, done);
         });
         expect(synced.length).toBe(before);
@@ -254,8 +251,8 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
     });
 
     describe('messages', () => {
-      test('a message to the node itself arrives later, whole and with its own name', async () => {
-        const heard: [string, Body][] = [];
+      test('a message from a node to itself arrives asynchronously and intact', async () => {
+        const received: [string, Body][] = [];
         let sending = true;
         await lab.boot((host) => {
           host.send('n1', { type: 'first', nested: { list: [1, 'two', null] } });
@@ -264,19 +261,19 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
           return {
             receive: (from, body) => {
               expect(sending).toBe(false);
-              heard.push([from, body]);
+              received.push([from, body]);
             },
           };
         });
-        await lab.until(() => heard.length === 2);
-        expect(heard).toEqual([
+        await lab.until(() => received.length === 2);
+        expect(received).toEqual([
           ['n1', { type: 'first', nested: { list: [1, 'two', null] } }],
           ['n1', { type: 'second', msg_id: 7 }],
         ]);
       });
 
       test('messages to a dead node and to unknown clients are dropped without an error', async () => {
-        await life((host, done) => {
+        await incarnation((host, done) => {
           for (let message = 0; message < 100; message++) {
             host.send('n2', { type: 'anybody' });
             host.send('c99', { type: 'anybody', in_reply_to: message + 1_000_000 });

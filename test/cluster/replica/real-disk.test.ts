@@ -12,12 +12,12 @@ beforeEach(() => {
 });
 afterEach(() => fs.rmSync(dir, { recursive: true }));
 
-test('appended text is passed to the operating system at once, without a sync', () => {
+test('appended text reaches the operating system immediately, without an fsync', () => {
   new RealDisk(dir).append('log', 'one\n');
   expect(fs.readFileSync(join(dir, 'log'), 'utf8')).toBe('one\n');
 });
 
-test('syncs that are requested while one runs share the next, and call back in order', async () => {
+test('fsyncs requested during another share the next one, and call back in order', async () => {
   const disk = new RealDisk(dir);
   disk.append('log', 'x');
   const order: string[] = [];
@@ -38,11 +38,11 @@ test('syncs that are requested while one runs share the next, and call back in o
   });
   clearInterval(watch);
   expect(order).toEqual(['first', ...Array.from({ length: 100 }, (_, index) => `${index}`)]);
-  // The hundred syncs were one batch, because they called back in one turn.
+  // The hundred fsyncs called back in the same turn, so they were one batch.
   expect(new Set(rounds.slice(1)).size).toBe(1);
 });
 
-test('recovery cuts off a torn tail, and the log continues from there', async () => {
+test('recovery truncates a torn tail, and the log continues from there', async () => {
   const host = (disk: RealDisk): Host => ({ disk, log: () => {} }) as unknown as Host;
   const first = new RealDisk(dir);
   const log = new RecordLog<number>(host(first), 'records');
@@ -69,17 +69,17 @@ test('recovery cuts off a torn tail, and the log continues from there', async ()
   }
 });
 
-test('texts beyond ASCII are read back unchanged', () => {
+test('non-ASCII text is read back unchanged', () => {
   const disk = new RealDisk(dir);
   disk.append('log', 'żółw 🐢\n');
   expect(disk.read('log')).toBe('żółw 🐢\n');
 });
 
-test.each(['', '..', '../x', 'a/b', '.hidden', 'ä'])('append refuses the file name %j', (name) => {
-  expect(() => new RealDisk(dir).append(name, 'x')).toThrow(/is no name for a replica's file/);
+test.each(['', '..', '../x', 'a/b', '.hidden', 'ä'])('append rejects the file name %j', (name) => {
+  expect(() => new RealDisk(dir).append(name, 'x')).toThrow(/Invalid file name/);
 });
 
-test('syncs do not call back after close', async () => {
+test('fsyncs do not call back after close', async () => {
   const disk = new RealDisk(dir);
   disk.append('log', 'x');
   let called = false;

@@ -12,7 +12,7 @@ import {
 } from '../../../src/cluster/replica/real-host.js';
 import { hostContract, type HostLab } from './host-contract.js';
 
-const UNREASONABLE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 async function createLab(): Promise<HostLab> {
   const dataDir = await mkdtemp(join(tmpdir(), 'splitbrain-host-'));
@@ -35,9 +35,9 @@ async function createLab(): Promise<HostLab> {
     },
     crash,
     until: async (condition) => {
-      const deadline = performance.now() + UNREASONABLE_MS;
+      const deadline = performance.now() + TIMEOUT_MS;
       while (!condition()) {
-        if (performance.now() > deadline) throw new Error('what was waited for did not happen');
+        if (performance.now() > deadline) throw new Error('timed out waiting for the condition');
         await sleep(1);
       }
     },

@@ -1,8 +1,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Host } from '../../../src/api/host.js';
-import { crc32, RecordLog } from '../../../src/cluster/replica/record-log.js';
-import { SimulatedDisk } from '../../../src/cluster/simulation/simulated-disk.js';
+import { CompactedLog, crc32, hexDigits, RecordLog } from '../../../src/cluster/replica/record-log.js';
+import { SimulatedDisk } from '../../../src/cluster/simulation/disk.js';
+
+test.each([
+  [0, '00000000'],
+  [0x0a, '0000000a'],
+  [0x1234abcd, '1234abcd'],
+  [-1, 'ffffffff'],
+  [0xdeadbeef, 'deadbeef'],
+])('hexDigits formats %i as %s', (word, digits) => {
+  expect(hexDigits(word)).toBe(digits);
+});
 
 /** Returns a host with only a disk and a log, because a record log uses nothing else. */
 const hostWith = (disk: SimulatedDisk): Host => ({ disk, log: () => {} }) as unknown as Host;
@@ -16,7 +26,7 @@ test('crc32 returns the CRC-32 of a text', () => {
   expect(crc32('')).toBe('00000000');
 });
 
-test('recover returns the longest intact beginning after a cut at any place, and append continues from there', () => {
+test('recover returns the longest intact prefix after a tear at any offset, and append continues from there', () => {
   fc.assert(
     fc.property(
       fc.array(fc.jsonValue({ noUnicodeString: false }), { maxLength: 6 }),
@@ -49,8 +59,8 @@ test('recover returns the longest intact beginning after a cut at any place, and
   );
 });
 
-/** Returns a log of three records, after a change on its disk. */
-function changed(from: string, to: string): RecordLog<unknown> {
+/** Returns a log of three records after replacing some text on its disk. */
+function corrupted(from: string, to: string): RecordLog<unknown> {
   const disk = new SimulatedDisk(() => {});
   const log = logOn(disk);
   for (const record of ['one', 'two', 'three']) log.append(record);
@@ -60,24 +70,100 @@ function changed(from: string, to: string): RecordLog<unknown> {
   return logOn(disk);
 }
 
-test('recover cuts off a damaged last record, like a torn write', () => {
-  expect(changed('three', 'thrxe').recover()).toEqual(['one', 'two']);
+test('recover truncates a corrupted last record, like a torn write', () => {
+  expect(corrupted('three', 'thrxe').recover()).toEqual(['one', 'two']);
 });
 
-test('recover throws if a damaged record stands before others', () => {
-  expect(() => changed('two', 'twa').recover()).toThrow(/DAMAGED: log: the record at byte 15/);
+test('recover throws if intact records follow a corrupted one', () => {
+  expect(() => corrupted('two', 'twa').recover()).toThrow(/DAMAGED: log: the record at byte 15/);
 });
 
 test('the log throws disk errors, unless a planted bug ignores them', () => {
   const disk = new SimulatedDisk((done) => done());
   const host = hostWith(disk);
   disk.failing = 'full';
-  expect(() => new RecordLog(host, 'log').append('x')).toThrow('ENOSPC: log: no space left on the disk');
+  expect(() => new RecordLog(host, 'log').append('x')).toThrow('ENOSPC: log: no space left on device');
   new RecordLog(host, 'log', { ignoresErrors: true }).append('x');
   disk.failing = 'error';
-  expect(() => new RecordLog(host, 'log').sync(() => {})).toThrow('EIO: log: the disk did not sync');
-  let told = false;
-  new RecordLog(host, 'log', { ignoresErrors: true }).sync(() => (told = true));
-  expect(told).toBe(true);
+  expect(() => new RecordLog(host, 'log').sync(() => {})).toThrow('EIO: log: fsync failed');
+  let calledBack = false;
+  new RecordLog(host, 'log', { ignoresErrors: true }).sync(() => (calledBack = true));
+  expect(calledBack).toBe(true);
   expect(disk.read('log')).toBe('');
+});
+
+interface Item {
+  readonly item: number;
+}
+
+/** Returns a log on a disk whose fsyncs complete only when the test calls `endSync`. */
+function onDisk() {
+  const waiting: (() => void)[] = [];
+  const disk = new SimulatedDisk((done) => waiting.push(done));
+  const open = () => new CompactedLog<readonly number[], Item>(hostWith(disk), 'log');
+  return { disk, open, endSync: () => waiting.shift()?.(), forget: () => (waiting.length = 0) };
+}
+
+const contents = (log: CompactedLog<readonly number[], Item>): number[] => {
+  const { base = [], records } = log.recover();
+  return [...base, ...records.map(({ item }) => item)];
+};
+
+const step = fc.oneof(
+  { weight: 5, arbitrary: fc.constant('append' as const) },
+  { weight: 2, arbitrary: fc.constant('compact' as const) },
+  { weight: 2, arbitrary: fc.constant('sync' as const) },
+  { weight: 4, arbitrary: fc.constant('end-sync' as const) },
+  { weight: 1, arbitrary: fc.constant('crash' as const) },
+);
+
+test('recovery after a crash returns all durable records and a prefix of the others', () => {
+  fc.assert(
+    fc.property(
+      fc.array(step, { maxLength: 60 }),
+      fc.constantFrom('kept' as const, 'lost' as const, 'torn' as const),
+      fc.double({ min: 0, max: 1, noNaN: true }),
+      (steps, outcome, unit) => {
+        const { disk, open, endSync, forget } = onDisk();
+        let log = open();
+        log.recover();
+        let all: number[] = [];
+        let durable = 0;
+        for (const [item, action] of steps.entries()) {
+          const upTo = all.length;
+          if (action === 'append') {
+            log.append({ item });
+            all.push(item);
+          } else if (action === 'compact') log.compact([...all]);
+          else if (action === 'sync') log.sync(() => (durable = Math.max(durable, upTo)));
+          else if (action === 'end-sync') endSync();
+          else {
+            forget();
+            disk.crash(outcome, () => unit);
+            log = open();
+            const found = contents(log);
+            expect(found).toEqual(all.slice(0, found.length));
+            expect(found.length).toBeGreaterThanOrEqual(durable);
+            if (outcome === 'kept') expect(found).toEqual(all);
+            all = found;
+            durable = found.length;
+          }
+        }
+      },
+    ),
+    { numRuns: 2_000 },
+  );
+});
+
+test('compact removes earlier records from the disk once the base is durable', () => {
+  const { disk, open, endSync } = onDisk();
+  const log = open();
+  log.recover();
+  for (let item = 0; item < 100; item++) log.append({ item });
+  const before = disk.read('log').length;
+  log.compact([1]);
+  expect(disk.read('log').length).toBe(before);
+  endSync();
+  expect(disk.read('log')).toBe('');
+  expect(contents(open())).toEqual([1]);
 });

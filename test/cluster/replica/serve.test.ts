@@ -11,9 +11,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RequestResult } from '../../../src/api/cluster.js';
 import type { Body } from '../../../src/api/message.js';
 import { dist, serverFile } from '../../../src/base/compiled-file.js';
+import { pingServer } from '../../../src/cluster/real/probes.js';
+import { TcpClients } from '../../../src/cluster/real/tcp-clients.js';
 import { claimPorts } from '../../../src/cluster/relay/claim-ports.js';
-import { pingServer } from '../../../src/cluster/tcp/await-server.js';
-import { TcpClients } from '../../../src/cluster/tcp/tcp-clients.js';
 
 const scribe = join(import.meta.dirname, 'fixtures', 'scribe.mjs');
 
@@ -50,7 +50,7 @@ function spawn(command: string[], input: { input: string } | object = {}) {
   return subprocess;
 }
 
-/** Resolves with the line that says that the server is ready. */
+/** Resolves with the server's ready line. */
 async function ready(subprocess: ReturnType<typeof spawn>): Promise<string> {
   for await (const line of createInterface({ input: subprocess.stdout })) {
     if (line.startsWith('ready')) return line;
@@ -58,16 +58,16 @@ async function ready(subprocess: ReturnType<typeof spawn>): Promise<string> {
   throw new Error(`not ready: ${(await subprocess).all}`);
 }
 
-function ask(body: Body, timeoutMs = 2_000): Promise<RequestResult> {
+function send(body: Body, timeoutMs = 2_000): Promise<RequestResult> {
   const client = new TcpClients(() => ({ host: '127.0.0.1', port }));
   clients.add(client);
   return new Promise((resolve) => client.request('c1', 'n1', body, timeoutMs, resolve));
 }
 
-test('the server prints when it is ready, passes its options to the replica, and answers requests', async () => {
+test('the server reports readiness, passes its options to the replica, and handles requests', async () => {
   const subprocess = serve({ options: { w: 2 }, listen: `0.0.0.0:${port}` });
   expect(await ready(subprocess)).toBe(`ready n1 0.0.0.0:${port}`);
-  expect(await ask({ type: 'echo', value: 'hi' })).toMatchObject({
+  expect(await send({ type: 'echo', value: 'hi' })).toMatchObject({
     kind: 'reply',
     body: { type: 'echo_ok', value: 'hi' },
   });
@@ -89,15 +89,15 @@ test('the server reads its configuration from standard input', async () => {
 test('unsynced text survives kill -9', async () => {
   const first = serve();
   await ready(first);
-  await ask({ type: 'append', text: 'synced ' });
-  await ask({ type: 'append', text: 'unsynced', sync: false });
+  await send({ type: 'append', text: 'synced ' });
+  await send({ type: 'append', text: 'unsynced', sync: false });
   first.kill('SIGKILL');
   await first;
   await ready(serve());
-  expect(await ask({ type: 'read' })).toMatchObject({ body: { text: 'synced unsynced' } });
+  expect(await send({ type: 'read' })).toMatchObject({ body: { text: 'synced unsynced' } });
 });
 
-test("a garbled line closes the sender's connection, but does not end the server", async () => {
+test("a garbled line closes the sender's connection, but the server keeps running", async () => {
   const subprocess = serve();
   await ready(subprocess);
   const { connect } = await import('node:net');
@@ -105,24 +105,24 @@ test("a garbled line closes the sender's connection, but does not end the server
   socket.on('error', () => {});
   socket.write('\u0000\u0001 garbage\n');
   await once(socket, 'close');
-  expect((await ask({ type: 'echo' })).kind).toBe('reply');
+  expect((await send({ type: 'echo' })).kind).toBe('reply');
 });
 
-test('an error in the replica ends the server with its stack in the log and exit code 70', async () => {
+test('an error in the replica makes the server log the stack trace and exit with 70', async () => {
   const subprocess = serve();
   await ready(subprocess);
-  expect(await ask({ type: 'throw' })).toEqual({ kind: 'reset' });
+  expect(await send({ type: 'throw' })).toEqual({ kind: 'reset' });
   const { exitCode, all } = await subprocess;
   expect(exitCode).toBe(70);
   expect(all).toMatch(/^\d+\.\d{3} crash: Error: told to throw$/m);
   expect(all).toContain('scribe.mjs');
 });
 
-test('a supervised server ends when its standard input closes, and ignores interrupts', async () => {
+test('a supervised server exits when its standard input closes, and ignores SIGINT', async () => {
   const subprocess = serve({ supervised: true });
   await ready(subprocess);
   subprocess.kill('SIGINT');
-  expect((await ask({ type: 'echo' })).kind).toBe('reply');
+  expect((await send({ type: 'echo' })).kind).toBe('reply');
   subprocess.stdin.end();
   const { exitCode, all } = await subprocess;
   expect(exitCode).toBe(0);
@@ -132,7 +132,7 @@ test('a supervised server ends when its standard input closes, and ignores inter
 describe('exit codes', () => {
   test('the server exits with 78 for a bad configuration', async () => {
     const { exitCode, all } = await serve({ nodes: 3 });
-    expect(all).toMatch(/"nodes" must be an object from names to addresses; got 3\./);
+    expect(all).toMatch(/"nodes" must be an object that maps names to addresses; got 3\./);
     expect(exitCode).toBe(78);
   });
 
@@ -144,7 +144,7 @@ describe('exit codes', () => {
 
   test('the server exits with 78 if the configuration file does not exist', async () => {
     const { exitCode, all } = await spawn([serverFile(), join(dir, 'nothing.json')]);
-    expect(all).toMatch(/The configuration cannot be read: ENOENT/);
+    expect(all).toMatch(/Cannot read the configuration: ENOENT/);
     expect(exitCode).toBe(78);
   });
 
@@ -154,7 +154,7 @@ describe('exit codes', () => {
     expect(exitCode).toBe(78);
   });
 
-  test('the server exits with 78 if the module exports no start', async () => {
+  test('the server exits with 78 if the module does not export start', async () => {
     const file = join(dir, 'odd.mjs');
     writeFileSync(file, 'export const begin = 1;');
     const { exitCode, all } = await serve({ module: 'odd.mjs' });
@@ -179,7 +179,7 @@ describe('exit codes', () => {
 });
 
 describe('the server without the rest of the project', () => {
-  /** Returns all files that this file imports, itself included. */
+  /** Returns the imports of this file and, transitively, of the files that it imports. */
   function imports(file: string, found = new Map<string, string[]>()): Map<string, string[]> {
     if (found.has(file)) return found;
     const text = readFileSync(file, 'utf8');
@@ -193,12 +193,12 @@ describe('the server without the rest of the project', () => {
     return found;
   }
 
-  test('the server imports only Node and its own folder', () => {
-    const folder = join(dist, 'src', 'cluster', 'replica');
+  test('the server imports only Node, its own directory and the lowest layers', () => {
+    const directories = ['cluster/replica', 'api', 'base'].map((name) => join(dist, 'src', name));
     const found = imports(serverFile());
     expect(found.size).toBeGreaterThan(8);
     for (const [file, specifiers] of found) {
-      expect(dirname(file)).toBe(folder);
+      expect(directories).toContain(dirname(file));
       for (const specifier of specifiers.filter((each) => !each.startsWith('.'))) {
         expect(specifier).toMatch(/^node:/);
         expect(builtinModules).toContain(specifier.slice('node:'.length));
@@ -206,14 +206,17 @@ describe('the server without the rest of the project', () => {
     }
   });
 
-  test('the server runs a target in an otherwise empty folder', async () => {
+  test('the server runs a target without node_modules', async () => {
     const copy = join(dir, 'copy');
     await mkdir(copy);
-    writeFileSync(join(copy, 'package.json'), '{"type":"module"}');
+    await cp(join(dist, 'package.json'), join(copy, 'package.json'));
     for (const part of [
-      join('src', 'cluster', 'replica'),
-      join('targets', 'reference', 'parts'),
-      join('targets', 'reference', 'leaderless'),
+      'src/replica.js',
+      'src/api',
+      'src/base',
+      'src/history',
+      'src/cluster/replica',
+      'targets/reference',
     ]) {
       mkdirSync(dirname(join(copy, part)), { recursive: true });
       await cp(join(dist, part), join(copy, part), { recursive: true });

@@ -34,19 +34,27 @@ describe('parseServerConfig', () => {
   });
 
   test.each<[what: string, json: string, message: RegExp]>([
-    ['no JSON', '{', /is not JSON/],
-    ['no object', '[]', /must be an object; got \[\]/],
+    ['invalid JSON', '{', /is not JSON/],
+    ['an array', '[]', /must be an object; got \[\]/],
     ['an unknown field', JSON.stringify({ ...good, port: 1 }), /unknown fields: port\. Known: id, nodes/],
-    ['no id', JSON.stringify({ ...good, id: undefined }), /"id" must be a text.*got nothing/],
-    ['a foreign id', JSON.stringify({ ...good, id: 'n9' }), /"id" is n9, which is not among.*n1, n2/],
+    ['no id', JSON.stringify({ ...good, id: undefined }), /"id" must be a nonempty string.*got nothing/],
+    ['an unknown id', JSON.stringify({ ...good, id: 'n9' }), /"id" is n9, which is not among.*n1, n2/],
     ['no nodes', JSON.stringify({ ...good, nodes: ['n1'] }), /"nodes" must be an object/],
     ['a bad address', JSON.stringify({ ...good, nodes: { n1: 'x' } }), /"nodes\.n1": "x" is not an address/],
     ['a number as address', JSON.stringify({ ...good, listen: 80 }), /"listen" must be an address.*got 80/],
-    ['no data folder', JSON.stringify({ ...good, dataDir: '' }), /"dataDir" must be a text.*got ""/],
-    ['no module', JSON.stringify({ ...good, module: null }), /"module" must be a text.*got null/],
-    ['odd options', JSON.stringify({ ...good, options: 1 }), /"options" must be an object; got 1/],
-    ['odd supervision', JSON.stringify({ ...good, supervised: 'yes' }), /"supervised" must be true or false/],
-  ])('parseServerConfig refuses %s', (_what, json, message) => {
+    [
+      'an empty data directory',
+      JSON.stringify({ ...good, dataDir: '' }),
+      /"dataDir" must be a nonempty string.*got ""/,
+    ],
+    ['no module', JSON.stringify({ ...good, module: null }), /"module" must be a nonempty string.*got null/],
+    ['invalid options', JSON.stringify({ ...good, options: 1 }), /"options" must be an object; got 1/],
+    [
+      'an invalid supervised flag',
+      JSON.stringify({ ...good, supervised: 'yes' }),
+      /"supervised" must be true or false/,
+    ],
+  ])('parseServerConfig rejects %s', (_what, json, message) => {
     expect(() => parseServerConfig(json)).toThrow(ConfigError);
     expect(() => parseServerConfig(json)).toThrow(message);
   });

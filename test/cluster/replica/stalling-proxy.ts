@@ -2,33 +2,30 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { Address } from '../../../src/base/address.js';
 
-/**
- * A connection between two nodes that can be cut like a network: bytes no longer arrive, and neither side gets an
- * error.
- */
+/** A proxy that can be partitioned: bytes stop arriving, but neither side gets an error. */
 export interface StallingProxy {
   readonly address: Address;
-  cut(): void;
-  /** Lets traffic through again. Data sent during the cut are lost, as after many failed retransmissions by TCP. */
+  partition(): void;
+  /** Lets new connections through again. Those that carried data during the partition stay dead. */
   heal(): void;
   close(): void;
 }
 
 /**
  * Creates a proxy.
- * @param target returns the server's address; called for each connection, because the address may be unknown at first
+ * @param target returns the server's address, which may not be known until the first connection
  */
 export async function createStallingProxy(target: () => Address): Promise<StallingProxy> {
   let stalled = false;
   const sockets = new Set<Socket>();
-  const server = createServer((near) => {
+  const server = createServer((client) => {
     const { port, host } = target();
-    sockets.add(near);
-    near.on('error', () => {});
-    // A connection that was opened during the cut stays silent for ever.
+    sockets.add(client);
+    client.on('error', () => {});
+    // A connection that was opened during the partition stays silent forever.
     if (stalled) return;
-    const far = connect(port, host);
-    sockets.add(far);
+    const upstream = connect(port, host);
+    sockets.add(upstream);
     let broken = false;
     const pass = (from: Socket, to: Socket): void => {
       from.on('data', (bytes) => {
@@ -41,14 +38,14 @@ export async function createStallingProxy(target: () => Address): Promise<Stalli
         if (!broken) to.destroy();
       });
     };
-    pass(near, far);
-    pass(far, near);
+    pass(client, upstream);
+    pass(upstream, client);
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   return {
     address: { host: '127.0.0.1', port: (server.address() as AddressInfo).port },
-    cut: () => (stalled = true),
+    partition: () => (stalled = true),
     heal: () => (stalled = false),
     close: () => {
       server.close();

@@ -2,15 +2,47 @@ import { expect, test, vi } from 'vitest';
 import type { FaultPort } from '../../../src/api/cluster.js';
 import { FaultNotAppliedError } from '../../../src/api/fault.js';
 import type { ServerContext, ServerDefinition } from '../../../src/api/server.js';
-import type { Joins } from '../../../src/cluster/servers/kept-nodes.js';
-import { operatorOf } from '../../../src/cluster/servers/operator.js';
+import { createOperator, type Joins, untilJoined } from '../../../src/cluster/servers/operator.js';
 
-/** Returns the faults of three servers with these commands, and a list that grows by all that is done to them. */
+const running = new AbortController().signal;
+
+/**
+ * Returns nodes whose `joined` check follows a script per round: `+` true, `-` false, `!` an error. The last one
+ * repeats.
+ */
+function scripted(scripts: Readonly<Record<string, string>>, joinTimeoutMs = 60_000) {
+  const rounds = new Map<string, number>();
+  const joined = ({ id }: ServerContext): boolean => {
+    const round = rounds.get(id) ?? 0;
+    rounds.set(id, round + 1);
+    const result = scripts[id]?.at(round) ?? scripts[id]?.at(-1);
+    if (result === '!') throw new Error('connection refused');
+    return result === '+';
+  };
+  const nodes = Object.keys(scripts);
+  const contextOf = (id: string) => ({ id }) as ServerContext;
+  return { joining: { definition: { joined, joinTimeoutMs }, nodes, contextOf }, rounds };
+}
+
+test('untilJoined waits until all nodes have joined at the same time', async () => {
+  const { joining, rounds } = scripted({ n1: '+-+', n2: '!+' });
+  expect(await untilJoined(joining, running)).toEqual([]);
+  expect(Object.fromEntries(rounds)).toEqual({ n1: 3, n2: 3 });
+});
+
+test('untilJoined names the nodes that have not joined in time', async () => {
+  const { joining } = scripted({ n1: '+', n2: '-' }, 1);
+  expect(await untilJoined(joining, running)).toEqual([
+    { node: 'n2', reason: 'did not join the cluster within 0.001 s' },
+  ]);
+});
+
+/** Returns an operator of three servers with these hooks, and a log of what it does to them. */
 function operated(definition: Pick<ServerDefinition, 'promote' | 'members' | 'joined' | 'joinTimeoutMs'>) {
   const done: string[] = [];
   const joins: Joins = new Map();
-  const note = (what: string) => async (nodes: readonly string[]) => {
-    if (nodes.length > 0) done.push(`${what} ${nodes.join(' ')}`);
+  const note = (action: string) => async (nodes: readonly string[]) => {
+    if (nodes.length > 0) done.push(`${action} ${nodes.join(' ')}`);
   };
   const faults = {
     nodes: ['n1', 'n2', 'n3'],
@@ -19,14 +51,14 @@ function operated(definition: Pick<ServerDefinition, 'promote' | 'members' | 'jo
     restart: note('start'),
     disks: { wipe: note('wipe') },
   } as unknown as FaultPort;
-  const placeOf = (id: string) => ({ id }) as ServerContext;
+  const contextOf = (id: string) => ({ id }) as ServerContext;
   const { signal } = new AbortController();
-  const operator = operatorOf({ definition, faults, placeOf, joins, signal });
+  const operator = createOperator({ definition, nodes: faults.nodes, faults, contextOf, joins, signal });
   const port = operator.faults as FaultPort & Required<Pick<FaultPort, 'promote' | 'changeMembers'>>;
   return { ...operator, port, done, joins };
 }
 
-test('nodes that an operator has stopped stay down until the fault ends, whatever other faults do', async () => {
+test('nodes that the operator has stopped stay down until the fault ends, whatever other faults do', async () => {
   const { port, done } = operated({ promote: async (_, { others, stop }) => stop(others.slice(0, 1)) });
   const follow = await port.promote('n2');
   await port.restart(['n1', 'n3']);
@@ -35,7 +67,7 @@ test('nodes that an operator has stopped stay down until the fault ends, whateve
   expect(done.at(-1)).toBe('start n1');
 });
 
-test('nodes that rejoin begin anew, and are told whom they join', async () => {
+test('rejoining nodes are wiped and told which node to join', async () => {
   const { port, done, joins } = operated({
     promote:
       async (_, { others, rejoin }) =>
@@ -49,7 +81,7 @@ test('nodes that rejoin begin anew, and are told whom they join', async () => {
   expect(Object.fromEntries(joins)).toEqual({ n1: ['n3'], n3: [] });
 });
 
-test('where no node could be promoted, those that were stopped for it come back', async () => {
+test('if a promotion fails, the nodes that were stopped for it are restarted', async () => {
   const { port, done } = operated({
     async promote(_, { others, stop }) {
       await stop(others);
@@ -60,15 +92,15 @@ test('where no node could be promoted, those that were stopped for it come back'
   expect(done).toEqual(['shut down n1 n3', 'start n1 n3']);
 });
 
-test('nobody is promoted while the others do not follow the last one yet', async () => {
+test('a promotion is rejected while the previous failover is in progress', async () => {
   const { port } = operated({ promote: async () => {} });
   const follow = await port.promote('n2');
-  await expect(port.promote('n3')).rejects.toThrow('do not follow the last leader yet');
+  await expect(port.promote('n3')).rejects.toThrow('previous failover is still in progress');
   await follow();
   await port.promote('n3');
 });
 
-test('a command that throws at once is refused, and the next one may try', async () => {
+test('a hook that throws synchronously fails only its own promotion', async () => {
   let isFirst = true;
   const { port } = operated({
     promote: () => {
@@ -81,7 +113,7 @@ test('a command that throws at once is refused, and the next one may try', async
   await port.promote('n2');
 });
 
-test('an operator who has given up ends no nodes any more, and waits no longer for followers', async () => {
+test('a hook that has timed out can no longer stop nodes, and waiting for followers times out too', async () => {
   vi.useFakeTimers();
   try {
     const { port, done } = operated({
@@ -90,7 +122,7 @@ test('an operator who has given up ends no nodes any more, and waits no longer f
         await stop(others);
       },
     });
-    const refused = expect(port.promote('n2')).rejects.toThrow('n2 did not lead within 30 s');
+    const refused = expect(port.promote('n2')).rejects.toThrow('n2 did not become leader within 30 s');
     await vi.advanceTimersByTimeAsync(32_000);
     await refused;
     expect(done).toEqual([]);
@@ -105,72 +137,72 @@ test('an operator who has given up ends no nodes any more, and waits no longer f
   }
 });
 
-/** Commands that change a list of members, of which the first one cannot be reached. */
+/** Returns membership hooks that fail on n1. */
 function memberCommands(done: string[]) {
   const change =
-    (what: string) =>
+    (action: string) =>
     async ({ id }: ServerContext, member: ServerContext): Promise<void> => {
       if (member.id === 'n1') throw new Error('n1 is silent');
-      done.push(`${member.id}: ${what} ${id}`);
+      done.push(`${member.id}: ${action} ${id}`);
     };
   return { remove: change('remove'), add: change('add') };
 }
 
-test('members are removed and added by the others, one after the other, and begin anew', async () => {
-  const asked: string[] = [];
-  const { port, done, joins, hasTaken } = operated({ members: memberCommands(asked) });
-  const changeBack = port.changeMembers(['n1', 'n3']);
+test('members are removed, wiped and added again through the other members', async () => {
+  const calls: string[] = [];
+  const { port, done, joins, isHeld } = operated({ members: memberCommands(calls) });
+  const restore = port.changeMembers(['n1', 'n3']);
   await vi.waitFor(() => expect(done).toEqual(['kill n2', 'wipe n2']));
-  expect(asked).toEqual(['n3: remove n2']);
-  // A fault that ends does not start it.
+  expect(calls).toEqual(['n3: remove n2']);
+  // Healing another fault does not restart the node.
   await port.restart(['n2']);
-  expect([done.length, hasTaken('n2'), hasTaken('n1')]).toEqual([2, true, false]);
-  await changeBack();
-  expect(asked.at(-1)).toBe('n3: add n2');
+  expect([done.length, isHeld('n2'), isHeld('n1')]).toEqual([2, true, false]);
+  await restore();
+  expect(calls.at(-1)).toBe('n3: add n2');
   expect(done[2]).toBe('start n2');
   expect(joins.get('n2')).toEqual(['n1', 'n3']);
-  expect(hasTaken('n2')).toBe(false);
+  expect(isHeld('n2')).toBe(false);
 });
 
-test('a new member that does not work together with the others is waited for again, but not emptied again', async () => {
+test('a new member that has not joined is awaited again, but not wiped again', async () => {
   let hasJoined = false;
   const { port, done } = operated({
     members: { remove: async () => {}, add: async () => {} },
     joined: () => hasJoined,
     joinTimeoutMs: 50,
   });
-  const changeBack = port.changeMembers(['n1', 'n2']);
+  const restore = port.changeMembers(['n1', 'n2']);
   await vi.waitFor(() => expect(done).toContain('wipe n3'));
-  await expect(changeBack()).rejects.toThrow('n3 did not work together');
+  await expect(restore()).rejects.toThrow('n3 did not join the cluster');
   hasJoined = true;
-  await changeBack();
-  expect(done.filter((what) => what === 'wipe n3')).toHaveLength(1);
+  await restore();
+  expect(done.filter((action) => action === 'wipe n3')).toHaveLength(1);
 });
 
-test('an operator gives up when a node cannot be added again for a long time', async () => {
+test('the operator gives up if a node cannot be added back for a long time', async () => {
   const add = async (): Promise<void> => Promise.reject(new Error('there is no quorum'));
   const { port, done } = operated({ members: { remove: async () => {}, add }, joinTimeoutMs: 100 });
-  const changeBack = port.changeMembers(['n1', 'n3']);
+  const restore = port.changeMembers(['n1', 'n3']);
   await vi.waitFor(() => expect(done).toContain('wipe n2'));
-  const gaveUp = changeBack();
+  const gaveUp = restore();
   await expect(gaveUp).rejects.toThrow('there is no quorum');
   await expect(gaveUp).rejects.not.toBeInstanceOf(FaultNotAppliedError);
 });
 
-test('a change that never succeeds has not happened, whether or not earlier ones did', async () => {
+test('a change that never succeeds counts as not applied, even if earlier ones succeeded', async () => {
   let isRefused = false;
   const change = async (): Promise<void> => {
     if (isRefused) throw new Error('there is no such command');
   };
-  const { port, done, hasTaken } = operated({ members: { remove: change, add: change } });
-  const changeBack = port.changeMembers(['n1', 'n2']);
+  const { port, done, isHeld } = operated({ members: { remove: change, add: change } });
+  const restore = port.changeMembers(['n1', 'n2']);
   await vi.waitFor(() => expect(done).toContain('wipe n3'));
-  await changeBack();
+  await restore();
   isRefused = true;
   const never = port.changeMembers(['n1', 'n2']);
   await new Promise(setImmediate);
   await expect(never()).rejects.toMatchObject({ cause: { message: 'there is no such command' } });
-  expect(hasTaken('n3')).toBe(false);
+  expect(isHeld('n3')).toBe(false);
   const same = port.changeMembers(['n1', 'n2', 'n3']);
-  await expect(same()).rejects.toMatchObject({ name: 'NeverHappened', cause: undefined });
+  await expect(same()).rejects.toMatchObject({ name: 'FaultNotAppliedError', cause: undefined });
 });

@@ -13,9 +13,7 @@ import { dist } from '../../../src/base/compiled-file.js';
 import { createServerCluster } from '../../../src/cluster/servers/server-cluster.js';
 import { processTable } from '../processes/process-table.js';
 
-/**
- * Code of a server that counts its starts, runs a child process, and answers requests with its process ids and count.
- */
+/** A server that counts its starts, spawns a child, and responds with both process IDs and the count. */
 const program = `
 import { spawn } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';
@@ -97,7 +95,7 @@ const isAlive = (pid: number): boolean => processTable().some((entry) => entry.p
 type Known = { readonly pids: number[]; readonly starts: number };
 
 describe('servers in any language', () => {
-  test('a killed server ends with its children and keeps its folder, and refuses operations until its restart', async () => {
+  test("a kill includes the server's children, keeps its data, and makes it refuse operations until it is restarted", async () => {
     const cluster = create();
     await cluster.start();
     const before = (await invoke(cluster, 'read')).value as Known;
@@ -115,12 +113,12 @@ describe('servers in any language', () => {
     expect(processTable().filter(({ command: words }) => words.includes(dir))).toEqual([]);
   });
 
-  test('a node that follows another leader begins with an empty folder, and is told whom it joins', async () => {
+  test('a node that follows a new leader starts with an empty directory and is told which node to join', async () => {
     const joined: string[][] = [];
     const cluster = create(http, {
-      command(place) {
-        joined.push([place.id, ...(place.joins ?? []).map(({ id }) => id)]);
-        return command(place);
+      command(context) {
+        joined.push([context.id, ...(context.joins ?? []).map(({ id }) => id)]);
+        return command(context);
       },
       promote: async (_, { others, rejoin }) => rejoin(others),
     });
@@ -131,7 +129,7 @@ describe('servers in any language', () => {
     expect((await invoke(cluster, 'read')).value).toMatchObject({ starts: 1 });
   });
 
-  test('a server that is told to end does so by itself, and has not crashed', async () => {
+  test('a graceful shutdown lets the server exit by itself, and is not a crash', async () => {
     const cluster = create();
     const crashes: string[] = [];
     cluster.onCrash((node) => crashes.push(node));
@@ -141,11 +139,11 @@ describe('servers in any language', () => {
     expect(pids.filter(isAlive)).toEqual([]);
     await cluster.faults.restart(['n1']);
     expect((await invoke(cluster, 'read')).value).toMatchObject({ starts: 2 });
-    expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toMatch(/goodbye\n--- ended with exit code 0/);
+    expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toMatch(/goodbye\n--- exited with code 0/);
     expect(crashes).toEqual([]);
   });
 
-  test('an operation may have happened if its node died later, or if its client knows other nodes', async () => {
+  test('an operation is indeterminate if its node died during it, or if its client knows other nodes', async () => {
     const everywhere: OpenClient = ({ nodes }) => ({
       async write() {
         for (const { address } of nodes) await fetch(`http://${address}`);
@@ -172,7 +170,7 @@ describe('servers in any language', () => {
     }
   });
 
-  test("an operation that times out is info, or fail if it is a read, and only an info closes its process's client", async () => {
+  test("a timeout is info for a write and fail for a read, and only info closes the process's client", async () => {
     const opened: number[] = [];
     const closed: number[] = [];
     const aborted: string[] = [];
@@ -214,7 +212,7 @@ describe('servers in any language', () => {
       text: 'just a text',
     };
     const throwing: OpenClient = () => ({
-      // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- some drivers do that
+      // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- some drivers reject with strings
       write: (key) => Promise.reject(errors[key]),
     });
     const cluster = create(throwing, {}, ['n1']);
@@ -241,68 +239,68 @@ describe('servers in any language', () => {
       /read returned undefined\. Return the value, or null/,
     ],
     [
-      'what JSON cannot say',
+      'a value that is not JSON',
       () => ({ read: () => new Map() }),
-      /returned an object of the class Map\. Return what JSON/,
+      /returned an instance of Map\. Return a JSON value/,
     ],
-    ['a number that is none', () => ({ read: () => NaN }), /read returned a number/],
-    ['a function that is missing', () => ({ write: () => 1 }), /has no function read; it has write/],
-  ])('%s ends the run with an error that shows the right way', async (_, client, message) => {
+    ['NaN', () => ({ read: () => NaN }), /read returned a number/],
+    ['a missing function', () => ({ write: () => 1 }), /has no function read\. Available: write/],
+  ])('%s fails the run with a helpful error', async (_, client, message) => {
     const cluster = create(client, {}, ['n1']);
     await cluster.start();
     await expect(cluster.run(() => void invoke(cluster, 'read'))).rejects.toThrow(message);
   });
 
-  test('a server that ends by itself is reported as crashed, with its exit code', async () => {
+  test('a server that exits unexpectedly is reported as crashed, with its exit code', async () => {
     const cluster = create();
     const crashes: string[] = [];
-    cluster.onCrash((node, why) => crashes.push(`${node}: ${why}`));
+    cluster.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
     await cluster.start();
     await invoke(cluster, 'write', 'exit');
-    await expect.poll(() => crashes).toEqual(['n1: it ended with exit code 3']);
+    await expect.poll(() => crashes).toEqual(['n1: it exited with code 3']);
   });
 });
 
 describe('a server that does not start', () => {
-  test('a cluster starts when its nodes have joined, and names those that do not join again', async () => {
+  test('start waits for all nodes to join, and untilJoined names those that have not', async () => {
     const joined = new Set(['n1']);
-    const asked: string[] = [];
+    const checked: string[] = [];
     const silent = create(http, { joinTimeoutMs: 100, joined: () => new Promise(() => {}) }, ['n1']);
-    await expect(silent.start()).rejects.toThrow('Node n1 did not work together');
+    await expect(silent.start()).rejects.toThrow('Node n1 did not join the cluster');
 
     const definition = {
       joinTimeoutMs: 300,
       joined({ id }: ServerContext) {
-        asked.push(id);
-        if (asked.length === 3) joined.add('n2');
-        return joined.has(id) || Promise.reject(new Error('It cannot be asked.'));
+        checked.push(id);
+        if (checked.length === 3) joined.add('n2');
+        return joined.has(id) || Promise.reject(new Error('The check failed.'));
       },
     };
     const cluster = create(http, definition);
     await cluster.start();
-    expect(asked).toEqual(['n1', 'n2', 'n1', 'n2']);
+    expect(checked).toEqual(['n1', 'n2', 'n1', 'n2']);
     expect(await cluster.untilJoined?.()).toEqual([]);
     joined.delete('n1');
-    const why = 'did not work together with the others within 0.3 s (It cannot be asked.)';
-    expect(await cluster.untilJoined?.()).toEqual([{ node: 'n1', why }]);
+    const reason = 'did not join the cluster within 0.3 s (The check failed.)';
+    expect(await cluster.untilJoined?.()).toEqual([{ node: 'n1', reason }]);
     await cluster.stop();
 
     await expect(create(http, definition).start()).rejects.toThrow(
-      /^Node n1 did not work together[^]*here I am/,
+      /^Node n1 did not join the cluster[^]*here I am/,
     );
     expect(processTable().filter(({ command: words }) => words.includes(dir))).toEqual([]);
   });
 
   test.each<[string, Partial<ServerDefinition>, RegExp]>([
     [
-      'ends',
+      'exits',
       { command: () => ['sh', '-c', 'echo no such table >&2; exit 4'] },
-      /Node n1 did not start: it ended with exit code 4\.\nThe command, in .*: sh -c "echo [^]*no such table/,
+      /Node n1 did not start: it exited with code 4\.\nCommand \(in .*\): sh -c "echo [^]*no such table/,
     ],
     [
-      'has its command in one word',
+      'has its whole command in one string',
       { command: () => ['python3 notes.py', 1] },
-      /\(Program and arguments are words of their own: \['python3', 'notes\.py', …\]\)\.\nThe command, in .*: "python3 notes.py" 1\n/,
+      /\(Pass the program and each argument separately: \['python3', 'notes\.py', …\]\)\.\nCommand \(in .*\): "python3 notes.py" 1\n/,
     ],
     ...[(): unknown => 'python3 notes.py', () => undefined, () => [], () => ['sh', undefined]].map(
       (command): [string, Partial<ServerDefinition>, RegExp] => [
@@ -312,7 +310,7 @@ describe('a server that does not start', () => {
       ],
     ),
     [
-      'has an installation that is no list',
+      'has an install command that is not an array',
       { install: 'npm ci' as unknown as string[] },
       /A server's command must be an array .* but it is "npm ci"\./,
     ],
@@ -320,9 +318,9 @@ describe('a server that does not start', () => {
     [
       'does not listen',
       { command: () => ['sleep', '60'], startTimeoutMs: 300 },
-      /did not serve within 300 ms/,
+      /was not ready within 300 ms/,
     ],
-    ['is never ready', { ready: () => false, startTimeoutMs: 1_500 }, /did not serve within 1500 ms/],
+    ['is never ready', { ready: () => false, startTimeoutMs: 1_500 }, /was not ready within 1500 ms/],
     [
       'cannot be installed',
       { install: ['sh', '-c', 'echo no network; exit 1'] },
@@ -335,7 +333,7 @@ describe('a server that does not start', () => {
   });
 });
 
-test('no server and no child of one outlives a killed controller, not even a paused one', async () => {
+test('no server or child outlives a killed controller, not even a paused one', async () => {
   const module = (name: string): string =>
     JSON.stringify(pathToFileURL(join(dist, 'src', 'cluster', 'servers', name)).href);
   writeFileSync(

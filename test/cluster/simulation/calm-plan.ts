@@ -1,6 +1,6 @@
 import type { SimulationPlan } from '../../../src/cluster/simulation/simulation.js';
 
-/** A plan with three nodes, no faults and a network that loses nothing, for tests of the simulation. */
+/** A plan with three nodes, no faults and a reliable network. */
 export const calmPlan: SimulationPlan = {
   seed: 'a seed',
   nodes: ['n1', 'n2', 'n3'],

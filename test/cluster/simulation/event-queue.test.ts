@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   EventQueue,
-  MAX_PASSED,
+  MAX_SCAN,
   type Scheduled,
-  STRETCH_NS,
-  STRETCHES,
+  SLOT_NS,
+  SLOTS,
 } from '../../../src/cluster/simulation/event-queue.js';
 
 interface Event extends Scheduled<Event> {
@@ -14,26 +14,26 @@ interface Event extends Scheduled<Event> {
   action: true | undefined;
 }
 
-/** Delays within the present slot, within the timing wheel, and beyond it. Some are equal. */
+/** Delays within the current slot, within the wheel, and beyond it, with some ties. */
 const delay = fc.oneof(
   fc.nat({ max: 20 }),
-  fc.nat({ max: 20 }).map((count) => (count * STRETCH_NS) / 4),
-  fc.nat({ max: 6 }).map((count) => (STRETCHES + count - 3) * STRETCH_NS),
+  fc.nat({ max: 20 }).map((count) => (count * SLOT_NS) / 4),
+  fc.nat({ max: 6 }).map((count) => (SLOTS + count - 3) * SLOT_NS),
 );
 
-/** A step with the queue: adds an event after a delay, or a crowd of them within a slot; cancels one, or removes some. */
+/** One step: pushes an event or a burst of them in one slot, cancels one, or pops some. */
 const step = fc.oneof(
-  fc.record({ push: delay.map((one) => [one]) }),
+  fc.record({ push: delay.map((offset) => [offset]) }),
   fc.record({
     push: fc
-      .tuple(delay, fc.array(fc.nat({ max: 50 }), { minLength: MAX_PASSED, maxLength: 2 * MAX_PASSED }))
-      .map(([first, more]) => more.map((one) => first + one)),
+      .tuple(delay, fc.array(fc.nat({ max: 50 }), { minLength: MAX_SCAN, maxLength: 2 * MAX_SCAN }))
+      .map(([first, more]) => more.map((offset) => first + offset)),
   }),
-  fc.record({ callOff: fc.nat({ max: 20 }) }),
+  fc.record({ cancel: fc.nat({ max: 20 }) }),
   { arbitrary: fc.nat({ max: 30 }).map((count) => ({ pop: count })), weight: 2 },
 );
 
-test('the queue returns events by time, then by order of scheduling, and may leave out cancelled ones', () => {
+test('the queue returns events by time and then by sequence number, and may omit canceled ones', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const queue = new EventQueue<Event>();
@@ -49,8 +49,8 @@ test('the queue returns events by time, then by order of scheduling, and may lea
       let sequence = 0;
       for (const step of steps) {
         if ('pop' in step) for (let left = step.pop; left > 0; left--) pop();
-        else if ('callOff' in step) {
-          const [event] = waiting.splice(step.callOff, 1);
+        else if ('cancel' in step) {
+          const [event] = waiting.splice(step.cancel, 1);
           if (event) event.action = undefined;
         } else {
           for (const after of step.push) {

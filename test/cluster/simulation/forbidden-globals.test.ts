@@ -35,7 +35,7 @@ test.each(Object.entries(attempts))('%s throws during the action and works after
 test('withForbiddenGlobals restores the globals if the action throws', () => {
   expect(() =>
     withForbiddenGlobals(() => {
-      throw new RangeError('of its own');
+      throw new RangeError('unrelated');
     }),
   ).toThrow(RangeError);
   expect(Date.now()).toBeGreaterThan(0);
@@ -73,7 +73,7 @@ test.each(Object.entries(deferrals))('%s is an error that names the call site', 
   expect(withForbiddenGlobals(() => 'unaffected')).toBe('unaffected');
 });
 
-test('code that runs to its end is allowed: an async function without await, and writing to a stream', () => {
+test('synchronous code is allowed, including an async function without await and a write to a stream', () => {
   const calls: string[] = [];
   const stream = new Writable({ write: (chunk: Buffer, _, done) => (calls.push(chunk.toString()), done()) });
   withForbiddenGlobals(() => {

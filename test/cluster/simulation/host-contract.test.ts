@@ -2,14 +2,14 @@ import type { StartReplica } from '../../../src/api/host.js';
 import { Simulation } from '../../../src/cluster/simulation/simulation.js';
 import { hostContract, type HostLab } from '../replica/host-contract.js';
 
-const UNREASONABLE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 async function createLab(): Promise<HostLab> {
   let start: StartReplica = () => ({ receive: () => {} });
   let simulation: Simulation | undefined;
   return {
-    boot: async (given) => {
-      start = given;
+    boot: async (replica) => {
+      start = replica;
       if (simulation) {
         await simulation.faults.restart(['n1']);
         return;
@@ -42,12 +42,12 @@ async function createLab(): Promise<HostLab> {
     until: async (condition) => {
       await simulation?.run((finish) => {
         let waited = 0;
-        const look = (): void => {
+        const poll = (): void => {
           if (condition()) finish();
-          else if (++waited > UNREASONABLE_MS) throw new Error('what was waited for did not happen');
-          else simulation?.after(1, look);
+          else if (++waited > TIMEOUT_MS) throw new Error('timed out waiting for the condition');
+          else simulation?.after(1, poll);
         };
-        look();
+        poll();
       });
     },
     close: async () => {

@@ -6,7 +6,7 @@ import { calmPlan } from './calm-plan.js';
 
 const plan: SimulationPlan = { ...calmPlan, seed: 'messages' };
 
-/** Stores a client's entry on disk, then answers and sends copies to the other nodes, which reveal them. */
+/** Stores a client's entry on disk, responds, and replicates it to the other nodes, which record it. */
 const store: StartReplica = (host) => ({
   receive(from, body) {
     if (body.type === 'store') {
@@ -63,7 +63,7 @@ async function trace({ type = 'store', over = {}, wanted = {}, before, after }: 
 }
 
 describe('messages of an operation', () => {
-  test("the trace has an operation's request, the messages sent for it until the answer, also after a sync, and the reply", async () => {
+  test("the trace has an operation's request, the messages that it causes even across an fsync, and the reply", async () => {
     const { lines, messages } = await trace();
     expect(lines).toEqual([
       'request c0→n1 store',
@@ -77,7 +77,7 @@ describe('messages of an operation', () => {
     }
   });
 
-  test('the trace has the key of each message, or of the one that it answers', async () => {
+  test('the trace has the key of each message, or of the request that it responds to', async () => {
     const { messages } = await trace({ wanted: { wantsArrival: () => true } });
     expect(messages.map(({ type, key }) => [type, key])).toEqual([
       ['store', undefined],
@@ -91,12 +91,12 @@ describe('messages of an operation', () => {
     expect((await trace({ wanted: { operationOf: () => undefined } })).lines).toEqual([]);
   });
 
-  test('the trace leaves out messages sent after the request timed out, except a late reply', async () => {
+  test('the trace omits messages sent after the request timed out, except for a late reply', async () => {
     const { lines } = await trace({ wanted: { operationOf: (_, now) => ({ index: 7, until: now }) } });
     expect(lines).toEqual(['request c0→n1 store', 'reply n1→c0 store_ok']);
   });
 
-  test("the trace has messages that an operation's timer sends, but no message that brought the timer's own writes", async () => {
+  test("messages that an operation's timer sends are traced, but the timer's own writes are attributed to no message", async () => {
     const { lines } = await trace({ type: 'later', wanted: { wantsArrival: () => true } });
     expect(lines).toEqual(['request c0→n1 later', 'message n1→n3 copy brings', 'reply n1→c0 later_ok']);
   });
@@ -113,7 +113,7 @@ describe('messages of an operation', () => {
   });
 });
 
-describe('messages that bring a write to a replica', () => {
+describe('messages that deliver a write to a replica', () => {
   test("the trace has a wanted write's message, even if it belongs to no wanted operation", async () => {
     const { lines } = await trace({
       wanted: { operationOf: () => undefined, wantsArrival: (node) => node === 'n3' },
@@ -122,8 +122,8 @@ describe('messages that bring a write to a replica', () => {
   });
 });
 
-describe('the reason of a lost message', () => {
-  test('is a cut link', async () => {
+describe('the reason for a lost message', () => {
+  test('is a partition', async () => {
     const { lines, messages } = await trace({
       before: ({ faults }) => void faults.partition([['n1', 'n3']]),
     });
@@ -132,7 +132,7 @@ describe('the reason of a lost message', () => {
     expect(messages.find(({ lost }) => lost)?.arrivedAt).toBeDefined();
   });
 
-  test("is the network's loss", async () => {
+  test('is random loss', async () => {
     const { lines } = await trace({ over: { network: { ...plan.network, loss: 1 } } });
     expect(lines).toEqual([
       'request c0→n1 store',
@@ -142,7 +142,7 @@ describe('the reason of a lost message', () => {
     ]);
   });
 
-  test('is damage on the way', async () => {
+  test('is corruption', async () => {
     const { lines } = await trace({
       before: ({ faults }) => void faults.impair([['n1', 'n2']], { corruption: 1 }),
     });
@@ -166,7 +166,7 @@ test('a message held by a clogged link arrives when the link is released', async
   expect(held?.arrivedAt).toBe(100e6);
 });
 
-test('a message that is still under way has no arrival and is not lost', async () => {
+test('a message in flight has no arrival time and is not lost', async () => {
   const { messages } = await trace({
     before: ({ faults }) => void faults.impair([['n1', 'n2']], { clogged: 'at-once' }),
   });
@@ -213,12 +213,12 @@ describe('a node that is paused, slow or killed', () => {
       wanted: { wantsArrival: () => true },
       before: ({ faults }) => void faults.machines?.slow(['n2'], 40),
     });
-    const heard = (all: typeof messages) => all.find(({ to }) => to === 'n2')?.arrivedAt ?? NaN;
+    const arrivalAtN2 = (all: typeof messages) => all.find(({ to }) => to === 'n2')?.arrivedAt ?? NaN;
     expect(lines).toContain('message n1→n2 copy brings');
-    expect(heard(messages) - heard(calm.messages)).toBe(40e6);
+    expect(arrivalAtN2(messages) - arrivalAtN2(calm.messages)).toBe(40e6);
   });
 
-  test('a node killed during a pause never received the messages that waited', async () => {
+  test('a node that is killed while paused never received its queued messages', async () => {
     const { messages } = await trace({
       before: ({ faults }) => void faults.pause(['n2']),
       after: ({ faults }) => void faults.kill(['n2'], 'kept'),
@@ -233,7 +233,7 @@ describe('a lost request', () => {
     expect(lines).toEqual(['request c0→n1 store down']);
   });
 
-  test('the trace has a request to a node that was restarted while it was under way', async () => {
+  test('the trace has a request whose node restarted while it was in flight', async () => {
     const { lines } = await trace({
       after: () => {},
       before: (simulation) => {

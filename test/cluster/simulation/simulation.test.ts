@@ -6,16 +6,16 @@ import { calmPlan } from './calm-plan.js';
 
 const plan = calmPlan;
 
-/** Answers clients, and forwards their texts to every other node. */
+/** Responds to clients, and forwards their strings to all other nodes. */
 const gossip: StartReplica = (host) => {
   const heard: string[] = [];
   return {
     receive(from, body) {
-      if (body.type === 'tell') {
+      if (body.type === 'broadcast') {
         for (const node of host.nodes)
-          if (node !== host.id) host.send(node, { type: 'told', text: body['text'] });
-        host.send(from, { type: 'tell_ok', in_reply_to: body.msg_id });
-      } else if (body.type === 'told') {
+          if (node !== host.id) host.send(node, { type: 'gossip', text: body['text'] });
+        host.send(from, { type: 'broadcast_ok', in_reply_to: body.msg_id });
+      } else if (body.type === 'gossip') {
         heard.push(`${from}:${body['text'] as string}`);
       } else if (body.type === 'clock') {
         host.send(from, {
@@ -49,23 +49,23 @@ async function play<T>(simulation: Simulation, script: (finish: (result: T) => v
   return result as T;
 }
 
-const heardBy = (simulation: Simulation, node: string) =>
+const receivedBy = (simulation: Simulation, node: string) =>
   play<RequestResult>(simulation, (finish) =>
     simulation.request('c', node, { type: 'heard?' }, 1000, finish),
   ).then((result) => (result.kind === 'reply' ? result.body['heard'] : result.kind));
 
-const tell = (simulation: Simulation, node: string, text: string) =>
+const broadcast = (simulation: Simulation, node: string, text: string) =>
   play<RequestResult>(simulation, (finish) =>
-    simulation.request('c', node, { type: 'tell', text }, 1000, finish),
+    simulation.request('c', node, { type: 'broadcast', text }, 1000, finish),
   );
 
 const wait = (simulation: Simulation, ms: number) =>
   play<void>(simulation, (finish) => void simulation.after(ms, () => finish()));
 
 describe('requests', () => {
-  test('a request is answered after some virtual time', async () => {
+  test('a request gets a response after some virtual time', async () => {
     const simulation = started();
-    expect((await tell(simulation, 'n1', 'hello')).kind).toBe('reply');
+    expect((await broadcast(simulation, 'n1', 'hello')).kind).toBe('reply');
     expect(simulation.now()).toBeGreaterThan(2e6);
     expect(simulation.now()).toBeLessThan(7e6);
   });
@@ -73,52 +73,56 @@ describe('requests', () => {
   test('a request to a dead node is refused', async () => {
     const simulation = started();
     void simulation.faults.kill(['n1'], 'kept');
-    expect((await tell(simulation, 'n1', 'hello')).kind).toBe('refused');
+    expect((await broadcast(simulation, 'n1', 'hello')).kind).toBe('refused');
   });
 
-  test('a request is reset if its node dies meanwhile', async () => {
+  test('a request is reset if its node dies in the meantime', async () => {
     const simulation = started();
     const result = await play<RequestResult>(simulation, (finish) => {
-      simulation.request('c', 'n1', { type: 'tell', text: 'x' }, 1000, finish);
+      simulation.request('c', 'n1', { type: 'broadcast', text: 'x' }, 1000, finish);
       void simulation.faults.kill(['n1'], 'kept');
     });
     expect(result.kind).toBe('reset');
   });
 
-  test('a request to a paused node times out, and its late answer is ignored', async () => {
+  test('a request to a paused node times out, and its late response is ignored', async () => {
     const simulation = started();
     void simulation.faults.pause(['n1']);
     const results: string[] = [];
     await play<void>(simulation, (finish) => {
-      simulation.request('c', 'n1', { type: 'tell', text: 'x' }, 50, (result) => results.push(result.kind));
+      simulation.request('c', 'n1', { type: 'broadcast', text: 'x' }, 50, (result) =>
+        results.push(result.kind),
+      );
       simulation.after(100, () => void simulation.faults.resume(['n1']));
       simulation.after(200, () => finish());
     });
     expect(results).toEqual(['timeout']);
-    expect(await heardBy(simulation, 'n2')).toEqual(['n1:x']);
+    expect(await receivedBy(simulation, 'n2')).toEqual(['n1:x']);
   });
 
   test('a request to an unknown node throws an error that lists the nodes', async () => {
-    await expect(tell(started(), 'n9', 'x')).rejects.toThrow('There is no node n9. Nodes: n1, n2, n3.');
+    await expect(broadcast(started(), 'n9', 'x')).rejects.toThrow(
+      'Unknown node "n9". Available nodes: n1, n2, n3.',
+    );
   });
 });
 
 describe('partitions', () => {
-  test('a partition cuts exactly the directed links that it names', async () => {
+  test('a partition blocks exactly the directed links that it names', async () => {
     const simulation = started();
     void simulation.faults.partition([['n1', 'n2']]);
-    await tell(simulation, 'n1', 'from 1');
-    await tell(simulation, 'n2', 'from 2');
+    await broadcast(simulation, 'n1', 'from 1');
+    await broadcast(simulation, 'n2', 'from 2');
     await wait(simulation, 100);
-    expect(await heardBy(simulation, 'n1')).toEqual(['n2:from 2']);
-    expect(await heardBy(simulation, 'n2')).toEqual([]);
-    expect(new Set((await heardBy(simulation, 'n3')) as string[])).toEqual(
+    expect(await receivedBy(simulation, 'n1')).toEqual(['n2:from 2']);
+    expect(await receivedBy(simulation, 'n2')).toEqual([]);
+    expect(new Set((await receivedBy(simulation, 'n3')) as string[])).toEqual(
       new Set(['n1:from 1', 'n2:from 2']),
     );
     void simulation.faults.heal([['n1', 'n2']]);
-    await tell(simulation, 'n1', 'again');
+    await broadcast(simulation, 'n1', 'again');
     await wait(simulation, 100);
-    expect(await heardBy(simulation, 'n2')).toEqual(['n1:again']);
+    expect(await receivedBy(simulation, 'n2')).toEqual(['n1:again']);
   });
 });
 
@@ -152,13 +156,13 @@ describe('clocks', () => {
 describe('an unreliable network', () => {
   test('a network loses all messages at a loss of 1, and duplicates all at a duplication of 1', async () => {
     const lossy = started({ network: { ...plan.network, loss: 1 } });
-    await tell(lossy, 'n1', 'x');
+    await broadcast(lossy, 'n1', 'x');
     await wait(lossy, 100);
-    expect(await heardBy(lossy, 'n2')).toEqual([]);
+    expect(await receivedBy(lossy, 'n2')).toEqual([]);
     const doubling = started({ network: { ...plan.network, duplication: 1 } });
-    await tell(doubling, 'n1', 'x');
+    await broadcast(doubling, 'n1', 'x');
     await wait(doubling, 100);
-    expect(await heardBy(doubling, 'n2')).toEqual(['n1:x', 'n1:x']);
+    expect(await receivedBy(doubling, 'n2')).toEqual(['n1:x', 'n1:x']);
   });
 
   test('a link keeps the order of messages unless the network may reorder them', async () => {
@@ -166,7 +170,7 @@ describe('an unreliable network', () => {
     const orderWith = async (reordering: boolean) => {
       const chatter: StartReplica = (host) => {
         const replica = gossip(host, {});
-        if (host.id === 'n1') for (const text of texts) host.send('n2', { type: 'told', text });
+        if (host.id === 'n1') for (const text of texts) host.send('n2', { type: 'gossip', text });
         return replica;
       };
       const simulation = started(
@@ -174,7 +178,7 @@ describe('an unreliable network', () => {
         chatter,
       );
       await wait(simulation, 1_000);
-      return heardBy(simulation, 'n2');
+      return receivedBy(simulation, 'n2');
     };
     expect(await orderWith(false)).toEqual(texts.map((text) => `n1:${text}`));
     expect(await orderWith(true)).not.toEqual(texts.map((text) => `n1:${text}`));
@@ -182,14 +186,14 @@ describe('an unreliable network', () => {
 });
 
 /**
- * Makes n1 crash with a request, and returns the reason. Checks that its connection is reset and that nothing else
+ * Crashes n1 with a request and returns the reason. Checks that its connection is reset and that no other node
  * crashes.
  */
 async function crashOf(simulation: Simulation): Promise<string> {
   const crashes: string[] = [];
-  simulation.onCrash((node, why) => crashes.push(`${node}: ${why}`));
-  expect(await tell(simulation, 'n1', 'x')).toEqual({ kind: 'reset' });
-  expect(await tell(simulation, 'n1', 'x')).toEqual({ kind: 'refused' });
+  simulation.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
+  expect(await broadcast(simulation, 'n1', 'x')).toEqual({ kind: 'reset' });
+  expect(await broadcast(simulation, 'n1', 'x')).toEqual({ kind: 'refused' });
   expect(crashes).toHaveLength(1);
   return crashes[0] as string;
 }
@@ -198,12 +202,12 @@ describe('replicas', () => {
   test('a replica that uses a source of nondeterminism stops the run with an error that names the replacement', async () => {
     const cheat: StartReplica = () => ({ receive: () => void Date.now() });
     const simulation = started({}, cheat);
-    await expect(tell(simulation, 'n1', 'x')).rejects.toThrow(
+    await expect(broadcast(simulation, 'n1', 'x')).rejects.toThrow(
       /^Date is not available.*host\.clock\.wall\(\)/,
     );
   });
 
-  test('a replica that changes a message fails if messages are frozen', async () => {
+  test('a replica that mutates a message fails if messages are frozen', async () => {
     const meddler: StartReplica = () => ({
       receive: (_from, body) => {
         (body as unknown as { text: string }).text = 'changed';
@@ -214,7 +218,7 @@ describe('replicas', () => {
     expect(await crashOf(simulation)).toMatch(/^n1: Cannot assign to read only property/);
   });
 
-  test('the timers and syncs of a killed replica never call back', async () => {
+  test('the timers and fsyncs of a killed replica never call back', async () => {
     const seen: string[] = [];
     const start: StartReplica = (host) => {
       host.after(10, () => seen.push(`timer ${host.clock.monotonic()}`));

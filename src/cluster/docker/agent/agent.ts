@@ -1,136 +1,87 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+// The agent: the main process of a node's container, which executes the controller's calls there.
+//
+// The server is the agent's child, so it can be killed and restarted while the container keeps its address, packet
+// filters and files. A call takes milliseconds, where `docker exec` takes about a hundred. The agent exits when its
+// standard input closes, which ends the container. It runs without node_modules, so it must not import packages.
+//
+// Reading order: protocol.ts, this file, server-process.ts, then network.ts, disk.ts and clock.ts for the faults.
+//
+// Usage: node agent.js <directory> [faulty-disk]
+
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { deflate, inflate } from './balloon.js';
-import { dropPackets } from './drop-rules.js';
-import type { AgentLine, AgentRequest, NumberedRequest } from './protocol.js';
-import { LatePackets } from './late-packets.js';
-import { FaultyDisk } from './faulty-disk.js';
+import { connectionError } from '../../real/probes.js';
+import { SkewedClock } from './clock.js';
+import { ContainerDisk } from './disk.js';
+import { dropPackets, PacketDelayer } from './network.js';
+import type { AgentLine, AgentMethods, AgentRequest } from './protocol.js';
 import { ServerProcess } from './server-process.js';
-import { allListen } from './all-listen.js';
 
-// The agent: the first process of a node's container, which carries out the controller's requests there. The node's
-// server is its child, so that it can be killed and restarted while address, packet filters and files stay. The agent
-// injects faults within milliseconds, where an exec through the engine takes a hundred. It ends when the controller
-// ends, and the container with it.
-//
-// Usage: node agent.js <folder for its files> [faulty-disk]
+type Handlers = {
+  [Name in keyof AgentMethods]: (
+    ...args: Parameters<AgentMethods[Name]>
+  ) => ReturnType<AgentMethods[Name]> | Promise<ReturnType<AgentMethods[Name]>>;
+};
 
-const [dir, disks] = process.argv.slice(2);
-if (dir === undefined) throw new Error('usage: agent.js <folder> [faulty-disk]');
-const disk = join(dir, 'disk');
-const balloon = join(disk, 'balloon');
-const data = join(disk, 'data');
-/** The copy is not on the node's disk, which may be full. */
-const copy = join(dir, 'copy');
-mkdirSync(data, { recursive: true });
+const CONNECT_TIMEOUT_MS = 1_000;
 
-/** Removes all that is in a folder, which may be one where a disk is mounted. */
-function empty(folder: string): void {
-  mkdirSync(folder, { recursive: true });
-  for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
-}
+const [dir, diskKind] = process.argv.slice(2);
+if (dir === undefined) throw new Error('usage: agent.js <directory> [faulty-disk]');
 
-async function mountFaultyDisk(): Promise<FaultyDisk> {
-  const backing = join(disk, 'backing');
-  mkdirSync(backing);
-  return FaultyDisk.mount(backing, data);
-}
-const faultyDisk = disks === 'faulty-disk' ? await mountFaultyDisk() : undefined;
+const send = (line: AgentLine): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
+const disk = await ContainerDisk.create(dir, diskKind === 'faulty-disk');
+const clock = new SkewedClock(join(dir, 'clock'));
+const delayer = new PacketDelayer();
+const server = new ServerProcess(clock.environment, (code, signal) => send({ event: 'exit', code, signal }));
 
-function say(line: AgentLine): void {
-  process.stdout.write(JSON.stringify(line) + '\n');
-}
+const handlers: Handlers = {
+  async start(command) {
+    if (command.config)
+      writeFileSync(join(dir, 'config.json'), `${JSON.stringify(command.config, null, 2)}\n`);
+    if (!server.isRunning) await disk.reopen();
+    return server.start(command);
+  },
+  async isListening(host, ports) {
+    const errors = await Promise.all(
+      ports.map((port) => connectionError({ host, port }, CONNECT_TIMEOUT_MS)),
+    );
+    return errors.every((error) => error === undefined);
+  },
+  shutDown: () => server.shutDown(),
+  kill: () => server.kill(),
+  signal: (signal) => server.signal(signal),
+  setDrops: dropPackets,
+  setDelays: (delays) => delayer.set(delays),
+  setClock: (setting) => clock.set(setting),
+  failDisk: (failure) => disk.fail(failure),
+  async healDisk() {
+    // The controller must learn of an exit that the disk caused before it learns that the disk has healed.
+    await server.untilExitReported();
+    await disk.heal();
+  },
+  slowDisk: (syncMs) => disk.slow(syncMs),
+  losePower: () => disk.losePower(),
+  flushDisk: () => disk.flush(),
+  wipeDisk: () => disk.wipe(),
+  backUpDisk: () => disk.backUp(),
+  restoreDisk: () => disk.restore(),
+};
 
-const server = new ServerProcess({
-  clockFile: join(dir, 'clock'),
-  onExit: (pid, code, signal) => say({ event: 'exit', pid, code, signal }),
-});
-
-const latePackets = new LatePackets();
-
-async function carryOut(request: AgentRequest): Promise<unknown> {
-  switch (request.do) {
-    case 'start': {
-      const { config } = request.program;
-      if (config) writeFileSync(join(dir as string, 'config.json'), JSON.stringify(config, null, 2) + '\n');
-      if (!server.isRunning) await faultyDisk?.reopen();
-      return { pid: await server.start(request.program) };
-    }
-    case 'try':
-      return allListen(request.host, request.ports);
-    case 'shut-down':
-      server.shutDown();
-      return null;
-    case 'kill':
-      await server.kill();
-      return null;
-    case 'lose-unsynced':
-      return faultyDisk?.losePower();
-    case 'settle':
-      return faultyDisk?.settle();
-    case 'pause':
-      return server.signal('SIGSTOP');
-    case 'resume':
-      return server.signal('SIGCONT');
-    case 'drop':
-      dropPackets(request.drops);
-      return null;
-    case 'delay':
-      await latePackets.set(request.sources);
-      return null;
-    case 'fail-disk':
-      if (faultyDisk) await faultyDisk.fail(request.how);
-      else if (request.how === 'full') inflate(balloon);
-      else throw new Error('This disk can be full, and nothing else.');
-      return null;
-    case 'mend-disk':
-      // The controller has to know first which servers ended because of their disk.
-      await server.endReported();
-      await faultyDisk?.fail(undefined);
-      deflate(balloon);
-      return null;
-    case 'slow-disk':
-      await faultyDisk?.slow(request.syncMs);
-      return null;
-    case 'wipe':
-      empty(data);
-      return null;
-    case 'copy':
-      empty(copy);
-      cpSync(data, copy, { recursive: true });
-      return null;
-    case 'put-back':
-      if (!existsSync(copy)) throw new Error('The disk was never copied.');
-      empty(data);
-      cpSync(copy, data, { recursive: true });
-      return null;
-    case 'clock':
-      server.setClock(request.setting);
-      return null;
+async function handle({ id, method, args }: AgentRequest): Promise<void> {
+  try {
+    send({ id, result: await (handlers[method] as (...args: readonly unknown[]) => unknown)(...args) });
+  } catch (error) {
+    send({ id, error: (error as Error).message });
   }
 }
 
-/** End of the last request. Requests are carried out one after the other, although some take time. */
-let last = Promise.resolve();
-
+let queue = Promise.resolve();
 createInterface({ input: process.stdin })
-  .on('line', (line) => {
-    const { id, ...request } = JSON.parse(line) as NumberedRequest;
-    last = last.then(async () => {
-      try {
-        say({ id, result: await carryOut(request) });
-      } catch (error) {
-        say({ id, error: (error as Error).message });
-      }
-    });
-  })
-  // The controller has ended. The container ends with its first process, and so does the server.
+  .on('line', (line) => void (queue = queue.then(() => handle(JSON.parse(line) as AgentRequest))))
   .on('close', () => process.exit(0));
-
-// The kernel installs no default signal handlers for the first process of a container.
+// PID 1 has no default signal handlers.
 process.on('SIGTERM', () => process.exit(0));
-// The controller has ended, as the end of standard input also shows.
 process.stdout.on('error', () => process.exit(0));
 
-say({ event: 'hello', node: process.version });
+send({ event: 'hello' });

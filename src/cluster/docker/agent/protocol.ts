@@ -1,109 +1,83 @@
-import type { ClockSetting, DiskFailure } from '../../../api/cluster.js';
-import type { LinkLatency } from '../../link-latency.js';
+// The protocol between the controller and a container's agent: remote calls as newline-delimited JSON on the agent's
+// standard input and output. Calls are executed one at a time, in order.
 
-/** The packets that a container drops. Addresses are IPv4. */
+import type { ClockSetting, DiskFailure } from '../../../api/cluster.js';
+import type { LinkLatency } from '../../real/latency.js';
+
+/** The incoming packets that a container drops, by IPv4 source address. */
 export interface Drops {
-  /** Addresses from which all packets are dropped. */
+  /** The sources whose packets are all dropped. */
   readonly sources: readonly string[];
-  /** Addresses from which a share of the packets, in (0, 1], is dropped. */
-  readonly lossy: readonly (readonly [source: string, share: number])[];
-  /**
-   * Clients' requests to these ports, or answers from them, that are dropped. All addresses except those of the peers
-   * belong to clients.
-   */
+  /** The sources for which a fraction in (0, 1] of the packets is dropped. */
+  readonly lossy: readonly (readonly [source: string, fraction: number])[];
+  /** Client traffic on these ports to drop. Any address that is not a peer's belongs to a client. */
   readonly clients?: {
     readonly ports: readonly number[];
     readonly peers: readonly string[];
     readonly requests: boolean;
-    readonly answers: boolean;
+    readonly responses: boolean;
   };
 }
 
-/** IPv4 addresses whose packets arrive late, each with the time that they take. */
-export type LateSources = readonly (readonly [source: string, latency: LinkLatency])[];
+/** The IPv4 sources whose packets are delayed. */
+export type Delays = readonly (readonly [source: string, latency: LinkLatency])[];
 
-/** A container's server as a program with its environment. */
-export interface Program {
-  /** The program and its arguments. */
-  readonly words: readonly string[];
-  /** Environment variables beside those of the container. */
+/** How to run a container's server. */
+export interface ServerCommand {
+  readonly argv: readonly string[];
+  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** Signal that tells the program to end. Default: SIGTERM. */
-  readonly stopSignal?: NodeJS.Signals;
-  /** Written to `config.json` in the agent's folder before each start. */
+  /** The signal for a graceful shutdown. Default: SIGTERM. */
+  readonly stopSignal?: NodeJS.Signals | undefined;
+  /** Written to `config.json` in the agent's directory before each start. */
   readonly config?: object;
-  /** True to begin each line of the output with the milliseconds since the start, as replicas do. */
-  readonly stamps?: boolean;
+  /** Whether to prefix each line of output with the milliseconds since the start. */
+  readonly addsTimestamps?: boolean;
 }
 
-/**
- * A request of the controller to a container's agent. Requests and answers are newline-delimited JSON on the agent's
- * standard input and output. Requests are carried out in the order in which they come.
- */
-export type AgentRequest =
-  /** Starts the server unless it runs. The answer has its process id, and comes before the server is ready. */
-  | { readonly do: 'start'; readonly program: Program }
-  /** Checks whether all of these ports accept connections at this address. */
-  | { readonly do: 'try'; readonly host: string; readonly ports: readonly number[] }
-  /** Tells the server to end. The answer comes at once. */
-  | { readonly do: 'shut-down' }
-  /** Kills the server and its child processes with SIGKILL. The answer comes when it is gone. */
-  | { readonly do: 'kill' }
-  /**
-   * Takes back what the server, which has ended, had not synced, or makes it durable. The answer is the number of writes. Only
-   * for a disk with faults, as all that follows about disks, except that any disk can be full.
-   */
-  | { readonly do: 'lose-unsynced' | 'settle' }
-  /** Sends SIGSTOP or SIGCONT to the server and its child processes. The answer is false if it does not run. */
-  | { readonly do: 'pause' | 'resume' }
-  /** Drops these packets from now on, and no others. */
-  | { readonly do: 'drop'; readonly drops: Drops }
-  /** Lets packets from these sources arrive late from now on, and from no others. */
-  | { readonly do: 'delay'; readonly sources: LateSources }
-  /** Lets the node's disk fail from now on. */
-  | { readonly do: 'fail-disk'; readonly how: DiskFailure }
-  /** Mends a disk that failed. */
-  | { readonly do: 'mend-disk' }
-  /** Lets each sync take so many milliseconds more. */
-  | { readonly do: 'slow-disk'; readonly syncMs: number }
-  /** Empties the server's data, copies them, or replaces them by the last copy. */
-  | { readonly do: 'wipe' | 'copy' | 'put-back' }
-  /** Sets the error of the server's wall clock, which also holds after a restart. */
-  | { readonly do: 'clock'; readonly setting: ClockSetting };
-
-/** Result of each request. */
-export interface AgentResults {
-  readonly start: { readonly pid: number };
-  readonly try: boolean;
-  readonly 'shut-down': null;
-  readonly kill: null;
-  readonly 'lose-unsynced': number;
-  readonly settle: number;
-  readonly pause: boolean;
-  readonly resume: boolean;
-  readonly drop: null;
-  readonly delay: null;
-  readonly 'fail-disk': null;
-  readonly 'mend-disk': null;
-  readonly 'slow-disk': null;
-  readonly wipe: null;
-  readonly copy: null;
-  readonly 'put-back': null;
-  readonly clock: null;
+/** The methods of an agent. Those marked "FUSE" have an effect only if the container has a faulty disk. */
+export interface AgentMethods {
+  /** Starts the server unless it is running, and returns its process ID without waiting for it to be ready. */
+  start(command: ServerCommand): number;
+  /** Returns whether all these ports accept connections. */
+  isListening(host: string, ports: readonly number[]): boolean;
+  /** Sends the stop signal, without waiting. */
+  shutDown(): void;
+  /** Kills the server and its descendants, and waits until they have exited. */
+  kill(): void;
+  /** Signals the server and its descendants, and returns whether it is running. */
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): boolean;
+  /** Replaces the rules that drop packets. */
+  setDrops(drops: Drops): void;
+  /** Replaces the rules that delay packets. */
+  setDelays(delays: Delays): void;
+  /** Sets the error of the server's wall clock, which persists across restarts. */
+  setClock(setting: ClockSetting): void;
+  /** Makes the disk fail. Failures other than `full` need FUSE. */
+  failDisk(failure: DiskFailure): void;
+  healDisk(): void;
+  /** FUSE: adds latency to every fsync. */
+  slowDisk(syncMs: number): void;
+  /** FUSE: rolls back the writes that were not fsynced, and returns their number. The server must be down. */
+  losePower(): number;
+  /** FUSE: makes all writes durable. */
+  flushDisk(): void;
+  wipeDisk(): void;
+  backUpDisk(): void;
+  restoreDisk(): void;
 }
 
-/** A request with the id by which its answer is recognised. */
-export type NumberedRequest = AgentRequest & { readonly id: number };
+/** A call of an agent's method. */
+export interface AgentRequest {
+  readonly id: number;
+  readonly method: keyof AgentMethods;
+  readonly args: readonly unknown[];
+}
 
-/** A line from the agent: the answer to a request, or an event. */
+/** A line from the agent: the response to a call, or an event. */
 export type AgentLine =
   | { readonly id: number; readonly result: unknown }
   | { readonly id: number; readonly error: string }
-  | { readonly event: 'hello'; readonly node: string }
-  | {
-      readonly event: 'exit';
-      readonly pid: number;
-      readonly code: number | null;
-      readonly signal: string | null;
-    };
+  | { readonly event: 'hello' }
+  | { readonly event: 'exit'; readonly code: number | null; readonly signal: string | null };

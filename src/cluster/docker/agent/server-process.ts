@@ -1,132 +1,139 @@
+// The server process inside a container, with all its descendants.
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createInterface } from 'node:readline';
+import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClockSetting } from '../../../api/cluster.js';
-import { groupEnded, signalGroup } from '../../signal-group.js';
-import { haveEnded, signalTree } from './process-tree.js';
-import type { Program } from './protocol.js';
-import { WrongClock } from './wrong-clock.js';
-
-/** Options of a server process in a container. */
-export interface ServerProcessOptions {
-  /** Path of the file that says how wrong the server's clock is. */
-  readonly clockFile: string;
-  readonly onExit: (pid: number, code: number | null, signal: string | null) => void;
-}
+import { procStat } from '../../real/owner.js';
+import { signalGroup, timestampOutput, untilGroupExits } from '../../real/process-group.js';
+import type { ServerCommand } from './protocol.js';
 
 const POLL_MS = 5;
+/** How long output is still read after the server has exited. Another process may hold the pipe open. */
+const DRAIN_MS = 500;
+
+/** Returns the parent of each process, except zombies. */
+function parentsOfProcesses(): Map<number, number> {
+  const parents = new Map<number, number>();
+  for (const pid of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
+    const [state = 'X', parent] = procStat(pid);
+    if (state !== 'Z' && state !== 'X') parents.set(pid, Number(parent));
+  }
+  return parents;
+}
+
+function treeOf(root: number): Set<number> {
+  const parents = parentsOfProcesses();
+  const tree = new Set([root]);
+  for (const ancestor of tree) for (const [pid, parent] of parents) if (parent === ancestor) tree.add(pid);
+  return tree;
+}
+
+function trySignal(pid: number, signal: NodeJS.Signals): boolean {
+  try {
+    return process.kill(pid, signal);
+  } catch {
+    return false;
+  }
+}
 
 /**
- * Milliseconds after a server's end within which its last output arrives, unless another process still holds the pipe.
+ * Signals a process and all its descendants, and returns those that were alive. Unlike a signal to the process group,
+ * this reaches descendants that have their own session, such as PostgreSQL's backends.
  */
-const LAST_WORDS_WITHIN_MS = 500;
+export function signalTree(root: number, signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): readonly number[] {
+  const signaled = new Set<number>();
+  // A stopped process cannot fork, so the tree is complete once a pass finds nothing new.
+  const firstSignal = signal === 'SIGCONT' ? signal : 'SIGSTOP';
+  for (let size = -1; size < signaled.size;) {
+    size = signaled.size;
+    for (const pid of treeOf(root)) if (!signaled.has(pid) && trySignal(pid, firstSignal)) signaled.add(pid);
+  }
+  if (signal === 'SIGKILL') for (const pid of signaled) trySignal(pid, signal);
+  return [...signaled];
+}
 
-/** A node's server as a child process of the agent. Its output goes to the agent's standard error. */
+/** Returns whether all these processes have exited. */
+export function haveExited(pids: readonly number[]): boolean {
+  const running = parentsOfProcesses();
+  return pids.every((pid) => !running.has(pid));
+}
+
+type ExitListener = (code: number | null, signal: string | null) => void;
+
+/** The node's server as a child of the agent. Its output goes to the agent's standard error. */
 export class ServerProcess {
-  readonly #options: ServerProcessOptions;
-  #child: ChildProcess | undefined;
-  #ended: Promise<void> = Promise.resolve();
-  readonly #clock: WrongClock;
+  readonly #env: Readonly<Record<string, string>>;
+  readonly #onExit: ExitListener;
+  #pid: number | undefined;
+  #exitReported: Promise<void> = Promise.resolve();
   #stopSignal: NodeJS.Signals = 'SIGTERM';
-  /** True if the server has been told to end. */
-  #isToldToEnd = false;
+  #isShuttingDown = false;
 
-  constructor(options: ServerProcessOptions) {
-    this.#options = options;
-    this.#clock = new WrongClock(options.clockFile);
+  /** @param env environment variables that override those of every command */
+  constructor(env: Readonly<Record<string, string>>, onExit: ExitListener) {
+    this.#env = env;
+    this.#onExit = onExit;
   }
 
   get isRunning(): boolean {
-    return this.#child !== undefined;
+    return this.#pid !== undefined;
   }
 
-  /**
-   * Starts the server unless it runs, and returns its process id.
-   * @throws Error if there is no such program
-   */
-  async start({
-    words: [name = '', ...words],
-    env,
-    cwd,
-    stopSignal = 'SIGTERM',
-    stamps = false,
-  }: Program): Promise<number> {
-    if (this.#child?.pid !== undefined) return this.#child.pid;
-    const { onExit } = this.#options;
-    this.#stopSignal = stopSignal;
-    this.#isToldToEnd = false;
-    const startedAtMs = performance.now();
-    const output = stamps ? 'pipe' : 2;
-    const child = spawn(name, words, {
+  /** Starts the server unless it is running, and returns its process ID. */
+  async start({ argv, env, cwd, stopSignal = 'SIGTERM', addsTimestamps }: ServerCommand): Promise<number> {
+    if (this.#pid !== undefined) return this.#pid;
+    const [program = '', ...args] = argv;
+    const output = addsTimestamps ? 'pipe' : 2;
+    const child = spawn(program, args, {
       cwd,
       stdio: ['ignore', output, output],
-      env: { ...process.env, ...env, ...this.#clock.environment },
-      // The server leads a process group, so that child processes that it leaves behind can be ended.
+      env: { ...process.env, ...env, ...this.#env },
+      // As a process group, the server can be cleaned up after its leader has exited.
       detached: true,
     });
-    const closed = once(child, 'close');
-    // The promise rejects if the program cannot be run, which is reported below.
-    closed.catch(() => {});
-    for (const input of [child.stdout, child.stderr]) {
-      if (!input) continue;
-      createInterface({ input }).on('line', (line) =>
-        process.stderr.write(`${(performance.now() - startedAtMs).toFixed(3)} ${line}\n`),
-      );
-    }
-    this.#ended = once(child, 'exit').then(
-      async (exit) => {
-        const [code, signal] = exit as [number | null, string | null];
-        const pid = child.pid as number;
-        if (this.#isToldToEnd) await groupEnded(pid);
-        // The server may have left child processes behind.
-        signalGroup(pid, 'SIGKILL');
-        this.#child = undefined;
-        if (stamps) await Promise.race([closed, sleep(LAST_WORDS_WITHIN_MS)]);
-        onExit(pid, code, signal);
-      },
-      () => {},
-    );
-    try {
-      await once(child, 'spawn');
-    } catch (error) {
+    if (child.pid === undefined) {
+      const [error] = (await once(child, 'error')) as [Error];
       throw new Error(
-        `${name} cannot be run in its container (${(error as Error).message}): name the Debian package that has it, as in packages: ['python3']`,
-        { cause: error },
+        `${program} cannot be run in its container (${error.message}). Add the Debian package that provides it, as in packages: ['python3']`,
       );
     }
-    this.#child = child;
-    return child.pid as number;
+    timestampOutput(child, (line) => process.stderr.write(line));
+    this.#pid = child.pid;
+    this.#stopSignal = stopSignal;
+    this.#isShuttingDown = false;
+    this.#exitReported = this.#reportExit(child);
+    return child.pid;
   }
 
-  /** Tells the server to end. */
   shutDown(): void {
-    this.#isToldToEnd = signalGroup(this.#child?.pid, this.#stopSignal);
+    this.#isShuttingDown = signalGroup(this.#pid, this.#stopSignal);
   }
 
-  /** Ends the server with SIGKILL, and resolves when it is gone. */
   async kill(): Promise<void> {
-    const pid = this.#child?.pid;
-    const killed = pid === undefined ? [] : signalTree(pid, 'SIGKILL');
-    signalGroup(pid, 'SIGKILL');
-    await this.#ended;
-    // A process that still ends may hold memory or a lock that the next server needs.
-    while (!haveEnded(killed)) await sleep(POLL_MS);
+    const killed = this.#pid === undefined ? [] : signalTree(this.#pid, 'SIGKILL');
+    signalGroup(this.#pid, 'SIGKILL');
+    await this.#exitReported;
+    // A process that is still exiting may hold memory or a lock that the next server needs.
+    while (!haveExited(killed)) await sleep(POLL_MS);
   }
 
-  /** Resolves when the end of a server that no longer runs has been reported, and at once if it runs. */
-  async endReported(): Promise<void> {
-    const pid = this.#child?.pid;
-    if (pid === undefined || haveEnded([pid])) await this.#ended;
+  /** If the server has exited, waits until that has been reported. */
+  async untilExitReported(): Promise<void> {
+    if (this.#pid === undefined || haveExited([this.#pid])) await this.#exitReported;
   }
 
-  /** Stops or continues the server with all of its descendants. Returns false if it does not run. */
   signal(signal: 'SIGSTOP' | 'SIGCONT'): boolean {
-    const pid = this.#child?.pid;
-    return pid !== undefined && signalTree(pid, signal).length > 0;
+    return this.#pid !== undefined && signalTree(this.#pid, signal).length > 0;
   }
 
-  setClock(setting: ClockSetting): void {
-    this.#clock.set(setting);
+  async #reportExit(child: ChildProcess): Promise<void> {
+    const drained = once(child, 'close');
+    const [code, signal] = (await once(child, 'exit')) as Parameters<ExitListener>;
+    if (this.#isShuttingDown) await untilGroupExits(child.pid);
+    signalGroup(child.pid, 'SIGKILL');
+    this.#pid = undefined;
+    await Promise.race([drained, sleep(DRAIN_MS)]);
+    this.#onExit(code, signal);
   }
 }

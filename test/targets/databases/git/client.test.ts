@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
-import { signalGroup } from '../../../../src/cluster/signal-group.js';
+import { signalGroup } from '../../../../src/cluster/real/process-group.js';
 import { openClient } from '../../../../targets/databases/git/target.js';
 
 const call = { signal: AbortSignal.timeout(60_000) };

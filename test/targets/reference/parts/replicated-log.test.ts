@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../../../src/api/host.js';
-import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
+import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
 import { ReplicatedLog } from '../../../../targets/reference/single-leader/replicated-log.js';
 
 const terms = [1, 1, 2, 2, 2, 5, 5, 7];

@@ -3,7 +3,7 @@ import type { Clock, Host } from '../../../../src/api/host.js';
 import type { Body } from '../../../../src/api/message.js';
 import type { PlantedBug } from '../../../../src/api/target.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
-import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
+import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../../src/api/host.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
-import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
+import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { optionsFor } from '../../../../targets/reference/single-leader/options-schema.js';

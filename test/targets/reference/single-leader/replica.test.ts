@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../../../src/api/host.js';
 import type { Body } from '../../../../src/api/message.js';
-import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
+import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
 import { optionsFor } from '../../../../targets/reference/single-leader/options-schema.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../../src/api/host.js';
-import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
+import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
 import { damagedForm, Store } from '../../../../targets/reference/single-leader/store.js';
 
 /** Returns a store on a disk whose syncs end at once, or never. */

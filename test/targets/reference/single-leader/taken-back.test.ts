@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { takenBackIn } from '../../../../reports/model/logs.js';
 import { partition, type Script, write } from '../../../../src/api/experiment.js';
 import type { Host } from '../../../../src/api/host.js';
-import { SimulatedDisk } from '../../../../src/cluster/simulation/simulated-disk.js';
+import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
 import { simulate } from '../../../../src/run/controller/simulate.js';
 import type { NodeLog } from '../../../../src/run/record.js';
 import { planOf } from '../../../../src/search/experiment/script.js';

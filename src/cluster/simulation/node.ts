@@ -1,0 +1,236 @@
+import type { ClockSetting, UnsyncedOutcome } from '../../api/cluster.js';
+import type { AppliedWrite, Clock, Host, Replica, StartReplica, Timer } from '../../api/host.js';
+import type { Body } from '../../api/message.js';
+import { metricsLog, probeLog } from '../../api/node-log.js';
+import type { ClockPlan } from '../../api/plan.js';
+import type { Draws, DrawsOf } from '../../base/random.js';
+import { freezeDeep, SimulatedDisk } from './disk.js';
+import { EventGroup, type EventNode, NS_PER_MS, toDelayNs } from './events.js';
+import type { Timeline } from './timeline.js';
+
+/** The wall time at which every simulation starts: 2026-01-01T00:00:00Z. */
+const EPOCH_MS = 1_767_225_600_000;
+
+/** A node's clocks. Monotonic time is exact. Wall time includes the skew from the plan and from clock faults. */
+class SimulatedClock implements Clock {
+  readonly #nowMs: () => number;
+  readonly #initial: ClockPlan;
+  #fault: ClockSetting = { offsetMs: 0, driftPpm: 0 };
+  #faultSinceMs = 0;
+
+  constructor(nowMs: () => number, initial: ClockPlan) {
+    this.#nowMs = nowMs;
+    this.#initial = initial;
+  }
+
+  set(setting: ClockSetting): void {
+    this.#fault = setting;
+    this.#faultSinceMs = this.#nowMs();
+  }
+
+  wall(): number {
+    const now = this.#nowMs();
+    const initial = this.#initial.offsetMs + (this.#initial.driftPpm * now) / 1e6;
+    const fault = this.#fault.offsetMs + (this.#fault.driftPpm * (now - this.#faultSinceMs)) / 1e6;
+    return EPOCH_MS + now + initial + fault;
+  }
+
+  monotonic(): number {
+    return this.#nowMs();
+  }
+}
+
+/** The parts of a simulation that a node uses. */
+export interface NodeWorld {
+  readonly drawsOf: DrawsOf;
+  readonly nodes: readonly string[];
+  readonly disk: { readonly minSyncMs: number; readonly maxSyncMs: number };
+  /** How many messages a node can process per second, or undefined for no limit. */
+  readonly capacity: number | undefined;
+  readonly timeline: Pick<Timeline, 'schedule' | 'now'>;
+  /** Wraps an action that a paused or slow node defers. */
+  defer(action: () => void): () => void;
+  readonly messages: { send(from: SimulatedNode, to: string, body: Body): void };
+  log(node: string, text: string): void;
+  /** Whether to freeze all messages and disk records. */
+  readonly freezes: boolean;
+  /** Whether anything consumes the nodes' logs. */
+  readonly isLogged: boolean;
+  record(node: SimulatedNode, write: AppliedWrite): void;
+  readonly probe: (name: string) => void;
+}
+
+/** The event groups for one client's requests to a node. */
+export interface RequestGroups {
+  readonly request: EventGroup;
+  readonly timeout: EventGroup;
+}
+
+/** A machine: a disk and a clock that survive crashes, and a replica that does not. */
+export class SimulatedNode implements EventNode {
+  readonly id: string;
+  readonly clock: SimulatedClock;
+  readonly #world: NodeWorld;
+  readonly #start: StartReplica;
+  readonly #options: Record<string, unknown>;
+  readonly disk: SimulatedDisk;
+  readonly #diskRandom: Draws;
+  /** The groups of the events that the node schedules for itself. */
+  readonly #groups: Readonly<Record<'timer' | 'sync' | 'work', EventGroup>>;
+  /** The groups of outgoing messages, by receiver. */
+  readonly messagesTo = new Map<string, EventGroup>();
+  /** The groups of incoming requests, by client. */
+  readonly requestsFrom = new Map<string, RequestGroups>();
+  readonly backlog: (() => void)[] = [];
+  #lastSyncMs = 0;
+  #replica: Replica | undefined;
+  /** Increases with every start and crash. Events scheduled by an earlier incarnation are ignored. */
+  incarnation = 0;
+  paused = false;
+  diedOfDiskFailure = false;
+  /** Retains the last replica's value while the node is down. */
+  acceptsCorrupted = false;
+  /** The messages that a slow node has yet to process. */
+  readonly #inbox: (() => void)[] = [];
+  /** The processing time per message without faults. */
+  readonly #baselineMs: number;
+  #messageMs: number;
+
+  constructor(
+    id: string,
+    skew: ClockPlan,
+    world: NodeWorld,
+    start: StartReplica,
+    options: Record<string, unknown>,
+  ) {
+    this.#baselineMs = 1000 / (world.capacity ?? Infinity);
+    this.#messageMs = this.#baselineMs;
+    this.id = id;
+    this.#groups = {
+      timer: new EventGroup('timer', { node: this }),
+      sync: new EventGroup('sync', { node: this }),
+      work: new EventGroup('work', { node: this }),
+    };
+    this.clock = new SimulatedClock(() => world.timeline.now / NS_PER_MS, skew);
+    this.#world = world;
+    this.#start = start;
+    this.#options = options;
+    this.#diskRandom = world.drawsOf(`disk/${id}`);
+    this.disk = new SimulatedDisk((done) => this.#whenSynced(done), world.freezes);
+  }
+
+  get alive(): boolean {
+    return this.#replica !== undefined;
+  }
+
+  /** Starts the replica unless it is running. */
+  start(): void {
+    if (this.#replica) return;
+    this.incarnation++;
+    this.#lastSyncMs = 0;
+    this.diedOfDiskFailure = false;
+    this.#replica = this.#start(this.#host(), this.#options);
+    this.acceptsCorrupted = this.#replica.acceptsCorrupted ?? false;
+  }
+
+  /** Kills the replica, discarding its memory, timers and pending fsyncs. */
+  kill(unsynced: UnsyncedOutcome): void {
+    if (!this.#replica) return;
+    this.#replica = undefined;
+    this.incarnation++;
+    this.paused = false;
+    this.backlog.length = 0;
+    this.#inbox.length = 0;
+    this.disk.crash(unsynced, this.#diskRandom.unit);
+  }
+
+  /**
+   * Sets the processing time per message, which is never below the baseline. If it drops to 0, all queued messages
+   * are processed immediately.
+   */
+  slow(messageMs: number): void {
+    this.#messageMs = Math.max(messageMs, this.#baselineMs);
+    if (this.#messageMs > 0) return;
+    for (const next of this.#inbox.splice(0)) next();
+  }
+
+  /** Flips one random bit on the disk. */
+  flipBit(): void {
+    this.disk.flipBit(this.#diskRandom.unit);
+  }
+
+  /** Delivers a message to the replica, with a delay if the node is paused or slow. */
+  receive(from: string, body: Body): void {
+    if (this.#messageMs > 0) this.#queue(from, body);
+    else this.#process(from, body);
+  }
+
+  #process(from: string, body: Body): void {
+    if (this.paused) this.#defer(from, body);
+    else this.#replica?.receive(from, body);
+  }
+
+  /** Queues a message on a slow node, which processes one at a time. */
+  #queue(from: string, body: Body): void {
+    this.#inbox.push(this.#world.defer(() => this.#process(from, body)));
+    if (this.#inbox.length === 1) this.#scheduleWork();
+  }
+
+  /** Runs `action` after a delay, unless the node has crashed by then. */
+  #after(group: EventGroup, delayMs: number, action: () => void): Timer {
+    return this.#world.timeline.schedule(toDelayNs(delayMs), group, action, undefined, this.incarnation);
+  }
+
+  #scheduleWork(): void {
+    this.#after(this.#groups.work, this.#messageMs, () => {
+      const next = this.#inbox.shift();
+      if (this.#inbox.length > 0) this.#scheduleWork();
+      next?.();
+    });
+  }
+
+  /** A separate method, so that the hot path does not allocate a closure context. */
+  #defer(from: string, body: Body): void {
+    this.backlog.push(this.#world.defer(() => this.#replica?.receive(from, body)));
+  }
+
+  /** Calls `done` when an fsync that starts now completes. Latencies are random, but fsyncs complete in order. */
+  #whenSynced(done: () => void): void {
+    const { minSyncMs, maxSyncMs } = this.#world.disk;
+    const now = this.clock.monotonic();
+    const latency = minSyncMs + (maxSyncMs - minSyncMs) * this.#diskRandom.unit('sync');
+    this.#lastSyncMs = Math.max(this.#lastSyncMs, now + latency + this.disk.extraSyncMs);
+    this.#after(this.#groups.sync, this.#lastSyncMs - now, done);
+  }
+
+  /** Returns callbacks that write probes and metrics to the node's log, as on a real cluster. */
+  #loggingCallbacks(): Pick<Host, 'probe' | 'metrics'> {
+    const log = (text: string): void => this.#world.log(this.id, text);
+    const logProbe = probeLog(log);
+    return {
+      probe: (name) => {
+        logProbe(name);
+        this.#world.probe(name);
+      },
+      metrics: metricsLog(log),
+    };
+  }
+
+  #host(): Host {
+    const world = this.#world;
+    const random = world.drawsOf(`node/${this.id}/${this.incarnation}`);
+    return {
+      id: this.id,
+      nodes: world.nodes,
+      clock: this.clock,
+      disk: this.disk,
+      after: (delayMs, action) => this.#after(this.#groups.timer, delayMs, action),
+      send: (to, body) => world.messages.send(this, to, world.freezes ? freezeDeep(body) : body),
+      random: random.unit,
+      log: (text) => world.log(this.id, text),
+      record: (write) => world.record(this, write),
+      probe: world.probe,
+      ...(world.isLogged && this.#loggingCallbacks()),
+    };
+  }
+}
