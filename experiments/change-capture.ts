@@ -59,7 +59,7 @@ export const changeCaptureExperiments: readonly ExperimentDefinition[] = [
       what: 'the consumer restarts from a snapshot and converges with the replicas',
       isSeen: (history, { logs }) =>
         replicasAgree(history) &&
-        logs.some(({ node, text }) => node === 'n4' && text.includes('starts again from a snapshot')),
+        logs.some(({ node, text }) => node === 'n4' && text.includes('restarting from a snapshot')),
     },
     never: ['convergence', 'integrity'],
     script: lostHistory,
@@ -75,7 +75,7 @@ export const changeCaptureExperiments: readonly ExperimentDefinition[] = [
     shows: {
       what: 'the consumer reports that it cannot read the log, and stays empty',
       isSeen: (history, { logs }) =>
-        !replicasAgree(history) && logs.some(({ text }) => text.includes('a consumer needs a log of rows')),
+        !replicasAgree(history) && logs.some(({ text }) => text.includes('a consumer needs a row-based log')),
     },
     never: ['durability', 'linearizability', 'integrity'],
     script: calm,

@@ -345,7 +345,7 @@ function isLostLongAfter(ms: number): Rule {
 
 /** Returns the number of elected leaders, according to the node logs. */
 const leadersIn = ({ logs }: Traces): number =>
-  logs.filter(({ text }) => /\bleads in term \d+$/.test(text)).length;
+  logs.filter(({ text }) => /\bbecame leader in term \d+$/.test(text)).length;
 
 const flapping: Observation = {
   what: 'the leader changes at least three times although no fault was injected',

@@ -263,7 +263,7 @@ export const replicationLogExperiments: readonly ExperimentDefinition[] = [
       isSeen: (history, { logs }) =>
         writesBeforePromotion(history).length > 0 &&
         writesBeforePromotion(history).every(({ type }) => type !== 'ok') &&
-        logs.some(({ text }) => text.includes('cannot read pages of its storage format')),
+        logs.some(({ text }) => text.includes('incompatible storage format')),
       shownBy: writesBeforePromotion,
     },
     never: ['integrity', 'durability'],

@@ -33,7 +33,7 @@ const rarely = { timeLimitMs: 400, quiescenceMs: 1_500, rate: 20, faults: [] } a
 /** Returns the largest number of times that a write was forwarded, according to the logs. */
 const maxHops = (logs: readonly { readonly text: string }[]): number =>
   logs.reduce(
-    (most, { text }) => Math.max(most, Number(/ was sent on (\d+) times$/.exec(text)?.[1] ?? 0)),
+    (most, { text }) => Math.max(most, Number(/ has been forwarded (\d+) times$/.exec(text)?.[1] ?? 0)),
     0,
   );
 

@@ -75,7 +75,7 @@ const laterDeletion: Script = {
 };
 
 const conflictsIn = (logs: readonly { readonly text: string }[]): number =>
-  logs.filter(({ text }) => text.includes('conflict of ')).length;
+  logs.filter(({ text }) => text.includes('conflict on ')).length;
 
 const resolvedOften: Observation = {
   what: 'the same conflict is resolved separately by several leaders',

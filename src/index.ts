@@ -59,7 +59,6 @@ export { maelstromNodes, maelstromOptions } from './cluster/maelstrom/definition
 export { type UnsupportedCapabilities } from './api/cluster.js';
 export { type ClusterKind } from './api/cluster.js';
 export { completionOf } from './api/client.js';
-export { cachedByNodeCount } from './api/target.js';
 export { type FinalRound } from './api/plan.js';
 export { defineReporter, type CampaignRecord, type Reporter } from './search/campaign/record.js';
 export type { ReportContext, RunRecord, RunReportContext } from './run/record.js';

@@ -176,9 +176,7 @@ function requiringReplica(name: string, start: StartReplica): StartReplica {
 }
 
 /** Memoizes a schema factory. zod compiles a schema on first use, and a campaign generates thousands of plans. */
-export function cachedByNodeCount<Schema>(
-  build: (nodeCount: number) => Schema,
-): (nodeCount: number) => Schema {
+function cachedByNodeCount<Schema>(build: (nodeCount: number) => Schema): (nodeCount: number) => Schema {
   const schemas = new Map<number, Schema>();
   return (nodeCount) => {
     let schema = schemas.get(nodeCount);

@@ -99,7 +99,7 @@ test('simulated nodes restart in order, deterministically', async () => {
   const started: string[] = [];
   const { hash } = await simulate(plan, singleLeader, {
     onLog: (node, _atMs, text) => {
-      if (text.startsWith('recovered the log')) started.push(node);
+      if (text.startsWith('recovered term')) started.push(node);
     },
   });
   const [first] = plan.faults as unknown as readonly { readonly nodes: readonly string[] }[];

@@ -241,7 +241,7 @@ function fullRecord(): CampaignRecord {
     const fails = name.includes('amnesia') && number % 3 === 0;
     const probes = {
       'leaderless: two writes have the same counter': number,
-      'leaderless: an incomplete record is cut off after a crash': 0,
+      'leaderless: torn record truncated during recovery': 0,
     };
     const evidence = {
       durability: { observed: number, required: 10 },

@@ -3,7 +3,7 @@ import type { PlantedBug } from '../../src/api/target.js';
 import type { RunSettings } from '../../src/run/settings.js';
 import { checkedSeeds } from '../run/checked-seeds.js';
 
-/** Expects that a planted bug breaks a promise within so many seeds, with an anomaly that it must cause. */
+/** Asserts that, within this many seeds, a planted bug violates a claim with one of its expected anomalies. */
 export async function expectFound(
   { name, causes }: PlantedBug,
   settings: RunSettings,

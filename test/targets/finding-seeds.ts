@@ -1,6 +1,6 @@
 /**
- * For each planted bug, the number of a seed that shows it in the first campaign of `bench/find-bug.ts`; 0 if absent. After a
- * change to a store, a stale number only costs time, because the search goes on from there.
+ * For each planted bug, the number of a seed that triggers it in the first campaign of `bench/find-bug.ts`; 0 if absent. If a
+ * change to a store makes a number obsolete, the search continues from there and only takes longer.
  */
 export const findingSeeds: Readonly<Record<string, number>> = {
   'leaderless double-count': 3,

@@ -7,7 +7,7 @@ import { drawPlan } from '../../src/run/draw-plan.js';
 
 const [CONFIGURATIONS, SEEDS] = process.env['SPLITBRAIN_NIGHTLY'] ? [2_000, 5] : [200, 1];
 
-describe('random legal configurations of the reference stores', () => {
+describe('random valid configurations of the reference stores', () => {
   test('never fail, and most of them pass', { timeout: 3_600_000 }, async () => {
     const results = [];
     for (let number = 0; number < CONFIGURATIONS; number++) {
@@ -24,13 +24,13 @@ describe('random legal configurations of the reference stores', () => {
     expect(new Set(drawn.map(({ target }) => target)).size).toBe(5);
     expect(drawn.some(({ regions }) => regions)).toBe(true);
     const presets = builtIn.targets.flatMap((target) => target.presets ?? []);
-    const hasOptionsOf = (options: object = {}): boolean =>
+    const wasGenerated = (options: object = {}): boolean =>
       Object.keys(options).length > 2 &&
       drawn.some(
         (settings) =>
           JSON.stringify({ ...settings.options, ...options }) === JSON.stringify(settings.options),
       );
-    expect(presets.some(({ options }) => hasOptionsOf(options))).toBe(true);
+    expect(presets.some(({ options }) => wasGenerated(options))).toBe(true);
   });
 
   test('report a planted bug with a command that reproduces it', async () => {
@@ -41,7 +41,7 @@ describe('random legal configurations of the reference stores', () => {
   });
 });
 
-/** Configurations that used to fail, by the cause. */
+/** Configurations that used to fail, by the behavior that they pin. */
 const regressions: Readonly<Record<string, GivenSettings>> = {
   'the text server sends only entries that its fsync covers': {
     target: 'text-server',
@@ -53,7 +53,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     faultDurationMs: 900,
     seed: 'a2x27-8',
   },
-  'a refused erasure creates no text': {
+  'a rejected deletion does not create the document': {
     target: 'text-server',
     nodes: 3,
     faults: [],
@@ -107,7 +107,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     rate: 400,
     options: { isolation: 'none', pullMs: 14_000, pauseMs: 0 },
   },
-  'the true commit order respects operations that begin at the instant when another ends': {
+  'the ground-truth commit order allows an operation to start at the instant when another completes': {
     target: 'transactional',
     regions: { uk: 2, brazil: 2, india: 2 },
     workload: 'txn-rw-register',
@@ -120,7 +120,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     faultDurationMs: 760,
     options: { pauseMs: 400, reads: 'followers', isolation: 'serializable', pullMs: 100 },
   },
-  'a consumer does not stay with a spare, which gets no entries': {
+  'a consumer switches away from a spare, which receives no entries': {
     target: 'single-leader',
     regions: { eu: 1, brazil: 2 },
     faults: [],
@@ -136,7 +136,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
     timeLimitMs: 500,
     options: { followers: 2, triggers: 'everywhere' },
   },
-  'an element that was shown before it committed may be rolled back': {
+  'an element that was visible before it committed may be rolled back': {
     target: 'single-leader',
     nodes: 3,
     workload: 'append-log',
@@ -184,7 +184,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
       upgraded: 1,
     },
   },
-  'a leader that appends no entry of its own does not truncate longer logs': {
+  'a leader that appends no no-op entry does not truncate longer logs': {
     target: 'single-leader',
     nodes: 3,
     workload: 'auto-increment',
@@ -204,7 +204,7 @@ const regressions: Readonly<Record<string, GivenSettings>> = {
       snapshotEvery: 2,
     },
   },
-  'a sloppy read prefers slow replicas to a fallback node that holds nothing': {
+  'a sloppy read prefers slow replicas to a fallback node that has no data': {
     workload: 'cart',
     faults: [],
     timeLimitMs: 5_000,

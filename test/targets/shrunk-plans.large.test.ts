@@ -7,7 +7,7 @@ import { findingSeeds } from './finding-seeds.js';
 const isNightly = process.env['SPLITBRAIN_NIGHTLY'] !== undefined;
 
 /** Settings for bugs that the default campaign does not find. */
-const aimedSettings: Readonly<Record<string, Partial<RunSettings>>> = {
+const targetedSettings: Readonly<Record<string, Partial<RunSettings>>> = {
   'token-in-memory': {
     workload: 'lock',
     faults: ['kill'],
@@ -18,7 +18,7 @@ const aimedSettings: Readonly<Record<string, Partial<RunSettings>>> = {
   },
 };
 
-/** Shrinking all bugs to the end takes a quarter of an hour. */
+/** Fully shrinking all bugs takes 15 minutes. */
 const maxRuns = isNightly ? MAX_RUNS : 20;
 
 const bugs = targets.flatMap((target) => target.bugs.map((bug) => [target.name, bug.name] as const));
@@ -33,7 +33,7 @@ describe('a shrunk plan fails with its planted bug, and does not fail without it
       shrinks: true,
       firstSeed,
       maxRuns,
-      aimed: aimedSettings[bug],
+      aimed: targetedSettings[bug],
     });
     expect(found?.shrunk?.withoutBug).toEqual([]);
   });

@@ -103,7 +103,7 @@ export class RecordLog<Record> {
       if (hasIntactRecord(text, intact)) {
         throw new DiskError('DAMAGED', `${this.#file}: the record at byte ${intact} is corrupted`);
       }
-      this.#host.probe?.('an incomplete record is cut off after a crash');
+      this.#host.probe?.('torn record truncated during recovery');
       this.#host.log(`${this.#file}: truncated a torn tail of ${text.length - intact} bytes`);
       this.#host.disk.truncate(this.#file, intact);
     }

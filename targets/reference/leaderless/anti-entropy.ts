@@ -1,120 +1,135 @@
-import type { Body, Host } from 'splitbrain/replica';
-import type { LeaderlessBug } from './bugs.js';
-import type { Cell } from './cell.js';
-import { leafOf, type MerkleTree, merkleTreeOf } from './merkle-tree.js';
-import type { LeaderlessOptions } from './options.js';
-import type { Quorums } from './quorums.js';
+// Anti-entropy with Merkle trees ("Dynamo", section 4.7) makes replicas converge on keys that are never read. A replica
+// sends a peer its branch hashes, the peer returns the leaf hashes of the branches that differ, and then the two
+// exchange the cells of the leaves that differ.
+
+import type { Body } from 'splitbrain/replica';
+import { rotate } from '../parts/cluster.js';
+import { formatDot } from '../parts/crdt.js';
+import { type Cell, isRegister } from './cell.js';
+import type { Context } from './options.js';
+import { hashOf, type Quorums } from './ring.js';
 import type { Storage } from './storage.js';
 
-type Cells = Readonly<Record<string, Cell>>;
+/** Number of branches of the tree, and of leaves per branch. */
+const FAN_OUT = 16;
 
-/**
- * Compares what this replica holds with the others, one after the other, and exchanges what differs. So also keys that nobody
- * reads become the same everywhere. The hashes of a tree's branches go there, those of the leaves of different branches come
- * back, and then the keys of different leaves go to and fro.
- */
+type Hashes = readonly number[];
+type Cells = Readonly<Record<string, Cell>>;
+type KeyedCell = readonly [key: string, cell: Cell];
+
+/** A two-level hash tree. Each leaf covers a range of the ring. */
+interface MerkleTree {
+  readonly branches: Hashes;
+  readonly leaves: readonly Hashes[];
+}
+
+function digestOf(key: string, cell: Cell): number {
+  if (isRegister(cell)) return hashOf(`${key} ${cell.version.join(' ')}`);
+  const dots = cell.siblings.map(formatDot).sort();
+  return hashOf(`${key} ${JSON.stringify([Object.entries(cell.seen).sort(), dots])}`);
+}
+
+/** Returns the path to the leaf that covers a key. */
+export function leafOf(key: string): readonly [branch: number, leaf: number] {
+  const hash = hashOf(key);
+  return [(hash >>> 28) % FAN_OUT, (hash >>> 24) % FAN_OUT];
+}
+
+/** Builds the Merkle tree of a set of cells. */
+export function merkleTreeOf(cells: Iterable<KeyedCell>): MerkleTree {
+  const leaves = Array.from({ length: FAN_OUT }, () => Array<number>(FAN_OUT).fill(0));
+  for (const [key, cell] of cells) {
+    const [branch, leaf] = leafOf(key);
+    const hashes = leaves[branch] as number[];
+    hashes[leaf] = ((hashes[leaf] as number) ^ digestOf(key, cell)) >>> 0;
+  }
+  return { leaves, branches: leaves.map((hashes) => hashOf(hashes.join(' '))) };
+}
+
+/** Synchronizes a replica with each of its peers in turn. */
 export class AntiEntropy {
-  readonly #host: Host;
-  readonly #options: LeaderlessOptions;
-  readonly #bugs: ReadonlySet<LeaderlessBug>;
+  readonly #context: Context;
   readonly #storage: Storage;
   readonly #quorums: Quorums;
-  readonly #members: () => readonly string[];
-  /** Number of comparisons that this node has begun, which chooses the next partner. */
-  #turn = 0;
-  /** Number of keys that were sent, which chooses the next ones where not all may be sent. */
-  #sent = 0;
+  /** Number of keys sent in truncated batches. It rotates the batches, so that every key is eventually sent. */
+  #keysSent = 0;
 
-  constructor(
-    host: Host,
-    options: LeaderlessOptions,
-    bugs: ReadonlySet<LeaderlessBug>,
-    storage: Storage,
-    quorums: Quorums,
-    members: () => readonly string[],
-  ) {
-    this.#host = host;
-    this.#options = options;
-    this.#bugs = bugs;
+  constructor(context: Context, storage: Storage, quorums: Quorums, members: () => readonly string[]) {
+    this.#context = context;
     this.#storage = storage;
     this.#quorums = quorums;
-    this.#members = members;
-    if (options.antiEntropyMs > 0) this.#compareLater();
+    if (context.options.antiEntropyMs > 0) this.#scheduleRound(0, members);
   }
 
-  /** Handles a message if it is about a comparison; otherwise returns false. */
-  receive(from: string, body: Body): boolean {
+  /** Handles an anti-entropy message. Returns false for any other message. */
+  receive(peer: string, body: Body): boolean {
     switch (body.type) {
       case 'branches':
-        this.#answerBranches(from, body['branches'] as readonly number[]);
+        this.#compareBranches(peer, body['branches'] as Hashes);
         return true;
       case 'leaves':
-        this.#answerLeaves(from, body['leaves'] as Readonly<Record<string, readonly number[]>>);
+        this.#compareLeaves(peer, body['leaves'] as Readonly<Record<string, Hashes>>);
         return true;
       case 'cells':
-        this.#takeIn(from, body['cells'] as Cells, body['leaves'] as readonly string[] | undefined);
+        this.#mergeCells(peer, body['cells'] as Cells, body['leaves'] as readonly string[] | undefined);
         return true;
       default:
         return false;
     }
   }
 
-  #compareLater(): void {
-    this.#host.after(this.#options.antiEntropyMs, () => {
-      const others = this.#members().filter((node) => node !== this.#host.id);
-      const other = others[this.#turn++ % others.length];
-      if (other !== undefined && this.#members().includes(this.#host.id)) {
-        this.#host.send(other, { type: 'branches', branches: this.#treeWith(other).branches });
+  #scheduleRound(round: number, members: () => readonly string[]): void {
+    const { host, options } = this.#context;
+    host.after(options.antiEntropyMs, () => {
+      const peers = members().filter((node) => node !== host.id);
+      const peer = peers[round % peers.length];
+      if (peer !== undefined && members().includes(host.id)) {
+        host.send(peer, { type: 'branches', branches: merkleTreeOf(this.#sharedWith(peer)).branches });
       }
-      this.#compareLater();
+      this.#scheduleRound(round + 1, members);
     });
   }
 
-  /** Returns the keys of which this node and another one are both replicas. */
-  #sharedWith(other: string): (readonly [key: string, cell: Cell])[] {
-    return [...this.#storage.cells].filter(([key]) => {
-      const { homes } = this.#quorums.placementOf(key);
-      return homes.includes(this.#host.id) && homes.includes(other);
-    });
-  }
-
-  #treeWith(other: string): MerkleTree {
-    return merkleTreeOf(this.#sharedWith(other));
-  }
-
-  #answerBranches(from: string, theirs: readonly number[]): void {
-    const { branches, leaves } = this.#treeWith(from);
-    const different = branches.flatMap((hash, index) =>
-      hash === theirs[index] ? [] : [[index, leaves[index] as readonly number[]] as const],
+  /** Returns the cells that both this node and the peer replicate. */
+  #sharedWith(peer: string): KeyedCell[] {
+    return [...this.#storage.cells].filter(
+      ([key]) => this.#quorums.isReplica(this.#context.host.id, key) && this.#quorums.isReplica(peer, key),
     );
-    const said = this.#bugs.has('first-branch') ? different.filter(([at]) => at === 0) : different;
-    if (said.length > 0) this.#host.send(from, { type: 'leaves', leaves: Object.fromEntries(said) });
   }
 
-  #answerLeaves(from: string, theirs: Readonly<Record<string, readonly number[]>>): void {
-    const { leaves } = this.#treeWith(from);
-    const different = Object.entries(theirs).flatMap(([branch, hashes]) =>
+  #compareBranches(peer: string, theirs: Hashes): void {
+    const { host, bugs } = this.#context;
+    const { branches, leaves } = merkleTreeOf(this.#sharedWith(peer));
+    const compared = [...leaves.entries()].slice(0, bugs.has('first-branch') ? 1 : FAN_OUT);
+    const differing = compared.filter(([branch]) => branches[branch] !== theirs[branch]);
+    if (differing.length > 0) host.send(peer, { type: 'leaves', leaves: Object.fromEntries(differing) });
+  }
+
+  #compareLeaves(peer: string, theirs: Readonly<Record<string, Hashes>>): void {
+    const { host } = this.#context;
+    const { leaves } = merkleTreeOf(this.#sharedWith(peer));
+    const differing = Object.entries(theirs).flatMap(([branch, hashes]) =>
       hashes.flatMap((hash, leaf) => (leaves[Number(branch)]?.[leaf] === hash ? [] : [`${branch} ${leaf}`])),
     );
-    this.#host.probe?.('two replicas find out that they differ');
-    this.#host.send(from, { type: 'cells', cells: this.#cellsOf(from, different), leaves: different });
+    host.probe?.('anti-entropy found a difference');
+    host.send(peer, { type: 'cells', cells: this.#batchOf(peer, differing), leaves: differing });
   }
 
-  /** Returns what this node holds of some leaves, but no more keys than it may send at a time. */
-  #cellsOf(other: string, leaves: readonly string[]): Cells {
-    const asked = new Set(leaves);
-    const cells = this.#sharedWith(other).filter(([key]) => asked.has(leafOf(key).join(' ')));
-    const { antiEntropyKeys } = this.#options;
+  /** Returns up to `antiEntropyKeys` cells from these leaves. */
+  #batchOf(peer: string, leaves: readonly string[]): Cells {
+    const { antiEntropyKeys } = this.#context.options;
+    const requested = new Set(leaves);
+    const cells = this.#sharedWith(peer).filter(([key]) => requested.has(leafOf(key).join(' ')));
     if (cells.length <= antiEntropyKeys) return Object.fromEntries(cells);
-    const first = this.#sent % cells.length;
-    this.#sent += antiEntropyKeys;
-    return Object.fromEntries([...cells.slice(first), ...cells.slice(0, first)].slice(0, antiEntropyKeys));
+    const first = this.#keysSent % cells.length;
+    this.#keysSent += antiEntropyKeys;
+    return Object.fromEntries(rotate(cells, first).slice(0, antiEntropyKeys));
   }
 
-  /** Joins another replica's cells with its own. If it says which leaves differ, it gets those of this one too. */
-  #takeIn(from: string, cells: Cells, leaves: readonly string[] | undefined): void {
-    const own = leaves && this.#cellsOf(from, leaves);
+  /** Stores the peer's cells. If the peer lists the leaves that differ, responds with the local cells of those leaves. */
+  #mergeCells(peer: string, cells: Cells, leaves: readonly string[] | undefined): void {
+    const localCells = leaves && this.#batchOf(peer, leaves);
     for (const [key, cell] of Object.entries(cells)) this.#storage.store(key, cell, () => {});
-    if (own) this.#host.send(from, { type: 'cells', cells: own });
+    if (localCells) this.#context.host.send(peer, { type: 'cells', cells: localCells });
   }
 }

@@ -3,135 +3,134 @@ import type { PlantedBug } from 'splitbrain';
 const definitions = [
   {
     name: 'ack-before-quorum',
-    summary: 'a write is acknowledged after one replica has stored it, whatever w is',
+    summary: 'a write is acknowledged after one replica has stored it, regardless of w',
     causes: ['stale-read', 'under-replicated-write', 'read-your-writes-violation', 'new-old-inversion'],
   },
   {
     name: 'ack-before-fsync',
-    summary: 'a replica shows and acknowledges a write before its disk has synced it',
+    summary: 'a replica exposes and acknowledges a write before its fsync',
     causes: ['stale-read', 'under-replicated-write', 'lost-write', 'new-old-inversion', 'non-monotonic-read'],
   },
   {
     name: 'skip-write-back',
-    summary: 'a read answers without repairing the replicas that are behind',
+    summary: 'a read returns without repairing stale replicas',
     causes: ['new-old-inversion', 'non-monotonic-read'],
   },
   {
     name: 'read-one',
-    summary: 'a read takes the first answer, whatever r is',
+    summary: 'a read returns the first response, regardless of r',
     causes: ['stale-read', 'read-your-writes-violation', 'non-monotonic-read'],
   },
   {
     name: 'no-tie-break',
-    summary:
-      'replicas compare the counters of versions but not their tags, so equal counters keep different values',
+    summary: 'replicas compare version counters but not tags, so ties leave them with different values',
     causes: ['new-old-inversion', 'non-linearizable', 'non-monotonic-read', 'stale-read'],
   },
   {
     name: 'reuse-writer',
-    summary: 'a version is tagged with the node alone, so two writes can get the same version',
+    summary: 'a version is tagged only with the node name, so two writes can get the same version',
     causes: ['new-old-inversion', 'non-linearizable', 'stale-read', 'lost-write', 'under-replicated-write'],
   },
   {
     name: 'local-counter',
-    summary: 'a coordinator numbers versions from its own memory instead of asking a quorum',
+    summary: 'a coordinator takes version counters from its memory instead of querying a quorum',
     causes: ['lost-write', 'stale-read', 'read-your-writes-violation', 'under-replicated-write'],
   },
   {
     name: 'overwrite-newer',
-    summary: 'a replica stores whatever comes, also when it holds something newer',
+    summary: 'a replica stores every write it receives, even over a newer version',
     causes: ['stale-read', 'new-old-inversion', 'under-replicated-write', 'lost-write'],
   },
   {
     name: 'amnesia',
-    summary: 'a replica that restarts forgets what its log holds',
+    summary: 'a replica ignores its log when it restarts',
     causes: ['stale-read', 'under-replicated-write', 'lost-write', 'new-old-inversion'],
   },
   {
     name: 'fail-on-timeout',
-    summary: 'a write that too few replicas confirmed is reported as certainly not done',
+    summary: 'a write that misses its quorum is reported as a definite failure',
     causes: ['failed-write-visible'],
   },
   {
     name: 'tear-snapshot',
-    summary: 'a read of several keys looks only once, so its values need never have stood together',
+    summary: 'a multi-key read makes only one pass, so its values may never have existed together',
     causes: ['prefix-violation', 'long-fork'],
   },
   {
     name: 'ignore-disk-error',
-    summary: 'a replica acknowledges what its disk refused to keep',
+    summary: 'a replica acknowledges a write despite a disk error',
     causes: ['lost-write', 'stale-read', 'under-replicated-write', 'new-old-inversion', 'non-monotonic-read'],
   },
   {
     name: 'skip-checksum',
-    summary: 'messages are taken as they come, damaged or not (in simulation)',
+    summary: 'replicas accept corrupted messages (in simulation only)',
     causes: ['thin-air-read', 'stale-read', 'non-linearizable', 'new-old-inversion', 'diverged-replicas'],
   },
   {
     name: 'contact-too-few',
-    summary: 'a coordinator asks only as many replicas as must answer, always the same ones',
+    summary: 'a coordinator always contacts the same minimal quorum instead of all replicas',
     causes: ['stuck-operation'],
   },
   {
     name: 'join-without-bootstrap',
-    summary: 'a node that becomes a member answers before it has copied what the others hold',
+    summary: 'a new member serves reads before it has copied the existing data',
     causes: ['stale-read', 'lost-write', 'under-replicated-write', 'new-old-inversion', 'non-monotonic-read'],
     options: { spares: 2, w: 2, r: 2 },
     faults: ['members'],
   },
   {
     name: 'any-epoch',
-    summary: 'replicas answer whoever asks, also one who does not know the members of the present epoch',
+    summary: 'replicas serve requests from any membership epoch',
     causes: ['stale-read', 'lost-write', 'under-replicated-write', 'new-old-inversion', 'non-monotonic-read'],
     options: { spares: 2, w: 2, r: 2 },
     faults: ['members'],
   },
   {
     name: 'skip-checkpoint',
-    summary: 'a replica that restarts reads the lines of its log, but not the state with which that begins',
+    summary: 'a replica that restarts replays its log without loading the checkpoint',
     causes: ['lost-write', 'stale-read', 'under-replicated-write', 'new-old-inversion', 'non-monotonic-read'],
     workload: 'register',
     workloadOptions: { keys: 100 },
   },
   {
     name: 'inconsistent-ring',
-    summary: 'each coordinator looks for the replicas of a key from its own place on the ring on',
+    summary: 'each coordinator uses a different hash ring',
     causes: ['stale-read', 'lost-write', 'under-replicated-write', 'read-your-writes-violation'],
     options: { replicationFactor: 3 },
   },
   {
     name: 'first-branch',
-    summary: 'two replicas that compare their keys look at one branch of the tree only',
+    summary: 'anti-entropy compares only the first branch of the Merkle tree',
     causes: ['diverged-replicas'],
     options: { antiEntropyMs: 100, repair: 'none' },
   },
   {
     name: 'drop-sibling',
-    summary: 'a save replaces all versions of the page, seen or not',
+    summary: 'a save replaces all siblings, including those that its client has not read',
     causes: ['uninformed-overwrite'],
     workload: 'wiki',
   },
   {
     name: 'reuse-dot',
-    summary: 'a replica numbers a write by the versions that it holds, also if it has used the number before',
+    summary: 'a replica derives a dot from the number of siblings, so it can reuse one',
     causes: ['lost-element', 'resurrected-element', 'missing-element'],
     workload: 'cart',
   },
   {
     name: 'join-without-context',
-    summary: 'replicas add up what they hold, and do not ask whether the other one has seen it removed',
+    summary: 'replicas merge siblings without their version vectors, so removals are undone',
     causes: ['resurrected-element'],
     workload: 'cart',
   },
   {
     name: 'double-count',
-    summary: 'a replica takes over what the others have counted, and it counts twice',
+    summary: 'a replica adds the counts of other replicas to its own entry',
     causes: ['surplus-increment', 'lost-increment'],
     workload: 'counter',
   },
   {
     name: 'forget-hints',
-    summary: 'a node that restarts forgets for whom it has kept writes',
+    summary: 'a node loses its hints when it restarts',
     causes: ['lost-element', 'resurrected-element'],
     workload: 'cart',
     workloadOptions: { keys: 200 },
@@ -139,7 +138,7 @@ const definitions = [
   },
   {
     name: 'hint-once',
-    summary: 'a node sends a write that it has kept to its owner, and forgets it before that one answers',
+    summary: 'a node deletes a hint as soon as it is sent, before it is acknowledged',
     causes: ['lost-element', 'resurrected-element'],
     workload: 'cart',
     workloadOptions: { keys: 200 },
@@ -147,7 +146,7 @@ const definitions = [
   },
   {
     name: 'hint-overwrites',
-    summary: 'what was kept for a node replaces whatever that has got since',
+    summary: 'a delivered hint overwrites the replica’s state instead of being merged with it',
     causes: ['lost-element', 'resurrected-element'],
     workload: 'cart',
     workloadOptions: { keys: 200 },
@@ -155,8 +154,8 @@ const definitions = [
   },
 ] as const satisfies readonly PlantedBug[];
 
-/** Name of a planted bug. */
+/** The name of a planted bug. */
 export type LeaderlessBug = (typeof definitions)[number]['name'];
 
-/** Planted bugs of the store, each against one of its mechanisms. */
+/** The planted bugs of the store. Each one breaks a single mechanism. */
 export const bugs: readonly (PlantedBug & { readonly name: LeaderlessBug })[] = definitions;

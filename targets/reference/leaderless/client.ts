@@ -1,137 +1,194 @@
 import {
+  type Body,
   type Client,
-  type ClientSession,
   type Completion,
   completionOf,
   type PlannedOperation,
   type RequestResult,
   type SendRequest,
+  type ClientSession,
   type Value,
 } from 'splitbrain';
-import { type Body, isError } from 'splitbrain/replica';
-import { askFirst } from '../parts/ask-first.js';
-import { placeOf } from '../parts/place-of.js';
-import { cartClient } from './carts.js';
-import { changeNames, type Context } from './changes.js';
-import { gatherThrough } from './client-gather.js';
+import { regionOf } from '../parts/cluster.js';
+import { type Dot, sortedSet } from '../parts/crdt.js';
+import { isQuorum, type QuorumCaller, type Response } from '../parts/quorum-call.js';
+import { sendWithFailover, successBody } from '../parts/requests.js';
+import { type CausalContext, updateOperations } from './cell.js';
 import { Coordinator } from './coordinator.js';
 import type { LeaderlessOptions } from './options.js';
-import { Quorums } from './quorums.js';
-import { serveRequest } from './serve-request.js';
+import { Quorums } from './ring.js';
 
-/** Names of the operations that clients support. */
-export const operations = [
-  'read',
-  'write',
-  'delete',
-  'multi-read',
-  'open',
-  'save',
-  'add',
-  'remove',
-  'increment',
-  'inspect',
-] as const;
+/** A client of the leaderless store. It knows the ring, and remembers the causal context of each page. */
+export class LeaderlessClient implements Client {
+  readonly #session: ClientSession;
+  readonly #options: LeaderlessOptions;
+  readonly #contexts = new Map<string, CausalContext>();
+  readonly #quorumsByRegion = new Map<string, Quorums>();
+  #saveCount = 0;
+  #writeCount = 0;
 
-/** Makes a client of the leaderless store. It knows where keys are, and remembers what it has seen of pages. */
-export function connect(session: ClientSession): Client {
-  const options = session.options as LeaderlessOptions;
-  const { nodes } = session;
-  const contexts = new Map<string, Context>();
-  const quorums = new Quorums(options, () => nodes, '');
-  let numbered = 0;
+  constructor(session: ClientSession) {
+    this.#session = session;
+    this.#options = session.options as LeaderlessOptions;
+  }
 
-  const ownCoordinator = options.coordinator === 'client' ? coordinatorOf(session, options) : undefined;
+  invoke(operation: PlannedOperation, send: SendRequest, done: (completion: Completion) => void): void {
+    const { f, key = '', node } = operation;
+    const { carts } = this.#options;
+    if (this.#session.workload === 'cart' && carts !== 'observed-remove' && cartOperations.includes(f)) {
+      invokeOnCart(operation, carts, this.#router(send), done);
+      return;
+    }
+    this.#router(send)(node, this.#requestOf(operation), (result) => {
+      const body = successBody(result);
+      if (body) this.#updateContext(f, key, body);
+      const isInspection = body && f === 'inspect';
+      done(completionOf(operation, isInspection ? this.#withoutForeignKeys(node, body) : result));
+    });
+  }
 
-  /** Returns the nodes that a change is sent to, one after the other, until one can be reached. */
-  const ableNodes = (node: string, { key }: Body): readonly string[] => {
-    const { homes } = quorums.placementOf(key as string);
-    if (!homes.includes(node)) return homes;
-    // Without a coordinator of its own, a client depends on its node.
-    return ownCoordinator ? [node, ...homes.filter((home) => home !== node)] : [node];
-  };
-
-  const send = (
-    ask: SendRequest,
-    node: string,
-    request: Body,
-    done: (answer: RequestResult) => void,
-  ): void => {
-    if (ownCoordinator?.(ask, node, request, done)) return;
-    if (changeNames.includes(request.type)) askFirst(ableNodes(node, request), request, ask, done);
-    else ask(node, request, done);
-  };
-
-  const requestOf = ({ f, key, value }: PlannedOperation): Body => {
+  #requestOf({ f, key, value }: PlannedOperation): Body {
     switch (f) {
       case 'delete':
-        // The null stays, with its version: otherwise an older value would come back from a replica that missed it.
+        // A deletion writes a tombstone. Otherwise a replica that missed it would resurrect the old value.
         return { type: 'write', key, value: null };
       case 'multi-read':
         return { type: f, keys: Object.keys(value as Record<string, Value>) };
       case 'save': {
-        const context = options.context === 'sent' ? contexts.get(key as string) : undefined;
-        const id = { origin: `c${session.client}`, number: ++numbered };
-        return { type: f, key, value, context, ...(options.versions === 'client-ids' && { id }) };
+        const context = this.#options.context === 'sent' ? this.#contexts.get(key as string) : undefined;
+        const id = { origin: `c${this.#session.client}`, number: ++this.#saveCount };
+        return { type: f, key, value, context, ...(this.#options.versions === 'client-ids' && { id }) };
       }
       default:
         return key === undefined ? { type: f, value } : { type: f, key, value };
     }
-  };
+  }
 
-  /** Remembers what the client now knows of a page. */
-  const remember = ({ f, key = '' }: PlannedOperation, answer: RequestResult): void => {
-    if (answer.kind !== 'reply' || isError(answer.body)) return;
-    const { seen = {}, id } = answer.body as Partial<Context> & { readonly id?: Context['own'] };
-    if (f === 'open') contexts.set(key, { seen });
-    if (f === 'save' && id) contexts.set(key, { seen: contexts.get(key)?.seen ?? {}, own: id });
-  };
+  #updateContext(f: string, key: string, response: Body): void {
+    const { seen = {}, id } = response as Partial<CausalContext> & { readonly id?: Dot };
+    if (f === 'open') this.#contexts.set(key, { seen });
+    if (f === 'save' && id)
+      this.#contexts.set(key, { seen: this.#contexts.get(key)?.seen ?? {}, lastWrite: id });
+  }
 
-  /** Returns what a node holds of its own keys; what it still keeps for others does not count. */
-  const inspected = (node: string, answer: RequestResult): RequestResult => {
-    if (answer.kind !== 'reply' || isError(answer.body)) return answer;
-    const foreign = (session.keys ?? []).filter((key) => !quorums.placementOf(key).homes.includes(node));
-    const elsewhere = Object.fromEntries(foreign.map((key) => [key, { elsewhere: true }]));
-    const value = { ...(answer.body['value'] as object), ...elsewhere };
-    return { ...answer, body: { ...answer.body, value } };
-  };
+  /** Marks the keys that a node does not replicate, so that undelivered hints do not count as its state. */
+  #withoutForeignKeys(node: string, response: Body): RequestResult {
+    const foreign = (this.#session.keys ?? []).filter((key) => !this.#quorums(node).isReplica(node, key));
+    const marks = Object.fromEntries(foreign.map((key) => [key, { elsewhere: true }]));
+    return { kind: 'reply', body: { ...response, value: { ...(response['value'] as object), ...marks } } };
+  }
 
-  const carts =
-    session.workload === 'cart' && options.carts !== 'observed-remove'
-      ? cartClient(options.carts)
-      : undefined;
-  return {
-    invoke(operation, ask, done: (completion: Completion) => void) {
-      if (carts?.(operation, (...request) => send(ask, ...request), done)) return;
-      send(ask, operation.node, requestOf(operation), (answer) => {
-        remember(operation, answer);
-        done(completionOf(operation, operation.f === 'inspect' ? inspected(operation.node, answer) : answer));
-      });
-    },
-  };
-}
+  /** Returns a function that routes each request to a coordinator that can execute it. */
+  #router(send: SendRequest): SendRequest {
+    return (node, request, done) => {
+      if (updateOperations.includes(request.type)) {
+        sendWithFailover(this.#updateCoordinators(node, request['key'] as string), request, send, done);
+        return;
+      }
+      const coordinator = this.#options.coordinator === 'client' ? this.#coordinator(node, send) : undefined;
+      if (!coordinator?.receive(request, (body) => done({ kind: 'reply', body }))) send(node, request, done);
+    };
+  }
 
-/**
- * Returns a function that reads and writes registers as their coordinator, by asking all replicas itself. It returns false for
- * requests that only a node can carry out.
- */
-function coordinatorOf({ nodes, process, nowMs }: ClientSession, options: LeaderlessOptions) {
-  const near = new Map<string, Quorums>();
-  let writes = 0;
-  return (ask: SendRequest, node: string, request: Body, done: (answer: RequestResult) => void): boolean => {
-    const place = placeOf(node);
-    const quorums = near.get(place) ?? new Quorums(options, () => nodes, node);
-    near.set(place, quorums);
-    const coordinator = new Coordinator({
-      options,
+  /** Returns the replicas to try for an update. With `coordinator=node`, a client whose node is one uses only that node. */
+  #updateCoordinators(node: string, key: string): readonly string[] {
+    const { replicas } = this.#quorums(node).preferenceList(key);
+    if (!replicas.includes(node)) return replicas;
+    return this.#options.coordinator === 'client' ? [...new Set([node, ...replicas])] : [node];
+  }
+
+  #quorums(node: string): Quorums {
+    const region = regionOf(node);
+    const quorums =
+      this.#quorumsByRegion.get(region) ?? new Quorums(this.#options, () => this.#session.nodes, region);
+    this.#quorumsByRegion.set(region, quorums);
+    return quorums;
+  }
+
+  #coordinator(node: string, send: SendRequest): Coordinator {
+    return new Coordinator({
+      options: this.#options,
       bugs: new Set(),
-      quorums,
-      gather: gatherThrough(ask),
+      quorums: this.#quorums(node),
+      caller: clientCaller(send),
       epoch: () => 0,
       isReady: () => true,
-      nextTag: () => `c${process}.${++writes}`,
-      wallMs: nowMs,
+      nextTag: () => `c${this.#session.process}.${++this.#writeCount}`,
+      wallMs: this.#session.nowMs,
     });
-    return serveRequest(coordinator, request, (body) => done({ kind: 'reply', body }));
-  };
+  }
+}
+
+/** Makes quorum calls from a client, which has no timers. It contacts a fallback node when a request fails. */
+const clientCaller = (send: SendRequest): Pick<QuorumCaller, 'call'> => ({
+  call(quorum, request, _timeoutMs, done) {
+    const responses: Response[] = [];
+    const fallbacks = [...(quorum.fallbacks ?? [])];
+    let pending = 0;
+    let isDone = false;
+    const finish = (outcome: readonly Response[] | undefined): void => {
+      if (isDone) return;
+      isDone = true;
+      done(outcome);
+    };
+    const contact = (node: string, owner = node): void => {
+      pending++;
+      send(node, owner === node ? request : { ...request, for: owner }, (result) => {
+        pending--;
+        const body = successBody(result);
+        if (body) responses.push({ from: node, owner, body });
+        if (isQuorum(quorum, responses)) finish([...responses]);
+        else if (!body && fallbacks.length > 0) contact(fallbacks.shift() as string, owner);
+        else if (pending === 0) finish(undefined);
+      });
+    };
+    if (quorum.size <= 0) finish([]);
+    else for (const node of quorum.nodes) contact(node);
+  },
+});
+
+const cartOperations = ['read', 'add', 'remove'];
+
+/** A shopping cart with tombstones for the removed items. With `carts=union`, a cart is stored as a plain list. */
+interface Cart {
+  readonly gone: readonly Value[];
+  readonly items: readonly Value[];
+}
+
+function mergeCarts(siblings: readonly (Cart | readonly Value[])[]): Cart {
+  const carts = siblings.map((sibling) => ('gone' in sibling ? sibling : { gone: [], items: sibling }));
+  const gone = [...new Set(carts.flatMap((cart) => cart.gone))];
+  const items = [...new Set(carts.flatMap((cart) => cart.items))];
+  return { gone, items: items.filter((item) => !gone.includes(item)) };
+}
+
+/** Updates a cart as Dynamo's applications do: reads all siblings, merges them, and saves the result with its context. */
+function invokeOnCart(
+  operation: PlannedOperation,
+  mode: 'union' | 'tombstones',
+  send: SendRequest,
+  done: (completion: Completion) => void,
+): void {
+  const { f, key, node, value } = operation;
+  send(node, { type: 'open', key }, (opened) => {
+    const body = successBody(opened);
+    if (!body) {
+      // Nothing has been written yet, so even a timeout is a definite failure.
+      const { error = { kind: 'unread' } } = completionOf(operation, opened);
+      done({ type: 'fail', value, error });
+      return;
+    }
+    const { items, gone } = mergeCarts((body['value'] ?? []) as readonly Cart[]);
+    if (f === 'read') done({ type: 'ok', value: sortedSet(items) as Value });
+    else if (f === 'remove' && !items.includes(value)) {
+      done({ type: 'fail', value, error: { kind: 'not-there', text: 'the item is not in the cart' } });
+    } else {
+      const rest = items.filter((item) => item !== value);
+      const cart = f === 'add' ? { gone, items: [...rest, value] } : { gone: [...gone, value], items: rest };
+      const context = { seen: body['seen'] ?? {} };
+      send(node, { type: 'save', key, value: mode === 'union' ? cart.items : cart, context }, (saved) =>
+        done(completionOf(operation, saved)),
+      );
+    }
+  });
 }

@@ -1,256 +1,281 @@
-import type { Host } from 'splitbrain/replica';
-import type { Answer, Asked, Gather } from '../parts/gather.js';
-import { compareVersions, type Version } from '../parts/version.js';
-import type { Outcome } from './answers.js';
-import type { LeaderlessBug } from './bugs.js';
-import { type Cell, isRegister, join, NOTHING, type Versioned } from './cell.js';
-import type { LeaderlessOptions } from './options.js';
-import type { Quorums } from './quorums.js';
+// The coordinator implements the multi-writer ABD register (Attiya, Bar-Noy and Dolev, "Sharing memory robustly in
+// message-passing systems", JACM 1995; Lynch and Shvartsman, 1997). Every operation has a query phase and a store phase.
+// The options can weaken or skip either one.
 
-/** The node that a coordinator runs on, or the client that asks the replicas itself. */
-export interface Surroundings {
-  readonly options: LeaderlessOptions;
-  readonly bugs: ReadonlySet<LeaderlessBug>;
+import { type Body, ErrorCode, type ErrorBody, type Host } from 'splitbrain/replica';
+import type { Quorum, QuorumCaller, Response } from '../parts/quorum-call.js';
+import { errorResponse, type Reply, unavailable } from '../parts/replica-context.js';
+import {
+  type Cell,
+  compareVersions,
+  EMPTY_REGISTER,
+  isRegister,
+  merge,
+  type Register,
+  valueOf,
+  type Version,
+} from './cell.js';
+import type { Context } from './options.js';
+import type { Quorums } from './ring.js';
+
+/** What a coordinator needs from the node or client that it runs on. */
+export interface CoordinatorHost extends Pick<Context, 'options' | 'bugs'> {
   readonly quorums: Quorums;
-  readonly gather: Pick<Gather, 'ask'>;
-  /** Number of the configuration of members that the coordinator knows. */
+  readonly caller: Pick<QuorumCaller, 'call'>;
+  /** Returns the current membership epoch. */
   readonly epoch: () => number;
-  /** False until it may use tags: after a crash the next life could otherwise use the same ones. */
+  /** Returns false while tags could still be reused after a crash. */
   readonly isReady: () => boolean;
-  /** Returns a text that no other write has. */
+  /** Returns a globally unique tag for a write. */
   readonly nextTag: () => string;
-  /** Returns the time of day in milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   readonly wallMs: () => number;
   readonly probe?: Host['probe'];
-  /** Keeps a cell for nodes that did not answer, and delivers it later. */
-  readonly keepFor?: (nodes: readonly string[], key: string, cell: Cell) => void;
+  /** Stores hints for replicas that did not acknowledge a write. */
+  readonly storeHints?: (nodes: readonly string[], key: string, cell: Cell) => void;
 }
 
-/** A replica's answer to a query. */
-export interface Found {
-  readonly from: string;
-  /** The replica for which the answer counts: the one that gave it, or another one for which it stands in. */
-  readonly owner: string;
-  readonly cell: Cell;
-}
-
-/** Maximum number of times that a snapshot's keys are read while they keep changing. */
+/** Maximum number of passes of a multi-key read. */
 const MAX_COLLECTS = 6;
 
+/** Returns the error for an operation that failed before it wrote anything. */
+export const noQuorum = (): ErrorBody => unavailable('quorum not reached; nothing was written');
+
+/** Returns the error for a write that some replicas may have stored. */
+export const writeTimeout = (): ErrorBody =>
+  errorResponse(ErrorCode.timeout, 'write quorum not reached; the write may have taken effect');
+
+const cellIn = ({ body }: Response): Cell => body['cell'] as Cell;
+
+/** Merges the responses to a query. */
+export const mergeResponses = (responses: readonly Response[]): Cell =>
+  responses.reduce<Cell>((merged, response) => merge(merged, cellIn(response)), EMPTY_REGISTER);
+
+/** Returns the version counter of a register. For siblings, returns 1 if there was ever a write, and otherwise 0. */
+const counterOf = (cell: Cell): number =>
+  isRegister(cell) ? cell.version[0] : Math.min(1, Object.keys(cell.seen).length);
+
 /**
- * Carries out clients' operations over all replicas. It implements the multi-writer register of Attiya, Bar-Noy and
- * Dolev ("Sharing memory robustly in message-passing systems", JACM 1995) in the form of Lynch and Shvartsman (1997);
- * quorums and phases are options.
+ * Returns whether a fallback node responded that it does not have the key. If such responses counted immediately, a read
+ * in a healthy cluster could miss an acknowledged write whenever two replicas were slightly slow.
  */
+const isEmptyFallback = (response: Response): boolean =>
+  response.from !== response.owner && counterOf(cellIn(response)) === 0;
+
+/** Returns whether two versions have the same counter, so that only their tags order them. */
+const isTie = (a: Cell, b: Cell): boolean =>
+  isRegister(a) && isRegister(b) && a.version[0] === b.version[0] && a.version[1] !== b.version[1];
+
+/** The registers that one pass of a multi-key read returned. */
+type Collect = ReadonlyMap<string, Register>;
+
+const haveSameVersions = (a: Collect, b: Collect): boolean =>
+  [...a].every(([key, { version }]) => compareVersions(version, (b.get(key) as Register).version) === 0);
+
+/** Executes reads and writes on quorums of replicas. */
 export class Coordinator {
-  readonly #around: Surroundings;
-  readonly #ownCounters = new Map<string, number>();
+  readonly #host: CoordinatorHost;
+  /** For a planted bug: the last counter that this coordinator assigned to each key. */
+  readonly #localCounters = new Map<string, number>();
 
-  constructor(around: Surroundings) {
-    this.#around = around;
+  constructor(host: CoordinatorHost) {
+    this.#host = host;
   }
 
-  /** Returns whether the coordinator can already work, and refuses the operation if not. */
-  mayBegin(done: (outcome: { ok: false; why: 'starting' }) => void): boolean {
-    if (this.#around.isReady()) return true;
-    this.#around.probe?.('a request reaches a node that is still starting');
-    done({ ok: false, why: 'starting' });
-    return false;
-  }
-
-  /** Writes a value under a version newer than any that a read quorum knows. */
-  write(key: string, value: unknown, done: (outcome: Outcome<Version>) => void): void {
-    const { bugs, options } = this.#around;
-    if (!this.mayBegin(done)) return;
-    this.#nextVersion(key, (version) => {
-      if (!version) {
-        done({ ok: false, why: 'no-quorum' });
-        return;
-      }
-      this.spread(key, { value, version }, bugs.has('ack-before-quorum') ? 1 : options.w, (stored) => {
-        if (stored) done({ ok: true, result: version });
-        else done({ ok: false, why: bugs.has('fail-on-timeout') ? 'no-quorum' : 'indefinite' });
-      });
-    });
-  }
-
-  /** Reads what a read quorum knows together, and repairs replicas as the options say. */
-  read(key: string, done: (outcome: Outcome<Cell>) => void): void {
-    const { bugs, options } = this.#around;
-    if (!this.mayBegin(done)) return;
-    const onFound = (found: readonly Found[] | undefined): void => {
-      if (!found) {
-        done({ ok: false, why: 'no-quorum' });
-        return;
-      }
-      const newest = joined(found);
-      this.#repair(key, newest, found, (repaired) =>
-        done(repaired ? { ok: true, result: newest } : { ok: false, why: 'no-quorum' }),
-      );
-    };
-    this.query(key, bugs.has('read-one') ? 1 : options.r, onFound, isEmptyFallback);
-  }
-
-  /**
-   * Reads several keys. A double collect reads them again until two reads in a row return the same: then all these
-   * values existed together at a moment between the two (Afek and others, "Atomic snapshots of shared memory", JACM
-   * 1993).
-   */
-  readMany(keys: readonly string[], done: (outcome: Outcome<Record<string, unknown>>) => void): void {
-    const { bugs, options, probe } = this.#around;
-    const once = options.snapshot === 'single-collect' || bugs.has('tear-snapshot');
-    const look = (before: ReadonlyMap<string, Versioned> | undefined, looks: number): void => {
-      if (looks === 3) probe?.('a read of several keys needs a third attempt');
-      this.#collect(keys, (seen) => {
-        if (!seen) done({ ok: false, why: this.#around.isReady() ? 'no-quorum' : 'starting' });
-        else if (once || (before && sameVersions(before, seen))) done({ ok: true, result: valuesOf(seen) });
-        else if (looks < MAX_COLLECTS) look(seen, looks + 1);
-        else {
-          probe?.('a read of several keys is given up');
-          done({ ok: false, why: 'too-busy' });
-        }
-      });
-    };
-    look(undefined, 1);
-  }
-
-  /** Asks the replicas of a key what they have; calls back with undefined if fewer than `need` answer. */
-  query(
-    key: string,
-    need: number,
-    done: (found: readonly Found[] | undefined) => void,
-    isLastResort?: Asked['isLastResort'],
-  ): void {
-    const { bugs, gather, quorums, options, probe } = this.#around;
-    const whom = (): Asked => {
-      const plain = quorums.toRead(key, need);
-      const asked = plain.standIns && isLastResort ? { ...plain, isLastResort } : plain;
-      return bugs.has('contact-too-few') ? { ...asked, nodes: asked.nodes.slice(0, need) } : asked;
-    };
-    const body = { type: 'query', key, epoch: this.#around.epoch(), msg_id: undefined };
-    gather.ask(whom(), body, options.phaseTimeoutMs, whom, (answers) => {
-      if (!answers) probe?.('too few replicas answer a query');
-      done(answers?.map(({ from, owner, body: { cell } }) => ({ from, owner, cell: cell as Cell })));
-    });
-  }
-
-  /** Stores a cell on the replicas of its key, and calls back when `need` of them have it, or time is up. */
-  spread(key: string, cell: Cell, need: number, done: (stored: boolean) => void): void {
-    const { options, quorums, keepFor, probe } = this.#around;
-    const whom = (replicationFactor: number): Asked => {
-      const asked = quorums.toWrite(key, replicationFactor);
-      return keepFor ? { ...asked, onSilent: (nodes) => keepFor(nodes, key, cell) } : asked;
-    };
-    const anew = (): Asked => whom(options.w);
-    this.#store(whom(need), key, cell, anew, (stored) => {
-      if (!stored) probe?.('a write is confirmed by too few replicas');
-      done(stored);
-    });
-  }
-
-  #collect(keys: readonly string[], done: (seen: ReadonlyMap<string, Versioned> | undefined) => void): void {
-    const seen = new Map<string, Versioned>();
-    let failed = false;
-    for (const key of keys) {
-      this.read(key, (outcome) => {
-        if (failed) return;
-        if (!outcome.ok) {
-          failed = true;
-          done(undefined);
-          return;
-        }
-        seen.set(key, isRegister(outcome.result) ? outcome.result : NOTHING);
-        if (seen.size === keys.length) done(seen);
-      });
+  /** Handles a client's read or write. Returns false for any other request. */
+  receive(request: Body, reply: Reply): boolean {
+    const key = request['key'] as string;
+    switch (request.type) {
+      case 'read':
+      case 'open':
+        if (!this.checkReady(reply)) return true;
+        this.#read(key, (cell) => reply(cell ? readResponse(request, cell) : noQuorum()));
+        return true;
+      case 'write':
+        if (this.checkReady(reply)) this.#write(key, request['value'], reply);
+        return true;
+      case 'multi-read':
+        if (this.checkReady(reply)) this.#readSnapshot(request['keys'] as readonly string[], reply);
+        return true;
+      default:
+        return false;
     }
   }
 
+  /** Returns whether the coordinator is ready for requests. If it is not, replies with an error. */
+  checkReady(reply: Reply): boolean {
+    if (this.#host.isReady()) return true;
+    this.#host.probe?.('request received during startup');
+    reply(unavailable('the node is starting'));
+    return false;
+  }
+
+  /** Runs the query phase. Calls back with undefined if fewer than `size` replicas respond. */
+  query(
+    key: string,
+    size: number,
+    done: (responses: readonly Response[] | undefined) => void,
+    isLastResort?: Quorum['isLastResort'],
+  ): void {
+    const { bugs, caller, quorums, options, epoch, probe } = this.#host;
+    const readQuorum = (): Quorum => {
+      const quorum = quorums.forRead(key, size);
+      const nodes = bugs.has('contact-too-few') ? quorum.nodes.slice(0, size) : quorum.nodes;
+      if (quorum.fallbacks && isLastResort) return { ...quorum, nodes, isLastResort };
+      return nodes === quorum.nodes ? quorum : { ...quorum, nodes };
+    };
+    const onResponses = (responses: readonly Response[] | undefined): void => {
+      if (!responses) probe?.('read quorum not reached');
+      done(responses);
+    };
+    const request = { type: 'query', key, epoch: epoch(), msg_id: undefined };
+    caller.call(readQuorum(), request, options.phaseTimeoutMs, onResponses, readQuorum);
+  }
+
+  /** Runs the store phase of a write. Calls back with whether `size` replicas stored the cell in time. */
+  replicate(key: string, cell: Cell, size: number, done: (isStored: boolean) => void): void {
+    const { options, quorums, storeHints, probe } = this.#host;
+    const writeQuorum = (required = options.w): Quorum => {
+      const quorum = quorums.forWrite(key, required);
+      return storeHints ? { ...quorum, onUnresponsive: (nodes) => storeHints(nodes, key, cell) } : quorum;
+    };
+    this.#store(writeQuorum(size), key, cell, writeQuorum, (isStored) => {
+      if (!isStored) probe?.('write quorum not reached');
+      done(isStored);
+    });
+  }
+
+  #write(key: string, value: unknown, reply: Reply): void {
+    const { bugs, options } = this.#host;
+    this.#nextVersion(key, (version) => {
+      if (!version) {
+        reply(noQuorum());
+        return;
+      }
+      this.replicate(key, { value, version }, bugs.has('ack-before-quorum') ? 1 : options.w, (isStored) => {
+        if (isStored) reply({ type: 'write_ok' });
+        else reply(bugs.has('fail-on-timeout') ? noQuorum() : writeTimeout());
+      });
+    });
+  }
+
   #nextVersion(key: string, done: (version: Version | undefined) => void): void {
-    const { options, bugs, nextTag, wallMs } = this.#around;
+    const { options, bugs, nextTag, wallMs } = this.#host;
     const tag = nextTag();
     if (options.order === 'last-write-wins') {
       done([Math.round(wallMs() * 1000), tag]);
     } else if (bugs.has('local-counter')) {
-      const counter = (this.#ownCounters.get(key) ?? 0) + 1;
-      this.#ownCounters.set(key, counter);
+      const counter = (this.#localCounters.get(key) ?? 0) + 1;
+      this.#localCounters.set(key, counter);
       done([counter, tag]);
     } else {
-      this.query(key, options.r, (found) => done(found && [counterOf(joined(found)) + 1, tag]));
+      this.query(key, options.r, (responses) =>
+        done(responses && [counterOf(mergeResponses(responses)) + 1, tag]),
+      );
     }
+  }
+
+  #read(key: string, done: (cell: Cell | undefined) => void): void {
+    const { bugs, options } = this.#host;
+    const onResponses = (responses: readonly Response[] | undefined): void => {
+      if (!responses) {
+        done(undefined);
+        return;
+      }
+      const newest = mergeResponses(responses);
+      this.#readRepair(key, newest, responses, (isRepaired) => done(isRepaired ? newest : undefined));
+    };
+    this.query(key, bugs.has('read-one') ? 1 : options.r, onResponses, isEmptyFallback);
   }
 
   /**
-   * Stores a cell on these nodes, and calls back when enough of them have it.
-   * @param anew returns whom to ask if the members change meanwhile
+   * Reads several keys. A double collect repeats the read until two consecutive passes return the same versions, which
+   * proves that they all existed at one instant (Afek et al., "Atomic snapshots of shared memory", JACM 1993).
    */
-  #store(asked: Asked, key: string, cell: Cell, anew: () => Asked, done: (stored: boolean) => void): void {
-    const { gather, options } = this.#around;
-    const body = { type: 'store', key, cell, epoch: this.#around.epoch(), msg_id: undefined };
-    gather.ask(asked, body, options.phaseTimeoutMs, anew, (answers) => done(answers !== undefined));
+  #readSnapshot(keys: readonly string[], reply: Reply, previous?: Collect, pass = 1): void {
+    const { bugs, options, probe } = this.#host;
+    const isSinglePass = options.snapshot === 'single-collect' || bugs.has('tear-snapshot');
+    if (pass === 3) probe?.('multi-key read needed a third pass');
+    this.#collect(keys, (collect) => {
+      if (!collect) reply(noQuorum());
+      else if (isSinglePass || (previous && haveSameVersions(previous, collect))) {
+        const values = Object.fromEntries([...collect].map(([key, { value }]) => [key, value]));
+        reply({ type: 'multi-read_ok', value: values });
+      } else if (pass < MAX_COLLECTS) this.#readSnapshot(keys, reply, collect, pass + 1);
+      else {
+        probe?.('multi-key read gave up');
+        reply(unavailable('the keys kept changing during the read'));
+      }
+    });
   }
 
-  /** Repairs replicas that are behind, and calls back when the read may answer. */
-  #repair(key: string, newest: Cell, found: readonly Found[], done: (repaired: boolean) => void): void {
-    const { options, bugs, quorums, probe } = this.#around;
+  #collect(keys: readonly string[], done: (collect: Collect | undefined) => void): void {
+    const collect = new Map<string, Register>();
+    let hasFailed = false;
+    for (const key of keys) {
+      this.#read(key, (cell) => {
+        if (hasFailed) return;
+        if (!cell) {
+          hasFailed = true;
+          done(undefined);
+          return;
+        }
+        collect.set(key, isRegister(cell) ? cell : EMPTY_REGISTER);
+        if (collect.size === keys.length) done(collect);
+      });
+    }
+  }
+
+  #store(
+    quorum: Quorum,
+    key: string,
+    cell: Cell,
+    recompute: () => Quorum,
+    done: (isStored: boolean) => void,
+  ): void {
+    const { caller, options, epoch } = this.#host;
+    const request = { type: 'store', key, cell, epoch: epoch(), msg_id: undefined };
+    caller.call(quorum, request, options.phaseTimeoutMs, (acks) => done(acks !== undefined), recompute);
+  }
+
+  /** Writes the newest cell to stale replicas, and calls back when the read can return. */
+  #readRepair(
+    key: string,
+    newest: Cell,
+    responses: readonly Response[],
+    done: (isOk: boolean) => void,
+  ): void {
+    const { options, bugs, quorums, probe } = this.#host;
     const { repair, w, r } = options;
-    const holders: string[] = [];
-    // Stand-ins are not repaired: they only keep writes that they must hand over.
+    const upToDate: string[] = [];
+    // Fallback nodes are never repaired. They only store writes until the handoff.
     const stale: string[] = [];
-    for (const { from, owner, cell } of found) {
-      if (join(cell, newest) === cell) {
-        if (!holders.includes(owner)) holders.push(owner);
+    for (const response of responses) {
+      const { from, owner } = response;
+      const cell = cellIn(response);
+      if (merge(cell, newest) === cell) {
+        if (!upToDate.includes(owner)) upToDate.push(owner);
       } else if (owner === from) stale.push(from);
     }
-    const replicationFactor = (need: number) => (): Asked => quorums.toWrite(key, need);
-    if (stale.length > 0) probe?.('the replicas of a read quorum disagree');
-    if (haveOneCounter(newest, found)) probe?.('two writes have the same counter');
-    const nothingWritten = newest === NOTHING || counterOf(newest) === 0;
-    if (nothingWritten || repair === 'none' || bugs.has('skip-write-back')) {
+    if (stale.length > 0) probe?.('read quorum disagreed');
+    if (responses.some((response) => isTie(cellIn(response), newest))) probe?.('version counters tied');
+    if (counterOf(newest) === 0 || repair === 'none' || bugs.has('skip-write-back')) {
       done(true);
-    } else if (repair === 'async') {
-      if (stale.length > 0)
-        this.#store({ nodes: stale, need: stale.length }, key, newest, replicationFactor(r), () => {});
-      done(true);
-    } else if (repair === 'responders') {
-      this.#store({ nodes: stale, need: stale.length }, key, newest, replicationFactor(r), done);
+    } else if (repair === 'write-back') {
+      if (upToDate.length < w) probe?.('read wrote back');
+      const quorum = quorums.forRead(key, w - upToDate.length);
+      const nodes = quorum.nodes.filter((node) => !upToDate.includes(node));
+      this.#store({ ...quorum, nodes }, key, newest, () => quorums.forWrite(key, w), done);
     } else {
-      const asked = quorums.toRead(key, w - holders.length);
-      if (holders.length < w) probe?.('a read writes back');
-      const nodes = asked.nodes.filter((node) => !holders.includes(node));
-      this.#store({ ...asked, nodes }, key, newest, replicationFactor(w), done);
+      const quorum = { nodes: stale, size: stale.length };
+      this.#store(quorum, key, newest, () => quorums.forWrite(key, r), repair === 'async' ? () => {} : done);
+      if (repair === 'async') done(true);
     }
   }
 }
 
-/**
- * Returns whether a fallback node responded that it does not hold the key. Counting that at once would let a read in a healthy
- * cluster miss an acknowledged write whenever two replicas are a little slow.
- */
-const isEmptyFallback = ({ from, owner, body }: Answer): boolean =>
-  from !== owner && counterOf(body['cell'] as Cell) === 0;
-
-/** Returns the counter of a register's version; for other objects 1 if they were ever written. */
-const counterOf = (cell: Cell): number =>
-  isRegister(cell) ? cell.version[0] : Math.min(1, Object.keys(cell.seen).length);
-
-/** Returns whether any version differs from the newest only in its tag. */
-function haveOneCounter(newest: Cell, found: readonly Found[]): boolean {
-  if (!isRegister(newest)) return false;
-  const [counter, tag] = newest.version;
-  return found.some(({ cell }) => isRegister(cell) && cell.version[0] === counter && cell.version[1] !== tag);
+function readResponse(request: Body, cell: Cell): Body {
+  const type = request.type === 'read' ? 'read_ok' : 'open_ok';
+  const value = valueOf(cell);
+  return isRegister(cell) ? { type, value } : { type, value, seen: cell.seen };
 }
-
-/** Returns what several replicas hold together. */
-export const joined = (found: readonly Found[]): Cell =>
-  found.reduce<Cell>((newest, { cell }) => join(newest, cell), NOTHING);
-
-function sameVersions(a: ReadonlyMap<string, Versioned>, b: ReadonlyMap<string, Versioned>): boolean {
-  for (const [key, { version }] of a) {
-    const other = b.get(key);
-    if (!other || compareVersions(version, other.version) !== 0) return false;
-  }
-  return true;
-}
-
-const valuesOf = (seen: ReadonlyMap<string, Versioned>): Record<string, unknown> =>
-  Object.fromEntries([...seen].map(([key, { value }]) => [key, value]));

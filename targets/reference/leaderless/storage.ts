@@ -1,72 +1,66 @@
-import { CompactedLog, type Host } from 'splitbrain/replica';
-import { compareVersions } from '../parts/version.js';
-import type { LeaderlessBug } from './bugs.js';
-import { type Cell, isRegister, join, NOTHING, valueOf } from './cell.js';
-import type { Tombstones } from './tombstones.js';
+import { CompactedLog } from 'splitbrain/replica';
+import { type Cell, compareVersions, EMPTY_REGISTER, isRegister, merge, valueOf } from './cell.js';
+import type { Context } from './options.js';
 
-/** A line of the log: what a replica received of a key, or that it has forgotten the key. */
-interface StoredRecord {
+/** A record of the write-ahead log. A record without a cell purges the key. */
+interface LogRecord {
   readonly key: string;
   readonly cell?: Cell;
-  /** For a planted bug: true if it replaces whatever was there. */
+  /** For a planted bug: the cell overwrites the current state instead of being merged with it. */
   readonly isBlind?: true;
 }
 
-/** Number of records, beside two for each key, after which the log begins anew. */
-const RECORDS_KEPT = 100;
+/** A log is compacted once it has this many records plus two for each live entry. */
+export const COMPACTION_THRESHOLD = 100;
+
+const isTombstone = (cell: Cell): boolean => isRegister(cell) && cell.value === null && cell.version[0] > 0;
 
 /**
- * What one replica holds of all keys, with a log on disk. Memory is never ahead of the disk: a value becomes visible only
- * once it is durable, so a crash cannot take back what a reader saw.
+ * The cells of one replica, backed by a write-ahead log. A write becomes visible only after its fsync, so a crash cannot
+ * undo anything that a reader has seen.
  */
 export class Storage {
-  readonly #host: Host;
-  readonly #log: CompactedLog<Readonly<Record<string, Cell>>, StoredRecord>;
+  readonly #context: Context;
+  readonly #log: CompactedLog<Readonly<Record<string, Cell>>, LogRecord>;
   readonly #cells = new Map<string, Cell>();
-  readonly #bugs: ReadonlySet<LeaderlessBug>;
-  readonly #tombstones: Pick<Tombstones, 'note'>;
-  /** Records that the disk has not synced yet. */
-  readonly #unsynced: StoredRecord[] = [];
-  #recorded = 0;
+  /** Records that are waiting for their fsync. */
+  readonly #unsynced: LogRecord[] = [];
+  #recordsSinceCheckpoint: number;
 
-  constructor(host: Host, bugs: ReadonlySet<LeaderlessBug>, tombstones: Pick<Tombstones, 'note'>) {
-    this.#tombstones = tombstones;
-    this.#host = host;
-    this.#bugs = bugs;
+  constructor(context: Context) {
+    const { host, bugs } = context;
+    this.#context = context;
     this.#log = new CompactedLog(host, 'registers', { ignoresErrors: bugs.has('ignore-disk-error') });
     const { base = {}, records } = this.#log.recover();
     if (!bugs.has('amnesia')) {
-      if (!bugs.has('skip-checkpoint'))
-        for (const [key, cell] of Object.entries(base)) this.#apply({ key, cell });
+      const checkpoint = bugs.has('skip-checkpoint') ? [] : Object.entries(base);
+      for (const [key, cell] of checkpoint) this.#apply({ key, cell });
       for (const record of records) this.#apply(record);
     }
-    this.#recorded = records.length;
+    this.#recordsSinceCheckpoint = records.length;
     host.log(`recovered ${this.#cells.size} keys from ${records.length} records`);
   }
 
   get(key: string): Cell {
-    return this.#cells.get(key) ?? NOTHING;
+    return this.#cells.get(key) ?? EMPTY_REGISTER;
   }
 
-  /** All keys with what this replica holds of them. */
   get cells(): ReadonlyMap<string, Cell> {
     return this.#cells;
   }
 
-  /**
-   * Joins a cell with what is there; calls back when both are durable.
-   * @param isBlind for a planted bug: true if it replaces whatever is there
-   */
+  /** Merges a cell into the state of its key, and calls back when the result is durable. */
   store(key: string, cell: Cell, done: () => void, isBlind = false): void {
-    if (!isBlind && !this.#isNews(key, cell)) {
-      this.#host.probe?.('a replica receives a version that it need not store');
-      this.#reveal(key, cell);
+    const { host, bugs } = this.#context;
+    if (!isBlind && !this.#isNewer(key, cell)) {
+      host.probe?.('replica received an obsolete version');
+      this.#recordGroundTruth(key, cell);
       done();
       return;
     }
-    const record: StoredRecord = isBlind ? { key, cell, isBlind } : { key, cell };
+    const record: LogRecord = isBlind ? { key, cell, isBlind } : { key, cell };
     this.#append(record);
-    if (this.#bugs.has('ack-before-fsync')) {
+    if (bugs.has('ack-before-fsync')) {
       this.#apply(record);
       done();
       return;
@@ -79,55 +73,62 @@ export class Storage {
     });
   }
 
-  /** Forgets a key, unless it holds something else by now, or soon will. */
-  forget(key: string, cell: Cell): void {
-    if (this.#cells.get(key) !== cell) return;
-    for (const record of this.#unsynced) if (record.key === key) return;
+  /** Removes a key, unless its state is no longer `cell` or a write to it is in progress. */
+  purge(key: string, cell: Cell): void {
+    if (this.#cells.get(key) !== cell || this.#unsynced.some((record) => record.key === key)) return;
     this.#cells.delete(key);
     this.#append({ key });
   }
 
-  #append(record: StoredRecord): void {
+  #append(record: LogRecord): void {
     this.#log.append(record);
-    this.#recorded++;
-    if (this.#recorded < RECORDS_KEPT + 2 * this.#cells.size) return;
-    this.#recorded = 0;
-    this.#host.probe?.('the log begins anew');
-    const base = new Map(this.#cells);
+    if (++this.#recordsSinceCheckpoint < COMPACTION_THRESHOLD + 2 * this.#cells.size) return;
+    this.#recordsSinceCheckpoint = 0;
+    this.#context.host.probe?.('log compacted');
+    const checkpoint = new Map(this.#cells);
     for (const { key, cell } of [...this.#unsynced, record]) {
-      if (cell) base.set(key, join(base.get(key) ?? NOTHING, cell));
+      if (cell) checkpoint.set(key, merge(checkpoint.get(key) ?? EMPTY_REGISTER, cell));
     }
-    this.#log.compact(Object.fromEntries(base));
+    this.#log.compact(Object.fromEntries(checkpoint));
   }
 
-  #isNews(key: string, cell: Cell): boolean {
-    const held = this.get(key);
-    if (!isRegister(held) || !isRegister(cell)) return join(held, cell) !== held;
-    const { version } = cell;
-    if (this.#bugs.has('overwrite-newer')) return held.version[1] !== version[1];
-    if (this.#bugs.has('no-tie-break')) return version[0] > held.version[0];
-    return compareVersions(version, held.version) > 0;
+  #isNewer(key: string, cell: Cell): boolean {
+    const { bugs } = this.#context;
+    const current = this.get(key);
+    if (!isRegister(current) || !isRegister(cell)) return merge(current, cell) !== current;
+    if (bugs.has('overwrite-newer')) return cell.version[1] !== current.version[1];
+    if (bugs.has('no-tie-break')) return cell.version[0] > current.version[0];
+    return compareVersions(cell.version, current.version) > 0;
   }
 
-  /** Cells are compared again, because another one may have become durable first. */
-  #apply({ key, cell, isBlind }: StoredRecord): void {
+  #apply({ key, cell, isBlind }: LogRecord): void {
     if (!cell) {
       this.#cells.delete(key);
       return;
     }
     if (isBlind) this.#cells.set(key, cell);
-    else if (!this.#isNews(key, cell)) this.#host.probe?.('another write became durable first');
+    else if (!this.#isNewer(key, cell)) this.#context.host.probe?.('write superseded during its fsync');
     else {
-      const held = isRegister(cell) ? cell : join(this.get(key), cell);
-      this.#cells.set(key, held);
-      this.#tombstones.note(key, held);
+      this.#cells.set(key, isRegister(cell) ? cell : merge(this.get(key), cell));
+      this.#scheduleTombstonePurge(key, cell);
     }
-    this.#reveal(key, cell);
+    this.#recordGroundTruth(key, cell);
   }
 
-  /** Only registers have one order of versions, which is the same on all replicas. */
-  #reveal(key: string, cell: Cell): void {
-    if (!this.#host.record || !isRegister(cell)) return;
-    this.#host.record({ key, version: cell.version, value: cell.value, holds: valueOf(this.get(key)) });
+  /** Once a tombstone is purged, a replica that missed the deletion can resurrect the record. */
+  #scheduleTombstonePurge(key: string, cell: Cell): void {
+    const { host, options } = this.#context;
+    if (options.tombstoneMs === 0 || !isTombstone(cell)) return;
+    host.after(options.tombstoneMs, () => {
+      host.probe?.('tombstone purged');
+      this.purge(key, cell);
+    });
+  }
+
+  /** Only registers are recorded, because siblings have no total version order. */
+  #recordGroundTruth(key: string, cell: Cell): void {
+    if (!isRegister(cell)) return;
+    const { version, value } = cell;
+    this.#context.host.record?.({ key, version, value, holds: valueOf(this.get(key)) });
   }
 }

@@ -1,114 +1,111 @@
-import { cachedByNodeCount, type ReplicatedTarget, whereCheckable } from 'splitbrain';
+// A leaderless key-value store in the style of Dynamo (DeCandia et al., SOSP 2007). Each key has n replicas. Any node
+// coordinates a request: a write succeeds on w replicas, and a read merges the responses of r replicas. With the default
+// options, each key is an ABD register and the store is linearizable.
+//
+// Invariants:
+// - A replica acknowledges and exposes a write only after its fsync.
+// - Replicas merge cells and never overwrite them, so messages can be duplicated and reordered.
+// - A quorum consists of responses from a single membership epoch.
+//
+// Reading order: options.ts, cell.ts (the data model), ring.ts (preference lists and quorums), coordinator.ts (reads and
+// writes), storage.ts, replica.ts, client.ts. Then hinted-handoff.ts, anti-entropy.ts and membership.ts, which are
+// independent of each other, and claims.ts and bugs.ts.
+
+import { whereCheckable, type Preset, defineTarget } from 'splitbrain';
 import { bugs } from './bugs.js';
+import { updateOperations } from './cell.js';
 import { claims } from './claims.js';
-import { connect, operations } from './client.js';
-import { optionsFor } from './options-schema.js';
-import { copiesOn, type LeaderlessOptions } from './options.js';
-import { refusal } from './refusal.js';
+import { LeaderlessClient } from './client.js';
+import { type LeaderlessOptions, optionsFor, replicasPerKey, validateCluster } from './options.js';
 import { start } from './replica.js';
 
 const HOUR_MS = 3_600_000;
 
-/** Each key on three nodes, two of which must answer. */
-const threeCopies = { replicationFactor: 3, w: 2, r: 2 } as const;
+const twoOfThree = { replicationFactor: 3, w: 2, r: 2 } as const;
+const sloppy = { ...twoOfThree, handoff: 'sloppy-quorum', repair: 'async', antiEntropyMs: 1_000 } as const;
 
-/**
- * A Dynamo-style leaderless store of registers. Any node coordinates reads and writes over all replicas; w, r, the
- * version order and the read repair are options. The defaults make it linearizable.
- */
-export const leaderless: ReplicatedTarget<LeaderlessOptions> = {
+const presets: readonly Preset[] = [
+  {
+    name: 'dynamo',
+    summary:
+      'Amazon Dynamo: three replicas on a ring of five nodes, sloppy quorums, anti-entropy with Merkle trees, and carts merged by clients',
+    options: { ...sloppy, carts: 'union' },
+    workload: 'cart',
+  },
+  {
+    name: 'cassandra',
+    summary:
+      'Apache Cassandra at QUORUM: last write wins, blocking read repair, hints kept for three hours and tombstones for ten days',
+    options: {
+      ...twoOfThree,
+      order: 'last-write-wins',
+      repair: 'responders',
+      handoff: 'hints',
+      hintTtlMs: 3 * HOUR_MS,
+      tombstoneMs: 240 * HOUR_MS,
+    },
+  },
+  {
+    name: 'riak',
+    summary: 'Riak KV: sloppy quorums, siblings with dotted version vectors, and active anti-entropy',
+    options: sloppy,
+    workload: 'wiki',
+  },
+  {
+    name: 'voldemort',
+    summary:
+      'Project Voldemort: client-side coordination, one version vector per value, and read repair only',
+    options: { ...twoOfThree, coordinator: 'client', repair: 'async', versions: 'single-vector' },
+    workload: 'wiki',
+  },
+];
+
+/** The leaderless reference store. */
+export const leaderless = defineTarget<LeaderlessOptions>({
   name: 'leaderless',
-  summary: 'reads and writes go to several equal replicas, which repair each other; linearizable by default',
-  options: cachedByNodeCount(optionsFor),
+  summary: 'Dynamo-style quorum reads and writes with read repair; linearizable by default',
+  options: optionsFor,
   swarmOptions: { phaseTimeoutMs: [150, 900] },
   timeouts: ['phaseTimeoutMs'],
-  operations,
+  operations: ['read', 'write', 'delete', 'multi-read', 'open', ...updateOperations, 'inspect'],
   bugs,
   probes: [
-    'the replicas of a read quorum disagree',
-    'a read writes back',
-    'a write is confirmed by too few replicas',
-    'too few replicas answer a query',
-    'a request reaches a node that is still starting',
-    'two writes have the same counter',
-    'a read of several keys needs a third attempt',
-    'a read of several keys is given up',
-    'a replica receives a version that it need not store',
-    'another write became durable first',
-    'an incomplete record is cut off after a crash',
-    'a request of an older epoch arrives',
-    'a new member has copied the data of the others',
-    'the members change during an operation',
-    'the log begins anew',
-    'another node stands in for a replica',
-    'a write is kept for another node',
-    'two replicas find out that they differ',
-    'a deletion is forgotten',
+    'read quorum disagreed',
+    'read wrote back',
+    'write quorum not reached',
+    'read quorum not reached',
+    'request received during startup',
+    'version counters tied',
+    'multi-key read needed a third pass',
+    'multi-key read gave up',
+    'replica received an obsolete version',
+    'write superseded during its fsync',
+    'torn record truncated during recovery',
+    'request from a stale epoch',
+    'new member bootstrapped',
+    'membership changed during an operation',
+    'log compacted',
+    'request sent to a fallback node',
+    'hint stored',
+    'anti-entropy found a difference',
+    'tombstone purged',
   ],
   adminCommands: ['members'],
-  validate: refusal,
-  presets: [
-    {
-      name: 'dynamo',
-      summary:
-        'Amazon’s Dynamo: three replicas on a ring of five, stand-ins that count, comparisons by Merkle trees, and carts that clients join',
-      options: {
-        ...threeCopies,
-        handoff: 'sloppy-quorum',
-        repair: 'async',
-        antiEntropyMs: 1_000,
-        carts: 'union',
-      },
-      workload: 'cart',
-    },
-    {
-      name: 'cassandra',
-      summary:
-        'Apache Cassandra at QUORUM: the latest time wins, reads repair those that answered, hints are kept for three hours and deletions for ten days',
-      options: {
-        ...threeCopies,
-        order: 'last-write-wins',
-        repair: 'responders',
-        handoff: 'hints',
-        hintTtlMs: 3 * HOUR_MS,
-        tombstoneMs: 240 * HOUR_MS,
-      },
-    },
-    {
-      name: 'riak',
-      summary:
-        'Riak KV: stand-ins that count, versions side by side with dotted version vectors, and active anti-entropy',
-      options: { ...threeCopies, handoff: 'sloppy-quorum', repair: 'async', antiEntropyMs: 1_000 },
-      workload: 'wiki',
-    },
-    {
-      name: 'voldemort',
-      summary:
-        'Project Voldemort: clients ask the replicas themselves, with one version vector for each value; only reads repair',
-      options: { ...threeCopies, coordinator: 'client', repair: 'async', versions: 'single-vector' },
-      workload: 'wiki',
-    },
-  ],
+  validate: validateCluster,
+  presets,
   claims: whereCheckable(claims),
   convergenceBound: ({ antiEntropyMs, handoff }) => ({
     withinMs: 1_000 + 12 * antiEntropyMs + (handoff === 'none' ? 0 : 1_000),
-    because:
-      antiEntropyMs > 0
-        ? `replicas compare their keys with one other every ${antiEntropyMs} ms`
-        : 'nodes deliver what they have kept for others',
+    because: antiEntropyMs > 0 ? `anti-entropy runs every ${antiEntropyMs} ms` : 'hints take time to deliver',
   }),
-  quorum: ({ w, r, replicationFactor }, nodeCount) => ({
-    n: copiesOn({ replicationFactor }, nodeCount),
-    w,
-    r,
-  }),
+  quorum: (options, nodeCount) => ({ n: replicasPerKey(options, nodeCount), w: options.w, r: options.r }),
   quorumOnlyOptions: { repair: 'none', order: 'last-write-wins', coordinator: 'client' },
-  // Wherever a key is, enough of its replicas must be among those that are left.
-  quorumSize: ({ replicationFactor, w, r, spares, quorums }, nodeCount) =>
-    spares === 0 && quorums === 'all'
-      ? nodeCount - copiesOn({ replicationFactor }, nodeCount) + Math.max(w, r)
+  // The surviving nodes must include a quorum of the replicas of every key.
+  quorumSize: (options, nodeCount) =>
+    options.spares === 0 && options.quorums === 'all'
+      ? nodeCount - replicasPerKey(options, nodeCount) + Math.max(options.w, options.r)
       : undefined,
   start,
   module: new URL('./replica.js', import.meta.url),
-  connect,
-};
+  connect: (session) => new LeaderlessClient(session),
+});

@@ -3,128 +3,128 @@ import type { PlantedBug } from 'splitbrain';
 const definitions = [
   {
     name: 'send-before-fsync',
-    summary: 'a write is sent to others before the disk of its leader has synced it',
+    summary: 'a leader replicates a write before its fsync',
     causes: ['diverged-replicas'],
   },
   {
     name: 'drop-buffered-writes',
-    summary: 'a write that must wait for others is dropped',
+    summary: 'a write whose causal dependencies are missing is dropped instead of buffered',
     causes: ['diverged-replicas'],
   },
   {
     name: 'reset-sequence',
-    summary: 'a leader that restarts numbers its writes from 1 again',
+    summary: 'a leader restarts its sequence numbers at 1 after a crash',
     causes: ['diverged-replicas'],
   },
   {
     name: 'no-tie-break',
-    summary: 'of two writes with equal times each leader keeps the one that it had first',
+    summary: 'when timestamps are equal, each leader keeps the write that it received first',
     causes: ['unequal-replicas', 'diverged-replicas'],
   },
   {
     name: 'newest-only',
-    summary: 'a leader sends only the newest of several new writes',
+    summary: 'a leader sends only the last write of each batch',
     causes: ['diverged-replicas'],
   },
   {
     name: 'join-without-context',
-    summary: 'a leader that joins a state with its own keeps what the other one had replaced',
+    summary: 'states are merged without the remote version vector, so superseded writes survive',
     causes: ['resurrected-element', 'diverged-replicas'],
     options: { exchange: 'states' },
     workload: 'cart',
   },
   {
     name: 'drop-sibling',
-    summary: 'of more than two writes that did not know of each other only the last two stay',
+    summary: 'a register keeps at most two siblings',
     causes: ['uninformed-overwrite', 'diverged-replicas'],
     options: { conflicts: 'keep-all' },
     workload: 'wiki',
   },
   {
     name: 'drop-counter-entry',
-    summary: 'a counter drops the total of one leader when that of another one grows',
+    summary: 'updating one leader’s counter entry deletes another leader’s entry',
     causes: ['lost-increment', 'diverged-replicas'],
     workload: 'counter',
   },
   {
     name: 'forget-removals',
-    summary: 'a leader that restarts forgets what was removed from sets',
+    summary: 'a leader skips set removals when it replays its log',
     causes: ['resurrected-element', 'diverged-replicas'],
     workload: 'cart',
   },
   {
     name: 'id-increment-too-small',
-    summary: 'ids grow by one less than there are leaders, so that two of them give out the same',
+    summary: 'the auto-increment step is one less than the number of leaders, so their ids collide',
     causes: ['duplicate-id', 'foreign-row'],
     workload: 'auto-increment',
   },
   {
     name: 'skip-booking-check',
-    summary: 'a leader books a room without looking at its bookings',
+    summary: 'a leader books a room without checking for overlapping bookings',
     causes: ['double-booking'],
     options: { writes: 'home' },
     workload: 'bookings',
   },
   {
     name: 'partial-erase',
-    summary: 'of an erased word the first letter stays',
+    summary: 'erasing a word leaves its first letter',
     causes: ['broken-word', 'returned-word'],
     workload: 'text',
   },
   {
     name: 'ack-before-fsync',
-    summary: 'a leader acknowledges a write before its disk has synced it',
+    summary: 'a leader acknowledges a write before its fsync',
     causes: ['causality-violation', 'divergent-order', 'lost-increment', 'lost-element'],
     workload: 'counter',
   },
   {
     name: 'ignore-remote-clocks',
-    summary: 'the hybrid clock does not learn from the writes of others',
+    summary: 'the hybrid logical clock ignores the timestamps of remote writes',
     causes: ['causality-violation', 'divergent-order', 'disordered-memory', 'non-monotonic-writes'],
     faults: ['clock'],
   },
   {
     name: 'replace-unseen',
-    summary: 'a save replaces all that its leader knows, not only what its client has opened',
+    summary: 'a save supersedes every write known to its leader, not only those that its client has read',
     causes: ['uninformed-overwrite'],
     options: { conflicts: 'keep-all' },
     workload: 'wiki',
   },
   {
     name: 'double-count',
-    summary: 'a leader adds to the total of whoever counted last, and not to its own',
+    summary: 'a leader increments the most recently updated counter entry instead of its own',
     causes: ['surplus-increment', 'lost-increment', 'diverged-replicas'],
     workload: 'counter',
   },
   {
     name: 'ids-in-memory',
-    summary: 'a leader that restarts gives out ids from the first one on',
+    summary: 'a leader restarts its auto-increment sequence after a crash',
     causes: ['duplicate-id', 'foreign-row'],
     workload: 'auto-increment',
   },
   {
     name: 'one-hop',
-    summary: 'a leader in a circle sends on only what comes from the one before it',
+    summary: 'in a ring, a leader forwards only writes that originate at its predecessor',
     causes: ['diverged-replicas'],
     options: { topology: 'ring' },
   },
   {
     name: 'forget-followers',
-    summary: 'a leader sends its followers only what it has written itself',
+    summary: 'a leader sends its followers only the writes that originate on it',
     causes: ['diverged-replicas'],
     options: { followers: 1 },
   },
   {
     name: 'single-approval',
-    summary: 'a leader writes as soon as one other has agreed',
+    summary: 'with writes=unanimous, a leader writes after the first approval',
     causes: ['double-booking'],
     options: { writes: 'unanimous' },
     workload: 'bookings',
   },
 ] as const satisfies readonly PlantedBug[];
 
-/** Name of a planted bug. */
+/** The name of a planted bug. */
 export type MultiLeaderBug = (typeof definitions)[number]['name'];
 
-/** Planted bugs of the store, each against one of its mechanisms. */
+/** The planted bugs of the store. Each one breaks a single mechanism. */
 export const bugs: readonly (PlantedBug & { readonly name: MultiLeaderBug })[] = definitions;

@@ -1,30 +1,26 @@
 import {
+  type Body,
   type Client,
-  type ClientSession,
-  type Completion,
   completionOf,
   type PlannedOperation,
-  type RequestResult,
+  type ClientSession,
   type Value,
 } from 'splitbrain';
-import { type Body, isError } from 'splitbrain/replica';
-import { askFirst } from '../parts/ask-first.js';
-import { homesOf } from './home.js';
+import { bucketOf, rotate } from '../parts/cluster.js';
+import { failure, sendWithFailover, successBody } from '../parts/requests.js';
 import type { MultiLeaderOptions } from './options.js';
+import { readOperations } from './replica.js';
 import { leaderOf } from './topology.js';
 
-/** Operations that change nothing. */
-const reading: ReadonlySet<string> = new Set(['read', 'multi-read', 'open', 'look-up', 'inspect']);
-
-/** Makes a client of the multi-leader store. It remembers what it has opened, and the ids of its rows. */
+/** Creates a client of the multi-leader store. It remembers the pages it has opened and the ids of its rows. */
 export function connect({ options, nodes }: ClientSession): Client {
   const { writes, reads, followers } = options as MultiLeaderOptions;
   const leaders = nodes.filter((node) => leaderOf(node, nodes, followers) === node);
-  const opened = new Map<string, { readonly seen: readonly string[]; readonly base: Value }>();
-  const ids = new Map<string, Value>();
+  const opened = new Map<string, { readonly seen: unknown; readonly base: Value }>();
+  const rowIds = new Map<string, Value>();
 
   const requestOf = ({ f, key, value }: PlannedOperation): Body => {
-    // Most requests are these two, and the general form takes several times as long.
+    // Most requests are reads and writes, and the general form is several times slower.
     if (f === 'read') return { type: f, key };
     if (f === 'write') return { type: f, key, value };
     return {
@@ -32,42 +28,36 @@ export function connect({ options, nodes }: ClientSession): Client {
       ...(key !== undefined && { key }),
       ...(value !== null && { value }),
       ...(f === 'save' && (opened.get(key as string) ?? { seen: [] })),
-      ...(f === 'look-up' && { id: ids.get(key as string) }),
+      ...(f === 'look-up' && { id: rowIds.get(key as string) }),
     };
   };
 
-  const remember = ({ f, key = '', value: saved }: PlannedOperation, answer: RequestResult): void => {
-    if (answer.kind !== 'reply' || isError(answer.body)) return;
-    const { seen, value } = answer.body;
-    if (f === 'open' || f === 'save') {
-      const base = f === 'save' ? saved : ((value as readonly Value[])[0] ?? null);
-      opened.set(key, { seen: seen as readonly string[], base });
-    }
-    if (f === 'insert') ids.set(key, value as Value);
+  /** Returns the nodes to try, in order. */
+  const routeOf = ({ f, key = '', node }: PlannedOperation): readonly string[] => {
+    const isRead = readOperations.includes(f);
+    const usesHome = isRead ? reads === 'home' && f !== 'inspect' : writes.startsWith('home');
+    if (!usesHome) return [isRead ? node : leaderOf(node, nodes, followers)];
+    const homeFirst = rotate(leaders, bucketOf(key, leaders.length));
+    return writes === 'home-with-failover' ? homeFirst : homeFirst.slice(0, 1);
+  };
+
+  const remember = ({ f, key = '', value: input }: PlannedOperation, { seen, value }: Body): void => {
+    if (f === 'open') opened.set(key, { seen, base: (value as readonly Value[])[0] ?? null });
+    if (f === 'save') opened.set(key, { seen, base: input });
+    if (f === 'insert') rowIds.set(key, value as Value);
   };
 
   return {
-    invoke(operation, ask, done: (completion: Completion) => void) {
-      const { f, key = '', node } = operation;
-      if (f === 'look-up' && !ids.has(key)) {
-        done({ type: 'fail', value: null, error: { kind: 'no-id', text: 'it was given no id yet' } });
+    invoke(operation, send, done) {
+      if (operation.f === 'look-up' && !rowIds.has(operation.key ?? '')) {
+        done(failure('no-id', 'the client has not inserted a row yet'));
         return;
       }
-      const isRead = reading.has(f);
-      const isAtHome = isRead
-        ? reads === 'home' && f !== 'inspect'
-        : writes === 'home' || writes === 'home-with-failover';
-      const near = isRead ? node : leaderOf(node, nodes, followers);
-      const homes = isAtHome ? homesOf(key, leaders) : [near];
-      askFirst(
-        writes === 'home-with-failover' ? homes : homes.slice(0, 1),
-        requestOf(operation),
-        ask,
-        (answer) => {
-          remember(operation, answer);
-          done(completionOf(operation, answer));
-        },
-      );
+      sendWithFailover(routeOf(operation), requestOf(operation), send, (result) => {
+        const body = successBody(result);
+        if (body) remember(operation, body);
+        done(completionOf(operation, result));
+      });
     },
   };
 }

@@ -1,66 +1,65 @@
+// The entry point `splitbrain/multi-leader`: the multi-leader store with a user-defined conflict rule.
+
 import type { Target, Value } from 'splitbrain';
-import { type Host, ReplicaError } from 'splitbrain/replica';
-import { pairwise } from './objects/conflict-rules.js';
+import { ReplicaError } from 'splitbrain/replica';
+import { contextOf } from '../parts/replica-context.js';
+import { pairwise } from './conflict-rules.js';
 import type { MultiLeaderOptions } from './options.js';
-import { startWith } from './replica.js';
+import { Leader } from './replica.js';
 import { multiLeader } from './target.js';
 
-/** A rule for pages that were saved by two users who did not know of each other. */
-export interface OwnConflictRule {
-  /** Name of the store with this rule, on the command line and in reports. */
+/** A rule that resolves concurrent saves of a page. */
+export interface CustomConflictRule {
+  /** Name of the resulting target, for the command line and reports. */
   readonly name: string;
   /**
-   * Merges two saved values to one. Each leader calls it for itself, in the order in which saves arrive, and more than
-   * once. The workload `wiki` saves numbers.
+   * Merges two concurrent values. Each leader calls it independently, in arrival order, and possibly more than once for
+   * the same pair. The `wiki` workload saves numbers.
    */
-  readonly merge: (one: Value, other: Value) => Value;
+  readonly merge: (a: Value, b: Value) => Value;
 }
 
 /**
- * Makes a multi-leader store of pages with a rule of your own for conflicts. It promises that all leaders agree in the end,
- * so a test finds out whether the rule lets them.
- * @throws TypeError if the name or the function is missing
+ * Creates a multi-leader store of pages that uses your conflict rule. The store claims convergence, so testing it shows
+ * whether the rule converges.
+ * @throws TypeError if the name or the merge function is missing
  */
-export function multiLeaderWith({ name, merge }: OwnConflictRule): Target<MultiLeaderOptions> {
+export function multiLeaderWith({ name, merge }: CustomConflictRule): Target<MultiLeaderOptions> {
   if (typeof name !== 'string' || typeof merge !== 'function') {
     throw new TypeError(
-      'A conflict rule needs a name and a function: multiLeaderWith({ name: "longer-title", merge: (one, other) => … }).',
+      'A conflict rule needs a name and a function: multiLeaderWith({ name: "longer-title", merge: (a, b) => … }).',
     );
   }
-  const rule = pairwise('', (one, other) => merged({ name, merge }, one as Value, other as Value));
-  const { module: _, presets: _presets, ...store } = multiLeader;
+  const rule = pairwise((a, b) => checkedMerge({ name, merge }, a as Value, b as Value));
+  const { module: _module, presets: _presets, ...store } = multiLeader;
   return {
     ...store,
     name,
-    summary: 'the multi-leader store with a conflict rule of its own',
-    // Of other objects nothing would be merged by the rule.
+    summary: 'the multi-leader store with a custom conflict rule',
+    // The rule applies only to pages.
     operations: ['open', 'save', 'inspect'],
     defaults: { workload: 'wiki' },
     bugs: [],
     claims: (options, nodeCount) => multiLeader.claims({ ...options, conflicts: 'merge' }, nodeCount, 'wiki'),
-    start: (host: Host, options) => startWith(host, { ...options, conflicts: 'merge' }, rule),
+    start: (host, options) => new Leader(contextOf(host, { ...options, conflicts: 'merge' }), rule),
   };
 }
 
-/** @throws ReplicaError if the function fails or returns nothing that can be stored */
-function merged({ name, merge }: OwnConflictRule, one: Value, other: Value): Value {
-  const call = `merge(${JSON.stringify(one)}, ${JSON.stringify(other)}) of ${name}`;
+/** @throws ReplicaError if the merge function throws, or returns a value that cannot be stored */
+function checkedMerge({ name, merge }: CustomConflictRule, a: Value, b: Value): Value {
+  const call = `merge(${JSON.stringify(a)}, ${JSON.stringify(b)}) of ${name}`;
   let value: unknown;
-  let isStorable: boolean;
   try {
-    value = merge(one, other);
-    isStorable = isJson(value);
+    value = merge(a, b);
+    if (isJson(value)) return value;
   } catch (error) {
     throw new ReplicaError(`${call} failed: ${(error as Error).stack ?? String(error)}`);
   }
-  if (isStorable) return value as Value;
-  const got = value === undefined ? 'nothing' : Object.prototype.toString.call(value);
-  throw new ReplicaError(
-    `${call} must return a value that can be written as JSON, and no promise, but it returned ${got}.`,
-  );
+  const actual = value === undefined ? 'nothing' : Object.prototype.toString.call(value);
+  throw new ReplicaError(`${call} must synchronously return a JSON value, but it returned ${actual}.`);
 }
 
-/** @throws TypeError if the value contains itself */
+/** @throws TypeError if the value is circular */
 function isJson(value: unknown): value is Value {
   if (typeof value === 'number') return Number.isFinite(value);
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;

@@ -1,264 +1,215 @@
-import {
-  type Body,
-  ErrorCode,
-  type Host,
-  inReplyTo,
-  isError,
-  type Replica,
-  type StartReplica,
-} from 'splitbrain/replica';
-import { Turns } from '../parts/turns.js';
-import { nameOf, withWrite } from '../parts/version-vector.js';
-import { Agreement } from './agreement.js';
-import type { Exchange } from './exchange.js';
-import { Members } from './members.js';
-import type { ConflictRule } from './objects/conflict-rules.js';
-import { kindsByChange } from './objects/kinds.js';
-import { isRefusal, type ObjectKind, refusal } from './objects/object-kind.js';
-import { Objects } from './objects/objects.js';
-import type { ReplicaOptions } from './options.js';
-import { Stamps } from './stamps.js';
-import { StateExchange } from './state-exchange.js';
-import { leaderOf } from './topology.js';
+import { type Body, ErrorCode, isError, type Replica, type StartReplica } from 'splitbrain/replica';
+import { formatDot, withDot } from '../parts/crdt.js';
+import { KeyedMutex } from '../parts/keyed-mutex.js';
+import { contextOf, errorResponse, type Reply, replyTo, unknownRequest } from '../parts/replica-context.js';
+import type { Resolve } from './conflict-rules.js';
+import { dataTypes } from './data-types.js';
+import { type Exchange, StateExchange } from './exchange.js';
+import { Objects } from './objects.js';
+import type { Context } from './options.js';
+import { leaderOf, Membership } from './topology.js';
+import { UnanimousLock } from './unanimous-lock.js';
 import { WriteExchange } from './write-exchange.js';
-import type { Write } from './write.js';
+import { HybridClock, type Write } from './write.js';
 
-/** Starts a leader, which takes writes from its clients and exchanges them with the other leaders. */
-export const start: StartReplica = (host, options) => startWith(host, options);
+/** The operations that do not modify any object. */
+export const readOperations: readonly string[] = ['read', 'multi-read', 'open', 'look-up', 'inspect'];
 
-/** Starts a leader with a project's own rule for conflicts of registers. */
-export const startWith = (
-  host: Host,
-  options: Readonly<Record<string, unknown>>,
-  rule?: ConflictRule,
-): Replica => new Leader(host, options as unknown as ReplicaOptions, rule);
+/** Starts a node of the multi-leader store. */
+export const start: StartReplica = (host, options) => new Leader(contextOf(host, options));
 
-/** An answer to a client. It must be made for this client alone, because it is completed in place. */
-interface Answer extends Body {
-  in_reply_to?: number | undefined;
-}
-
-type Reply = (answer: Answer) => void;
-
-class Leader implements Replica {
-  readonly #host: Host;
-  readonly #options: ReplicaOptions;
-  readonly #kinds: ReadonlyMap<string, ObjectKind>;
+/** A node that accepts writes from its clients and replicates them. A follower is a leader that gets no client writes. */
+export class Leader implements Replica {
+  readonly #context: Context;
+  readonly #clock: HybridClock;
   readonly #objects: Objects;
-  readonly #stamps: Stamps;
   readonly #exchange: Exchange;
-  readonly #agreement: Agreement;
-  readonly #members: Members;
-  /** False while it recovers what its disk holds. */
-  #isReady = false;
-  /** Number of its last write. */
-  #number: number;
-  /** Writes of which all leaders must say that they have them, with what happens then. */
-  readonly #spreading = new Map<Write, () => void>();
-  /** Each change of a key begins from what the last one left. */
-  readonly #turns = new Turns();
+  readonly #lock: UnanimousLock;
+  readonly #membership: Membership;
+  readonly #mutex = new KeyedMutex();
+  /** Unanimous writes that are waiting for all acknowledgments, each with its continuation. */
+  readonly #unacknowledged = new Map<Write, () => void>();
+  #lastNumber: number;
+  #isRecovering = true;
 
-  constructor(host: Host, options: ReplicaOptions, rule: ConflictRule | undefined) {
-    this.#host = host;
-    this.#options = options;
-    const bugs = new Set(options.bugs);
-    this.#stamps = new Stamps(host.clock, options.clock === 'hybrid');
-    this.#kinds = kindsByChange({ node: host.id, nodes: host.nodes, options, bugs }, rule);
-    this.#objects = new Objects(this.#kinds, (write) => this.#applied(write));
+  /** @param customRule a user-defined conflict rule for registers */
+  constructor(context: Context, customRule?: Resolve) {
+    const { host, options } = context;
+    this.#context = context;
+    this.#clock = new HybridClock(host.clock);
+    this.#objects = new Objects(dataTypes(context, customRule), (write) => this.#onApplied(write));
     this.#exchange =
       options.exchange === 'states'
-        ? new StateExchange(host, options, this.#objects)
-        : new WriteExchange(host, options, (write) => this.#objects.apply(write));
-    this.#number = this.#exchange.lastNumber;
-    const before = { origin: host.id, number: this.#number };
-    this.#agreement = new Agreement(
-      host,
-      () => this.#exchange.isEverywhere(before),
-      bugs.has('single-approval') ? 1 : host.nodes.length - 1,
-    );
-    this.#members = new Members(host, (members) => this.#exchange.connect(members));
-    this.#isReady = true;
+        ? new StateExchange(context, this.#objects)
+        : new WriteExchange(context, (write) => this.#objects.apply(write));
+    this.#lastNumber = this.#exchange.lastNumber;
+    const lastRecovered = { origin: host.id, number: this.#lastNumber };
+    this.#lock = new UnanimousLock(context, () => this.#exchange.isAcknowledged(lastRecovered));
+    this.#membership = new Membership(host, (members) => this.#exchange.connect(members));
+    this.#isRecovering = false;
   }
 
   receive(from: string, body: Body): void {
+    const { host, options } = this.#context;
     if (this.#exchange.receive(from, body)) {
-      this.#finishSpreading();
+      this.#completeAcknowledged();
       return;
     }
-    const reply = (answer: Answer): void => {
-      if (body.msg_id !== undefined) this.#host.send(from, inReplyTo(body, answer));
-    };
-    if (body.type === 'members' && this.#options.writes === 'unanimous') {
-      const why = 'with writes=unanimous every leader must have each write, so none can be left out';
-      reply(refusal(ErrorCode.notSupported, why));
-      return;
+    const reply = replyTo(host, from, body);
+    if (body.type === 'members' && options.writes === 'unanimous') {
+      reply(
+        errorResponse(ErrorCode.notSupported, 'writes=unanimous needs every leader, so none can be removed'),
+      );
+    } else if (this.#objects.types.has(body.type)) this.#update(body, reply);
+    else if (!this.#membership.receive(from, body, reply) && !this.#lock.receive(from, body)) {
+      this.#serve(body, reply);
     }
-    if (this.#members.receive(from, body, reply) || this.#agreement.receive(from, body)) return;
-    if (!this.#kinds.has(body.type)) this.#answer(body, reply);
-    else this.#turns.take(body['key'] as string, (finish) => this.#change(body, reply, finish));
   }
 
-  /** Answers a request that changes nothing. */
-  #answer(body: Body, reply: Reply): void {
-    const key = body['key'] as string;
-    const type = `${body.type}_ok`;
-    const ok = (value: unknown): void => reply({ type, value });
-    switch (body.type) {
+  #serve(request: Body, reply: Reply): void {
+    const objects = this.#objects;
+    const key = request['key'] as string;
+    switch (request.type) {
       case 'read':
-        ok(this.#objects.value(key));
+        reply({ type: 'read_ok', value: objects.value(key) });
         break;
-      case 'multi-read':
-        ok(
-          Object.fromEntries(
-            Object.keys(body['value'] as object).map((one) => [one, this.#objects.value(one)]),
-          ),
-        );
+      case 'multi-read': {
+        const values = Object.keys(request['value'] as object).map((name) => [name, objects.value(name)]);
+        reply({ type: 'multi-read_ok', value: Object.fromEntries(values) });
         break;
+      }
       case 'multi-write':
-        this.#writeAll(Object.entries(body['value'] as Readonly<Record<string, unknown>>), 0, reply);
+        this.#writeAll(Object.entries(request['value'] as object), 0, reply);
         break;
       case 'open':
-        reply({ type, value: this.#objects.versions(key), seen: this.#objects.held(key).map(nameOf) });
+        reply({
+          type: 'open_ok',
+          value: objects.siblings(key),
+          seen: objects.liveWrites(key).map(formatDot),
+        });
         break;
       case 'look-up': {
-        const rows = (this.#objects.value(key) ?? {}) as Readonly<Record<string, unknown>>;
-        ok({ id: body['id'], row: rows[String(body['id'])] ?? null });
+        const { id } = request;
+        const rows = (objects.value(key) ?? {}) as Readonly<Record<string, unknown>>;
+        reply({ type: 'look-up_ok', value: { id, row: rows[String(id)] ?? null } });
         break;
       }
       case 'inspect':
-        ok(this.#objects.all());
+        reply({ type: 'inspect_ok', value: objects.inspect() });
         break;
       default:
-        reply(
-          refusal(
-            ErrorCode.notSupported,
-            `unknown request ${body.type}; known: read, multi-read, open, look-up, inspect, ${[...this.#kinds.keys()].join(', ')}`,
-          ),
-        );
+        reply(unknownRequest(request, [...readOperations, ...objects.types.keys()]));
     }
   }
 
-  /** Carries out a client's change, after asking all other leaders if the options say so. */
-  #change(body: Body, answered: Reply, finish: () => void): void {
-    const reply = (answer: Body): void => {
-      answered(answer);
-      finish();
-    };
-    if (this.#options.writes !== 'unanimous') {
-      this.#write(body, reply, (_write, answer) => reply(answer));
-      return;
-    }
-    const key = body['key'] as string;
-    this.#agreement.ask(key, (consent) => {
-      if (consent === 'busy') reply(refusal(ErrorCode.txnConflict, 'another leader is writing it'));
-      else if (consent === 'silent') {
-        reply(refusal(ErrorCode.temporarilyUnavailable, 'not all leaders can be asked'));
-      } else {
-        const refused = (answer: Body): void => {
-          this.#agreement.finish(key);
-          reply(answer);
-        };
-        this.#write(body, refused, (write, answer) => {
-          this.#spreading.set(write, () => {
-            this.#agreement.finish(key);
-            reply(answer);
-          });
-          this.#finishSpreading();
-        });
-      }
-    });
-  }
-
-  /** Writes several records, one after the other. Each is a write of its own, and so is each conflict. */
-  #writeAll(records: readonly (readonly [key: string, value: unknown])[], from: number, reply: Reply): void {
-    const record = records[from];
+  /** Writes several records in sequence. This is not atomic: each one is replicated and resolved separately. */
+  #writeAll(records: readonly (readonly [key: string, value: unknown])[], index: number, reply: Reply): void {
+    const record = records[index];
     if (!record) {
       reply({ type: 'multi-write_ok' });
       return;
     }
     const [key, value] = record;
-    const next = (answer: Body): void => {
-      if (!isError(answer)) this.#writeAll(records, from + 1, reply);
-      else if (from === 0) reply(answer);
-      // Those before it are written, so it has not failed either.
-      else reply(refusal(ErrorCode.timeout, `only ${from} of ${records.length} records were written`));
-    };
-    this.#turns.take(key, (finish) => this.#change({ type: 'write', key, value }, next, finish));
+    this.#update({ type: 'write', key, value }, (response) => {
+      if (!isError(response)) this.#writeAll(records, index + 1, reply);
+      else if (index === 0) reply(response);
+      // The earlier records were written, so the outcome is indefinite.
+      else reply(errorResponse(ErrorCode.timeout, `only ${index} of ${records.length} records were written`));
+    });
   }
 
-  /** Makes a write of a client's request. */
-  #write(body: Body, refused: Reply, done: (write: Write, answer: Body) => void): void {
-    const { type: f, key, value = null, seen, base } = body;
-    const held = this.#objects.held(key as string);
+  #update(request: Body, reply: Reply): void {
+    this.#mutex.lock(request['key'] as string, (unlock) => {
+      const finish = (response: Body): void => {
+        reply(response);
+        unlock();
+      };
+      if (this.#context.options.writes === 'unanimous') this.#writeUnanimously(request, finish);
+      else this.#write(request, finish);
+    });
+  }
+
+  /** Locks the key on all leaders, and holds the lock until they have all applied the write. */
+  #writeUnanimously(request: Body, reply: Reply): void {
+    const key = request['key'] as string;
+    const onWritten = (response: Body, write?: Write): void => {
+      const finish = (): void => {
+        this.#lock.release(key);
+        reply(response);
+      };
+      if (!write) finish();
+      else {
+        this.#unacknowledged.set(write, finish);
+        this.#completeAcknowledged();
+      }
+    };
+    this.#lock.acquire(key, (error) => (error ? reply(error) : this.#write(request, onWritten)));
+  }
+
+  #completeAcknowledged(): void {
+    for (const [write, finish] of this.#unacknowledged) {
+      if (!this.#exchange.isAcknowledged(write)) continue;
+      this.#unacknowledged.delete(write);
+      finish();
+    }
+  }
+
+  /** Commits a request locally. Calls back with the response and, unless the request was rejected, the write. */
+  #write(request: Body, done: (response: Body, write?: Write) => void): void {
+    const { host, options } = this.#context;
+    const { type: f, value = null, base } = request;
+    const key = request['key'] as string;
+    const seen = request['seen'] as readonly string[];
     const isStale =
-      f === 'save' && !held.every((write) => (seen as readonly string[]).includes(nameOf(write)));
-    if (isStale && this.#options.staleSaves === 'rejected') {
-      refused(refusal(ErrorCode.preconditionFailed, 'somebody else has saved it meanwhile'));
+      f === 'save' && this.#objects.liveWrites(key).some((dot) => !seen.includes(formatDot(dot)));
+    const prepared =
+      isStale && options.staleSaves === 'rejected'
+        ? errorResponse(ErrorCode.preconditionFailed, 'the page has changed since it was opened')
+        : this.#objects.prepare(key, f, value);
+    if ('type' in prepared) {
+      done(prepared);
       return;
     }
-    const prepared = this.#kinds.get(f)?.prepare?.(held, f, value) ?? { value };
-    if (isRefusal(prepared)) {
-      refused(prepared);
-      return;
-    }
-    const origin = this.#host.id;
-    const after = withWrite(this.#exchange.seen, { origin, number: this.#number });
+    const after = withDot(this.#exchange.seen, { origin: host.id, number: this.#lastNumber });
     const write: Write = {
-      origin,
-      number: ++this.#number,
-      key: key as string,
+      origin: host.id,
+      number: ++this.#lastNumber,
+      key,
       f,
       value: prepared.value,
-      stamp: this.#stamps.next(),
+      stamp: options.clock === 'hybrid' ? this.#clock.next() : Math.round(host.clock.wall()),
       after,
-      ...(f === 'save' && { replaces: seen as readonly string[] }),
-      ...(this.#options.conflicts.startsWith('three-way') && { base }),
+      ...(f === 'save' && { replaces: seen }),
+      ...(options.conflicts.startsWith('three-way') && { base }),
     };
-    const answer: Body = {
+    const response: Body = {
       type: `${f}_ok`,
-      ...('answer' in prepared && { value: prepared.answer }),
-      ...(f === 'save' && { seen: [nameOf(write)] }),
+      ...('result' in prepared && { value: prepared.result }),
+      ...(f === 'save' && { seen: [formatDot(write)] }),
     };
-    this.#exchange.take(write, () => done(write, answer));
+    this.#exchange.commit(write, () => done(response, write));
   }
 
-  /** Runs a trigger: it counts the rows of a table in an object of its own. */
-  #count(table: string): void {
-    // Rows from the disk were counted when they came.
-    if (!this.#isReady) return;
-    // A follower's own writes reach nobody; it gets the count from its leader.
-    const { id, nodes } = this.#host;
-    if (leaderOf(id, nodes, this.#options.followers) !== id) return;
-    const key = `${table}/count`;
-    const ignored = (): void => {};
-    this.#turns.take(key, (finish) => this.#write({ type: 'increment', key }, ignored, finish));
-  }
-
-  #finishSpreading(): void {
-    for (const [write, done] of this.#spreading) {
-      if (!this.#exchange.isEverywhere(write)) continue;
-      this.#spreading.delete(write);
-      done();
-    }
-  }
-
-  #applied({ f, key, value, stamp, origin, number }: Write): void {
-    if (!this.#options.bugs.includes('ignore-remote-clocks')) this.#stamps.see(stamp);
-    const { conflicts, triggers } = this.#options;
-    if (f === 'insert' && triggers !== 'none' && (triggers === 'everywhere' || origin === this.#host.id)) {
-      this.#count(key);
-    }
+  #onApplied({ f, key, value, stamp, origin, number }: Write): void {
+    const { host, options, bugs } = this.#context;
+    if (!bugs.has('ignore-remote-clocks')) this.#clock.observe(stamp);
+    if (f === 'insert') this.#fireTrigger(key, origin);
     if (f !== 'write' && f !== 'save') return;
-    if (conflicts !== 'last-write-wins' && conflicts !== 'last-arrival') {
-      const { length } = this.#objects.held(key);
-      if (length > 1) this.#host.log(`conflict of ${key}: ${length} writes that did not know of each other`);
+    if (options.conflicts !== 'last-write-wins' && options.conflicts !== 'last-arrival') {
+      const { length } = this.#objects.liveWrites(key);
+      if (length > 1) host.log(`conflict on ${key}: ${length} concurrent writes`);
     } else if (f === 'write') {
-      this.#host.record?.({
-        key,
-        version: [stamp, origin, number],
-        value,
-        holds: this.#objects.value(key),
-      });
+      host.record?.({ key, version: [stamp, origin, number], value, holds: this.#objects.value(key) });
     }
+  }
+
+  /** Counts an inserted row in a separate counter. */
+  #fireTrigger(table: string, origin: string): void {
+    const { host, options } = this.#context;
+    if (options.triggers === 'none' || (options.triggers === 'origin' && origin !== host.id)) return;
+    // Recovered rows have already been counted, and a follower receives the count from its leader.
+    if (this.#isRecovering || leaderOf(host.id, host.nodes, options.followers) !== host.id) return;
+    const key = `${table}/count`;
+    this.#mutex.lock(key, (unlock) => this.#write({ type: 'increment', key }, unlock));
   }
 }

@@ -1,43 +1,52 @@
-import type { VersionVector, WriteId } from '../parts/version-vector.js';
+// The unit of replication, and the timestamps that order it.
 
-/** A write, as leaders send it to each other. */
-export interface Write extends WriteId {
+import type { Clock } from 'splitbrain/replica';
+import type { Dot, VersionVector } from '../parts/crdt.js';
+
+/** A write in the form in which leaders replicate it. */
+export interface Write extends Dot {
   readonly key: string;
-  /** Name of the client's operation, such as `write` or `add`. It tells what kind of object the key has. */
+  /** The client's operation, such as `write` or `add`, which determines the data type of the key. */
   readonly f: string;
   readonly value: unknown;
-  /** Time of the write by the clock that `clock` chooses, in milliseconds. */
+  /** Timestamp in milliseconds. */
   readonly stamp: number;
-  /** Everything that its leader had taken or seen before, directly or through others. */
+  /** Causal dependencies: every write that the origin had seen. */
   readonly after: VersionVector;
   /**
-   * Names of the writes that its client had seen, if it replaces no others; absent if it replaces all in `after`. A vector
-   * would not do: of two clients of one leader each would seem to have seen the write of the other.
+   * The dots that the client had read, if the write supersedes only those instead of everything in `after`. A version
+   * vector cannot express this: two clients of one leader would appear to have seen each other's writes.
    */
   readonly replaces?: readonly string[] | undefined;
-  /** The value that its client had opened before; present if the conflict rule needs it. */
+  /** The value that the client had read, which is the common ancestor in a three-way merge. */
   readonly base?: unknown;
 }
 
-/** A write on its way between leaders. */
-export interface Carried {
-  readonly write: Write;
-  /** Nodes that it has passed, its origin first; only the origin if writes have no tags. */
-  readonly via: readonly string[];
-  /** Number of times that it was sent from one leader to another. */
-  readonly hops: number;
-}
-
-/**
- * Compares two writes by time; of equal times by the names of their leaders, then by number. Positive if `a` is newer. No
- * two writes are equal.
- */
+/** Orders writes totally: by timestamp, then origin, then sequence number. The result is positive if `a` is newer. */
 export function compareWrites(a: Write, b: Write): number {
   if (a.stamp !== b.stamp) return a.stamp - b.stamp;
   if (a.origin !== b.origin) return a.origin > b.origin ? 1 : -1;
   return a.number - b.number;
 }
 
-/** Returns whether a write has come before. Without tags it comes again. */
-export const isAmong = (held: readonly Write[], { origin, number }: WriteId): boolean =>
-  held.some((other) => other.origin === origin && other.number === number);
+/**
+ * A hybrid logical clock: it follows the wall clock, but always exceeds every timestamp that it has observed (Kulkarni et
+ * al., "Logical physical clocks", OPODIS 2014).
+ */
+export class HybridClock {
+  readonly #clock: Clock;
+  #last = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  next(): number {
+    this.#last = Math.max(Math.round(this.#clock.wall()), this.#last + 1);
+    return this.#last;
+  }
+
+  observe(stamp: number): void {
+    this.#last = Math.max(this.#last, stamp);
+  }
+}

@@ -1,69 +1,69 @@
-/** A change of a text by one letter: it is typed before the one at a position, or that one is erased. */
+// Operational transformation (OT) of plain text, and the `type` and `erase` requests of the text workload.
+
+import { ErrorCode, type ErrorBody } from 'splitbrain/replica';
+import { errorResponse } from './replica-context.js';
+
+/** The insertion of one character before offset `at` by node `by`, or the deletion of the character at that offset. */
 export type Edit =
   | { readonly at: number; readonly letter: string; readonly by: string }
   | { readonly at: number; readonly letter?: undefined };
 
-/** Position of an erasure that another one has done already. */
-const GONE = -1;
+/** Offset of a deletion that has become a no-op because a concurrent edit deleted the same character. */
+const NO_OP = -1;
 
-/** Returns how far an edit moves the letters behind it. */
-const shiftOf = ({ letter }: Edit): number => (letter === undefined ? -1 : 1);
+const lengthChangeOf = ({ letter }: Edit): number => (letter === undefined ? -1 : 1);
 
-/**
- * Returns the position of an edit after another one that was made at the same position. Of two letters typed there that of the
- * smaller name comes first.
- */
-function afterTie(edit: Edit, other: Edit, at: number): number {
-  if (other.letter === undefined) return edit.letter === undefined ? GONE : at;
-  return edit.letter !== undefined && edit.by < other.by ? at : at + 1;
+/** Transforms an edit against a concurrent one at the same offset. Insertions are ordered by node name. */
+function breakTie(edit: Edit, concurrent: Edit, offset: number): number {
+  if (concurrent.letter === undefined) return edit.letter === undefined ? NO_OP : offset;
+  return edit.letter !== undefined && edit.by < concurrent.by ? offset : offset + 1;
 }
 
-function movedTo(edit: Edit, at: number): Edit {
-  if (at === edit.at) return edit;
-  return edit.letter === undefined ? { at } : { at, letter: edit.letter, by: edit.by };
+function withOffset(edit: Edit, offset: number): Edit {
+  if (offset === edit.at) return edit;
+  return edit.letter === undefined ? { at: offset } : { at: offset, letter: edit.letter, by: edit.by };
 }
 
+const withOffsets = (edits: readonly Edit[], offsets: readonly number[]): readonly Edit[] =>
+  edits.map((edit, index) => withOffset(edit, offsets[index] as number)).filter((edit) => edit.at !== NO_OP);
+
 /**
- * Returns two lists of edits that were made to the same text, each as it must be after the other one. Every edit meets every other
- * one, so only their positions change until all have met (inclusion transformation; Ellis and Gibbs, "Concurrency control in
- * groupware systems", SIGMOD 1989).
+ * Transforms two concurrent lists of edits so that each can be applied after the other (inclusion transformation; Ellis
+ * and Gibbs, "Concurrency control in groupware systems", SIGMOD 1989). The quadratic loop works on offsets only.
  */
-export function transformedLists(
+export function transform(
   ours: readonly Edit[],
   theirs: readonly Edit[],
 ): readonly [ours: readonly Edit[], theirs: readonly Edit[]] {
   if (ours.length === 0 || theirs.length === 0) return [ours, theirs];
-  const theirPositions = theirs.map(({ at }) => at);
-  const theirShifts = theirs.map(shiftOf);
-  const ourPositions = ours.map((edit) => {
-    const shift = shiftOf(edit);
-    let { at } = edit;
-    for (let index = 0; index < theirs.length && at !== GONE; index++) {
-      const otherAt = theirPositions[index] as number;
-      if (otherAt > at) theirPositions[index] = otherAt + shift;
-      else if (otherAt === at) {
-        const other = theirs[index] as Edit;
-        theirPositions[index] = afterTie(other, edit, at);
-        at = afterTie(edit, other, at);
-      } else if (otherAt !== GONE) at += theirShifts[index] as number;
+  const theirOffsets = theirs.map((edit) => edit.at);
+  const theirShifts = theirs.map(lengthChangeOf);
+  const ourOffsets = ours.map((edit) => {
+    const shift = lengthChangeOf(edit);
+    let offset = edit.at;
+    for (let index = 0; index < theirs.length && offset !== NO_OP; index++) {
+      const theirOffset = theirOffsets[index] as number;
+      if (theirOffset > offset) theirOffsets[index] = theirOffset + shift;
+      else if (theirOffset === offset) {
+        const concurrent = theirs[index] as Edit;
+        theirOffsets[index] = breakTie(concurrent, edit, offset);
+        offset = breakTie(edit, concurrent, offset);
+      } else if (theirOffset !== NO_OP) offset += theirShifts[index] as number;
     }
-    return at;
+    return offset;
   });
-  return [allMovedTo(ours, ourPositions), allMovedTo(theirs, theirPositions)];
+  return [withOffsets(ours, ourOffsets), withOffsets(theirs, theirOffsets)];
 }
 
-const allMovedTo = (edits: readonly Edit[], positions: readonly number[]): readonly Edit[] =>
-  edits.map((edit, index) => movedTo(edit, positions[index] as number)).filter(({ at }) => at !== GONE);
-
-/** Returns the text after some edits. The text is copied once for letters that are typed or erased in a row. */
-export function edited(text: string, edits: readonly Edit[]): string {
+/** Applies edits to a text. Like a gap buffer, it copies the text only once for each run of adjacent edits. */
+export function applyEdits(text: string, edits: readonly Edit[]): string {
   let before = '';
   let after = text;
-  for (const { at, letter } of edits) {
-    if (at !== before.length) {
+  for (const { at: offset, letter } of edits) {
+    if (offset !== before.length) {
       const whole = before + after;
-      before = whole.slice(0, at);
-      after = whole.slice(at);
+      before = whole.slice(0, offset);
+      after = whole.slice(offset);
     }
     if (letter === undefined) after = after.slice(1);
     else before += letter;
@@ -71,48 +71,35 @@ export function edited(text: string, edits: readonly Edit[]): string {
   return before + after;
 }
 
-/** A word of a text, with the blank after it. */
-interface Word {
+/** The range of a text that a request replaces, and the text that it inserts or erases. */
+interface Selection {
   readonly start: number;
   readonly end: number;
+  readonly text: string;
 }
 
-/** Returns the words of a text. */
-export function wordsIn(text: string): readonly Word[] {
-  const words: Word[] = [];
-  for (let start = 0; start < text.length;) {
-    const end = text.indexOf(' ', start) + 1 || text.length;
-    words.push({ start, end });
-    start = end;
+/**
+ * Resolves a `type` or `erase` request against a text. The request gives its position as a fraction of the number of
+ * words, and a word includes its trailing space.
+ */
+export function select(text: string, f: string, value: unknown): Selection | ErrorBody {
+  const { at: fraction, text: typed = '' } = value as { readonly at: number; readonly text?: string };
+  const boundaries = [0];
+  for (let offset = 0; offset < text.length;) {
+    offset = text.indexOf(' ', offset) + 1 || text.length;
+    boundaries.push(offset);
   }
-  return words;
-}
-
-/** Returns the position before which a share `at` of the words of a text stands. */
-export function placeIn(text: string, at: number): number {
-  const words = wordsIn(text);
-  return words[Math.round(at * words.length) - 1]?.end ?? 0;
-}
-
-/** Returns the word at a share `at` of a text; undefined if there is none. */
-export function wordAt(text: string, at: number): Word | undefined {
-  const words = wordsIn(text);
-  return words[Math.min(words.length - 1, Math.floor(at * words.length))];
-}
-
-/** Returns the edits of a client's request to type a text or to erase a word; undefined if there is none to erase. */
-export function editsOf(
-  text: string,
-  { f, value, by }: { readonly f: string; readonly value: unknown; readonly by: string },
-): { readonly edits: readonly Edit[]; readonly answer: string } | undefined {
-  const { at, text: typed = '' } = value as { readonly at: number; readonly text?: string };
+  const wordCount = boundaries.length - 1;
   if (f === 'type') {
-    const place = placeIn(text, at);
-    return { edits: [...typed].map((letter, index) => ({ at: place + index, letter, by })), answer: typed };
+    const offset = boundaries[Math.round(fraction * wordCount)] ?? 0;
+    return { start: offset, end: offset, text: typed };
   }
-  const word = wordAt(text, at);
-  if (!word) return undefined;
-  const answer = text.slice(word.start, word.end);
-  // Each erased letter lets the next one take its place.
-  return { edits: [...answer].map(() => ({ at: word.start })), answer };
+  const word = Math.min(wordCount - 1, Math.floor(fraction * wordCount));
+  if (word < 0) return errorResponse(ErrorCode.keyDoesNotExist, 'the text is empty');
+  const [start, end] = [boundaries[word] as number, boundaries[word + 1] as number];
+  return { start, end, text: text.slice(start, end) };
 }
+
+/** Returns the single-character edits with which a node carries out a selection. */
+export const editsOf = ({ start, end, text }: Selection, node: string): readonly Edit[] =>
+  [...text].map((letter, index) => (start === end ? { at: start + index, letter, by: node } : { at: start }));

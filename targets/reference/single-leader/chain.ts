@@ -1,135 +1,172 @@
-import type { Host } from 'splitbrain/replica';
-import type { SingleLeaderBug } from './bugs.js';
-import type { Followers } from './followers.js';
-import type { Membership } from './membership.js';
-import type { SingleLeaderOptions } from './options.js';
-import { BATCH, type Progress } from './progress.js';
-import { type ChainNews, Star, type Topology } from './topology.js';
+// Chain replication (van Renesse and Schneider, OSDI 2004). The leader is the head, each follower forwards entries to its
+// successor, and the tail serves reads. An entry is committed once the tail has it.
+//
+// In the paper, a master that never fails reconfigures the chain. Here the elected leader does. A chain is never shorter
+// than a write quorum, so the next leader has every committed entry.
+//
+// Invariant: a node has every entry of the current term that its successor has. The leader never sends a node more than
+// its predecessor has acknowledged, and a follower forwards only what it has fsynced.
 
-/**
- * Followers that pass the log on from one to the next. An entry is committed when the tail has it, and the tail answers
- * reads (van Renesse and Schneider, "Chain replication for supporting high throughput and availability", 2004). In the
- * paper a master that never fails decides who is in the chain. Here the leader does, which a quorum elects: a chain
- * never has fewer nodes than a write needs copies, so the next leader has every committed entry.
- *
- * All nodes before a follower have every entry of this term that it has: the leader sends no node more than the one
- * before is known to have, and a follower passes on only what its own disk has.
- */
-export class Chain implements Topology {
-  readonly #host: Host;
-  readonly #options: SingleLeaderOptions;
-  readonly #bugs: ReadonlySet<SingleLeaderBug>;
-  readonly #membership: Membership;
-  readonly #followers: Followers;
-  #links: readonly string[];
+import { writeQuorum } from './membership.js';
+import {
+  type ChainFields,
+  type LeaderRequest,
+  MAX_BATCH_SIZE,
+  type RaftNode,
+  type Timestamp,
+} from './messages.js';
+import type { Context } from './options.js';
+import type { Progress, ProgressTracker } from './progress.js';
+
+/** The leader's side of a chain: it evicts and re-adds followers, and grants the tail its lease. */
+export class ChainHead {
+  readonly #node: RaftNode;
+  readonly #tracker: ProgressTracker;
+  #nodes: readonly string[];
   #version = 0;
-  /** Index up to which earlier tails of the chain may have shown the log. */
-  #shown = 0;
+  /** The highest index that an earlier tail may have exposed to reads. */
+  #exposedIndex = 0;
 
-  constructor(
-    host: Host,
-    options: SingleLeaderOptions,
-    bugs: ReadonlySet<SingleLeaderBug>,
-    membership: Membership,
-    followers: Followers,
-  ) {
-    this.#host = host;
-    this.#options = options;
-    this.#bugs = bugs;
-    this.#membership = membership;
-    this.#followers = followers;
-    this.#links = [...followers.all.keys()];
-  }
-
-  isSentAtOnce(node: string): boolean {
-    return node === this.#links[0] || !this.#links.includes(node);
-  }
-
-  /**
-   * Returns how far a node may be sent the log. No node gets ahead of the one before it, and nodes outside the chain do
-   * not get ahead of the chain.
-   */
-  reach(node: string, committed: number): number {
-    const place = this.#links.indexOf(node);
-    if (place === 0) return Infinity;
-    const before = this.#links[place - 1];
-    return before === undefined ? committed : this.#match(before);
-  }
-
-  held(own: number): number {
-    if (this.#bugs.has('ack-before-tail')) {
-      return new Star(this.#membership, this.#bugs, this.#followers).held(own);
-    }
-    return Math.min(own, ...this.#links.map((node) => this.#match(node)));
-  }
-
-  review(committed: number, last: number): void {
-    const end = this.#links.at(-1);
-    this.#leaveOutSilent();
-    for (const node of this.#followers.all.keys()) {
-      if (this.#links.includes(node) || !this.#isHeard(node)) continue;
-      if (this.#match(node) + BATCH >= committed) {
-        this.#host.probe?.('a node joins the end of the chain');
-        this.#relink([...this.#links, node]);
-      }
-    }
-    if (this.#links.at(-1) !== end) this.#shown = last;
+  constructor(node: RaftNode, tracker: ProgressTracker) {
+    this.#node = node;
+    this.#tracker = tracker;
+    this.#nodes = [...tracker.followers.keys()];
   }
 
   get tail(): string | undefined {
-    return this.#links.at(-1);
+    return this.#nodes.at(-1);
   }
 
-  tell(node: string, leader: { readonly committed: number; readonly leaseMs: number }): ChainNews {
-    const lease = node === this.#links.at(-1) ? this.#grant(node, leader) : undefined;
-    return { chain: { version: this.#version, links: this.#links }, ...(lease && { lease }) };
+  /** Returns whether a follower normally receives new entries from its predecessor rather than from the leader. */
+  isDownstream(follower: string): boolean {
+    return this.#nodes.indexOf(follower) > 0;
   }
 
-  /**
-   * Grants the tail a lease to answer reads, once it has every entry that anyone may have seen. It ends before the
-   * leader's own lease: since the leader received the stamp, at least as much time has passed on the tail's clock,
-   * which gave it.
-   */
-  #grant(
-    node: string,
-    { committed, leaseMs }: { readonly committed: number; readonly leaseMs: number },
-  ): ChainNews['lease'] {
-    const { stamp, heardAt } = this.#followers.get(node) as Progress;
-    if (!stamp || leaseMs <= 0) return undefined;
-    const ms = Math.min(this.#options.leaseMs, leaseMs + this.#host.clock.monotonic() - heardAt);
-    return { stamp, ms, from: Math.max(committed, this.#shown) };
+  /** Returns the highest index that a follower may receive. An evicted follower receives only committed entries. */
+  sendLimit(follower: string, commitIndex: number): number {
+    const position = this.#nodes.indexOf(follower);
+    if (position === 0) return Infinity;
+    const predecessor = this.#nodes[position - 1];
+    return predecessor === undefined ? commitIndex : this.#tracker.matchIndexOf(predecessor);
   }
 
-  /**
-   * Removes silent nodes from the chain, as long as enough are left: as many as a write needs, and one that answers
-   * reads.
-   */
-  #leaveOutSilent(): void {
-    const fewest = Math.max(1, this.#membership.copies - 1);
-    for (const node of this.#links.filter((link) => !this.#isHeard(link))) {
-      if (this.#links.length <= fewest) return;
-      this.#host.probe?.('a silent node is left out of the chain');
-      this.#relink(this.#links.filter((link) => link !== node));
+  /** Returns the highest index that the whole chain has. */
+  replicatedIndex(leaderIndex: number): number {
+    return Math.min(leaderIndex, ...this.#nodes.map((node) => this.#tracker.matchIndexOf(node)));
+  }
+
+  /** Evicts unresponsive followers, and appends followers that have caught up. Called on every heartbeat. */
+  repair(commitIndex: number): void {
+    const { host, log, membership } = this.#node;
+    const previousTail = this.tail;
+    const minLength = Math.max(1, membership.sizeOf(writeQuorum) - 1);
+    for (const follower of this.#nodes) {
+      if (this.#isAlive(follower) || this.#nodes.length <= minLength) continue;
+      host.probe?.('node evicted from the chain');
+      this.#setNodes(this.#nodes.filter((node) => node !== follower));
     }
-  }
-
-  #relink(links: readonly string[]): void {
-    this.#links = links;
-    this.#version++;
-    this.#host.log(`the chain is ${[this.#host.id, ...links].join(' → ')}`);
+    for (const [follower, { matchIndex }] of this.#tracker.followers) {
+      if (this.#nodes.includes(follower) || !this.#isAlive(follower)) continue;
+      if (matchIndex + MAX_BATCH_SIZE < commitIndex) continue;
+      host.probe?.('node appended to the chain');
+      this.#setNodes([...this.#nodes, follower]);
+    }
+    if (this.tail !== previousTail) this.#exposedIndex = log.lastIndex;
   }
 
   /**
-   * Returns whether a node was heard recently. One that was silent for this long has no lease any more, because a lease
-   * begins with an answer and is no longer than an election timeout.
+   * Returns the chain fields of a message to a follower. The tail's lease expires before the leader's, because the tail's
+   * clock has advanced at least as much as the leader's since the leader received its timestamp.
+   * @param leaderLeaseMs remaining time of the leader's lease
    */
-  #isHeard(node: string): boolean {
-    const { heardAt } = this.#followers.get(node) as Progress;
-    const patienceMs = this.#options.electionTimeoutMs / (this.#bugs.has('evict-during-lease') ? 4 : 1);
-    return this.#host.clock.monotonic() - heardAt < patienceMs;
+  fieldsFor(follower: string, commitIndex: number, leaderLeaseMs: number): ChainFields {
+    const { host, options } = this.#node;
+    const chain = { version: this.#version, nodes: this.#nodes };
+    const progress = follower === this.tail ? this.#tracker.followers.get(follower) : undefined;
+    if (!progress?.leaseStart || leaderLeaseMs <= 0) return { chain };
+    const durationMs = Math.min(
+      options.leaseMs,
+      leaderLeaseMs + host.clock.monotonic() - progress.lastContactMs,
+    );
+    const minIndex = Math.max(commitIndex, this.#exposedIndex);
+    return { chain, lease: { start: progress.leaseStart, durationMs, minIndex } };
   }
 
-  #match(node: string): number {
-    return this.#followers.get(node)?.match ?? 0;
+  #setNodes(nodes: readonly string[]): void {
+    const { host } = this.#node;
+    this.#nodes = nodes;
+    this.#version++;
+    host.log(`the chain is ${[host.id, ...nodes].join(' → ')}`);
+  }
+
+  /** A lease starts with a response and lasts at most one election timeout, so a follower that is not alive has none. */
+  #isAlive(follower: string): boolean {
+    const { host, options, bugs } = this.#node;
+    const { lastContactMs } = this.#tracker.followers.get(follower) as Progress;
+    const timeoutMs = options.electionTimeoutMs / (bugs.has('evict-during-lease') ? 4 : 1);
+    return host.clock.monotonic() - lastContactMs < timeoutMs;
+  }
+}
+
+/** A follower's side of a chain: it forwards entries and, as the tail, holds the read lease. */
+export class ChainLink {
+  readonly #context: Context;
+  /** A random number that distinguishes this incarnation's timestamps. */
+  readonly #incarnation: number;
+  #term = 0;
+  #chain: ChainFields['chain'];
+  #leaseExpiryMs = -Infinity;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#incarnation = context.host.random();
+  }
+
+  get tail(): string | undefined {
+    return this.#chain?.nodes.at(-1);
+  }
+
+  get canServeReads(): boolean {
+    const { host, options } = this.#context;
+    return (
+      this.tail === host.id && (options.tailReads === 'local' || host.clock.monotonic() < this.#leaseExpiryMs)
+    );
+  }
+
+  /** Returns the timestamp from which the leader can grant a lease, once this node knows the chain. */
+  leaseStart(): Timestamp | undefined {
+    return this.#chain && { incarnation: this.#incarnation, timeMs: this.#context.host.clock.monotonic() };
+  }
+
+  /** Adopts the chain of a leader's message. */
+  observe(request: LeaderRequest): void {
+    if (!request.chain || this.#isStale(request)) return;
+    this.#term = request.term;
+    this.#chain = request.chain;
+    // A former tail may miss committed entries, so it gives up its lease.
+    if (this.tail !== this.#context.host.id) this.#leaseExpiryMs = -Infinity;
+  }
+
+  /** Accepts the lease in a message, after the node has applied the log up to `matchIndex`. */
+  renewLease(request: LeaderRequest, matchIndex: number): void {
+    const { host, bugs } = this.#context;
+    const { lease } = request;
+    if (lease?.start.incarnation !== this.#incarnation || this.#isStale(request)) return;
+    if (matchIndex < lease.minIndex && !bugs.has('tail-joins-behind')) host.probe?.('new tail was behind');
+    else this.#leaseExpiryMs = Math.max(this.#leaseExpiryMs, lease.start.timeMs + lease.durationMs);
+  }
+
+  /** Forwards the entries of a message to the successor. */
+  forward(leader: string, request: LeaderRequest): void {
+    const { host } = this.#context;
+    if (request.type === 'snapshot' || request.entries.length === 0 || !request.chain) return;
+    const { lease: _lease, ...message } = request;
+    const position = request.chain.nodes.indexOf(host.id);
+    const successor = position < 0 ? undefined : request.chain.nodes[position + 1];
+    if (successor !== undefined) host.send(successor, { ...message, leader });
+  }
+
+  #isStale({ term, chain }: LeaderRequest): boolean {
+    return term < this.#term || (term === this.#term && (chain?.version ?? 0) < (this.#chain?.version ?? 0));
   }
 }

@@ -1,276 +1,243 @@
-import type { Claim } from 'splitbrain';
-import { RECOVERY_MS, withImplied } from 'splitbrain/checkers';
-import { replicaCount } from './consumers.js';
-import { HEARTBEATS } from './leadership.js';
-import { quorumSize, type SingleLeaderOptions, votesNeeded } from './options.js';
-import { canElect, canStayLeader, electionMs } from './settling.js';
+// The guarantees that the single-leader store claims under each combination of options.
+//
+// They all depend on the log being a single total order. That requires at most one leader per term (election safety), and
+// that every leader has all acknowledged writes (leader completeness). With several partitions, each key still belongs to
+// one log, so per-key guarantees hold. That includes linearizability, which is local (Herlihy and Wing, TOPLAS 1990).
 
-/**
- * Returns the guarantees that the store promises. They all rest on one order, the log of the leaders. There is only one
- * such order if only one node can lead in a term, no node leads without all acknowledged writes, and acknowledged
- * writes are never rolled back. If keys are spread over several logs, each key still has a single one. So guarantees
- * about single keys hold, and with them linearizability, which is local (Herlihy and Wing, TOPLAS 1990).
- */
+import type { Claim, ConvergenceBound, Guarantee } from 'splitbrain';
+import { RECOVERY_MS, withImplied } from 'splitbrain/checkers';
+import { electionQuorum, readQuorum } from './membership.js';
+import { HEARTBEATS_PER_TIMEOUT } from './messages.js';
+import type { SingleLeaderOptions } from './options.js';
+
+/** Maximum time for a response to a heartbeat within a region, without faults. */
+const LOCAL_RESPONSE_MS = 20;
+
+/** Maximum duration of an election, in election timeouts: up to two per attempt, with two split votes. */
+const ELECTION_TIMEOUTS = 6;
+
+const claimAll = (guarantees: readonly Guarantee[], because: string): Claim[] =>
+  guarantees.map((guarantee) => ({ guarantee, because }));
+
+/** If ids are never reused, a cache that outlives a failover cannot confuse two rows. */
+const idGuarantees = ['unique-ids', 'own-row'] as const;
+
+/** Returns the guarantees that the store claims. They do not depend on the workload. */
 export function claims(
   options: SingleLeaderOptions,
-  n: number,
+  nodeCount: number,
   _workload?: string,
   roundTripMs = 0,
 ): readonly Claim[] {
-  return withImplied(ownClaims(options, replicaCount(options, n), roundTripMs));
-}
+  const n = nodeCount - options.consumers;
+  const votes = electionQuorum(options, n, n);
+  const claimed = claimAll(['integrity'], 'the log contains only writes from clients, and no rejected ones');
+  if (votes <= n / 2 || !hasSingleHistory(options, n)) return withImplied(claimed);
 
-function ownClaims(options: SingleLeaderOptions, n: number, roundTripMs: number): readonly Claim[] {
-  const { acks } = options;
-  const votes = votesNeeded(options, n);
-  const kept: Claim[] = [
-    {
-      guarantee: 'integrity',
-      because: 'the log has only what a client wrote, and a refused write is not in it',
-    },
-  ];
-  const isOneHistory =
-    options.fencing === 'epochs' &&
-    options.rejoin === 'truncate' &&
-    votes > n / 2 &&
-    options.firstChange === 'current-term' &&
-    options.ackOn === 'fsync' &&
-    isSameEverywhere(options, n) &&
-    consumersMissNothing(options) &&
-    (options.snapshots === 'exact' || options.snapshots === 'fuzzy') &&
-    options.appliedIndex === 'atomic';
-  // With commitRule=replica-count a new leader appends no entry of its own. Until a client writes, nothing truncates a follower's
-  // longer log, so the follower may keep showing entries that the leader lacks.
-  if (isOneHistory && options.commitRule === 'current-term') {
-    kept.push({
-      guarantee: 'convergence',
-      because:
-        'one leader for each term, whom all others follow, and who goes back to the last common (term, position) takes the rest from it',
-    });
+  // With commitRule=replica-count, a new leader appends no entry. Until a client writes, nothing truncates a follower's
+  // longer log, so the follower can keep exposing entries that the leader lacks.
+  if (options.commitRule === 'current-term') {
+    const because = 'each term has one leader, and followers roll back entries that conflict with its log';
+    claimed.push({ guarantee: 'convergence', because });
   }
-  if (isOneHistory && options.ids === 'epoch') {
-    kept.push(...uniqueIds('one leader for each term gives out the ids that begin with it'));
+  if (options.ids === 'epoch') {
+    claimed.push(...claimAll(idGuarantees, 'each id includes its term, and each term has one leader'));
   }
   const quorum = quorumSize(options, n);
-  if (
-    isOneHistory &&
-    quorum !== undefined &&
-    canBeFresh(options, roundTripMs) &&
-    recoversSoon(options, roundTripMs)
-  ) {
-    kept.push({
-      guarantee: 'liveness',
-      because: `any ${quorum} of ${n} nodes elect a leader, who needs no more of them, and followers say who it is`,
-    });
+  if (quorum !== undefined && recoversInTime(options, roundTripMs)) {
+    const because = `any ${quorum} of ${n} nodes can elect a leader and serve requests, and followers redirect clients`;
+    claimed.push({ guarantee: 'liveness', because });
   }
   const isDurable =
-    isOneHistory &&
     options.candidate === 'newest' &&
     options.commitRule === 'current-term' &&
     options.degradeMs === 0 &&
     options.synchronousCommit === 'always' &&
-    votes + acks > n;
-  if (!isDurable) return kept;
+    votes + options.acks > n;
+  if (isDurable) {
+    const complete = `a write is acknowledged after ${options.acks} of ${n} nodes have fsynced it, and a leader needs ${votes} votes, so every leader has every acknowledged write`;
+    claimed.push(...durableClaims(options, complete), ...readClaims(options, complete));
+  }
+  return withImplied(claimed);
+}
 
-  const overlap = `a write is acknowledged when it is on the disks of ${acks} of ${n} nodes, and ${votes} must agree to a new leader: one of them has it, and lets nobody lead who has not`;
-  kept.push(
-    { guarantee: 'durability', because: overlap },
-    { guarantee: 'write-quorum', copies: acks, because: overlap },
+/** Returns whether all nodes derive the same data from one log, given one leader per term. */
+function hasSingleHistory(options: SingleLeaderOptions, n: number): boolean {
+  const { logFormat, consumers, capture } = options;
+  // Statement formats never qualify, because a trigger records the node that it runs on.
+  const isDeterministic =
+    (logFormat === 'rows' && options.rowIdentity === 'key' && options.sequences === 'shipped') ||
+    (logFormat === 'pages' && options.upgraded % n === 0);
+  const capturesEverything =
+    options.consumerPrefix === '' &&
+    (capture === 'commit-order' || (capture === 'log' && logFormat === 'rows'));
+  return (
+    isDeterministic &&
+    (consumers === 0 || capturesEverything) &&
+    options.fencing === 'epochs' &&
+    options.rejoin === 'truncate' &&
+    options.firstChange === 'current-term' &&
+    options.ackOn === 'fsync' &&
+    (options.snapshots === 'exact' || options.snapshots === 'fuzzy') &&
+    options.appliedIndex === 'atomic'
   );
-  kept.push(...objectClaims(options, overlap));
-  if (options.leaderVisibility !== 'committed' || options.followerVisibility !== 'committed') return kept;
+}
 
-  const prefix = 'every node shows what a beginning of the one log makes of the data';
-  kept.push({ guarantee: 'log-prefix', because: prefix });
-  // With several logs each node shows a prefix of each, but these prefixes need not have existed together. The same is
-  // true of single keys.
-  if (!(options.partitions > 1) && (options.apply !== 'parallel' || options.reads === 'leader')) {
-    kept.push({
+/** Returns the guarantees of a log that loses no acknowledged entry and applies each entry exactly once. */
+function durableClaims(options: SingleLeaderOptions, because: string): Claim[] {
+  const claimed: Claim[] = [
+    { guarantee: 'durability', because },
+    { guarantee: 'write-quorum', copies: options.acks, because },
+    { guarantee: 'counter-total', because },
+  ];
+  // An element that a read has returned must not disappear, but an uncommitted entry can be rolled back.
+  if (options.leaderVisibility !== 'appended' && options.followerVisibility !== 'received') {
+    claimed.push({ guarantee: 'set-full', because });
+  }
+  claimed.push({ guarantee: 'record-total', because });
+  if (options.ids === 'counter') claimed.push(...claimAll(idGuarantees, because));
+  if (options.lockTtlMs === 0)
+    claimed.push({ guarantee: 'mutual-exclusion', because: `${because}; locks never expire` });
+  if (options.resource === 'fenced') {
+    claimed.push({ guarantee: 'fencing', because: `${because}; the resource rejects stale fencing tokens` });
+  }
+  return claimed;
+}
+
+/** Returns the guarantees of reads from a durable log. */
+function readClaims(options: SingleLeaderOptions, complete: string): Claim[] {
+  if (options.leaderVisibility !== 'committed' || options.followerVisibility !== 'committed') return [];
+  const prefix = 'every node exposes a committed prefix of the log';
+  const claimed = claimAll(['log-prefix'], prefix);
+  // Prefixes of different logs, or of different keys under parallel apply, may never have existed together.
+  if (options.partitions === 1 && (options.apply !== 'parallel' || options.reads === 'leader')) {
+    claimed.push({
       guarantee: 'consistent-prefix',
-      because: `${prefix}, and reads several keys at one place`,
+      because: `${prefix}, and serves a multi-key read atomically`,
     });
   }
-  return [...kept, ...readClaims(options, overlap)];
+  return [...claimed, ...routingClaims(options, complete)];
 }
 
-/**
- * Returns the guarantees for objects other than registers. They follow from a log that loses nothing and whose entries
- * are executed exactly once.
- */
-function objectClaims(
-  { ids, lockTtlMs, resource, leaderVisibility, followerVisibility }: SingleLeaderOptions,
-  because: string,
-): Claim[] {
-  return [
-    { guarantee: 'counter-total', because },
-    // An element that a read has shown must stay, but an entry that is shown before it commits may be rolled back.
-    ...(leaderVisibility === 'appended' || followerVisibility === 'received'
-      ? []
-      : [{ guarantee: 'set-full' as const, because }]),
-    { guarantee: 'record-total', because },
-    ...(ids === 'counter' ? uniqueIds(because) : []),
-    ...(lockTtlMs === 0
-      ? [{ guarantee: 'mutual-exclusion' as const, because: `${because}; locks do not time out` }]
-      : []),
-    ...(resource === 'fenced'
-      ? [{ guarantee: 'fencing' as const, because: `${because}; the resource refuses older tokens` }]
-      : []),
-  ];
-}
-
-/**
- * Returns the guarantees of ids that are never given out twice. A second system that remembers ids for longer can then
- * never confuse two rows.
- */
-function uniqueIds(because: string): Claim[] {
-  return [
-    { guarantee: 'unique-ids', because },
-    { guarantee: 'own-row', because },
-  ];
-}
-
-/** Returns the guarantees that hold if reads are answered by a node that has all acknowledged writes. */
-function linearizable(because: string): Claim[] {
-  return [
-    { guarantee: 'linearizability', because },
-    { guarantee: 'counter-bounds', because },
-    { guarantee: 'set-recency', because },
-  ];
-}
-
-/** Returns whether a leader is elected and answers again within the time that liveness allows for recovery. */
-function recoversSoon(options: SingleLeaderOptions, roundTripMs: number): boolean {
-  const { leaderReads, leaseMs, electionTimeoutMs } = options;
-  const keepsLease = leaderReads !== 'lease' || leaseMs > electionTimeoutMs / HEARTBEATS + roundTripMs;
-  return (
-    canElect(options, roundTripMs) &&
-    canStayLeader(options, roundTripMs) &&
-    keepsLease &&
-    electionMs(options) <= RECOVERY_MS
-  );
-}
-
-/**
- * Returns whether a follower that receives every heartbeat can prove that its data are fresh enough. The age that it
- * can prove is that of one of the last three heartbeats.
- */
-function canBeFresh(
-  { reads, maxLagMs, electionTimeoutMs }: SingleLeaderOptions,
-  roundTripMs: number,
-): boolean {
-  return reads !== 'fresh' || maxLagMs >= electionTimeoutMs + 2 * roundTripMs;
-}
-
-/** Returns whether every entry of the log has the same effect on all nodes, whatever statement it comes from. */
-function isSameEverywhere(
-  { logFormat, upgraded, rowIdentity, sequences }: SingleLeaderOptions,
-  n: number,
-): boolean {
-  switch (logFormat) {
-    case 'rows':
-      return rowIdentity === 'key' && sequences === 'shipped';
-    case 'pages':
-      return upgraded % n === 0;
-    // A trigger records the node on which it runs, even if the values of the statement's own functions are fixed.
-    case 'statements':
-    case 'seeded-statements':
-    case 'fixed-statements':
-      return false;
-  }
-}
-
-/** Returns whether consumers of changes take and can read all changes, and get them in an order in which none is skipped. */
-function consumersMissNothing({
-  consumers,
-  capture,
-  logFormat,
-  consumerPrefix,
-}: SingleLeaderOptions): boolean {
-  if (consumers > 0 && consumerPrefix !== '') return false;
-  return consumers === 0 || capture === 'commit-order' || (capture === 'log' && logFormat === 'rows');
-}
-
-/** Returns the guarantees of reads, if every node shows a prefix of one log that is never rolled back. */
-function readClaims(options: SingleLeaderOptions, overlap: string): Claim[] {
-  // A node that grants a lease elects no other leader for an election timeout.
-  const leaseIsSure = options.leaseClock === 'monotonic' && options.leaseMs <= options.electionTimeoutMs;
-  const leaderIsSure =
-    options.leaderReads === 'read-index' || (options.leaderReads === 'lease' && leaseIsSure);
+/** Returns the guarantees that follow from the `reads` option. */
+function routingClaims(options: SingleLeaderOptions, complete: string): Claim[] {
+  const { leaderReads, maxLagMs } = options;
+  // A follower that renews a lease does not vote for one election timeout.
+  const isLeaseSafe = options.leaseClock === 'monotonic' && options.leaseMs <= options.electionTimeoutMs;
+  const isLeaderSafe = leaderReads === 'read-index' || (leaderReads === 'lease' && isLeaseSafe);
+  const linearizableIf = (isSafe: boolean, because: string): Claim[] =>
+    isSafe ? claimAll(['linearizability', 'counter-bounds', 'set-recency'], `${complete}; ${because}`) : [];
   switch (options.reads) {
     case 'leader':
-      if (!leaderIsSure) return [];
-      return linearizable(
-        `${overlap}; reads are answered by a leader who makes sure that nobody replaced it`,
+      return linearizableIf(isLeaderSafe, 'the leader confirms its leadership before it serves a read');
+    case 'tail': {
+      // With parallel apply, the tail acknowledges an entry before it is visible.
+      const isTailSafe = options.apply === 'serial' && options.tailReads === 'lease' && isLeaseSafe;
+      return linearizableIf(
+        options.topology === 'chain' ? isTailSafe : isLeaderSafe,
+        'only the current tail of the chain serves reads',
       );
-    case 'tail':
-      // The tail confirms an entry before its workers have made it visible.
-      if (options.topology === 'chain' && options.apply !== 'serial') return [];
-      if (options.topology === 'chain' ? options.tailReads !== 'lease' || !leaseIsSure : !leaderIsSure)
-        return [];
-      return linearizable(
-        `${overlap}; reads are answered where the log comes last, as long as the leader lets nobody else answer them`,
-      );
+    }
     case 'central-token':
-      if (!leaderIsSure) return [];
-      return linearizable(
-        `${overlap}; a replica answers a read only when it has all that the leader had committed when the read began`,
+      return linearizableIf(
+        isLeaderSafe,
+        'a replica serves a read only after reaching the leader’s commit index',
       );
     case 'token':
     case 'position-token':
-      if (options.partitions > 1 || options.apply === 'parallel') return sessionsKeyByKey(options, overlap);
-      return [
-        {
-          guarantee: 'sequential-consistency',
-          because: `${overlap}; a session reads only where all that it has written and seen is there, so it moves forward along one log`,
-        },
-      ];
+      return tokenClaims(
+        options,
+        `${complete}; a replica serves a read only after reaching the session’s token`,
+      );
     case 'own-writes-at-leader':
-      if (!leaderIsSure) return [];
-      return [
-        {
-          guarantee: 'read-your-writes',
-          because: `${overlap}; keys that a session has written it reads at the leader`,
-        },
-      ];
-    case 'fresh':
-      if (options.lag !== 'echoes') return [];
-      return [
-        {
-          guarantee: 'bounded-staleness',
-          maxStaleMs: options.maxLagMs,
-          because: `${overlap}; a replica answers only when it shows all that was acknowledged ${options.maxLagMs} ms ago, by its own clock alone`,
-        },
-      ];
-    case 'any':
-    case 'leader-after-write':
-    case 'wall-clock-token':
-    case 'sticky':
+      if (!isLeaderSafe) return [];
+      return claimAll(
+        ['read-your-writes'],
+        `${complete}; a session reads the keys it has written from the leader`,
+      );
+    case 'fresh': {
+      const because = `${complete}; a replica serves a read only if its own clock proves a lag of at most ${maxLagMs} ms`;
+      return options.lag === 'echoes'
+        ? [{ guarantee: 'bounded-staleness', maxStaleMs: maxLagMs, because }]
+        : [];
+    }
+    default:
       return [];
   }
 }
 
 /**
- * Returns the guarantees of sessions with positions if nodes do not show a prefix of one log. This is so if there are
- * several logs, or if a follower shows an entry before earlier ones of other keys.
- *
- * Each key is in one log, and the session never goes back in it: an answer says up to which position its rows include
- * the log. So guarantees about single keys hold. Guarantees about several keys also need that a session's token
- * includes what the writers of the rows that it read had seen. The order in which leaders appended entries, over all
- * logs, is then consistent with causality. But a session need not see the writes of others in that order, so neither
- * sequential consistency nor causal memory follows.
+ * A session with a token only moves forward in each log, which with a single, serially applied log is sequential
+ * consistency. Otherwise only per-key guarantees hold. Tracked dependencies add causal convergence, but sessions can
+ * still observe concurrent writes in different orders, so causal memory does not follow.
  */
-function sessionsKeyByKey({ dependencies, apply }: SingleLeaderOptions, overlap: string): Claim[] {
-  const forward = `${overlap}; a session reads each partition only where all that it has written and seen there is`;
-  const claimed: Claim[] = [
-    { guarantee: 'read-your-writes', because: forward },
-    { guarantee: 'monotonic-reads', because: forward },
-  ];
-  if (dependencies !== 'tracked' || apply === 'parallel') return claimed;
-  return [
-    ...claimed,
-    {
+function tokenClaims({ partitions, dependencies, apply }: SingleLeaderOptions, because: string): Claim[] {
+  if (partitions === 1 && apply !== 'parallel') return claimAll(['sequential-consistency'], because);
+  const claimed = claimAll(['read-your-writes', 'monotonic-reads'], because);
+  if (dependencies === 'tracked' && apply !== 'parallel') {
+    claimed.push({
       guarantee: 'causal-convergence',
-      because: `${forward}, and what was seen by those who wrote what it has read`,
-    },
-  ];
+      because: `${because}, which includes causal dependencies`,
+    });
+  }
+  return claimed;
+}
+
+/** Returns the number of nodes that are enough to serve clients, or undefined if the store makes no such claim. */
+export function quorumSize(options: SingleLeaderOptions, n: number): number | undefined {
+  const { acks, failover, followers, votes, fencing, rejoin, upgraded, consumers, spares } = options;
+  // The claim is about any nodes of this number, but consumers and spares cannot form a quorum.
+  if (consumers > 0 || spares > 0) return undefined;
+  const isSafe = votes !== 'self' && fencing === 'epochs' && rejoin === 'truncate' && upgraded === 0;
+  if (!isSafe || failover !== 'automatic' || followers !== 'redirect') return undefined;
+  return Math.max(acks, electionQuorum(options, n, n), readQuorum(options, n, n));
+}
+
+/** Returns why the timeouts are too short to sustain a leader, or undefined if they are long enough. */
+function unstableLeaderReason({ electionTimeoutMs, demoteMs }: SingleLeaderOptions, roundTripMs: number) {
+  // An election takes two round trips, one of them for the pre-vote.
+  if (electionTimeoutMs <= 2 * roundTripMs) {
+    return `with electionTimeoutMs=${electionTimeoutMs}, an election times out before votes from other regions arrive`;
+  }
+  if (
+    demoteMs > 0 &&
+    demoteMs <= electionTimeoutMs / HEARTBEATS_PER_TIMEOUT + LOCAL_RESPONSE_MS + roundTripMs
+  ) {
+    return `with demoteMs=${demoteMs}, a leader steps down before its followers can respond to a heartbeat`;
+  }
+  return undefined;
+}
+
+/** Returns whether the store serves requests again within the recovery time that liveness allows. */
+function recoversInTime(options: SingleLeaderOptions, roundTripMs: number): boolean {
+  const { reads, maxLagMs, leaderReads, leaseMs, electionTimeoutMs } = options;
+  const canRenewLease =
+    leaderReads !== 'lease' || leaseMs > electionTimeoutMs / HEARTBEATS_PER_TIMEOUT + roundTripMs;
+  // The lag that a follower can prove is the age of one of the last three heartbeats.
+  const canProveFreshness = reads !== 'fresh' || maxLagMs >= electionTimeoutMs + 2 * roundTripMs;
+  const electsInTime = ELECTION_TIMEOUTS * electionTimeoutMs <= RECOVERY_MS;
+  return canRenewLease && canProveFreshness && electsInTime && !unstableLeaderReason(options, roundTripMs);
+}
+
+/** Returns how long replicas take to converge after faults of these kinds have healed. Convergence needs a leader. */
+export function convergenceBound(
+  options: SingleLeaderOptions,
+  faultKinds: readonly string[],
+  roundTripMs = 0,
+): ConvergenceBound {
+  const { failover, demoteMs, electionTimeoutMs, consumers, capture, transactionMs } = options;
+  if (failover === 'manual' && (demoteMs > 0 || faultKinds.length > 0)) {
+    return {
+      withinMs: Infinity,
+      because: 'with failover=manual, only an operator can replace a failed leader',
+    };
+  }
+  const unstable = unstableLeaderReason(options, roundTripMs);
+  if (unstable) return { withinMs: Infinity, because: unstable };
+  const captureMs = consumers > 0 && capture !== 'log' ? 2 * transactionMs : 0;
+  const settings = `electionTimeoutMs=${electionTimeoutMs}${captureMs > 0 ? ` and transactionMs=${transactionMs}` : ''}`;
+  return {
+    withinMs: ELECTION_TIMEOUTS * electionTimeoutMs + captureMs,
+    because: `with ${settings}, electing a leader and catching up can take longer than the run waited`,
+  };
 }

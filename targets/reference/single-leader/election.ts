@@ -1,296 +1,273 @@
-import type { Body, Host, Timer } from 'splitbrain/replica';
-import { comparePositions, type Position } from '../parts/position.js';
-import type { SingleLeaderBug } from './bugs.js';
-import type { Membership } from './membership.js';
-import { type SingleLeaderOptions, usesLeases } from './options.js';
-import type { ReplicatedLog } from './replicated-log.js';
-import type { TermStore } from './term-store.js';
+// Leader election (Raft, sections 5.2 and 5.4.1) with PreVote and leader stickiness (Ongaro's thesis, 9.6 and 4.2.3).
 
-/** The role of a node in its current term. */
-export type Role = 'follower' | 'candidate' | 'leader';
+import { type Body, type Host, RecordLog, type Timer } from 'splitbrain/replica';
+import { comparePositions, type Position } from './log.js';
+import { electionQuorum } from './membership.js';
+import type { RaftNode } from './messages.js';
 
-/** Callbacks of an election. */
-export interface ElectionEvents {
-  /** Called when the node has been elected in the current term. */
-  elected(): void;
-  /** Called when the node no longer leads. */
-  deposed(): void;
-}
+/** Number of times that a vote request is sent within one election timeout. */
+const MAX_TRANSMISSIONS = 3;
 
-/**
- * A candidate's request for a vote. In a trial (Raft's pre-vote; Ongaro's thesis, 9.6) the term is the one that would
- * begin.
- */
-interface VoteRequest extends Body {
-  readonly type: 'vote';
+type Role = 'follower' | 'candidate' | 'leader';
+
+/** Raft's RequestVote. In a pre-vote, `term` is the term that the sender would campaign in. */
+interface RequestVote extends Body {
   readonly term: number;
   readonly last: Position;
-  readonly trial: boolean;
-  /** True if an operator ordered the election, which then happens although there is a leader. */
-  readonly forced: boolean;
+  readonly isPreVote: boolean;
+  /** True if an operator promoted the candidate, in which case voters ignore their current leader. */
+  readonly isForced: boolean;
 }
 
-interface VoteAnswer extends Body {
-  readonly type: 'vote_ok';
+interface VoteResponse extends Body {
   readonly term: number;
-  readonly trial: boolean;
-  readonly granted: boolean;
+  readonly isPreVote: boolean;
+  readonly voteGranted: boolean;
 }
 
-/** Number of times that a request for a vote is sent within an election timeout, because messages get lost. */
-const SENDINGS = 3;
+interface Vote {
+  readonly term: number;
+  readonly votedFor: string | null;
+}
 
-/**
- * Detects a silent leader and elects another (Ongaro and Ousterhout, "In search of an understandable consensus
- * algorithm", 2014).
- */
+/** Raft's `currentTerm` and `votedFor`. They are persistent, because a node that forgot them could vote twice. */
+export class HardState {
+  readonly #records: RecordLog<Vote>;
+  #current: Vote;
+  #pendingSyncs = 0;
+
+  constructor(host: Host) {
+    this.#records = new RecordLog(host, 'term');
+    this.#current = this.#records.recover().at(-1) ?? { term: 0, votedFor: null };
+  }
+
+  get current(): Vote {
+    return this.#current;
+  }
+
+  set(term: number, votedFor: string | null): void {
+    this.#current = { term, votedFor };
+    this.#records.append(this.#current);
+    this.#pendingSyncs++;
+    this.#records.sync(() => this.#pendingSyncs--);
+  }
+
+  /** Calls back once the term and vote are durable. No message may depend on them before that. */
+  whenDurable(action: () => void): void {
+    if (this.#pendingSyncs === 0) action();
+    else this.#records.sync(action);
+  }
+}
+
+interface ElectionEvents {
+  onElected(): void;
+  onDeposed(): void;
+}
+
+/** Tracks a node's term and role, detects a failed leader, and runs elections. */
 export class Election {
-  readonly #host: Host;
-  readonly #options: SingleLeaderOptions;
-  readonly #bugs: ReadonlySet<SingleLeaderBug>;
-  readonly #terms: TermStore;
-  readonly #log: ReplicatedLog;
-  readonly #membership: Membership;
-  readonly #committed: () => number;
+  readonly #node: RaftNode;
   readonly #events: ElectionEvents;
+  readonly #hardState: HardState;
   #role: Role = 'follower';
   #leader: string | undefined;
-  #heardAt = -Infinity;
+  /** Monotonic time of the last message from a leader. */
+  #lastContactMs = -Infinity;
   #timer: Timer | undefined;
-  /** Nodes that voted for this one in the current attempt; a new attempt gets a new set. */
-  #granted = new Set<string>();
+  /** The votes of the current attempt. Each attempt has a new set. */
+  #votes = new Set<string>();
+  #campaignCount = 0;
 
-  /** Number of elections that this node has started in this life. */
-  #campaigns = 0;
-
-  constructor(
-    host: Host,
-    options: SingleLeaderOptions,
-    bugs: ReadonlySet<SingleLeaderBug>,
-    state: {
-      readonly terms: TermStore;
-      readonly log: ReplicatedLog;
-      readonly membership: Membership;
-      readonly committed: () => number;
-    },
-    events: ElectionEvents,
-  ) {
-    this.#host = host;
-    this.#options = options;
-    this.#bugs = bugs;
-    this.#terms = state.terms;
-    this.#log = state.log;
-    this.#membership = state.membership;
-    this.#committed = state.committed;
+  constructor(node: RaftNode, hardState: HardState, events: ElectionEvents) {
+    this.#node = node;
     this.#events = events;
+    this.#hardState = hardState;
   }
 
-  get role(): Role {
-    return this.#role;
+  get term(): number {
+    return this.#hardState.current.term;
   }
 
-  /** The leader, as far as this node knows. */
+  /** The current leader, if this node knows it. */
   get leader(): string | undefined {
     return this.#leader;
   }
 
-  /** True if this node can be elected; a node that is not a member asks for no votes. */
-  get mayLead(): boolean {
-    return this.#membership.mayLead(this.#host.id, this.#committed());
+  get isEligible(): boolean {
+    return this.#node.membership.isEligible(this.#node.commitIndex);
   }
 
-  /**
-   * Starts to watch for a leader. In a cluster that never had one the first node stands for election at once, so that
-   * nothing waits for a timeout.
-   */
+  /** Starts the election timer. In a new cluster, the first node campaigns immediately instead. */
   start(): void {
-    this.#host.metrics?.({ leads: null });
-    // It may have heard from a leader before it went down. That leader's lease assumes that this node does not help to
-    // elect another too soon.
-    if (this.#terms.term > 0) this.#heardAt = this.#host.clock.monotonic();
-    if (this.#terms.term === 0 && this.#host.id === this.#host.nodes[0]) this.campaign();
-    else this.#waitForLeader();
+    const { host } = this.#node;
+    host.metrics?.({ leads: null });
+    // A leader's lease may depend on a response that this node sent just before it crashed.
+    if (this.term > 0) this.#lastContactMs = host.clock.monotonic();
+    if (this.term === 0 && host.id === host.nodes[0]) this.campaign();
+    else this.#resetTimer();
   }
 
   receive(from: string, body: Body): void {
-    if (body.type === 'vote') this.#consider(from, body as VoteRequest);
-    else this.#count(from, body as VoteAnswer);
+    if (body.type === 'vote') this.#onRequestVote(from, body as RequestVote);
+    else this.#onVote(from, body as VoteResponse);
   }
 
-  /** Records that a leader was heard, in this or a newer term. */
-  heardFrom(leader: string, term: number): void {
-    this.#observe(term);
-    this.#leader = leader;
-    this.#heardAt = this.#host.clock.monotonic();
-    this.#become('follower');
-    this.#waitForLeader();
+  /** Records a message from a leader. */
+  follow(leader: string, term: number): void {
+    if (term > this.term) this.#hardState.set(term, null);
+    this.#lastContactMs = this.#node.host.clock.monotonic();
+    this.#becomeFollower(leader);
   }
 
-  /** Switches to a newer term that another node has reached; a leader of an older term no longer leads. */
-  outdatedBy(term: number): void {
-    if (term <= this.#terms.term) return;
-    this.#observe(term);
-    this.#stepDown();
+  /** Becomes a follower if another node has reached a newer term. */
+  observeTerm(term: number): void {
+    if (term <= this.term) return;
+    this.#hardState.set(term, null);
+    this.#becomeFollower();
   }
 
-  /** Gives up leadership, because the node cannot do its work as a leader. It may be elected again. */
-  stepDown(why: string): void {
-    this.#host.probe?.('a leader steps down');
-    this.#host.log(`steps down in term ${this.#terms.term}: ${why}`);
-    this.#stepDown();
+  stepDown(reason: string): void {
+    this.#node.host.probe?.('leader stepped down');
+    this.#node.host.log(`stepping down in term ${this.term}: ${reason}`);
+    this.#becomeFollower();
   }
 
-  /** Begins a new term and asks for votes in it. */
-  campaign(forced = false): void {
-    if (this.#campaigns++ > 0 && this.#bugs.has('campaign-once')) return;
-    this.#become('candidate');
+  /** Increments the term and requests votes. */
+  campaign(isForced = false): void {
+    const { host, bugs } = this.#node;
+    if (this.#campaignCount++ > 0 && bugs.has('campaign-once')) return;
+    this.#setRole('candidate');
     this.#leader = undefined;
-    this.#terms.set(this.#terms.term + 1, this.#host.id);
-    const { term } = this.#terms;
-    this.#host.log(`asks to lead in term ${term}`);
-    this.#afterLease(forced, () =>
-      this.#terms.whenDurable(() => {
-        if (this.#role === 'candidate' && this.#terms.term === term) this.#ask(term, false, forced);
+    const term = this.term + 1;
+    this.#hardState.set(term, host.id);
+    host.log(`became candidate in term ${term}`);
+    this.#afterLease(isForced, () =>
+      this.#hardState.whenDurable(() => {
+        if (this.#role === 'candidate' && this.term === term) this.#requestVotes(term, false, isForced);
       }),
     );
-    this.#waitForLeader();
+    this.#resetTimer();
   }
 
-  #waitForLeader(): void {
+  #resetTimer(): void {
+    const { host, options } = this.#node;
     this.#timer?.cancel();
-    if (this.#role === 'leader' || this.#options.failover === 'manual') return;
-    const { electionTimeoutMs, preVote } = this.#options;
-    this.#timer = this.#host.after(electionTimeoutMs * (1 + this.#host.random()), () => {
+    if (this.#role === 'leader' || options.failover === 'manual') return;
+    this.#timer = host.after(options.electionTimeoutMs * (1 + host.random()), () => {
       this.#leader = undefined;
-      if (!this.mayLead) {
-        this.#become('follower');
-        this.#waitForLeader();
-        return;
+      if (this.isEligible && !options.preVote) this.campaign();
+      else {
+        this.#becomeFollower();
+        if (this.isEligible) this.#requestVotes(this.term + 1, true, false);
       }
-      if (!preVote) {
-        this.campaign();
-        return;
-      }
-      this.#become('follower');
-      this.#waitForLeader();
-      this.#ask(this.#terms.term + 1, true, false);
     });
   }
 
-  #ask(term: number, trial: boolean, forced: boolean): void {
-    const granted = new Set([this.#host.id]);
-    this.#granted = granted;
-    const request: VoteRequest = { type: 'vote', term, last: this.#log.last, trial, forced };
-    const send = (sendings: number): void => {
-      if (this.#granted !== granted || this.#role === 'leader') return;
-      for (const node of this.#membership.members) if (!granted.has(node)) this.#host.send(node, request);
-      if (sendings < SENDINGS)
-        this.#host.after(this.#options.electionTimeoutMs / SENDINGS, () => send(sendings + 1));
+  #requestVotes(term: number, isPreVote: boolean, isForced: boolean): void {
+    const { host, options, log, membership } = this.#node;
+    const votes = (this.#votes = new Set([host.id]));
+    const request: RequestVote = { type: 'vote', term, last: log.last, isPreVote, isForced };
+    const transmit = (count: number): void => {
+      if (this.#votes !== votes || this.#role === 'leader') return;
+      for (const member of membership.members) if (!votes.has(member)) host.send(member, request);
+      if (count < MAX_TRANSMISSIONS) {
+        host.after(options.electionTimeoutMs / MAX_TRANSMISSIONS, () => transmit(count + 1));
+      }
     };
-    if (!this.#isElected(trial)) send(1);
+    if (!this.#tallyVotes(isPreVote)) transmit(1);
   }
 
-  #consider(from: string, { term, last, trial, forced }: VoteRequest): void {
-    const answer = (granted: boolean): void => {
-      const body: VoteAnswer = {
+  #onRequestVote(candidate: string, { term, last, isPreVote, isForced }: RequestVote): void {
+    const { host, options, bugs } = this.#node;
+    const respond = (voteGranted: boolean): void => {
+      const response: VoteResponse = {
         type: 'vote_ok',
-        term: granted ? term : this.#terms.term,
-        trial,
-        granted,
+        term: voteGranted ? term : this.term,
+        isPreVote,
+        voteGranted,
       };
-      this.#terms.whenDurable(() => this.#host.send(from, body));
+      this.#hardState.whenDurable(() => host.send(candidate, response));
     };
-    if (!forced && this.#hasLeader()) {
-      answer(false);
-      return;
+    const hasLeader =
+      this.#role === 'leader' || host.clock.monotonic() - this.#lastContactMs < options.electionTimeoutMs;
+    if (hasLeader && !isForced) respond(false);
+    else if (isPreVote) respond(term > this.term && this.#isUpToDate(last));
+    else {
+      this.observeTerm(term);
+      const { votedFor } = this.#hardState.current;
+      const canVote = votedFor === null || votedFor === candidate || bugs.has('vote-twice');
+      const isGranted = term === this.term && canVote && this.#role !== 'leader' && this.#isUpToDate(last);
+      if (isGranted && votedFor !== candidate && !bugs.has('forget-vote'))
+        this.#hardState.set(term, candidate);
+      if (isGranted) this.#resetTimer();
+      this.#afterLease(isGranted && isForced, () => respond(isGranted));
     }
-    if (trial) {
-      answer(term > this.#terms.term && this.#mayLead(last));
-      return;
-    }
-    this.outdatedBy(term);
-    const { votedFor } = this.#terms;
-    const isFree = votedFor === null || votedFor === from || this.#bugs.has('vote-twice');
-    const granted = term === this.#terms.term && isFree && this.#role !== 'leader' && this.#mayLead(last);
-    if (granted && votedFor !== from && !this.#bugs.has('forget-vote')) this.#terms.set(term, from);
-    if (granted) this.#waitForLeader();
-    this.#afterLease(granted && forced, () => answer(granted));
   }
 
   /**
-   * Runs an action after the leader's lease has ended. An election that an operator ordered does not wait for the
-   * leader to fall silent, but it must wait for that lease, which may depend on this node's last answer. In its new
-   * term the node no longer answers that leader, so the lease soon ends.
+   * A forced election skips the election timeout, so it has to wait for any lease that depends on this node's last
+   * response. The lease cannot be renewed, because the node rejects the old leader in its new term.
    */
   #afterLease(isForced: boolean, action: () => void): void {
-    const leftMs = this.#heardAt + this.#options.leaseMs - this.#host.clock.monotonic();
-    if (isForced && usesLeases(this.#options) && leftMs > 0) this.#host.after(leftMs, action);
+    const { host, options } = this.#node;
+    const { reads, topology, tailReads, leaderReads, leaseMs } = options;
+    const usesLeases = (reads === 'tail' && topology === 'chain' ? tailReads : leaderReads) === 'lease';
+    const remainingMs = this.#lastContactMs + leaseMs - host.clock.monotonic();
+    if (isForced && usesLeases && remainingMs > 0) host.after(remainingMs, action);
     else action();
   }
 
-  /** Returns whether this node still hears from its leader, and therefore does not vote for another. */
-  #hasLeader(): boolean {
-    if (this.#role === 'leader') return true;
-    return this.#host.clock.monotonic() - this.#heardAt < this.#options.electionTimeoutMs;
+  /** Applies the election restriction to the last position of a candidate's log. */
+  #isUpToDate(last: Position): boolean {
+    const { options, log } = this.#node;
+    if (options.candidate === 'any') return true;
+    return options.candidate === 'newest' ? comparePositions(last, log.last) >= 0 : last.at >= log.lastIndex;
   }
 
-  #mayLead(last: Position): boolean {
-    switch (this.#options.candidate) {
-      case 'newest':
-        return comparePositions(last, this.#log.last) >= 0;
-      case 'longest':
-        return last.at >= this.#log.last.at;
-      case 'any':
-        return true;
-    }
-  }
-
-  #count(from: string, { term, trial, granted }: VoteAnswer): void {
-    if (!granted) {
-      this.outdatedBy(term);
+  #onVote(voter: string, response: VoteResponse): void {
+    const { term } = response;
+    if (!response.voteGranted) {
+      this.observeTerm(term);
       return;
     }
-    const isTrial = trial && !(this.#bugs.has('count-pre-votes') && this.#role === 'candidate');
-    const isCurrent = isTrial
-      ? this.#role === 'follower' && term === this.#terms.term + 1
-      : this.#role === 'candidate' && term === this.#terms.term;
+    const isPreVote =
+      response.isPreVote && !(this.#node.bugs.has('count-pre-votes') && this.#role === 'candidate');
+    const isCurrent = isPreVote
+      ? this.#role === 'follower' && term === this.term + 1
+      : this.#role === 'candidate' && term === this.term;
     if (!isCurrent) return;
-    this.#granted.add(from);
-    this.#isElected(isTrial);
+    this.#votes.add(voter);
+    this.#tallyVotes(isPreVote);
   }
 
-  #isElected(trial: boolean): boolean {
-    const votes = this.#membership.members.filter((node) => this.#granted.has(node)).length;
-    if (votes < this.#membership.votes) return false;
-    if (trial) {
-      this.campaign();
-      return true;
+  /** Moves to the next stage, and returns true, if the votes form a quorum. */
+  #tallyVotes(isPreVote: boolean): boolean {
+    const { host, membership } = this.#node;
+    const count = membership.members.filter((member) => this.#votes.has(member)).length;
+    if (count < membership.sizeOf(electionQuorum)) return false;
+    if (isPreVote) this.campaign();
+    else {
+      this.#timer?.cancel();
+      this.#leader = host.id;
+      this.#setRole('leader');
+      host.log(`became leader in term ${this.term}`);
+      this.#events.onElected();
     }
-    this.#granted = new Set();
-    this.#timer?.cancel();
-    this.#leader = this.#host.id;
-    this.#become('leader');
-    this.#host.log(`leads in term ${this.#terms.term}`);
-    this.#events.elected();
     return true;
   }
 
-  #observe(term: number): void {
-    if (term > this.#terms.term) this.#terms.set(term, null);
+  #becomeFollower(leader?: string): void {
+    this.#leader = leader;
+    this.#setRole('follower');
+    this.#resetTimer();
   }
 
-  #stepDown(): void {
-    this.#leader = undefined;
-    this.#become('follower');
-    this.#waitForLeader();
-  }
-
-  #become(role: Role): void {
-    const before = this.#role;
-    if (before === role) return;
+  #setRole(role: Role): void {
+    const previous = this.#role;
+    if (previous === role) return;
     this.#role = role;
-    this.#host.metrics?.({ leads: role === 'leader' ? this.#terms.term : null });
-    this.#granted = new Set();
-    if (before === 'leader') this.#events.deposed();
+    this.#node.host.metrics?.({ leads: role === 'leader' ? this.term : null });
+    this.#votes = new Set();
+    if (previous === 'leader') this.#events.onDeposed();
   }
 }

@@ -1,41 +1,74 @@
-import type { Host } from 'splitbrain/replica';
-import { type Configuration, firstMembers, type PlacedConfiguration } from '../parts/configuration.js';
-import type { SingleLeaderBug } from './bugs.js';
-import { copiesNeeded, holdersNeeded, type SingleLeaderOptions, votesNeeded } from './options.js';
-import type { ReplicatedLog } from './replicated-log.js';
+// The voting members and the sizes of their quorums. In the functions below, `m` of the cluster's `n` nodes are members.
+
+import { initialMembers, majorityOf } from '../parts/cluster.js';
+import type { LoggedConfiguration, ReplicatedLog } from './log.js';
+import type { Context, SingleLeaderOptions } from './options.js';
 
 /**
- * The members, and the sizes of their quorums. A node uses the newest configuration in its log, committed or not
- * (Ongaro's thesis, section 4.1). Any quorums of two successive configurations overlap; a node that waited for the
- * commit would learn of the new one too late.
+ * Returns the number of members that must store a write. If `acks` is at least a majority of all nodes, each non-member
+ * lowers it by one, down to a majority of the members.
  */
-export class Membership {
-  readonly #host: Host;
-  readonly #options: SingleLeaderOptions;
-  readonly #bugs: ReadonlySet<SingleLeaderBug>;
-  readonly #log: ReplicatedLog;
-  readonly #first: PlacedConfiguration;
+export function writeQuorum({ acks }: SingleLeaderOptions, m: number, n: number): number {
+  return acks < majorityOf(n) ? Math.min(acks, m) : Math.max(majorityOf(m), acks - (n - m));
+}
 
-  constructor(
-    host: Host,
-    options: SingleLeaderOptions,
-    bugs: ReadonlySet<SingleLeaderBug>,
-    log: ReplicatedLog,
-  ) {
-    this.#host = host;
-    this.#options = options;
-    this.#bugs = bugs;
+/** Returns the number of members that must vote for a new leader. */
+export function electionQuorum(options: SingleLeaderOptions, m: number, n: number): number {
+  switch (options.votes) {
+    case 'self':
+      return 1;
+    case 'majority':
+      return majorityOf(m);
+    case 'intersecting':
+      return Math.max(majorityOf(m), m - writeQuorum(options, m, n) + 1);
+  }
+}
+
+/**
+ * Returns the number of members whose responses prove that no other leader has been elected, even in a configuration with
+ * one member more or less.
+ */
+export function readQuorum(options: SingleLeaderOptions, m: number, n: number): number {
+  const intersecting = m - electionQuorum(options, m, n) + 1;
+  return fixedMembershipReason(options, n) === undefined
+    ? Math.max(intersecting, majorityOf(m))
+    : intersecting;
+}
+
+/**
+ * Returns why these options rule out membership changes, or undefined if they do not. Single-server changes are safe only
+ * if the quorums of consecutive configurations intersect and a leader always has the latest configuration.
+ */
+export function fixedMembershipReason(options: SingleLeaderOptions, n: number): string | undefined {
+  const { topology, votes, acks, candidate, partitions } = options;
+  if (partitions > 1) return 'each partition has a separate membership';
+  if (topology === 'chain') return 'a chain has a fixed membership';
+  if (candidate !== 'newest')
+    return `with candidate=${candidate}, a leader may lack the latest configuration`;
+  if (votes === 'intersecting' && acks < majorityOf(n)) {
+    return `with acks=${acks} and votes=intersecting, quorums of consecutive configurations may not intersect`;
+  }
+  return undefined;
+}
+
+/** One node's view of the membership: the latest configuration in its log, committed or not (Ongaro's thesis, 4.1). */
+export class Membership {
+  readonly #context: Context;
+  readonly #log: ReplicatedLog;
+  readonly #initial: LoggedConfiguration;
+
+  constructor(context: Context, log: ReplicatedLog) {
+    this.#context = context;
     this.#log = log;
-    this.#first = { members: firstMembers(host.nodes, options), order: 0, at: 0 };
+    this.#initial = { members: initialMembers(context.host.nodes, context.options.spares), order: 0, at: 0 };
   }
 
-  /** The newest configuration. */
-  get now(): PlacedConfiguration {
-    return this.#log.configuration ?? this.#first;
+  get configuration(): LoggedConfiguration {
+    return this.#log.configuration ?? this.#initial;
   }
 
   get members(): readonly string[] {
-    return this.now.members;
+    return this.configuration.members;
   }
 
   has(node: string): boolean {
@@ -43,34 +76,21 @@ export class Membership {
   }
 
   /**
-   * Returns whether a node may stand for election. It may if it is a member, or if the entry that removed it may not be
-   * committed: it can be the only node that has that entry.
+   * Returns whether this node can be leader. A removed node can until its removal is committed, because it may be the only
+   * node that has that entry.
    */
-  mayLead(node: string, committed: number): boolean {
-    const { at, members } = this.now;
-    return members.includes(node) || (at > committed && this.#before(at).members.includes(node));
+  isEligible(commitIndex: number): boolean {
+    const { id } = this.#context.host;
+    if (this.has(id)) return true;
+    const removalIndex = this.configuration.at;
+    const previous = this.#log.configurationAt(removalIndex - 1) ?? this.#initial;
+    return removalIndex > commitIndex && previous.members.includes(id);
   }
 
-  /** Number of members that must store a write. */
-  get copies(): number {
-    return copiesNeeded(this.#options, this.#count, this.#host.nodes.length);
-  }
-
-  /** Number of members that must vote for a new leader. */
-  get votes(): number {
-    return votesNeeded(this.#options, this.#count, this.#host.nodes.length);
-  }
-
-  /** Number of members whose answers prove that no other leader has been elected yet. */
-  get holders(): number {
-    return holdersNeeded(this.#options, this.#count, this.#host.nodes.length);
-  }
-
-  get #count(): number {
-    return (this.#bugs.has('stale-quorum-size') ? this.#first : this.now).members.length;
-  }
-
-  #before(at: number): Configuration {
-    return this.#log.configurationUpTo(at - 1) ?? this.#first;
+  /** Returns the current size of a kind of quorum, such as `writeQuorum`. */
+  sizeOf(quorum: typeof writeQuorum): number {
+    const { host, options, bugs } = this.#context;
+    const { members } = bugs.has('stale-quorum-size') ? this.#initial : this.configuration;
+    return quorum(options, members.length, host.nodes.length);
   }
 }

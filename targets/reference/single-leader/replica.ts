@@ -1,336 +1,314 @@
 import type { Value } from 'splitbrain';
-import type { Body, Host, Replica } from 'splitbrain/replica';
-import { Answers } from './answers.js';
-import { Applying } from './applying.js';
-import type { SingleLeaderBug } from './bugs.js';
-import { ChainLink } from './chain-link.js';
-import { ChangeFeed } from './change-feed.js';
-import { isCapture } from './change-table.js';
-import { Election } from './election.js';
-import { Following } from './following.js';
-import { type Lag, LagMonitor } from './lag-monitor.js';
-import type { AppendAnswer, AppendRequest, SnapshotRequest } from './leader-messages.js';
-import { LeaderWork } from './leader-work.js';
-import { Membership } from './membership.js';
-import { OperatorOrders } from './operator-orders.js';
-import type { ReplicaOptions } from './options.js';
-import { Reading, type ReadingState } from './reading.js';
-import { type Entry, ReplicatedLog } from './replicated-log.js';
-import type { Row } from './snapshot.js';
-import type { Store } from './store.js';
-import { TakenBack } from './taken-back.js';
-import { TermStore } from './term-store.js';
-import { Writing } from './writing.js';
+import { type Body, ErrorCode, type Replica } from 'splitbrain/replica';
+import { errorResponse, type Reply, replyTo, unavailable, unknownRequest } from '../parts/replica-context.js';
+import { Applier, RollbackLog } from './applier.js';
+import { changesAfter, withoutCaptureTable } from './change-capture.js';
+import { Election, HardState } from './election.js';
+import { Follower } from './follower.js';
+import { Leader } from './leader.js';
+import { ReplicatedLog } from './log.js';
+import { fixedMembershipReason, Membership } from './membership.js';
+import type { AppendResponse, LeaderRequest, RaftNode } from './messages.js';
+import type { Context } from './options.js';
+import { Reconfiguration } from './reconfiguration.js';
+import { commands } from './statements.js';
+import type { Rows } from './store.js';
+import { TokenReads } from './token-reads.js';
+import { EMPTY_TOKEN, mergeDependencies, type Token } from './token.js';
+import { type WriteRequest, Writes } from './writes.js';
 
-/** A node's replica of the data in one log: all data, or one partition. */
-export class SingleLeaderReplica implements Replica {
-  readonly #host: Host;
-  readonly #options: ReplicaOptions;
-  readonly #bugs: ReadonlySet<SingleLeaderBug>;
-  readonly #terms: TermStore;
-  readonly #log: ReplicatedLog;
-  readonly #membership: Membership;
-  readonly #takenBack: TakenBack;
-  readonly #applying: Applying;
-  readonly #store: Store;
+/** A `read`, `multi-read` or `position` request. By default, only the leader serves it. */
+interface ReadRequest extends Body {
+  /** True if any replica can serve it, after reaching `token`. */
+  readonly local?: boolean;
+  readonly token?: Token;
+  readonly maxLagMs?: number;
+  /** True if the tail of the chain should serve it. */
+  readonly tail?: boolean;
+}
+
+/** The components that exist only while a node is the leader. */
+interface Leadership {
+  readonly leader: Leader;
+  readonly writes: Writes;
+  readonly reconfiguration: Reconfiguration;
+}
+
+/** One member of a Raft group. It dispatches messages to its components and serves reads. */
+export class RaftReplica implements Replica {
+  readonly #node: RaftNode;
+  readonly #hardState: HardState;
   readonly #election: Election;
-  readonly #orders: OperatorOrders;
-  readonly #link: ChainLink;
-  readonly #lag: LagMonitor;
-  readonly #following: Following;
-  /** The node's work as a leader, while it leads. */
-  #work: LeaderWork | undefined;
-  readonly #answers: Answers;
-  readonly #reading: Reading;
-  readonly #writing: Writing;
-  readonly #feed: ChangeFeed;
-  /** Index of the last committed entry, as far as this node knows. */
-  #committed = 0;
-  /** Time, by this node's wall clock, at which it last had all entries that its leader had committed. */
-  #asOfMs = -Infinity;
+  readonly #follower: Follower;
+  readonly #tokenReads: TokenReads;
+  #leadership: Leadership | undefined;
 
-  constructor(host: Host, options: ReplicaOptions) {
-    this.#host = host;
-    this.#options = options;
-    this.#bugs = new Set(options.bugs);
-    this.#terms = new TermStore(host);
-    this.#log = new ReplicatedLog(host, this.#bugs);
-    this.#membership = new Membership(host, options, this.#bugs, this.#log);
-    this.#takenBack = new TakenBack(host);
-    this.#applying = new Applying(host, options, this.#bugs, this.#log, () => this.#advanced());
-    this.#store = this.#applying.store;
-    // If only committed entries are ever shown, everything that was applied is committed.
-    if (options.leaderVisibility === 'committed' && options.followerVisibility === 'committed') {
-      this.#committed = this.#store.applied.at;
-    }
-    const state = { terms: this.#terms, log: this.#log, membership: this.#membership };
-    const committed = (): number => this.#committed;
-    this.#election = new Election(
-      host,
-      options,
-      this.#bugs,
-      { ...state, committed },
-      {
-        elected: () => this.#lead(),
-        deposed: () => this.#retire(),
-      },
-    );
-    const leader = { election: this.#election, changes: () => this.#work?.changes };
-    this.#link = new ChainLink(host, options, this.#bugs);
-    this.#answers = new Answers(host, options, () => ({
-      leader: this.#election.leader,
-      tail: this.#work ? this.#work.leadership.tail : this.#link.tail,
-    }));
-    this.#orders = new OperatorOrders(host, options, leader, this.#answers);
-    this.#lag = new LagMonitor(host, options, this.#bugs);
-    const replicated = { log: this.#log, applying: this.#applying, link: this.#link, lag: this.#lag };
-    this.#following = new Following(host, options, this.#bugs, replicated, {
-      received: (match, request) => this.#received(match, request),
-      discarded: (entries) => this.#discard(entries),
-      installed: (replaced) => this.#installed(replaced),
+  constructor(context: Context) {
+    const { host, options } = context;
+    this.#hardState = new HardState(host);
+    const log = new ReplicatedLog(context);
+    const rollbackLog = new RollbackLog(host);
+    const applier = new Applier(context, log, () => this.#onApplied());
+    const { store } = applier;
+    // If the node applies only committed entries, the applied index is a lower bound for the commit index.
+    const appliesCommittedOnly =
+      options.leaderVisibility === 'committed' && options.followerVisibility === 'committed';
+    const commitIndex = appliesCommittedOnly ? store.applied.at : 0;
+    this.#node = { ...context, log, store, applier, membership: new Membership(context, log), commitIndex };
+    this.#election = new Election(this.#node, this.#hardState, {
+      onElected: () => this.#startLeadership(),
+      onDeposed: () => this.#stopLeadership(),
     });
-    const readingState: ReadingState = {
-      work: () => this.#work,
-      serves: () => this.#serves,
-      lagMs: () => this.#lagMs,
-      asOfMs: () => this.#asOf(),
-    };
-    this.#reading = new Reading(host, options, this.#bugs, replicated, readingState, this.#answers);
-    this.#writing = new Writing(host, this.#bugs, () => this.#work, this.#answers);
-    this.#feed = new ChangeFeed(options, this.#bugs, this.#state);
-    const { applied } = this.#store;
-    host.log(
-      `recovered the log up to ${this.#log.last.at}, ${applied.at} of it applied, and term ${this.#terms.term}`,
+    this.#follower = new Follower(this.#node, rollbackLog, {
+      applyUpTo: (index) => this.#applyUpTo(index),
+      onProgress: () => this.#tokenReads.onProgress(),
+    });
+    this.#tokenReads = new TokenReads(this.#node, () =>
+      this.#follower.asOfMs(this.#leadership?.leader.confirmed),
     );
-    if (options.followerVisibility === 'received') this.#show(this.#log.last.at);
+    host.log(
+      `recovered term ${this.#election.term}, last index ${log.lastIndex}, applied index ${store.applied.at}`,
+    );
+    if (options.followerVisibility === 'received') this.#applyUpTo(log.lastIndex);
     this.#election.start();
   }
 
-  /** Returns every visible row, by key, except for the rows of triggers. */
-  get registers(): Readonly<Record<string, Row>> {
-    const rows = this.#applying.all();
-    if (this.#options.capture === 'log') return rows;
-    return Object.fromEntries(Object.entries(rows).filter(([key]) => !isCapture(key)));
+  /** All visible rows that clients wrote. */
+  get rows(): Rows {
+    return withoutCaptureTable(this.#node.applier.visible.all());
   }
 
   /**
-   * True if the node holds entries that it cannot apply until an election succeeds. Randomized elections have no upper bound,
-   * so it refuses inspections meanwhile: all replicas could otherwise agree on a state without acknowledged writes.
+   * True if the node has entries that it cannot apply until an election succeeds. Randomized elections have no upper bound,
+   * so it rejects inspections meanwhile. Otherwise all replicas could agree on a state that lacks acknowledged writes.
    */
-  get awaitsElection(): boolean {
-    const isBehind = this.#store.applied.at < this.#log.last.at;
-    return isBehind && this.#election.leader === undefined && this.#options.failover === 'automatic';
+  get isAwaitingElection(): boolean {
+    const { options, log, store } = this.#node;
+    return (
+      store.applied.at < log.lastIndex &&
+      this.#election.leader === undefined &&
+      options.failover === 'automatic'
+    );
   }
 
-  /** The node's estimated lag, and for a leader, the number of entries that each follower has not confirmed. */
-  get lag(): Lag {
-    const leadership = this.#work?.leadership;
-    const lagMs = this.#lagMs;
-    return {
-      lagMs: lagMs < Infinity ? lagMs : null,
-      ...(leadership && { entries: leadership.entriesBehind }),
-    };
-  }
-
-  get #lagMs(): number {
-    return this.#lag.lagMs(this.#work?.leadership.confirmed);
+  /** The estimated lag (null if unknown) and, on a leader, the number of committed entries that each follower lacks. */
+  get lag(): { readonly lagMs: number | null; readonly entries?: Readonly<Record<string, number>> } {
+    const leader = this.#leadership?.leader;
+    const estimate = this.#follower.lagMs(leader?.confirmed);
+    const lagMs = estimate < Infinity ? estimate : null;
+    if (!leader) return { lagMs };
+    const entries = [...leader.tracker.followers].map(
+      ([follower, { matchIndex }]) => [follower, Math.max(0, leader.commitIndex - matchIndex)] as const,
+    );
+    return { lagMs, entries: Object.fromEntries(entries) };
   }
 
   receive(from: string, body: Body): void {
     switch (body.type) {
       case 'append':
       case 'snapshot':
-        this.#hear(from, body as AppendRequest | SnapshotRequest);
+        this.#onLeaderRequest(from, body as LeaderRequest);
         break;
       case 'append_ok':
-        this.#hearAnswer(from, body as AppendAnswer);
+        this.#onAppendResponse(from, body as AppendResponse);
         break;
-      case 'append_refused':
-        if (this.#work) this.#election.outdatedBy(body['term'] as number);
+      case 'append_rejected':
+        if (this.#leadership) this.#election.observeTerm(body['term'] as number);
         break;
       case 'vote':
       case 'vote_ok':
         this.#election.receive(from, body);
         break;
-      case 'promote':
-        this.#orders.promote(from, body);
+      case 'changes':
+        // A non-member receives no entries. It stays silent so that the consumer switches to another replica.
+        if (!this.#isServing) break;
+        this.#node.host.send(from, {
+          type: 'changes_ok',
+          poll: body['poll'],
+          ...changesAfter(this.#node, body['after'] as Value),
+        });
         break;
-      case 'members':
-        this.#orders.changeMembers(from, body);
-        break;
+      default:
+        this.#onRequest(body, replyTo(this.#node.host, from, body));
+    }
+  }
+
+  #onLeaderRequest(from: string, request: LeaderRequest): void {
+    const { host, options } = this.#node;
+    const { leader = from } = request;
+    const isFenced = options.fencing === 'epochs';
+    if (isFenced && request.term < this.#election.term) {
+      host.probe?.('stale leader rejected');
+      // This is not an `append_ok`, because the sender may lead again by the time it arrives and count it toward a round.
+      host.send(leader, { type: 'append_rejected', term: this.#election.term });
+      return;
+    }
+    // Without fencing, a leader never notices that it has been replaced.
+    if (!isFenced && this.#leadership) return;
+    this.#election.follow(leader, request.term);
+    this.#follower.chain?.observe(request);
+    const { term } = this.#election;
+    this.#hardState.whenDurable(() => this.#follower.receive(leader, request, term));
+  }
+
+  #onAppendResponse(from: string, response: AppendResponse): void {
+    const leader = this.#leadership?.leader;
+    if (!leader) return;
+    if (this.#node.options.fencing === 'none' || response.term === leader.term)
+      leader.receive(from, response);
+    else this.#election.observeTerm(response.term);
+  }
+
+  /** Handles a request from a client or an operator. */
+  #onRequest(request: Body, reply: Reply): void {
+    switch (request.type) {
       case 'read':
       case 'multi-read':
       case 'position':
-        this.#reading.receive(from, body);
-        break;
-      case 'lag':
-        this.#answers.reply(from, body, { type: 'lag_ok', ...this.lag });
+        this.#read(request, reply);
         break;
       case 'inspect':
-        if (!this.#serves || this.awaitsElection) this.#answers.refuse(from, body);
-        else this.#answers.reply(from, body, { type: 'inspect_ok', registers: this.registers });
+        reply(
+          this.#isServing && !this.isAwaitingElection
+            ? { type: 'inspect_ok', value: this.rows }
+            : this.#notLeader(),
+        );
         break;
-      case 'changes': {
-        // A node that is not a member gets no entries. Its silence makes the consumer turn to another one.
-        if (!this.#serves) break;
-        const feed = this.#feed.since(body['after'] as Value, this.#committed);
-        this.#host.send(from, { type: 'changes_ok', poll: body['poll'], ...feed });
+      case 'lag':
+        reply({ type: 'lag_ok', ...this.lag });
         break;
-      }
+      case 'promote':
+        reply(this.#election.isEligible ? { type: 'promote_ok' } : this.#notLeader());
+        if (this.#election.isEligible) this.#election.campaign(true);
+        break;
+      case 'members':
+        this.#changeMembers(request, reply);
+        break;
       case 'damage':
-        this.#answers.reply(from, body, { type: 'damage_ok' });
-        this.#store.damage();
+        reply({ type: 'damage_ok' });
+        this.#node.store.corrupt();
         break;
       default:
-        this.#writing.receive(from, body);
-        if (this.#work && this.#options.leaderVisibility === 'appended') this.#show(this.#log.last.at);
+        this.#write(request, reply);
     }
   }
 
-  // As leader
-
-  #lead(): void {
-    if (this.#terms.term > 1) this.#host.probe?.('a leader after the first is elected');
-    if (this.#options.leaderVisibility === 'appended') this.#show(this.#log.last.at);
-    this.#applying.lead();
-    const work = new LeaderWork(
-      this.#host,
-      this.#options,
-      this.#bugs,
-      {
-        term: this.#terms.term,
-        membership: this.#membership,
-        ...this.#state,
-        committed: this.#committed,
-      },
-      {
-        committed: (at) => this.#commit(at),
-        cutOff: () => this.#election.stepDown('too few followers are heard'),
-        beat: () => this.#work?.changes.advance(),
-      },
-    );
-    this.#work = work;
-    const { leadership } = work;
-    if (this.#options.commitRule === 'current-term') {
-      this.#log.append({ term: leadership.term, at: this.#log.last.at + 1, payload: { kind: 'no-op' } });
-    }
-    leadership.ship();
+  #write(request: Body, reply: Reply): void {
+    const { options, log } = this.#node;
+    if (!Object.hasOwn(commands, request.type)) {
+      reply(unknownRequest(request, [...Object.keys(commands), 'read', 'multi-read', 'inspect', 'promote']));
+    } else if (this.#leadership) this.#leadership.writes.receive(request as WriteRequest, reply);
+    else reply(this.#notLeader());
+    if (this.#leadership && options.leaderVisibility === 'appended') this.#applyUpTo(log.lastIndex);
   }
 
-  #retire(): void {
-    const work = this.#work;
-    this.#work = undefined;
-    work?.end();
+  #changeMembers(request: Body, reply: Reply): void {
+    const reason = fixedMembershipReason(this.#node.options, this.#node.host.nodes.length);
+    if (reason !== undefined)
+      reply(errorResponse(ErrorCode.notSupported, `cannot change the members: ${reason}`));
+    else if (this.#leadership) this.#leadership.reconfiguration.execute(request, reply);
+    else reply(this.#notLeader());
   }
 
-  #commit(at: number): void {
-    this.#committed = Math.max(this.#committed, at);
-    this.#show(at);
-    this.#work?.committed(at);
-    this.#leaveIfRemoved();
+  #read(request: ReadRequest, reply: Reply): void {
+    const { host, applier } = this.#node;
+    const { local, token = EMPTY_TOKEN, maxLagMs, tail } = request;
+    const leader = this.#leadership?.leader;
+    if (!this.#isServing) reply(this.#notLeader());
+    else if (!applier.isConsistent)
+      reply(unavailable('the replica is replaying the log on top of a fuzzy snapshot'));
+    else if (maxLagMs !== undefined && this.#follower.lagMs(leader?.confirmed) > maxLagMs) {
+      host.probe?.('read rejected because of lag');
+      reply(unavailable(`the replication lag is unknown or exceeds ${maxLagMs} ms`));
+    } else if (local) this.#tokenReads.wait(token, (error) => reply(error ?? this.#readResponse(request)));
+    else if (leader && !(tail && leader.tail)) {
+      leader.confirmRead((isLeader) => {
+        if (!isLeader) host.probe?.('leader could not confirm a read');
+        reply(isLeader ? this.#readResponse(request) : this.#notLeader());
+      });
+    } else if (!leader && tail && this.#follower.chain?.canServeReads) reply(this.#readResponse(request));
+    else reply(this.#notLeader());
   }
 
-  /**
-   * Steps down once the leader's own removal is committed. Until then it leads, because it may be the only node that
-   * has the entry.
-   */
-  #leaveIfRemoved(): void {
-    if (!this.#work || this.#election.mayLead) return;
-    this.#work.leadership.ship();
-    this.#election.stepDown('it is a member no longer');
+  /** Reads the visible rows. The response includes their position and dependencies, which extend the session's token. */
+  #readResponse({ type, key, keys: requestedKeys }: Body): Body {
+    const { options, store, applier } = this.#node;
+    if (type === 'position') return { type: 'position_ok', position: store.applied };
+    const keys = (requestedKeys ?? [key]) as readonly string[];
+    const valueOf = (name: string): Value =>
+      this.#leadership?.writes.acknowledgedValue(name) ?? applier.visible.value(name);
+    const position = applier.positionOf(keys);
+    const after =
+      options.dependencies === 'tracked'
+        ? keys.map((name) => store.row(name)?.after ?? {}).reduce(mergeDependencies, {})
+        : undefined;
+    if (type === 'read') return { type: 'read_ok', value: valueOf(key as string), position, after };
+    const value = Object.fromEntries(keys.map((name) => [name, valueOf(name)]));
+    return { type: 'multi-read_ok', value, position, after };
   }
 
-  #hearAnswer(from: string, answer: AppendAnswer): void {
-    const leadership = this.#work?.leadership;
-    if (!leadership) return;
-    if (this.#options.fencing === 'none' || answer.term === leadership.term) leadership.receive(from, answer);
-    else this.#election.outdatedBy(answer.term);
+  /** Returns the error for a request that this node cannot serve. With `followers=redirect`, it names the node that can. */
+  #notLeader(): Body {
+    const { leader } = this.#election;
+    if (leader === undefined) return unavailable('no leader is known');
+    const error = unavailable(`the leader is ${leader}`);
+    const tail = (this.#leadership?.leader ?? this.#follower.chain)?.tail ?? leader;
+    return this.#node.options.followers === 'redirect' ? { ...error, leader, tail } : error;
   }
 
-  // As follower
-
-  #hear(from: string, request: AppendRequest | SnapshotRequest): void {
-    const { leader = from } = request;
-    const isFenced = this.#options.fencing === 'epochs';
-    if (isFenced && request.term < this.#terms.term) {
-      this.#host.probe?.('a leader of an older term is refused');
-      // This does not count as an answer to the leader's round: it may lead again by then, in this term.
-      this.#host.send(leader, { type: 'append_refused', term: this.#terms.term });
-      return;
-    }
-    // Without fencing, two leaders never notice that one has replaced the other.
-    if (!isFenced && this.#work) return;
-    this.#election.heardFrom(leader, request.term);
-    this.#link.heard(request);
-    const { term } = this.#terms;
-    this.#terms.whenDurable(() => this.#following.receive(leader, request, term));
+  /** A node that is neither the leader nor a member can be arbitrarily stale, so it serves no reads. */
+  get #isServing(): boolean {
+    return this.#leadership !== undefined || this.#node.membership.has(this.#node.host.id);
   }
 
-  #received(match: number, request: AppendRequest | SnapshotRequest): void {
-    const { commit, wallMs, term } = request;
-    // Entries that all nodes in the chain have from the leader of this term are never rolled back.
-    const bringsNothing = request.type === 'append' && request.entries.length === 0;
-    if (bringsNothing && this.#bugs.has('ignore-heartbeat-commit')) return;
-    const isHeldByAll = this.#link.hasPassedAll(request) && this.#log.termAt(match) === term;
-    const reached = isHeldByAll ? match : Math.min(commit, match);
-    this.#committed = Math.max(this.#committed, reached);
-    this.#show(this.#options.followerVisibility === 'received' ? match : reached);
-    this.#link.shows(match, request);
-    const isShown = this.#store.applied.at >= commit;
-    this.#lag.heard(request, isShown);
-    if (!isShown) return;
-    this.#asOfMs = this.#options.asOf === 'sent' ? wallMs : this.#host.clock.wall();
-    this.#reading.advanced();
+  #startLeadership(): void {
+    const node = this.#node;
+    const { term } = this.#election;
+    if (term > 1) node.host.probe?.('leader elected after term 1');
+    if (node.options.leaderVisibility === 'appended') this.#applyUpTo(node.log.lastIndex);
+    node.applier.drain();
+    const leader = new Leader(node, term, {
+      onCommit: (index) => this.#onCommit(index),
+      onQuorumLost: () => this.#election.stepDown('no response from a quorum'),
+      onHeartbeat: () => this.#leadership?.reconfiguration.advance(),
+    });
+    this.#leadership = {
+      leader,
+      writes: new Writes(node, leader),
+      reconfiguration: new Reconfiguration(node, leader),
+    };
+    if (node.options.commitRule === 'current-term') leader.append({ kind: 'no-op' });
+    leader.replicate();
   }
 
-  /**
-   * Returns the time up to which the node had all committed entries. For a leader this is the last time at which it
-   * knew that it leads.
-   */
-  #asOf(): number {
-    if (!this.#work) return this.#asOfMs;
-    return this.#options.asOf === 'sent' ? this.#work.leadership.confirmed.wall : this.#host.clock.wall();
+  #stopLeadership(): void {
+    const leadership = this.#leadership;
+    this.#leadership = undefined;
+    leadership?.leader.stop();
+    leadership?.writes.stop();
+    leadership?.reconfiguration.stop();
   }
 
-  #discard(entries: readonly Entry[]): void {
-    if (entries.length === 0) return;
-    this.#host.probe?.('a follower takes entries back');
-    if (entries.some(({ payload }) => payload.kind === 'members')) {
-      this.#host.probe?.('a change of members is taken back');
-    }
-    const [first] = entries as [Entry];
-    this.#takenBack.keep(entries);
-    this.#committed = Math.min(this.#committed, first.at - 1);
-    this.#applying.takeBack(first.at);
+  #onCommit(index: number): void {
+    this.#node.commitIndex = Math.max(this.#node.commitIndex, index);
+    this.#applyUpTo(index);
+    const leadership = this.#leadership;
+    leadership?.writes.onCommit(index);
+    leadership?.reconfiguration.advance();
+    // A leader that has removed itself steps down once the removal is committed, after announcing the commit.
+    if (!this.#leadership || this.#election.isEligible) return;
+    this.#leadership.leader.replicate();
+    this.#election.stepDown('removed from the cluster');
   }
 
-  #installed(replaced: readonly Entry[]): void {
-    this.#takenBack.keep(replaced);
-    this.#committed = this.#store.applied.at;
-    this.#reading.advanced();
+  #applyUpTo(index: number): void {
+    if (this.#leadership) this.#node.applier.applyUpTo(index, this.#leadership.writes.executed);
+    else this.#node.applier.follow(index);
+    this.#onApplied();
   }
 
-  // In both roles
-
-  /** Makes all entries up to here visible to reads. */
-  #show(at: number): void {
-    if (this.#work) this.#applying.show(at, (place) => this.#work?.writes.executed(place));
-    else this.#applying.follow(at);
-    this.#advanced();
-  }
-
-  /** Called when more entries have been applied. */
-  #advanced(): void {
-    this.#applying.compact(this.#committed);
-    this.#reading.advanced();
-  }
-
-  get #state() {
-    return { log: this.#log, store: this.#store };
-  }
-
-  /** True if the node leads or is a member; any other node may be behind for ever. */
-  get #serves(): boolean {
-    return this.#work !== undefined || this.#membership.has(this.#host.id);
+  #onApplied(): void {
+    this.#node.applier.compactIfDue(this.#node.commitIndex);
+    this.#tokenReads.onProgress();
   }
 }

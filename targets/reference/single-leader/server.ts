@@ -1,84 +1,186 @@
-import { type Body, ErrorCode, type Host, type Replica, type StartReplica } from 'splitbrain/replica';
-import { Consumer } from './consumer.js';
-import { hostAmong, replicaCount } from './consumers.js';
-import { type ReplicaOptions, storageVersion } from './options.js';
-import { partitionHost } from './partition-host.js';
-import { SingleLeaderReplica } from './replica.js';
-import { SecondSystem } from './second-system.js';
+// The process on each node. It runs a Raft replica for each partition, or a change data capture consumer, and next to
+// that an external service.
 
-/**
- * Starts a node of the single-leader store: one replica of each partition, or a consumer of the replicas' changes. One
- * node also runs the second system.
- */
-export const start: StartReplica = (host, given) => {
-  const options = given as unknown as ReplicaOptions;
-  const store = startStore(host, options);
-  const beside = new SecondSystem(host, options);
+import type { Value } from 'splitbrain';
+import {
+  type Body,
+  type Disk,
+  ErrorCode,
+  type Host,
+  RecordLog,
+  type Replica,
+  type StartReplica,
+} from 'splitbrain/replica';
+import { rotate } from '../parts/cluster.js';
+import { contextOf, errorResponse, replyTo } from '../parts/replica-context.js';
+import { Consumer } from './change-capture.js';
+import type { Context } from './options.js';
+import { RaftReplica } from './replica.js';
+import { storageVersion } from './store.js';
+
+/** Starts a node of the single-leader store. */
+export const start: StartReplica = (host, options) => {
+  const context: Context = contextOf(host, options);
+  const store = startStore(context);
+  const service = new ExternalService(context);
   return {
     receive(from, body) {
-      if (!beside.receive(from, body)) store.receive(from, body);
+      if (!service.receive(from, body)) store.receive(from, body);
     },
   };
 };
 
-function startStore(host: Host, options: ReplicaOptions): Replica {
-  if (options.consumers === 0) return startReplica(host, options);
-  const replicas = host.nodes.slice(0, replicaCount(options, host.nodes.length));
-  return replicas.includes(host.id)
-    ? startReplica(hostAmong(host, replicas), options)
-    : new Consumer(host, replicas, options.consumerPrefix);
+function startStore(context: Context): Replica {
+  const { host, options } = context;
+  if (options.partitions > 1) return new PartitionedServer(context);
+  if (options.consumers === 0) return new RaftReplica(context);
+  const replicas = host.nodes.slice(0, -options.consumers);
+  if (!replicas.includes(host.id)) return new Consumer(context, replicas);
+  return new RaftReplica({ ...context, host: { ...delegateTo(host), nodes: replicas } });
 }
 
-const startReplica = (host: Host, options: ReplicaOptions): Replica =>
-  options.partitions > 1 ? new PartitionedServer(host, options) : new SingleLeaderReplica(host, options);
+/** Returns a plain object that forwards to a host, so that it can be spread and overridden. */
+const delegateTo = (host: Host): Host => ({
+  id: host.id,
+  nodes: host.nodes,
+  clock: host.clock,
+  disk: host.disk,
+  after: (delayMs, action) => host.after(delayMs, action),
+  send: (to, body) => host.send(to, body),
+  random: () => host.random(),
+  log: (text) => host.log(text),
+  record: (write) => host.record?.(write),
+  probe: (name) => host.probe?.(name),
+  metrics: (metrics) => host.metrics?.(metrics),
+});
 
-/** The replicas of a node, each with its own log, leader and lag. They share only the machine. */
+/**
+ * Returns the host of one partition. Its files, messages, log lines and metrics are tagged with the partition. The node
+ * list is rotated, so that partitions start with different leaders.
+ */
+const partitionHost = (host: Host, partition: number): Host => ({
+  ...delegateTo(host),
+  nodes: rotate(host.nodes, partition % host.nodes.length),
+  disk: prefixedDisk(host.disk, `partition-${partition}-`),
+  send: (to, body) => host.send(to, { ...body, partition }),
+  log: (text) => host.log(`partition ${partition}: ${text}`),
+  metrics: (metrics) =>
+    host.metrics?.(
+      Object.fromEntries(Object.entries(metrics).map(([name, value]) => [`p${partition}.${name}`, value])),
+    ),
+});
+
+const prefixedDisk = (disk: Disk, prefix: string): Disk => ({
+  read: (file) => disk.read(prefix + file),
+  append: (file, text) => disk.append(prefix + file, text),
+  truncate: (file, length) => disk.truncate(prefix + file, length),
+  sync: (file, done, failed) => disk.sync(prefix + file, done, failed),
+  ...(disk.appendLine && { appendLine: (file, line) => disk.appendLine?.(prefix + file, line) }),
+  ...(disk.lines && { lines: (file) => disk.lines?.(prefix + file) }),
+});
+
+/** Runs an independent Raft replica for each partition. The replicas share only the machine. */
 class PartitionedServer implements Replica {
-  readonly #host: Host;
-  readonly #replicas: readonly SingleLeaderReplica[];
-  /** For a planted bug: true if tokens are forgotten. */
-  readonly #forgetsTokens: boolean;
+  readonly #context: Context;
+  readonly #replicas: readonly RaftReplica[];
 
-  constructor(host: Host, options: ReplicaOptions) {
-    this.#host = host;
-    this.#forgetsTokens = options.bugs.includes('token-for-first-partition');
-    // All partitions of a machine are upgraded together, although each sees the nodes in another order.
+  constructor(context: Context) {
+    const { host, options, bugs } = context;
+    this.#context = context;
+    // All partitions of a machine are upgraded together, regardless of their rotated node lists.
     const upgraded = storageVersion(options, host) === 1 ? 0 : host.nodes.length;
     this.#replicas = Array.from(
       { length: options.partitions },
-      (_, partition) => new SingleLeaderReplica(partitionHost(host, partition), { ...options, upgraded }),
+      (_, partition) =>
+        new RaftReplica({ host: partitionHost(host, partition), options: { ...options, upgraded }, bugs }),
     );
   }
 
   receive(from: string, body: Body): void {
     const replica = this.#replicas[body['partition'] as number];
-    if (replica) {
-      const forgets = this.#forgetsTokens && replica !== this.#replicas[0];
-      replica.receive(from, forgets ? { ...body, token: undefined } : body);
-    } else if (body.type === 'promote' || body.type === 'damage') this.#carryOut(from, body);
-    // With several partitions no member can change, so the first replica's refusal is the answer.
-    else if (body.type === 'members') this.#replicas[0]?.receive(from, body);
-    else if (body.type === 'inspect') {
-      const undecided = this.#replicas.find(({ awaitsElection }) => awaitsElection);
-      if (undecided) return undecided.receive(from, body);
-      const registers = Object.assign({}, ...this.#replicas.map((replica) => replica.registers)) as object;
-      this.#reply(from, body, { type: 'inspect_ok', registers });
-    } else if (body.type === 'lag') {
-      this.#reply(from, body, { type: 'lag_ok', partitions: this.#replicas.map(({ lag }) => lag) });
-    } else {
-      const text = `expected a request to name one of the partitions 0 to ${this.#replicas.length - 1}, not ${JSON.stringify(body['partition'])}`;
-      this.#reply(from, body, { type: 'error', code: ErrorCode.malformedRequest, text });
+    const dropsToken = this.#context.bugs.has('token-for-first-partition') && replica !== this.#replicas[0];
+    if (replica) replica.receive(from, dropsToken ? { ...body, token: undefined } : body);
+    else this.#onNodeRequest(from, body);
+  }
+
+  /** Handles a request that applies to all partitions. */
+  #onNodeRequest(from: string, request: Body): void {
+    const replicas = this.#replicas;
+    const reply = replyTo(this.#context.host, from, request);
+    const { type } = request;
+    switch (type) {
+      case 'promote':
+      case 'damage':
+        for (const replica of replicas) replica.receive(from, { type });
+        reply({ type: `${type}_ok` });
+        break;
+      case 'members':
+        // Every partition would reject the command, so the first one does.
+        replicas[0]?.receive(from, request);
+        break;
+      case 'inspect': {
+        const leaderless = replicas.find(({ isAwaitingElection }) => isAwaitingElection);
+        if (leaderless) leaderless.receive(from, request);
+        else reply({ type: 'inspect_ok', value: Object.assign({}, ...replicas.map(({ rows }) => rows)) });
+        break;
+      }
+      case 'lag':
+        reply({ type: 'lag_ok', partitions: replicas.map(({ lag }) => lag) });
+        break;
+      default: {
+        const text = `expected a partition from 0 to ${replicas.length - 1}, got ${JSON.stringify(request['partition'])}`;
+        reply(errorResponse(ErrorCode.malformedRequest, text));
+      }
+    }
+  }
+}
+
+/** A value in the external service, and the highest fencing token that has been used to write it. */
+interface ServiceRecord {
+  readonly key: string;
+  readonly value: Value;
+  readonly token?: number | undefined;
+}
+
+/**
+ * An unreplicated key-value service that a failover never rolls back. Clients use the one on the last node, either as a
+ * cache or as the resource that a lock protects.
+ */
+class ExternalService {
+  readonly #context: Context;
+  readonly #log: RecordLog<ServiceRecord>;
+  readonly #records = new Map<string, ServiceRecord>();
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#log = new RecordLog(context.host, 'second-system');
+    for (const record of this.#log.recover()) {
+      this.#records.set(
+        record.key,
+        context.bugs.has('token-in-memory') ? { ...record, token: undefined } : record,
+      );
     }
   }
 
-  /** Carries out an operator's order. If it names no partition, it applies to all. */
-  #carryOut(from: string, request: Body): void {
-    for (const replica of this.#replicas) replica.receive(from, { type: request.type });
-    this.#reply(from, request, { type: `${request.type}_ok` });
-  }
-
-  #reply(to: string, request: Body, answer: Body): void {
-    if (request.msg_id === undefined) return;
-    this.#host.send(to, { ...answer, in_reply_to: request.msg_id });
+  /** Handles a request to the service. Returns false for any other message. */
+  receive(from: string, request: Body): boolean {
+    const { type } = request;
+    if (type !== 'cache-get' && type !== 'cache-put' && type !== 'fenced-write') return false;
+    const { host, options } = this.#context;
+    const reply = replyTo(host, from, request);
+    const { key, value, token } = request as unknown as ServiceRecord;
+    const current = this.#records.get(key);
+    const highest = current?.token ?? -Infinity;
+    if (type === 'cache-get') reply({ type: 'cache-get_ok', value: current?.value ?? null });
+    else if (token !== undefined && token < highest && options.resource === 'fenced') {
+      host.probe?.('stale fencing token rejected');
+      reply(errorResponse(ErrorCode.preconditionFailed, `fencing token ${token} is older than ${highest}`));
+    } else {
+      const record = { key, value, ...(token !== undefined && { token: Math.max(token, highest) }) };
+      this.#records.set(key, record);
+      this.#log.append(record);
+      this.#log.sync(() => reply({ type: `${type}_ok` }));
+    }
+    return true;
   }
 }

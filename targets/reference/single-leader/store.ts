@@ -1,82 +1,112 @@
+// The state machine: the rows that result from applying a prefix of the log.
+
 import type { Value } from 'splitbrain';
 import { CompactedLog, type Host, RecordLog } from 'splitbrain/replica';
-import type { PlacedConfiguration } from '../parts/configuration.js';
-import { BEGINNING, type Position } from '../parts/position.js';
-import { type SingleLeaderOptions, storageVersion } from './options.js';
-import type { Change } from './payload.js';
-import type { Entry } from './replicated-log.js';
-import { type RowSource, sameValue } from './row-source.js';
-import type { Row, Snapshot } from './snapshot.js';
-import { type Seen, seenTogether } from './token.js';
+import {
+  type Change,
+  type Dependencies,
+  type Entry,
+  LOG_START,
+  type LoggedConfiguration,
+  type Position,
+  type RowVersion,
+} from './log.js';
+import type { SingleLeaderOptions } from './options.js';
+import { mergeDependencies } from './token.js';
 
-/** An applied entry; without its position if that is stored separately. */
-interface Applied {
-  readonly position?: Position;
-  readonly rows: Readonly<Record<string, Row>>;
-  readonly configuration?: PlacedConfiguration | undefined;
+/** A stored row. */
+export interface Row {
+  readonly value: Value;
+  readonly version: RowVersion;
+  /** The dependencies of all its writers, with `dependencies=tracked`. */
+  readonly after?: Dependencies;
 }
 
-const EMPTY: Snapshot = { position: BEGINNING, terms: [], rows: {} };
+/** Rows by key. */
+export type Rows = Readonly<Record<string, Row>>;
 
-/** The amount that a flipped bit adds to a number. */
-const DAMAGE = 2 ** 30;
+/** The state machine at one position of the log. */
+export interface Snapshot {
+  readonly position: Position;
+  /** The first position of each term up to `position`. */
+  readonly terms: readonly Position[];
+  readonly configuration?: LoggedConfiguration | undefined;
+  readonly rows: Rows;
+  /** For a fuzzy snapshot, the index up to which the log must be replayed before the rows are consistent. */
+  readonly soundFrom?: number;
+}
 
-/**
- * The data: the effect of a prefix of the log. The last snapshot and the changes since then are on disk. Nothing waits
- * until they are durable, because what a crash loses is replayed from the log.
- */
+/** A view of the rows that a statement can execute against. */
+export interface RowSource {
+  /** Returns the value of a row, or null if it does not exist. */
+  value(key: string): Value;
+  /** Returns all keys in the storage engine's scan order. */
+  keys(): Iterable<string>;
+}
+
+/** The on-disk record of an applied entry. With `appliedIndex=separate`, it has no position. */
+interface AppliedRecord {
+  readonly position?: Position;
+  readonly rows: Rows;
+  readonly configuration?: LoggedConfiguration | undefined;
+}
+
+const EMPTY_SNAPSHOT: Snapshot = { position: LOG_START, terms: [], rows: {} };
+
+/** Returns the storage format of a node. A rolling upgrade starts with the last nodes. */
+export const storageVersion = (
+  { upgraded }: Pick<SingleLeaderOptions, 'upgraded'>,
+  { id, nodes }: Pick<Host, 'id' | 'nodes'>,
+): number => (nodes.indexOf(id) >= nodes.length - upgraded ? 2 : 1);
+
+/** Returns whether two values are structurally equal. */
+export const isSameValue = (a: Value, b: Value): boolean =>
+  a === b || JSON.stringify(a) === JSON.stringify(b);
+
+/** The applied rows, persisted as a snapshot plus later changes. These need no fsync, because the log can replay them. */
 export class Store implements RowSource {
   readonly #host: Host;
-  readonly #data: CompactedLog<Snapshot, Applied>;
-  /** Log of applied positions, if they are stored separately from the data. */
+  readonly #data: CompactedLog<Snapshot, AppliedRecord>;
+  /** The applied positions, with `appliedIndex=separate`. */
   readonly #positions: RecordLog<Position> | undefined;
+  /** The newer storage engine scans rows in key order, and the older one in insertion order. */
+  readonly #scansInKeyOrder: boolean;
   readonly #rows = new Map<string, Row>();
-  #snapshot = EMPTY;
-  #applied = BEGINNING;
-  /**
-   * True for the newer storage engine, which scans rows in the order of their keys. The older one scans them in the
-   * order of their insertion.
-   */
-  readonly #isSorted: boolean;
-  #configuration: PlacedConfiguration | undefined;
+  #snapshot = EMPTY_SNAPSHOT;
+  #applied = LOG_START;
+  #configuration: LoggedConfiguration | undefined;
 
   constructor(host: Host, options: Pick<SingleLeaderOptions, 'appliedIndex' | 'upgraded'>) {
-    const { appliedIndex } = options;
     this.#host = host;
-    this.#isSorted = storageVersion(options, host) > 1;
+    this.#scansInKeyOrder = storageVersion(options, host) > 1;
     this.#data = new CompactedLog(host, 'data');
-    if (appliedIndex === 'separate') this.#positions = new RecordLog(host, 'applied');
-    const { base = EMPTY, records } = this.#data.recover();
-    this.#become(base);
+    if (options.appliedIndex === 'separate') this.#positions = new RecordLog(host, 'applied');
+    const { base = EMPTY_SNAPSHOT, records } = this.#data.recover();
+    this.#load(base);
     for (const { position, rows, configuration } of records) {
-      if (configuration) this.#configuration = configuration;
+      this.#configuration = configuration ?? this.#configuration;
       this.#applied = position ?? this.#applied;
-      for (const [key, row] of Object.entries(rows)) {
-        this.#rows.set(key, row);
-        this.#reveal(key, row);
-      }
+      this.#putAll(rows);
     }
-    const apart = this.#positions?.recover().at(-1);
-    if (apart && apart.at > this.#applied.at) this.#applied = apart;
-    this.#tell();
+    const separate = this.#positions?.recover().at(-1);
+    this.#setApplied(separate && separate.at > this.#applied.at ? separate : this.#applied);
   }
 
-  /** The position of the last applied entry. */
+  /** The position of the last applied entry (Raft's `lastApplied`). */
   get applied(): Position {
     return this.#applied;
   }
 
-  /** The newest configuration up to that entry, if the members ever changed. */
-  get configuration(): PlacedConfiguration | undefined {
+  /** The last applied configuration, if the membership has ever changed. */
+  get configuration(): LoggedConfiguration | undefined {
     return this.#configuration;
   }
 
-  /** The last snapshot. It is on disk, and the data cannot go back to an earlier state. */
+  /** The last snapshot. The store cannot be rolled back beyond it. */
   get snapshot(): Snapshot {
     return this.#snapshot;
   }
 
-  /** Returns a row; undefined if it never existed. */
   row(key: string): Row | undefined {
     return this.#rows.get(key);
   }
@@ -85,125 +115,136 @@ export class Store implements RowSource {
     return this.#rows.get(key)?.value ?? null;
   }
 
-  /** Returns what the writers of a row had seen in other partitions, if that is tracked. */
-  dependencies(key: string): Seen {
-    return this.#rows.get(key)?.after ?? {};
+  keys(additional: Iterable<string> = []): Iterable<string> {
+    const keys = new Set([...this.#rows.keys(), ...additional]);
+    return this.#scansInKeyOrder ? [...keys].sort() : keys;
   }
 
-  keys(more: Iterable<string> = []): Iterable<string> {
-    const keys = new Set([...this.#rows.keys(), ...more]);
-    return this.#isSorted ? [...keys].sort() : keys;
-  }
-
-  /** Returns every row, by key. */
-  all(): Record<string, Row> {
+  all(): Rows {
     return Object.fromEntries(this.#rows);
   }
 
   /**
-   * Applies the next entry, which may hold a configuration.
-   * @param isShown true if reads have already seen its effect
+   * Applies the next entry.
+   * @param wasVisible true if a parallel worker has already exposed the changes to reads
    */
-  apply(
-    { term, at, after, payload }: Omit<Entry, 'payload'> & Partial<Entry>,
-    changes: readonly Change[],
-    isShown = false,
-  ): void {
-    const configuration = payload?.kind === 'members' ? { ...payload.configuration, at } : undefined;
+  apply({ term, at: index, after, payload }: Entry, changes: readonly Change[], wasVisible = false): void {
+    const configuration = payload.kind === 'members' ? { ...payload.configuration, at: index } : undefined;
     const rows: Record<string, Row> = {};
-    const own: Row['version'] = [term, at];
-    for (const { key, row: value, version = own } of changes) {
-      // Most rows of a page have not changed.
-      const held = version[1] === at ? undefined : this.#rows.get(key);
-      if (!held || held.version[1] !== version[1] || !sameValue(held.value, value))
-        rows[key] = this.#rowOf(key, value, version, after);
+    for (const { key, row: value, version = [term, index] as const } of changes) {
+      const current = this.#rows.get(key);
+      // Most rows of a shipped page are unchanged.
+      if (version[1] !== index && current?.version[1] === version[1] && isSameValue(current.value, value))
+        continue;
+      // A row keeps its earlier dependencies, because a list still contains the elements that others appended.
+      const dependencies = (after ?? current?.after) && mergeDependencies(current?.after ?? {}, after ?? {});
+      rows[key] = dependencies ? { value, version, after: dependencies } : { value, version };
     }
-    this.#applied = { term, at };
-    if (configuration) this.#configuration = configuration;
-    for (const key in rows) {
-      const row = rows[key] as Row;
-      this.#rows.set(key, row);
-      if (!isShown) this.#reveal(key, row);
-    }
-    this.#tell();
-    if (!this.#positions) this.#data.append({ position: this.#applied, rows, configuration });
+    const position = { term, at: index };
+    this.#configuration = configuration ?? this.#configuration;
+    this.#putAll(rows, wasVisible);
+    this.#setApplied(position);
+    if (!this.#positions) this.#data.append({ position, rows, configuration });
     else {
       this.#data.append({ rows, configuration });
-      this.#data.sync(() => this.#positions?.append({ term, at }));
+      this.#data.sync(() => this.#positions?.append(position));
     }
   }
 
-  /**
-   * Returns a row's new state. It keeps the dependencies of the old value, because a list still shows elements that others
-   * appended to it.
-   */
-  #rowOf(key: string, value: Value, version: Row['version'], after: Seen | undefined): Row {
-    const before = this.#rows.get(key)?.after;
-    if (!after && !before) return { value, version };
-    return { value, version, after: seenTogether(before ?? {}, after ?? {}) };
+  /** For a fault: silently flips a bit of the first row, in memory. */
+  corrupt(): void {
+    const [key = ''] = this.keys();
+    const row = this.#rows.get(key);
+    if (row) this.#putAll({ [key]: { ...row, value: corrupted(row.value) } });
   }
 
-  /** For a fault: flips a bit in the memory of the first row, which no checksum notices. */
-  damage(): void {
-    const [key] = this.keys();
-    const row = key === undefined ? undefined : this.#rows.get(key);
-    if (key === undefined || !row) return;
-    const value = damagedForm(row.value);
-    this.#rows.set(key, { ...row, value });
-    this.#reveal(key, { ...row, value });
+  /** Takes a snapshot of the current state, and calls back when it is durable. */
+  takeSnapshot(terms: readonly Position[], done: () => void): void {
+    this.#persist({ position: this.#applied, terms, rows: this.all(), configuration: this.#configuration });
+    this.#data.sync(done);
   }
 
-  /** Makes a snapshot of the current data, and calls back when it is durable. */
-  takeSnapshot(terms: readonly Position[], durable: () => void): void {
-    const configuration = this.#configuration;
-    this.#begin({ position: this.#applied, terms, rows: this.all(), configuration });
-    this.#data.sync(durable);
+  /** Replaces the state with a snapshot. By default, rolls back to this node's last one. */
+  restore(snapshot = this.#snapshot): void {
+    this.#load(snapshot);
+    this.#persist(snapshot);
   }
 
-  /** Replaces the data by another node's snapshot. */
-  load(snapshot: Snapshot): void {
-    this.#become(snapshot);
-    this.#begin(snapshot);
-  }
-
-  /** Goes back to the last snapshot. */
-  rollBack(): void {
-    this.#become(this.#snapshot);
-    this.#begin(this.#snapshot);
-  }
-
-  #become(snapshot: Snapshot): void {
+  #load(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
-    this.#applied = snapshot.position;
     this.#configuration = snapshot.configuration;
     this.#rows.clear();
-    for (const [key, row] of Object.entries(snapshot.rows)) {
-      this.#rows.set(key, row);
-      this.#reveal(key, row);
-    }
-    this.#tell();
+    this.#putAll(snapshot.rows);
+    this.#setApplied(snapshot.position);
   }
 
-  #tell(): void {
-    this.#host.metrics?.({ position: this.#applied.at });
-  }
-
-  #begin(snapshot: Snapshot): void {
+  #persist(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
     this.#data.compact(snapshot);
     this.#positions?.clear();
   }
 
-  #reveal(key: string, { value, version }: Row): void {
-    this.#host.record?.({ key, version, value, holds: value });
+  #putAll(rows: Rows, wasVisible = false): void {
+    for (const key in rows) {
+      const row = rows[key] as Row;
+      this.#rows.set(key, row);
+      if (!wasVisible) recordGroundTruth(this.#host, key, row);
+    }
+  }
+
+  #setApplied(position: Position): void {
+    this.#applied = position;
+    this.#host.metrics?.({ position: position.at });
   }
 }
 
-/** Returns a value after one of its bits was flipped. It has the same type, so a reader does not notice. */
-export function damagedForm(value: Value): Value {
-  if (typeof value === 'number') return value + DAMAGE;
+/** Reports to the simulator that a row has become visible. */
+export function recordGroundTruth(host: Host, key: string, { value, version }: Row): void {
+  host.record?.({ key, version, value, holds: value });
+}
+
+/** Returns a value with one bit flipped. The type is preserved, so readers cannot detect the corruption. */
+export function corrupted(value: Value): Value {
+  if (typeof value === 'number') return value + 2 ** 30;
   if (typeof value === 'string') return `damaged ${value}`;
   if (!Array.isArray(value) || value.length === 0) return value;
-  const parts = value as readonly Value[];
-  return [...parts.slice(0, -1), damagedForm(parts.at(-1) ?? null)];
+  const elements = value as readonly Value[];
+  return elements.with(-1, corrupted(elements.at(-1) ?? null));
+}
+
+/** A view of the store plus the changes of entries that it has not applied yet. */
+export class Overlay implements RowSource {
+  readonly #store: Store;
+  readonly #pending = new Map<string, { readonly row: Row; readonly index: number }>();
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  row(key: string): Row | undefined {
+    return this.#pending.get(key)?.row ?? this.#store.row(key);
+  }
+
+  value(key: string): Value {
+    return this.row(key)?.value ?? null;
+  }
+
+  keys(): Iterable<string> {
+    return this.#store.keys(this.#pending.keys());
+  }
+
+  all(): Rows {
+    return Object.fromEntries([...this.keys()].map((key) => [key, this.row(key) as Row]));
+  }
+
+  add({ term, at: index }: Position, changes: readonly Change[]): void {
+    for (const { key, row: value, version = [term, index] as const } of changes) {
+      this.#pending.set(key, { row: { value, version }, index });
+    }
+  }
+
+  /** Drops the changes of entries up to an index. */
+  discardUpTo(index: number): void {
+    for (const [key, pending] of this.#pending) if (pending.index <= index) this.#pending.delete(key);
+  }
 }

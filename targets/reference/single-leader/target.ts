@@ -1,39 +1,112 @@
-import { cachedByNodeCount, type ReplicatedTarget, whereCheckable } from 'splitbrain';
-import { bugs } from './bugs.js';
-import { claims } from './claims.js';
-import { connect, operations } from './client.js';
-import { optionsFor } from './options-schema.js';
-import { quorumSize, type SingleLeaderOptions } from './options.js';
-import { presets } from './presets.js';
-import { start } from './server.js';
-import { settling } from './settling.js';
+// A single-leader store. With the default options it is Raft (Ongaro and Ousterhout, "In search of an understandable
+// consensus algorithm", USENIX ATC 2014). The options weaken it into the primary-backup designs of common databases, and
+// add follower reads, partitioning, chain replication and change data capture.
+//
+// Invariants under the default options:
+// - Election safety: a term has at most one leader, because a node votes once per term and fsyncs its vote.
+// - Log matching: logs that have the same term at an index are identical up to that index.
+// - Leader completeness: every election quorum intersects every write quorum, so a leader has all committed entries.
+// - State machine safety: only committed entries are applied, so they are never rolled back.
+//
+// Reading order:
+// 1. Data: options.ts, log.ts, store.ts, statements.ts, applier.ts.
+// 2. Raft: messages.ts, membership.ts, election.ts, progress.ts, leader.ts, follower.ts, writes.ts, reconfiguration.ts,
+//    and replica.ts, which connects them.
+// 3. Extensions: token.ts and token-reads.ts, chain.ts, change-capture.ts, server.ts (partitions).
+// 4. The outside: router.ts, client.ts, claims.ts, bugs.ts.
 
-/**
- * A store with one leader, which orders all writes in a log; followers apply them in the same order. How many copies a
- * write needs, how a leader is elected and where clients read are options. The defaults are a consensus-grade
- * configuration.
- */
-export const singleLeader: ReplicatedTarget<SingleLeaderOptions> = {
+import { type Preset, defineTarget, whereCheckable } from 'splitbrain';
+import { bugs } from './bugs.js';
+import { claims, convergenceBound, quorumSize } from './claims.js';
+import { operations, SingleLeaderClient } from './client.js';
+import { type SingleLeaderOptions, validatedOptionsFor } from './options.js';
+import { start } from './server.js';
+
+/** The primary serves reads without confirming its leadership, and exposes uncommitted writes. */
+const localReads = { leaderVisibility: 'appended', leaderReads: 'local' } as const;
+
+/** A primary and a synchronous standby that an operator promotes manually. */
+const manualFailover = {
+  acks: 2,
+  votes: 'self',
+  candidate: 'any',
+  failover: 'manual',
+  demoteMs: 0,
+  leaderReads: 'local',
+} as const;
+
+const presets: readonly Preset[] = [
+  {
+    name: 'mongodb-5',
+    summary:
+      'MongoDB 5.0 and later: writes wait for a majority, but reads can return data that is later rolled back',
+    source: 'MongoDB manual 5.0, “Default MongoDB Read Concerns/Write Concerns”',
+    options: localReads,
+    nodes: 3,
+  },
+  {
+    name: 'mongodb-4',
+    summary: 'MongoDB before 5.0: writes wait only for the primary',
+    source: 'MongoDB manual 4.4, “Default MongoDB Read Concerns/Write Concerns”',
+    options: { ...localReads, acks: 1, votes: 'majority' },
+    nodes: 3,
+  },
+  {
+    name: 'rethinkdb',
+    summary: 'RethinkDB: writes wait for a majority, and reads are local to the primary (read_mode single)',
+    source: 'RethinkDB documentation, “Consistency guarantees”',
+    options: localReads,
+    nodes: 3,
+  },
+  {
+    name: 'data-guard',
+    summary:
+      'Oracle Data Guard in maximum availability mode: the primary waits for a standby for up to NET_TIMEOUT (1 s here, 30 s by default)',
+    source: 'Oracle Data Guard Concepts and Administration, “Oracle Data Guard Protection Modes”',
+    options: { ...manualFailover, degradeMs: 1_000 },
+    minRecovery: 0,
+    nodes: 2,
+  },
+  {
+    name: 'sql-server',
+    summary:
+      'SQL Server availability group with synchronous commit: the primary continues without its secondary after the session timeout (1 s here, 10 s by default)',
+    source:
+      'SQL Server documentation, “Differences between availability modes for an Always On availability group”',
+    options: { ...manualFailover, degradeMs: 1_000 },
+    minRecovery: 0,
+    nodes: 2,
+  },
+  {
+    name: 'drbd',
+    summary:
+      'DRBD with protocol C: a block is acknowledged once it is on both disks, but disconnected nodes can each continue alone',
+    source: 'DRBD User’s Guide 8.3, “Dealing with node failure”',
+    options: { ...manualFailover, degradeMs: 500, logFormat: 'pages', fencing: 'none' },
+    minRecovery: 0,
+    nodes: 2,
+  },
+  {
+    name: 'espresso',
+    summary: 'LinkedIn Espresso: the master of each partition serves all requests and waits for one replica',
+    source: 'Qiao et al., “On Brewing Fresh Espresso”, SIGMOD 2013',
+    options: { partitions: 4, acks: 2, leaderReads: 'local' },
+    nodes: 3,
+  },
+  {
+    name: 'databus',
+    summary: 'LinkedIn Databus: log-based change data capture in commit order',
+    source: 'Das et al., “All Aboard the Databus!”, SoCC 2012',
+    options: { consumers: 1, capture: 'log' },
+    nodes: 4,
+  },
+];
+
+/** The single-leader reference store. */
+export const singleLeader = defineTarget<SingleLeaderOptions>({
   name: 'single-leader',
-  summary: 'one leader orders the writes, followers apply its log; linearizable by default',
-  options: cachedByNodeCount((n) =>
-    optionsFor(n)
-      .refine(
-        ({ acks, consumers, partitions }) => acks <= n - consumers && (consumers === 0 || partitions === 1),
-        {
-          path: ['consumers'],
-          error: `consumers hold no copies, and take changes from one log: copies and consumers are at most ${n} together, and partitions is 1`,
-        },
-      )
-      .refine(
-        ({ spares, consumers, partitions, topology }) =>
-          spares === 0 || (spares + consumers < n && partitions === 1 && topology === 'star'),
-        {
-          path: ['spares'],
-          error: `spares are added to one log that the leader sends to all: of ${n} nodes one at least is neither spare nor consumer, partitions is 1, and topology is star`,
-        },
-      ),
-  ),
+  summary: 'a leader orders writes in a log that followers replicate; Raft, and linearizable, by default',
+  options: validatedOptionsFor,
   timeouts: ['electionTimeoutMs', 'demoteMs', 'leaseMs', 'waitMs', 'maxLagMs'],
   swarmOptions: {
     electionTimeoutMs: [40, 80, 150],
@@ -44,35 +117,35 @@ export const singleLeader: ReplicatedTarget<SingleLeaderOptions> = {
   operations,
   bugs,
   probes: [
-    'a leader after the first is elected',
-    'a leader steps down',
-    'a leader of an older term is refused',
-    'a follower lacks earlier entries',
-    'a follower takes entries back',
-    'a write outlives its leader',
-    'a write is acknowledged by the leader alone',
-    'a leader cannot answer a read yet, or was replaced',
-    'a read waits for what its session saw',
-    'a follower refuses pages of another storage format',
-    'a consumer begins again from a snapshot',
-    'a replica is too far behind for a read',
-    'an incomplete record is cut off after a crash',
-    'a silent node is left out of the chain',
-    'a node joins the end of the chain',
-    'a resource refuses an old fencing token',
-    'the end of a chain lacks entries that clients may have seen',
-    'the members change',
-    'a leader removes itself',
-    'a learner needs a snapshot',
-    'a change of members is taken back',
-    'a follower shows an entry before an earlier one',
+    'leader elected after term 1',
+    'leader stepped down',
+    'stale leader rejected',
+    'log consistency check failed',
+    'follower truncated its log',
+    'leader deposed with a write pending',
+    'write acknowledged without replication',
+    'leader could not confirm a read',
+    'read waited for its token',
+    'follower rejected an incompatible storage format',
+    'consumer restarted from a snapshot',
+    'read rejected because of lag',
+    'torn record truncated during recovery',
+    'node evicted from the chain',
+    'node appended to the chain',
+    'stale fencing token rejected',
+    'new tail was behind',
+    'membership changed',
+    'leader removed itself',
+    'learner needed a snapshot',
+    'membership change rolled back',
+    'entry visible before an earlier one',
   ],
   adminCommands: ['promote', 'members', 'damage'],
   presets,
   claims: whereCheckable(claims),
-  convergenceBound: settling,
+  convergenceBound,
   quorumSize,
   start,
   module: new URL('./server.js', import.meta.url),
-  connect,
-};
+  connect: (session) => new SingleLeaderClient(session),
+});

@@ -1,64 +1,64 @@
-import type { Host, Timer } from 'splitbrain/replica';
-import type { SingleLeaderBug } from './bugs.js';
-import type { SingleLeaderOptions } from './options.js';
-import { satisfies, type Shown, type Token } from './token.js';
+import type { ErrorBody, Timer } from 'splitbrain/replica';
+import { unavailable } from '../parts/replica-context.js';
+import type { RaftNode } from './messages.js';
+import type { Token } from './token.js';
 
-/** Reason why a read with a token was refused. */
-export type TokenRefusal = 'too-far-behind' | 'lost';
+/** Called when a read can be served, or with the error to return instead. */
+type Done = (error?: ErrorBody) => void;
 
-interface WaitingRead {
-  readonly token: Token;
-  readonly timer: Timer;
-  readonly done: (refusal: TokenRefusal | undefined) => void;
-}
-
-/** Reads that wait until the replica shows what their sessions have seen. */
+/** Delays reads until the replica has caught up to their session tokens. */
 export class TokenReads {
-  readonly #host: Host;
-  readonly #options: SingleLeaderOptions;
-  readonly #bugs: ReadonlySet<SingleLeaderBug>;
-  readonly #shown: () => Shown;
-  #waiting: WaitingRead[] = [];
+  readonly #node: RaftNode;
+  readonly #asOfMs: () => number;
+  readonly #waiting = new Set<{ readonly token: Token; readonly timer: Timer; readonly done: Done }>();
 
-  constructor(
-    host: Host,
-    options: SingleLeaderOptions,
-    bugs: ReadonlySet<SingleLeaderBug>,
-    shown: () => Shown,
-  ) {
-    this.#host = host;
-    this.#options = options;
-    this.#bugs = bugs;
-    this.#shown = shown;
+  /** @param asOfMs returns the wall-clock time as of which the replica has applied all committed entries */
+  constructor(node: RaftNode, asOfMs: () => number) {
+    this.#node = node;
+    this.#asOfMs = asOfMs;
   }
 
-  /** Calls back when the replica shows what the token demands, or with the reason why the read is refused. */
-  wait(token: Token, done: (refusal: TokenRefusal | undefined) => void): void {
-    const state = satisfies(this.#shown(), token, this.#options);
-    if (state !== 'not-yet') {
-      done(state === 'lost' ? 'lost' : undefined);
+  wait(token: Token, done: Done): void {
+    const { host, options, bugs } = this.#node;
+    if (this.#hasReached(token)) {
+      done(this.#verify(token));
       return;
     }
-    this.#host.probe?.('a read waits for what its session saw');
-    const timer = this.#host.after(this.#options.waitMs, () => {
-      this.#waiting = this.#waiting.filter((one) => one !== read);
-      done(this.#bugs.has('read-after-token-timeout') ? undefined : 'too-far-behind');
+    host.probe?.('read waited for its token');
+    const timer = host.after(options.waitMs, () => {
+      this.#waiting.delete(read);
+      if (bugs.has('read-after-token-timeout')) done();
+      else done(unavailable(`the replica did not reach the session token within ${options.waitMs} ms`));
     });
-    const read: WaitingRead = { token, timer, done };
-    this.#waiting.push(read);
+    const read = { token, timer, done };
+    this.#waiting.add(read);
   }
 
-  /** Called when the replica shows more entries; answers reads that waited for them. */
-  advanced(): void {
-    const waiting = this.#waiting;
-    if (waiting.length === 0) return;
-    const shown = this.#shown();
-    const states = waiting.map(({ token }) => satisfies(shown, token, this.#options));
-    this.#waiting = waiting.filter((_, index) => states[index] === 'not-yet');
-    for (const [index, { timer, done }] of waiting.entries()) {
-      if (states[index] === 'not-yet') continue;
-      timer.cancel();
-      done(states[index] === 'lost' ? 'lost' : undefined);
+  /** Releases the reads whose tokens the replica has reached. */
+  onProgress(): void {
+    if (this.#waiting.size === 0) return;
+    for (const read of this.#waiting) {
+      if (!this.#hasReached(read.token)) continue;
+      this.#waiting.delete(read);
+      read.timer.cancel();
+      read.done(this.#verify(read.token));
     }
+  }
+
+  #hasReached({ positions, wallMs }: Token): boolean {
+    const { options, bugs, log, store } = this.#node;
+    if (options.reads === 'wall-clock-token') {
+      return wallMs === undefined || this.#asOfMs() - options.clockBoundMs >= wallMs;
+    }
+    const index = bugs.has('token-by-received') ? log.lastIndex : store.applied.at;
+    return positions.every((position) => position.at <= index);
+  }
+
+  /** Returns an error if an entry that the session observed has been replaced by one from another term. */
+  #verify({ positions }: Token): ErrorBody | undefined {
+    const { options, log } = this.#node;
+    if (options.reads === 'wall-clock-token' || options.reads === 'position-token') return undefined;
+    if (positions.every((position) => log.termAt(position.at) === position.term)) return undefined;
+    return unavailable('a write that the session observed was rolled back');
   }
 }

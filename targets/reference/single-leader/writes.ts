@@ -1,206 +1,159 @@
 import type { Value } from 'splitbrain';
-import type { Host } from 'splitbrain/replica';
-import type { Position } from '../parts/position.js';
-import type { SingleLeaderBug } from './bugs.js';
-import { captureRow, lastCapture } from './change-table.js';
-import { changesOf, commands } from './commands.js';
-import type { Leadership } from './leadership.js';
-import { payloadOf } from './log-forms.js';
-import type { SingleLeaderOptions } from './options.js';
-import type { Change, Statement } from './payload.js';
-import type { ReplicatedLog } from './replicated-log.js';
-import type { Store } from './store.js';
-import { surroundingsOf } from './surroundings.js';
-import type { Seen } from './token.js';
-import { UnshownRows } from './unshown-rows.js';
+import { type Body, ErrorCode, interned } from 'splitbrain/replica';
+import { errorResponse, type Reply } from '../parts/replica-context.js';
+import { captureRow, lastCaptureId } from './change-capture.js';
+import type { Leader } from './leader.js';
+import type { Change, Dependencies, Entry, Statement } from './log.js';
+import type { RaftNode } from './messages.js';
+import { commands, encode, environmentOf, replay } from './statements.js';
+import { Overlay } from './store.js';
 
-/** The outcome of a write: acknowledged at a position, or indefinite if it may or may not last. */
-export type WriteOutcome = { readonly position: Position; readonly result: Value } | 'indefinite';
-
-/** Options of a client's write. */
-export interface WriteTerms {
-  /** True if the write waits for enough copies, and not only for this node's own disk. */
-  readonly waits: boolean;
-  /** Positions that the client had seen in other partitions, if that is tracked. */
-  readonly after: Seen | undefined;
+/** A client's write request. */
+export interface WriteRequest extends Body, Statement {
+  readonly type: keyof typeof commands;
+  /** True if the write waits only for the leader's fsync. */
+  readonly isAsync?: boolean;
+  readonly after?: Dependencies;
 }
 
+/** A write that has not been acknowledged yet. */
 interface PendingWrite {
-  readonly at: number;
+  readonly index: number;
+  readonly type: string;
   readonly result: Value;
-  readonly done: (outcome: WriteOutcome) => void;
+  readonly reply: Reply;
 }
 
-/** The writes of one leader's term, from their entry in the log to their acknowledgement. */
-export class Writes {
-  readonly #host: Host;
-  readonly #options: SingleLeaderOptions;
-  readonly #bugs: ReadonlySet<SingleLeaderBug>;
-  readonly #log: ReplicatedLog;
-  readonly #leadership: Leadership;
-  readonly #store: Store;
-  readonly #rows: UnshownRows;
-  /**
-   * Changes of executed entries that are not visible yet. They are kept because functions might return other values if
-   * a statement were executed again.
-   */
-  readonly #executed = new Map<number, readonly Change[]>();
-  /**
-   * Rows that were acknowledged without enough copies and are not in the store yet, by key, if the leader shows them
-   * nevertheless.
-   */
-  readonly #acknowledged = new Map<string, { readonly row: Value; readonly at: number }>();
-  #pending: PendingWrite[] = [];
-  /** The number that the last trigger took. */
-  #lastCapture = 0;
-  #hasEnded = false;
+const responseTypes = new Map(Object.keys(commands).map((type) => [type, interned(`${type}_ok`)]));
 
-  constructor(
-    host: Host,
-    options: SingleLeaderOptions,
-    bugs: ReadonlySet<SingleLeaderBug>,
-    { log, store, leadership }: { log: ReplicatedLog; store: Store; leadership: Leadership },
-  ) {
-    this.#host = host;
-    this.#options = options;
-    this.#bugs = bugs;
-    this.#log = log;
-    this.#store = store;
-    this.#rows = new UnshownRows(store);
-    this.#leadership = leadership;
-    for (let i = store.applied.at + 1; i <= log.last.at; i++) this.#executeAgain(i);
-    if (options.capture !== 'log') this.#lastCapture = lastCapture(this.#rows);
+/** Executes, logs and acknowledges the client writes of one term. */
+export class Writes {
+  /** The changes of entries that are not committed yet, by index. Executing a statement again could give other results. */
+  readonly executed = new Map<number, readonly Change[]>();
+  readonly #node: RaftNode;
+  readonly #leader: Leader;
+  /** The rows after all entries in the log. */
+  readonly #rows: Overlay;
+  /** The changes that were acknowledged before their commit, with `leaderVisibility=acknowledged`. */
+  readonly #acknowledged = new Map<string, { readonly row: Value; readonly index: number }>();
+  #pending: PendingWrite[] = [];
+  #lastCaptureId = 0;
+
+  constructor(node: RaftNode, leader: Leader) {
+    const { host, options, log, store } = node;
+    this.#node = node;
+    this.#leader = leader;
+    this.#rows = new Overlay(store);
+    for (const entry of log.slice(store.applied.at + 1, Infinity)) {
+      const changes = replay(entry.payload, this.#rows, () => environmentOf(host, entry.term));
+      this.#track(entry, changes);
+    }
+    if (options.capture !== 'log') this.#lastCaptureId = lastCaptureId(this.#rows);
   }
 
-  /**
-   * Executes a statement on the data after all appended entries, appends an entry in the form that the options choose,
-   * and replicates it. If triggers capture changes, a transaction stays open for a while, and takes its number when it
-   * begins.
-   */
-  append(statement: Statement, terms: WriteTerms, done: (outcome: WriteOutcome) => void): void {
-    const { capture, transactionMs } = this.#options;
-    if (capture === 'log') {
-      this.#commit(statement, terms, done);
+  /** Executes a write. With trigger-based capture, its transaction takes an id now and commits after a delay. */
+  receive(request: WriteRequest, reply: Reply): void {
+    const { host, options } = this.#node;
+    if (options.capture === 'log') {
+      this.#execute(request, reply);
       return;
     }
-    const id = ++this.#lastCapture;
-    this.#host.after(this.#host.random() * transactionMs, () => {
-      if (this.#hasEnded) done('indefinite');
-      else this.#commit(statement, terms, done, id);
+    const captureId = ++this.#lastCaptureId;
+    host.after(host.random() * options.transactionMs, () => {
+      if (this.#leader.isStopped) this.#replyIndefinite(reply);
+      else this.#execute(request, reply, captureId);
     });
   }
 
-  /** @param capture number that the transaction's trigger took */
-  #commit(
-    statement: Statement,
-    { waits, after }: WriteTerms,
-    done: (outcome: WriteOutcome) => void,
-    capture?: number,
-  ): void {
-    const command = commands[statement.type];
-    if (!command)
-      throw new Error(`Expected one of ${Object.keys(commands).join(', ')}, not ${statement.type}.`);
-    const rows = this.#bugs.has('execute-on-applied') ? new UnshownRows(this.#store) : this.#rows;
-    const surroundings = surroundingsOf(this.#host, this.#leadership.term);
-    const { changes: made, result } = command(statement, rows, surroundings);
-    const forgets = statement.type === 'release' && this.#bugs.has('forget-token');
-    const own = forgets ? made.map(({ key }) => ({ key, row: null })) : made;
-    const changes = capture === undefined ? own : [...own, captureRow(capture, own)];
-    const at = this.#log.last.at + 1;
-    const payload = payloadOf(this.#options, this.#host, { statement, surroundings, changes, rows });
-    const keepsAfter = after && !this.#bugs.has('drop-dependencies');
-    const { term } = this.#leadership;
-    const entry = keepsAfter ? { term, at, payload, after } : { term, at, payload };
-    this.#log.append(entry);
-    this.#keep(entry, changes);
-    const write = { at: entry.at, result, done };
-    const isHasty = statement.type.startsWith('insert') && this.#bugs.has('id-before-replication');
-    if (isHasty || this.#bugs.has('ack-before-replication')) this.#acknowledge(write);
-    else this.#pending.push(write);
-    this.#leadership.ship();
-    if (!waits) this.#log.sync(() => this.#acknowledgeAlone(at));
-    this.#degradeLater(entry.at);
-  }
-
-  /** Returns the value of an acknowledged row that reads at the leader see although the store does not have it yet. */
-  acknowledged(key: string): Value | undefined {
+  /** Returns the value of a write that has been acknowledged but not committed, if reads should see it. */
+  acknowledgedValue(key: string): Value | undefined {
     return this.#acknowledged.get(key)?.row;
   }
 
-  /** Returns the changes of an executed entry that is not visible yet. */
-  executed(at: number): readonly Change[] | undefined {
-    return this.#executed.get(at);
+  /** Acknowledges the writes up to a committed index, which the store has already applied. */
+  onCommit(commitIndex: number): void {
+    for (const index of this.executed.keys()) if (index <= commitIndex) this.executed.delete(index);
+    this.#rows.discardUpTo(commitIndex);
+    for (const [key, { index }] of this.#acknowledged)
+      if (index <= commitIndex) this.#acknowledged.delete(key);
+    this.#acknowledgeWhere(({ index }) => index <= commitIndex);
   }
 
-  /**
-   * Called when the log is committed up to here, and the store has applied it. Acknowledges the writes that waited for
-   * this.
-   */
-  committed(at: number): void {
-    for (const place of this.#executed.keys()) if (place <= at) this.#executed.delete(place);
-    this.#rows.shown(at);
-    for (const [key, row] of this.#acknowledged) if (row.at <= at) this.#acknowledged.delete(key);
-    this.#acknowledgeThose((write) => write.at <= at);
+  /** Fails all pending writes as indefinite, because the next leader may still commit them. */
+  stop(): void {
+    for (const { reply } of this.#pending.splice(0)) this.#replyIndefinite(reply);
   }
 
-  /**
-   * Ends the term. Writes without enough copies have an indefinite outcome, because they may survive in another node's
-   * log.
-   */
-  end(): void {
-    this.#hasEnded = true;
-    for (const { done } of this.#pending.splice(0)) done('indefinite');
+  #execute({ type, key, value, isAsync, after }: WriteRequest, reply: Reply, captureId?: number): void {
+    const { host, options, bugs, log, store } = this.#node;
+    const { term } = this.#leader;
+    const statement = { type, key, value };
+    const rows = bugs.has('execute-on-applied') ? new Overlay(store) : this.#rows;
+    const environment = environmentOf(host, term);
+    const effect = (commands[type] as (typeof commands)[string])(statement, rows, environment);
+    let { changes } = effect;
+    if (type === 'release' && bugs.has('forget-token')) changes = changes.map(() => ({ key, row: null }));
+    if (captureId !== undefined) changes = [...changes, captureRow(captureId, changes)];
+
+    const index = log.lastIndex + 1;
+    const payload = encode(this.#node, { statement, environment, changes, rows });
+    const keepsDependencies = after && !bugs.has('drop-dependencies');
+    const entry = keepsDependencies ? { term, at: index, payload, after } : { term, at: index, payload };
+    log.append(entry);
+    this.#track(entry, changes);
+
+    const write = { index, type, result: effect.result, reply };
+    const leaksId = bugs.has('id-before-replication') && type.startsWith('insert');
+    if (leaksId || bugs.has('ack-before-replication')) this.#acknowledge(write);
+    else this.#pending.push(write);
+    this.#leader.replicate();
+    if (isAsync) log.sync(() => this.#acknowledgeUncommitted(write));
+    if (options.degradeMs > 0) {
+      host.after(options.degradeMs, () => {
+        if (log.durableIndex >= index) this.#degrade(write);
+        else log.sync(() => this.#degrade(write));
+      });
+    }
   }
 
-  /** Executes an entry that an earlier leader appended. */
-  #executeAgain(at: number): void {
-    const entry = this.#log.entry(at);
-    if (entry)
-      this.#keep(
-        entry,
-        changesOf(entry.payload, this.#rows, () => surroundingsOf(this.#host, entry.term)),
-      );
-  }
-
-  #keep(entry: Position, changes: readonly Change[]): void {
-    this.#executed.set(entry.at, changes);
+  #track(entry: Entry, changes: readonly Change[]): void {
+    this.executed.set(entry.at, changes);
     this.#rows.add(entry, changes);
   }
 
-  #acknowledgeAlone(at: number): void {
-    if (this.#options.leaderVisibility === 'acknowledged' && this.#pending.some((write) => write.at === at)) {
-      for (const { key, row } of this.#executed.get(at) ?? []) this.#acknowledged.set(key, { row, at });
+  #acknowledgeUncommitted(write: PendingWrite): void {
+    const { index } = write;
+    if (this.#node.options.leaderVisibility === 'acknowledged' && this.#pending.includes(write)) {
+      for (const { key, row } of this.executed.get(index) ?? []) this.#acknowledged.set(key, { row, index });
     }
-    this.#acknowledgeThose((write) => write.at === at);
+    this.#acknowledgeWhere((pending) => pending === write);
   }
 
-  #acknowledgeThose(isReady: (write: PendingWrite) => boolean): void {
+  #acknowledgeWhere(isReady: (write: PendingWrite) => boolean): void {
     const ready = this.#pending.filter(isReady);
     this.#pending = this.#pending.filter((write) => !isReady(write));
     for (const write of ready) this.#acknowledge(write);
   }
 
-  #acknowledge({ at: written, result, done }: PendingWrite): void {
-    const at = this.#bugs.has('token-before-write') ? written - 1 : written;
-    done({ position: { term: this.#leadership.term, at }, result });
+  #acknowledge({ index, type, result, reply }: PendingWrite): void {
+    const { host, bugs } = this.#node;
+    const position = { term: this.#leader.term, at: bugs.has('token-before-write') ? index - 1 : index };
+    reply({ type: responseTypes.get(type) as string, value: result, position, wallMs: host.clock.wall() });
   }
 
-  #degradeLater(at: number): void {
-    const { degradeMs } = this.#options;
-    if (degradeMs === 0) return;
-    this.#host.after(degradeMs, () => {
-      if (this.#log.durable >= at) this.#degrade(at);
-      else this.#log.sync(() => this.#degrade(at));
-    });
+  #replyIndefinite(reply: Reply): void {
+    const { host, bugs } = this.#node;
+    host.probe?.('leader deposed with a write pending');
+    const code = bugs.has('fail-when-deposed') ? ErrorCode.abort : ErrorCode.timeout;
+    reply(errorResponse(code, 'leadership lost; the write may still take effect'));
   }
 
-  /** Lets the leader continue alone, unless the write has enough copies by now. */
-  #degrade(at: number): void {
-    if (this.#hasEnded || !this.#pending.some((write) => write.at === at)) return;
-    this.#host.probe?.('a write is acknowledged by the leader alone');
-    this.#host.log(
-      `too few copies of entry ${at} after ${this.#options.degradeMs} ms: acknowledged by the leader alone`,
-    );
-    this.#leadership.degrade(at);
+  /** Commits a write without waiting any longer for replication. */
+  #degrade(write: PendingWrite): void {
+    const { host, options } = this.#node;
+    if (!this.#pending.includes(write)) return;
+    host.probe?.('write acknowledged without replication');
+    host.log(`entry ${write.index} not replicated within ${options.degradeMs} ms; acknowledging it anyway`);
+    this.#leader.commit(write.index);
   }
 }

@@ -1,121 +1,100 @@
-import {
-  type Body,
-  ErrorCode,
-  type Host,
-  inReplyTo,
-  RecordLog,
-  type Replica,
-  type StartReplica,
-} from 'splitbrain/replica';
-import { editsOf } from '../parts/text-edits.js';
-import type { TextServerBug } from './bugs.js';
-import { Document, type Step } from './document.js';
-import { type News, Order, type Question } from './order.js';
+import { type Body, type Host, RecordLog, type Replica, type StartReplica } from 'splitbrain/replica';
+import { contextOf, type Reply, replyTo, unknownRequest } from '../parts/replica-context.js';
+import { editsOf, select } from '../parts/text-edits.js';
+import { type Context, Document, type Event, Sequencer, type SyncRequest, type Update } from './jupiter.js';
 
-/** Pause between two questions to the server, in milliseconds. */
-const ASK_MS = 40;
+/** Interval at which an editor synchronizes with the server. */
+const SYNC_INTERVAL_MS = 40;
 
-/** Options with which a node is started. */
-interface NodeOptions {
-  readonly bugs: readonly TextServerBug[];
-}
+/** The operations that clients support. */
+export const operations = ['read', 'type', 'erase', 'inspect'];
 
-/** Starts a node on which users edit texts. The first node is also the server. */
-export const start: StartReplica = (host, options) => new TextNode(host, options as unknown as NodeOptions);
+/** Starts an editor. The first node is also the server. */
+export const start: StartReplica = (host, options) => new Editor(contextOf(host, options));
 
-class TextNode implements Replica {
+class Editor implements Replica {
   readonly #host: Host;
-  readonly #server: string;
-  readonly #order: Order | undefined;
-  readonly #log: RecordLog<Step & { readonly key: string }>;
+  readonly #sequencer: Sequencer | undefined;
+  readonly #log: RecordLog<Event & { readonly key: string }>;
   readonly #documents = new Map<string, Document>();
 
-  constructor(host: Host, { bugs }: NodeOptions) {
+  constructor(context: Context) {
+    const { host } = context;
     this.#host = host;
-    this.#server = host.nodes[0] as string;
-    if (host.id === this.#server) this.#order = new Order(host, bugs);
+    if (host.id === host.nodes[0]) this.#sequencer = new Sequencer(context);
     this.#log = new RecordLog(host, 'steps');
-    for (const step of this.#log.recover()) this.#document(step.key).take(step);
-    this.#ask();
+    for (const event of this.#log.recover()) this.#open(event.key).apply(event);
+    this.#sync();
   }
 
   receive(from: string, body: Body): void {
-    const reply = (answer: Body): void => {
-      if (body.msg_id !== undefined) this.#host.send(from, inReplyTo(body, answer));
-    };
+    const reply = replyTo(this.#host, from, body);
     const key = body['key'] as string;
     switch (body.type) {
       case 'read':
         reply({ type: 'read_ok', value: this.#documents.get(key)?.text ?? null });
         break;
-      case 'inspect':
-        reply({
-          type: 'inspect_ok',
-          value: Object.fromEntries([...this.#documents].map(([one, { text }]) => [one, { value: text }])),
-        });
+      case 'inspect': {
+        const texts = [...this.#documents].map(([name, { text }]) => [name, { value: text }]);
+        reply({ type: 'inspect_ok', value: Object.fromEntries(texts) });
         break;
+      }
       case 'type':
       case 'erase':
         this.#edit(key, body, reply);
         break;
-      case 'ask':
-        this.#order?.answer(from, body['questions'] as readonly Question[], (news) => {
-          if (news.length > 0) this.#host.send(from, { type: 'news', news });
+      case 'sync':
+        this.#sequencer?.sync(from, body['requests'] as readonly SyncRequest[], (updates) => {
+          if (updates.length > 0) this.#host.send(from, { type: 'sync_ok', updates });
         });
         break;
-      case 'news':
-        for (const news of body['news'] as readonly News[]) this.#hear(news);
+      case 'sync_ok':
+        for (const update of body['updates'] as readonly Update[]) this.#onUpdate(update);
         break;
       default:
-        reply({
-          type: 'error',
-          code: ErrorCode.notSupported,
-          text: `unknown request ${body.type}; known: read, type, erase, inspect`,
-        });
+        reply(unknownRequest(body, operations));
     }
   }
 
-  #document(key: string): Document {
-    const known = this.#documents.get(key) ?? new Document(this.#host.id);
-    this.#documents.set(key, known);
-    return known;
+  #open(key: string): Document {
+    const document = this.#documents.get(key) ?? new Document(this.#host.id);
+    this.#documents.set(key, document);
+    return document;
   }
 
-  #take(key: string, step: Step): void {
-    this.#document(key).take(step);
-    this.#log.append({ key, ...step });
+  #record(key: string, event: Event): void {
+    this.#open(key).apply(event);
+    this.#log.append({ key, ...event });
   }
 
-  /** Carries out a user's edit. The user waits only for the disk of this node. */
-  #edit(key: string, { type: f, value }: Body, reply: (answer: Body) => void): void {
-    // A refused edit must not create the document.
-    const text = this.#documents.get(key)?.text ?? '';
-    const found = editsOf(text, { f, value, by: this.#host.id });
-    if (!found) {
-      reply({ type: 'error', code: ErrorCode.keyDoesNotExist, text: 'there is no word to erase' });
+  /** Applies a user's edit. The user waits only for the local fsync. */
+  #edit(key: string, { type, value }: Body, reply: Reply): void {
+    // A rejected edit must not create the document.
+    const selection = select(this.#documents.get(key)?.text ?? '', type, value);
+    if ('type' in selection) {
+      reply(selection);
       return;
     }
-    this.#take(key, { typed: found.edits });
-    this.#log.sync(() => reply({ type: `${f}_ok`, value: found.answer }));
+    this.#record(key, { typed: editsOf(selection, this.#host.id) });
+    this.#log.sync(() => reply({ type: `${type}_ok`, value: selection.text }));
   }
 
-  /** Tells the server what this node has and submits, again and again. */
-  #ask(): void {
-    for (const [key, document] of this.#documents) if (document.isDue) this.#take(key, { submits: true });
+  #sync(): void {
+    for (const [key, document] of this.#documents)
+      if (document.canSubmit) this.#record(key, { submits: true });
     this.#log.sync(() => {
-      const questions: Question[] = [];
-      this.#documents.forEach(({ revision, sent }, key) =>
-        questions.push({ key, revision, submission: sent }),
+      const requests: SyncRequest[] = [];
+      this.#documents.forEach(({ revision, inFlight }, key) =>
+        requests.push({ key, revision, submission: inFlight }),
       );
-      this.#host.send(this.#server, { type: 'ask', questions });
-      this.#host.after(ASK_MS, () => this.#ask());
+      this.#host.send(this.#host.nodes[0] as string, { type: 'sync', requests });
+      this.#host.after(SYNC_INTERVAL_MS, () => this.#sync());
     });
   }
 
-  /** Includes what the server has put in order, as far as it is new. */
-  #hear({ key, after, ordered }: News): void {
-    const { revision } = this.#document(key);
-    const news = ordered.slice(revision - after);
-    if (after <= revision && news.length > 0) this.#take(key, { ordered: news });
+  #onUpdate({ key, after, revisions }: Update): void {
+    const { revision } = this.#open(key);
+    const unseen = revisions.slice(revision - after);
+    if (after <= revision && unseen.length > 0) this.#record(key, { ordered: unseen });
   }
 }

@@ -1,28 +1,33 @@
-import { defaultClient, type ReplicatedTarget, whereCheckable } from 'splitbrain';
-import { z } from 'zod';
+// Collaborative text editing with a central server, as in Google Docs and Etherpad. It uses operational transformation
+// with the Jupiter protocol (Nichols et al., "High-latency, low-bandwidth windowing in the Jupiter collaboration system",
+// UIST 1995). An editor applies its user's edits immediately, and the server orders the edits of all editors.
+//
+// Invariants:
+// - An editor has at most one submission per document in flight, and the server accepts each submission once.
+// - The server publishes a revision only after its fsync.
+//
+// Reading order: ../parts/text-edits.ts, jupiter.ts, replica.ts, bugs.ts.
+
+import { defineTarget, whereCheckable } from 'splitbrain';
 import { bugs } from './bugs.js';
-import { start } from './replica.js';
+import { operations, start } from './replica.js';
 
-const because = 'the server puts all edits in one order, and each node moves its own accordingly';
+const because =
+  'the server orders all edits, and each editor transforms its pending edits against that order';
 
-/**
- * Texts that are edited on several devices at once, as in Google Docs and Etherpad: edits are shown at once where they are
- * made, and a server puts them in order (operational transformation).
- */
-export const textServer: ReplicatedTarget = {
+/** The reference store for operational transformation. */
+export const textServer = defineTarget({
   name: 'text-server',
-  summary: 'texts edited on several devices at once, whose edits a server puts in order',
-  options: () => z.strictObject({}),
-  operations: ['read', 'type', 'erase', 'inspect'],
+  summary: 'collaborative text editing by operational transformation with a central server',
+  operations,
   defaults: { workload: 'text' },
   bugs,
   claims: whereCheckable(() => [
     { guarantee: 'convergence', because },
     { guarantee: 'intention-preservation', because },
-    { guarantee: 'liveness', because: 'a node needs no other to show an edit' },
+    { guarantee: 'liveness', because: 'an editor applies edits locally, without contacting the server' },
   ]),
   quorumSize: () => 1,
   start,
   module: new URL('./replica.js', import.meta.url),
-  connect: defaultClient,
-};
+});

@@ -1,199 +1,175 @@
-import { type Body, ErrorCode, type Host, isReadStep, keyOfStep, type Step } from 'splitbrain/replica';
-import type { Gather } from '../parts/gather.js';
-import { askLeader } from './ask-leader.js';
-import type { TransactionalBug } from './bugs.js';
-import { type IsolationRules, isolationRules } from './isolation-rules.js';
-import type { Journal, JournalRecord } from './journal.js';
-import { nextPause } from './next-pause.js';
-import type { ReplicaOptions } from './options.js';
-import type { Answer } from './partition.js';
-import { leaderOf } from './placement.js';
+import { type Body, ErrorCode, isReadStep, keyOfStep, type Step } from 'splitbrain/replica';
+import type { QuorumCaller } from '../parts/quorum-call.js';
+import { errorResponse, type Reply } from '../parts/replica-context.js';
+import { isolationRules } from './isolation.js';
+import type { Context } from './options.js';
+import type { Result } from './participant.js';
 import type { Procedure } from './procedures.js';
-import type { Transaction } from './transaction.js';
+import { afterPause, type Journal, type JournalRecord, leaderOf, type Transaction } from './transaction.js';
 
-type Reply = (answer: Body) => void;
-
-/** A running transaction. */
-interface Run {
-  readonly transaction: Transaction;
+/** A call of a procedure. With `isolation=none`, it uses a new transaction for each step. */
+interface Execution {
   readonly procedure: Procedure;
   readonly reply: Reply;
-  /** Steps that are done, reads with what they have read. */
-  readonly done: Step[];
-  /** Number of steps that each leader has had since the last commit. */
-  readonly steps: Map<string, number>;
-  /** True if something has changed since the last commit. */
-  hasChanged: boolean;
-  /** True if some of the steps are committed already. */
-  isHalfDone: boolean;
+  readonly executed: Step[];
+  readonly transaction: Transaction;
+  /** Number of steps that each participant has received in this transaction. */
+  readonly stepCounts: Map<string, number>;
+  hasWritten: boolean;
+  /** True if an earlier transaction of the call has committed a write. */
+  readonly isPartlyCommitted: boolean;
 }
 
-const error = (code: number, text: string): Body => ({ type: 'error', code, text });
-
 /**
- * Runs transactions: it sends their steps to the leaders of the data, and decides whether they are committed. If several leaders
- * take part, all must be prepared first (two-phase commit; Gray, "Notes on data base operating systems", 1978).
+ * Sends the steps of transactions to the partition leaders, and coordinates two-phase commit with presumed abort (Gray,
+ * "Notes on data base operating systems", 1978).
  */
 export class Coordinator {
-  readonly #host: Host;
-  readonly #options: ReplicaOptions;
-  readonly #rules: IsolationRules;
+  readonly #context: Context;
   readonly #journal: Journal;
-  readonly #gather: Gather;
-  readonly #life: number;
-  /** Numbers of the commits of all transactions that were committed. */
-  readonly #decided = new Map<string, number>();
+  readonly #caller: QuorumCaller;
+  readonly #incarnation: number;
+  readonly #locksReads: boolean;
+  /** The commit timestamp of each committed transaction. */
+  readonly #decisions = new Map<string, number>();
   readonly #running = new Set<string>();
-  #begun = 0;
-  #lastCommit = 0;
+  #transactionCount = 0;
+  #lastTimestamp = 0;
 
-  constructor(host: Host, options: ReplicaOptions, journal: Journal, gather: Gather, life: number) {
-    this.#host = host;
-    this.#options = options;
-    this.#rules = isolationRules(options);
+  constructor(context: Context, journal: Journal, caller: QuorumCaller, incarnation: number) {
+    this.#context = context;
     this.#journal = journal;
-    this.#gather = gather;
-    this.#life = life;
+    this.#caller = caller;
+    this.#incarnation = incarnation;
+    this.#locksReads = isolationRules(context).locksReads;
   }
 
-  /** Repeats a record of an earlier life. */
+  /** Replays a journal record after a restart. */
   recover(record: JournalRecord): void {
-    if ('at' in record && !this.#has('reset-sequence'))
-      this.#lastCommit = Math.max(this.#lastCommit, record.at);
-    if ('decided' in record) this.#decided.set(record.decided, record.at);
+    if ('at' in record && !this.#context.bugs.has('reset-sequence')) {
+      this.#lastTimestamp = Math.max(this.#lastTimestamp, record.at);
+    }
+    if ('decided' in record) this.#decisions.set(record.decided, record.at);
   }
 
-  /** Returns the number of the next commit. */
-  nextCommit(atLeast = 0): number {
-    return (this.#lastCommit = Math.max(this.#lastCommit + 1, atLeast));
+  /** Allocates a commit timestamp. */
+  nextTimestamp(minimum = 0): number {
+    this.#lastTimestamp = Math.max(this.#lastTimestamp + 1, minimum);
+    return this.#lastTimestamp;
   }
 
-  /** Runs a transaction, and answers its client when it has ended. */
-  run(procedure: Procedure, reply: Reply): void {
+  /** Returns the commit timestamp of a transaction, or undefined if it has not committed. */
+  timestampOf(id: string): number | undefined {
+    return this.#decisions.get(id);
+  }
+
+  /** Sends the outcome of a transaction to a participant, unless the transaction is still running. */
+  sendDecision(participant: string, id: string): void {
+    if (this.#running.has(id)) return;
+    this.#context.host.send(participant, { type: 'decision', id, timestamp: this.timestampOf(id) });
+  }
+
+  /** Runs a procedure, and replies when it has committed or aborted. */
+  run(procedure: Procedure, reply: Reply, executed: Step[] = [], isPartlyCommitted = false): void {
+    const coordinator = this.#context.host.id;
+    const age = ++this.#transactionCount;
+    const id = `${coordinator}.${this.#incarnation}.${age}`;
+    const transaction = { id, coordinator, age, snapshot: this.#lastTimestamp };
+    this.#running.add(id);
+    const stepCounts = new Map<string, number>();
     this.#continue({
-      transaction: this.#begin(),
       procedure,
       reply,
-      done: [],
-      steps: new Map(),
-      hasChanged: false,
-      isHalfDone: false,
+      executed,
+      transaction,
+      stepCounts,
+      hasWritten: false,
+      isPartlyCommitted,
     });
   }
 
-  /** Returns the number of a transaction's commit; undefined if it was not committed. */
-  commitOf(id: string): number | undefined {
-    return this.#decided.get(id);
+  #continue(execution: Execution): void {
+    const { procedure, executed, reply } = execution;
+    const step = procedure.next(executed);
+    if (!step) this.#commit(execution, () => reply({ type: 'txn_ok', value: procedure.result(executed) }));
+    else if ('rollback' in step) this.#abort(execution, ErrorCode.preconditionFailed, step.rollback);
+    else afterPause(this.#context, () => this.#execute(execution, step));
   }
 
-  /** Tells a leader how a transaction has ended, if it has. */
-  tell(leader: string, id: string): void {
-    if (!this.#running.has(id)) this.#host.send(leader, { type: 'end', id, at: this.#decided.get(id) });
-  }
-
-  #begin(): Transaction {
-    const age = ++this.#begun;
-    const id = `${this.#host.id}.${this.#life}.${age}`;
-    this.#running.add(id);
-    return { id, coordinator: this.#host.id, age, snapshot: this.#lastCommit };
-  }
-
-  #continue(run: Run): void {
-    const step = run.procedure.next(run.done);
-    if (!step) this.#commit(run, () => run.reply({ type: 'txn_ok', value: run.procedure.answer(run.done) }));
-    else if ('refusal' in step) this.#giveUp(run, ErrorCode.preconditionFailed, step.refusal);
-    else {
-      this.#host.after(nextPause(this.#host, this.#options), () => this.#carryOut(run, step));
-    }
-  }
-
-  #carryOut(run: Run, step: Step): void {
-    const { transaction, done, steps } = run;
-    const leader = leaderOf(keyOfStep(step), this.#host, this.#options);
-    const number = steps.get(leader) ?? 0;
-    steps.set(leader, number + 1);
-    this.#ask(leader, { type: 'step', transaction, number, step, msg_id: undefined }, (answer) => {
-      if ('refused' in answer) {
-        this.#giveUp(run, ErrorCode.txnConflict, answer.refused);
+  #execute(execution: Execution, step: Step): void {
+    const { procedure, reply, executed, transaction, stepCounts } = execution;
+    const participant = leaderOf(this.#context, keyOfStep(step));
+    const index = stepCounts.get(participant) ?? 0;
+    stepCounts.set(participant, index + 1);
+    this.#call(participant, { type: 'step', transaction, index, step, msg_id: undefined }, (result) => {
+      if ('abort' in result) {
+        this.#abort(execution, ErrorCode.txnConflict, result.abort);
         return;
       }
-      done.push(isReadStep(step) ? [step[0], step[1], answer.value] : step);
-      run.hasChanged ||= !isReadStep(step);
-      if (this.#rules.isEachStepAlone) this.#commit(run, () => this.#goOn(run));
-      else this.#continue(run);
+      executed.push(isReadStep(step) ? [step[0], step[1], result.value] : step);
+      execution.hasWritten ||= !isReadStep(step);
+      if (this.#context.options.isolation !== 'none') this.#continue(execution);
+      else {
+        const isPartlyCommitted = execution.isPartlyCommitted || execution.hasWritten;
+        this.#commit(execution, () => this.run(procedure, reply, executed, isPartlyCommitted));
+      }
     });
   }
 
-  /** Continues after a step that is committed, with the next one as a transaction of its own. */
-  #goOn(run: Run): void {
-    this.#continue({
-      ...run,
-      transaction: this.#begin(),
-      steps: new Map(),
-      hasChanged: false,
-      isHalfDone: run.isHalfDone || run.hasChanged,
-    });
-  }
-
-  #commit(run: Run, done: () => void): void {
-    const { transaction, hasChanged } = run;
-    const { id } = transaction;
-    // A snapshot, or single reads of what was committed, need no consent.
-    if (!hasChanged && !this.#rules.locksReads) {
-      this.#end(run);
+  #commit(execution: Execution, done: () => void): void {
+    const { id } = execution.transaction;
+    // A read-only transaction that holds no locks has nothing to prepare.
+    if (!execution.hasWritten && !this.#locksReads) {
+      this.#finish(execution);
       done();
       return;
     }
-    this.#prepare(run, (refused) => {
-      if (refused !== undefined) {
-        this.#giveUp(run, ErrorCode.txnConflict, refused);
-        return;
-      }
-      const at = this.nextCommit();
-      const finish = (): void => {
-        this.#decided.set(id, at);
-        this.#end(run, at);
+    this.#prepare(execution, () => {
+      const timestamp = this.nextTimestamp();
+      const onDurable = (): void => {
+        this.#decisions.set(id, timestamp);
+        this.#finish(execution);
         done();
       };
-      const isEarly = this.#has('ack-before-fsync');
-      this.#journal.write({ decided: id, at }, isEarly ? undefined : finish);
-      if (isEarly) finish();
+      const skipsFsync = this.#context.bugs.has('ack-before-fsync');
+      this.#journal.write({ decided: id, at: timestamp }, skipsFsync ? undefined : onDurable);
+      if (skipsFsync) onDurable();
     });
   }
 
-  /** Gives up a transaction that was not committed. */
-  #giveUp(run: Run, code: number, why: string): void {
-    this.#end(run);
-    run.reply(
-      run.isHalfDone ? error(ErrorCode.timeout, `only a part was carried out: ${why}`) : error(code, why),
-    );
-  }
-
-  #end({ transaction: { id }, steps }: Run, at?: number): void {
-    this.#running.delete(id);
-    for (const leader of steps.keys()) this.#host.send(leader, { type: 'end', id, at });
-  }
-
-  /** Asks all leaders to be ready for a commit, and calls back when they are, or with the reason why one is not. */
-  #prepare({ transaction, steps }: Run, done: (refused?: string) => void): void {
-    const asked = this.#has('prepare-one') ? new Map([...steps].slice(0, 1)) : steps;
-    let missing = asked.size;
-    for (const [leader, count] of asked) {
-      this.#ask(leader, { type: 'prepare', transaction, steps: count, msg_id: undefined }, (answer) => {
-        if (missing === 0) return;
-        missing = 'refused' in answer ? 0 : missing - 1;
-        if (missing === 0) done('refused' in answer ? answer.refused : undefined);
+  /** Collects the votes. Calls back if all participants vote yes, and otherwise aborts the transaction. */
+  #prepare(execution: Execution, onPrepared: () => void): void {
+    const { transaction, stepCounts } = execution;
+    const participants = this.#context.bugs.has('prepare-one')
+      ? new Map([...stepCounts].slice(0, 1))
+      : stepCounts;
+    let pending = participants.size;
+    for (const [participant, stepCount] of participants) {
+      this.#call(participant, { type: 'prepare', transaction, stepCount, msg_id: undefined }, (vote) => {
+        if (pending === 0) return;
+        if ('abort' in vote) {
+          pending = 0;
+          this.#abort(execution, ErrorCode.txnConflict, vote.abort);
+        } else if (--pending === 0) onPrepared();
       });
     }
   }
 
-  #has(bug: TransactionalBug): boolean {
-    return this.#options.bugs.includes(bug);
+  #abort(execution: Execution, code: number, reason: string): void {
+    this.#finish(execution);
+    if (execution.isPartlyCommitted)
+      execution.reply(errorResponse(ErrorCode.timeout, `partly committed: ${reason}`));
+    else execution.reply(errorResponse(code, reason));
   }
 
-  #ask(leader: string, request: Body, done: (answer: Answer) => void): void {
-    askLeader(this.#gather, leader, request, this.#options.requestTimeoutMs, (body) =>
-      done((body?.['answer'] as Answer | undefined) ?? { refused: `${leader} does not answer` }),
+  #finish({ transaction: { id }, stepCounts }: Execution): void {
+    this.#running.delete(id);
+    for (const participant of stepCounts.keys()) this.sendDecision(participant, id);
+  }
+
+  #call(participant: string, request: Body, done: (result: Result) => void): void {
+    this.#caller.callNode(participant, request, this.#context.options.requestTimeoutMs, (response) =>
+      done((response?.['result'] as Result | undefined) ?? { abort: `no response from ${participant}` }),
     );
   }
 }

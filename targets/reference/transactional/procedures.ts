@@ -1,41 +1,55 @@
+// The stored procedures that clients call. Each step of a procedure can depend on what it has read so far.
+
 import type { Value } from 'splitbrain';
 import { isReadStep, type Step } from 'splitbrain/replica';
 
-/** The reason why a transaction gives up by itself. */
-export interface Refusal {
-  readonly refusal: string;
-}
-
-/** A transaction as its application has written it: each step may depend on what was read before. */
+/** The logic of a transaction. Both methods receive the executed steps, with the values of reads filled in. */
 export interface Procedure {
-  /**
-   * Returns the next step; undefined after the last one.
-   * @param done steps so far, reads with what they have read
-   */
-  next(done: readonly Step[]): Step | Refusal | undefined;
-  /** Returns the result that the client gets. */
-  answer(done: readonly Step[]): Value;
+  /** Returns the next step, a reason to roll back, or undefined to commit. */
+  next(executed: readonly Step[]): Step | { readonly rollback: string } | undefined;
+  /** Returns the result for the client. */
+  result(executed: readonly Step[]): Value;
 }
 
-/** Balance of an account that was never written. */
-const FIRST_BALANCE = 100;
+/** Balance of an account that has never been written. */
+const INITIAL_BALANCE = 100;
 
-const balanceIn = (step: Step | undefined): number => (step?.[2] ?? FIRST_BALANCE) as number;
+const balanceIn = (read: Step | undefined): number => (read?.[2] ?? INITIAL_BALANCE) as number;
 
-/** Returns a transaction that has these steps. */
-const fixed = (steps: readonly Step[]): Procedure => ({
-  next: ({ length }) => steps[length],
-  answer: (done) => done as unknown as Value,
+const stepsIn = (value: Value) => value as unknown as readonly Step[];
+
+/** Executes a fixed list of steps. */
+const txn = (value: Value): Procedure => ({
+  next: ({ length }) => stepsIn(value)[length],
+  result: (executed) => executed as unknown as Value,
 });
 
-/** Returns a transaction whose reads select rows by a condition: an empty list, and not null, if none was ever inserted. */
-const selection = (steps: readonly Step[]): Procedure => ({
-  ...fixed(steps),
-  answer: (done) =>
-    done.map((step) => (isReadStep(step) ? [step[0], step[1], step[2] ?? []] : step)) as unknown as Value,
+/** Executes steps whose reads are predicate reads, which return an empty list instead of null. */
+const selection = (value: Value): Procedure => ({
+  ...txn(value),
+  result: (executed) =>
+    executed.map((step) => (isReadStep(step) ? [step[0], step[1], step[2] ?? []] : step)) as unknown as Value,
 });
 
-/** Returns a transaction that moves money between two accounts, unless there is too little. */
+/** Doctors are initially on call. A register holds `on` or `off`, followed by a unique suffix. */
+const isOffCall = (value: Value | undefined): boolean => typeof value === 'string' && value.startsWith('off');
+
+/** Takes a doctor off call only if another one is on call. A skipped write is omitted from the result. */
+function shift(value: Value): Procedure {
+  const isAllowed = (step: Step, executed: readonly Step[]): boolean =>
+    isReadStep(step) ||
+    !isOffCall(step[2]) ||
+    executed.some(([name, key, status]) => name === 'r' && key !== step[1] && !isOffCall(status));
+  return {
+    ...txn(value),
+    next: (executed) =>
+      stepsIn(value)
+        .slice(executed.length)
+        .find((step) => isAllowed(step, executed)),
+  };
+}
+
+/** Moves money between two accounts, and rolls back if the funds are insufficient. */
 function transfer(value: Value): Procedure {
   const { from, to, amount } = value as {
     readonly from: string;
@@ -43,62 +57,32 @@ function transfer(value: Value): Procedure {
     readonly amount: number;
   };
   return {
-    next(done) {
-      const [source, destination] = [balanceIn(done[0]), balanceIn(done[1])];
-      if (done.length === 2 && source < amount) return { refusal: `${from} has only ${source}` };
-      return [
+    next(executed) {
+      const [source, destination] = [balanceIn(executed[0]), balanceIn(executed[1])];
+      if (executed.length === 2 && source < amount) return { rollback: `${from} has only ${source}` };
+      const steps: readonly Step[] = [
         ['r', from, null],
         ['r', to, null],
         ['w', from, source - amount],
         ['w', to, destination + amount],
-      ][done.length] as Step | undefined;
+      ];
+      return steps[executed.length];
     },
-    answer: () => value,
+    result: () => value,
   };
 }
 
-/** Returns a transaction that reads the balances of the accounts that this map names. */
+/** Reads the balances of the accounts that are the keys of `value`. */
 function balances(value: Value): Procedure {
   const accounts = Object.keys(value as object);
   return {
     next: ({ length }) => (length < accounts.length ? ['r', accounts[length] as string, null] : undefined),
-    answer: (done) => Object.fromEntries(accounts.map((account, index) => [account, balanceIn(done[index])])),
+    result: (executed) =>
+      Object.fromEntries(accounts.map((account, index) => [account, balanceIn(executed[index])])),
   };
 }
 
-/** Returns whether a register says that its doctor is off call. In the beginning all are on call. */
-const isOff = (value: Value | undefined): boolean => typeof value === 'string' && value.startsWith('off');
-
-/**
- * Returns a transaction that reads who is on call, and writes that a doctor leaves only if somebody else stays: a register holds
- * `off` or `on` and something unique. What it does not write is missing from its result.
- */
-function shift(steps: readonly Step[]): Procedure {
-  const mayFollow = (step: Step, done: readonly Step[]): boolean =>
-    isReadStep(step) ||
-    !isOff(step[2]) ||
-    done.some(([name, key, value]) => name === 'r' && key !== step[1] && !isOff(value));
-  return {
-    next: (done) => steps.slice(done.length).find((step) => mayFollow(step, done)),
-    answer: (done) => done as unknown as Value,
-  };
-}
-
-/** Returns the procedure that a client calls; undefined if there is none of this name. */
-export function procedureOf(type: string, value: Value): Procedure | undefined {
-  const steps = value as unknown as readonly Step[];
-  switch (type) {
-    case 'txn':
-      return fixed(steps);
-    case 'selection':
-      return selection(steps);
-    case 'shift':
-      return shift(steps);
-    case 'transfer':
-      return transfer(value);
-    case 'multi-read':
-      return balances(value);
-    default:
-      return undefined;
-  }
-}
+/** The procedures by request type. Each takes the value of the request. */
+export const procedures = new Map(
+  Object.entries({ txn, selection, shift, transfer, 'multi-read': balances }),
+);

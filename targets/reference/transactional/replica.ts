@@ -1,177 +1,131 @@
 import type { Value } from 'splitbrain';
+import type { Body, Replica, StartReplica, Step } from 'splitbrain/replica';
+import { QuorumCaller } from '../parts/quorum-call.js';
 import {
-  type Body,
-  ErrorCode,
-  type Host,
-  inReplyTo,
-  RecordLog,
-  type Replica,
-  type StartReplica,
-  type Step,
-} from 'splitbrain/replica';
-import { Gather } from '../parts/gather.js';
-import type { Commit } from './commit.js';
+  contextOf,
+  type Incarnation,
+  nextIncarnation,
+  type Reply,
+  replyTo,
+  unavailable,
+  unknownRequest,
+} from '../parts/replica-context.js';
 import { Coordinator } from './coordinator.js';
-import { Copies } from './copies.js';
-import { Journal } from './journal.js';
-import { Merging } from './merging.js';
-import type { ReplicaOptions } from './options.js';
-import { type Answer, Partition } from './partition.js';
-import { leadersAmong } from './placement.js';
-import { procedureOf } from './procedures.js';
-import { pulled, Puller } from './puller.js';
-import type { Transaction } from './transaction.js';
+import type { Context } from './options.js';
+import { Participant, type Result } from './participant.js';
+import { procedures } from './procedures.js';
+import { LeaderMerge, pullResponse, ReadReplica } from './replication.js';
+import { Journal, type Transaction } from './transaction.js';
 
-/** Time, in milliseconds, after which a leader asks about transactions that have not ended. */
-const ASK_AGAIN_MS = 100;
+/** Interval at which a participant asks coordinators about its unfinished transactions. */
+const INQUIRY_INTERVAL_MS = 100;
 
-/** Starts a node of the store. */
-export const start: StartReplica = (host, options) => new Node(host, options as unknown as ReplicaOptions);
+/** Starts a node of the transactional store. */
+export const start: StartReplica = (host, options) => new TransactionalNode(contextOf(host, options));
 
-/** A node: it coordinates transactions, leads a partition, or follows its leaders, as the options say. */
-class Node implements Replica {
-  readonly #host: Host;
-  readonly #options: ReplicaOptions;
-  readonly #gather: Gather;
+/** Every node has all components. The options and the clients determine which of them receive work. */
+class TransactionalNode implements Replica {
+  readonly #context: Context;
+  readonly #incarnation: Incarnation;
+  readonly #caller: QuorumCaller;
   readonly #coordinator: Coordinator;
-  readonly #partition: Partition;
-  readonly #merging: Merging;
-  readonly #copies: Copies | undefined;
-  /** For each other leader the puller of its commits; none if only some nodes lead. */
-  readonly #pullers = new Map<string, Puller>();
-  /** True once the number of this life is durable, so that no later one has it. */
-  #isReady = false;
+  readonly #participant: Participant;
+  readonly #merge: LeaderMerge;
+  /** Undefined with `leaders=all`. */
+  readonly #readReplica: ReadReplica | undefined;
 
-  constructor(host: Host, options: ReplicaOptions) {
-    this.#host = host;
-    this.#options = options;
-    const life = this.#begin();
-    const journal = new Journal(host);
-    this.#gather = new Gather(host, life);
-    this.#coordinator = new Coordinator(host, options, journal, this.#gather, life);
-    this.#partition = new Partition(host, options, journal);
-    this.#merging = new Merging(host, journal, this.#partition.table);
-    for (const record of journal.recovered) {
+  constructor(context: Context) {
+    const { host, options, bugs } = context;
+    this.#context = context;
+    this.#incarnation = nextIncarnation(host, 'lives');
+    const journal = new Journal(host, 'journal');
+    this.#caller = new QuorumCaller(host, this.#incarnation.number);
+    this.#coordinator = new Coordinator(context, journal, this.#caller, this.#incarnation.number);
+    this.#participant = new Participant(context, journal);
+    this.#merge = new LeaderMerge(context, this.#participant.table);
+    for (const record of journal.recover()) {
       this.#coordinator.recover(record);
-      this.#partition.recover(record);
-      this.#merging.recover(record);
+      this.#participant.recover(record);
+      if ('merged' in record) this.#merge.apply(record.merged);
     }
-    // How transactions of earlier lives have ended is known: those without a decision were given up.
-    for (const { id, coordinator } of this.#partition.open) {
-      host.probe?.('a transaction that was ready to commit outlives a crash');
-      if (options.bugs.includes('forget-prepared')) this.#end(id, undefined);
-      else if (coordinator === host.id) this.#end(id, this.#coordinator.commitOf(id));
+    // An in-doubt transaction that this node coordinated has aborted unless the journal has its commit decision.
+    for (const { id, coordinator } of this.#participant.unfinished) {
+      host.probe?.('prepared transaction recovered');
+      if (bugs.has('forget-prepared')) this.#onDecision(id, undefined);
+      else if (coordinator === host.id) this.#onDecision(id, this.#coordinator.timestampOf(id));
     }
-    if (options.leaders === 'all') this.#followOthers();
-    else this.#copies = new Copies(host, options, this.#gather);
-    if (leadersAmong(host.nodes, options).includes(host.id)) this.#askAboutOpen();
+    if (options.leaders === 'all')
+      this.#merge.subscribe(journal, (min) => this.#coordinator.nextTimestamp(min));
+    else this.#readReplica = new ReadReplica(context, this.#caller);
+    if (options.leaders === 'all' || host.nodes.indexOf(host.id) < options.partitions)
+      this.#inquire(new Set());
   }
 
   receive(from: string, body: Body): void {
+    const { host } = this.#context;
     switch (body.type) {
-      case 'answer':
-      case 'position_ok':
-        this.#gather.answer(from, body);
+      case 'result':
+      case 'read-index_ok':
+        this.#caller.receive(from, body);
         break;
       case 'step':
       case 'prepare':
-        this.#takePart(from, body);
+        this.#participate(from, body);
         break;
-      case 'end':
-        this.#end(body['id'] as string, body['at'] as number | undefined);
+      case 'decision':
+        this.#onDecision(body['id'] as string, body['timestamp'] as number | undefined);
         break;
-      case 'ask-end':
-        this.#coordinator.tell(from, body['id'] as string);
+      case 'inquire':
+        this.#coordinator.sendDecision(from, body['id'] as string);
         break;
       case 'pull':
-        this.#host.send(from, pulled(this.#partition.commits, body['after'] as number));
+        host.send(from, pullResponse(this.#participant.commits, body['offset'] as number));
         break;
-      case 'pulled':
-        if (this.#copies) this.#copies.receive(from, body);
-        else this.#pullers.get(from)?.receive(body);
-        break;
-      case 'position':
-        this.#reply(from, body, { type: 'position_ok', position: this.#partition.position });
-        break;
-      case 'inspect':
-        this.#reply(from, body, { type: 'inspect_ok', value: this.#state() });
+      case 'pull_ok':
+        (this.#readReplica ?? this.#merge).receive(from, body);
         break;
       default:
-        if (body.in_reply_to === undefined) this.#serve(from, body);
+        if (body.in_reply_to === undefined) this.#serve(body, replyTo(host, from, body));
     }
   }
 
-  /** Carries out a coordinator's request in the partition of this node. */
-  #takePart(from: string, body: Body): void {
-    const transaction = body['transaction'] as Transaction;
-    const reply = (answer: Answer): void =>
-      this.#host.send(from, { type: 'answer', answer, in_reply_to: body.msg_id });
-    if (body.type === 'prepare') this.#partition.prepare(transaction, body['steps'] as number, reply);
-    else this.#partition.step(transaction, body['number'] as number, body['step'] as Step, reply);
+  #participate(coordinator: string, request: Body): void {
+    const transaction = request['transaction'] as Transaction;
+    const respond = (result: Result): void =>
+      this.#context.host.send(coordinator, { type: 'result', result, in_reply_to: request.msg_id });
+    if (request.type === 'prepare')
+      this.#participant.prepare(transaction, request['stepCount'] as number, respond);
+    else this.#participant.execute(transaction, request['index'] as number, request['step'] as Step, respond);
   }
 
-  #reply(to: string, request: Body, answer: Body): void {
-    this.#host.send(to, inReplyTo(request, answer));
-  }
-
-  /** Runs the transaction of a client. */
-  #serve(from: string, body: Body): void {
-    const reply = (answer: Body): void => this.#reply(from, body, answer);
-    const { type, value = null } = body;
-    const procedure = procedureOf(type, value as Value);
-    if (!procedure) {
-      const known = 'txn, selection, shift, transfer, multi-read, inspect';
-      reply({
-        type: 'error',
-        code: ErrorCode.notSupported,
-        text: `unknown request ${type}; known: ${known}`,
-      });
-    } else if (!this.#isReady) {
-      reply({ type: 'error', code: ErrorCode.temporarilyUnavailable, text: 'the node is starting' });
-    } else if (body['at'] === 'follower' && this.#copies) this.#copies.run(procedure, reply);
+  #serve(request: Body, reply: Reply): void {
+    const { type, value = null, isFollowerRead } = request;
+    const procedure = procedures.get(type)?.(value as Value);
+    if (type === 'read-index') reply({ type: 'read-index_ok', index: this.#participant.commitCount });
+    else if (type === 'inspect') reply({ type: 'inspect_ok', value: this.#inspect() });
+    else if (!procedure) reply(unknownRequest(request, [...procedures.keys(), 'inspect']));
+    else if (!this.#incarnation.isDurable) reply(unavailable('the node is starting'));
+    else if (isFollowerRead && this.#readReplica) this.#readReplica.run(procedure, reply);
     else this.#coordinator.run(procedure, reply);
   }
 
-  /** Ends a transaction in the partition of this node. */
-  #end(id: string, at: number | undefined): void {
-    // Commits of other leaders have come since the decision, and have later numbers.
-    const isLate = at !== undefined && this.#options.leaders === 'all';
-    this.#partition.end(id, isLate ? this.#coordinator.nextCommit() : at);
+  #onDecision(id: string, timestamp: number | undefined): void {
+    // Remote commits may have been installed with higher timestamps since the decision.
+    const needsNewTimestamp = timestamp !== undefined && this.#context.options.leaders === 'all';
+    this.#participant.finish(id, needsNewTimestamp ? this.#coordinator.nextTimestamp() : timestamp);
   }
 
-  /** Returns what the node holds of each key. */
-  #state(): Value {
-    const values = this.#copies?.values ?? this.#partition.table.values();
-    return Object.fromEntries(values.map(([key, value]) => [key, { value }]));
+  #inspect(): Value {
+    const entries = (this.#readReplica ?? this.#participant.table).entries();
+    return Object.fromEntries(entries.map(([key, value]) => [key, { value }]));
   }
 
-  /** Returns the number of this life, which is different from all others, and makes it durable. */
-  #begin(): number {
-    const lives = new RecordLog<number>(this.#host, 'lives');
-    const life = (lives.recover().at(-1) ?? 0) + 1;
-    lives.append(life);
-    lives.sync(() => {
-      this.#isReady = true;
-    });
-    return life;
-  }
-
-  /** Asks how transactions have ended of which nothing was heard for a while, again and again. */
-  #askAboutOpen(before: ReadonlySet<string> = new Set()): void {
-    for (const { id, coordinator } of this.#partition.open) {
-      if (before.has(id)) this.#host.send(coordinator, { type: 'ask-end', id });
-    }
-    const open = new Set(this.#partition.open.map(({ id }) => id));
-    this.#host.after(ASK_AGAIN_MS, () => this.#askAboutOpen(open));
-  }
-
-  #followOthers(): void {
-    for (const leader of this.#host.nodes) {
-      if (leader === this.#host.id) continue;
-      const position = this.#merging.positionOf(leader);
-      const take = (commit: Commit): void =>
-        this.#merging.take(leader, commit, this.#coordinator.nextCommit(commit.at));
-      this.#pullers.set(leader, new Puller(this.#host, leader, this.#options.pullMs, position, take));
-    }
+  /** Periodically requests the decision of each transaction that has been unfinished for a whole interval. */
+  #inquire(previous: ReadonlySet<string>): void {
+    const { host } = this.#context;
+    const { unfinished } = this.#participant;
+    for (const { id, coordinator } of unfinished)
+      if (previous.has(id)) host.send(coordinator, { type: 'inquire', id });
+    host.after(INQUIRY_INTERVAL_MS, () => this.#inquire(new Set(unfinished.map(({ id }) => id))));
   }
 }

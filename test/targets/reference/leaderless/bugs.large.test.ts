@@ -4,7 +4,7 @@ import { bugs } from '../../../../targets/reference/leaderless/bugs.js';
 import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
 
-/** Harder settings than the default ones: more operations on the same number of keys. */
+/** More stressful than the defaults: more operations on the same number of keys. */
 const settings: RunSettings = {
   ...defaultSettings,
   workload: 'session',
@@ -21,21 +21,21 @@ const faultsFor: Readonly<Record<string, readonly string[]>> = {
   'contact-too-few': ['minority'],
 };
 
-/** Bugs of membership have their own test. */
+/** Membership bugs are tested in membership.large.test.ts. */
 const checkedHere = bugs.filter(({ faults }) => !faults?.includes('members'));
 
-const BUDGET = 60;
+const SEED_BUDGET = 60;
 
-describe('every planted bug breaks a promise within the budget of seeds, with an anomaly that it must cause', () => {
+describe('each planted bug causes one of its expected anomalies within the seed budget', () => {
   test.each(checkedHere.map((bug) => [bug.name, bug] as const))('%s', (name, bug) => {
     const { workload = settings.workload, options = {} } = bug;
     const faults = faultsFor[name] ?? settings.faults;
-    return expectFound(bug, { ...settings, workload, options, faults }, BUDGET);
+    return expectFound(bug, { ...settings, workload, options, faults }, SEED_BUDGET);
   });
 });
 
-test('without a bug no promise is broken', async () => {
-  for await (const { seed, verdict } of checkedSeeds(settings, BUDGET)) {
+test('without a bug, all claims hold', async () => {
+  for await (const { seed, verdict } of checkedSeeds(settings, SEED_BUDGET)) {
     expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
   }
 });

@@ -37,7 +37,7 @@ const withoutSnapshots = [
 ];
 const all = [...withoutSnapshots, 'consistent-prefix'];
 
-describe('promises follow from the options', () => {
+describe('claims follow from the options', () => {
   test.each([
     ['the defaults', 5, {}, all],
     ['LL1: w=1 r=1', 3, { w: 1, r: 1 }, any],
@@ -48,7 +48,12 @@ describe('promises follow from the options', () => {
     ['LL9: w=n r=1 with repair of the responder', 3, { w: 3, r: 1, repair: 'responders' }, overlapping],
     ['LL10: w=n r=1 with write-back', 3, { w: 3, r: 1 }, all],
     ['LL11: r=n without repair', 3, { w: 1, r: 3, repair: 'none' }, all],
-    ['LL12: repair leaves too few copies', 5, { w: 4, r: 2, repair: 'responders' }, overlapping],
+    [
+      'LL12: repair leaves the value on too few replicas',
+      5,
+      { w: 4, r: 2, repair: 'responders' },
+      overlapping,
+    ],
     ['LL13: write-back to w', 5, { w: 4, r: 2 }, all],
     [
       'LL16: versions by wall clock',
@@ -56,14 +61,14 @@ describe('promises follow from the options', () => {
       { order: 'last-write-wins' },
       [...any, 'terry-read-your-writes', 'terry-monotonic-reads'],
     ],
-    ['one look at several keys', 3, { snapshot: 'single-collect' }, withoutSnapshots],
+    ['multi-key reads in a single pass', 3, { snapshot: 'single-collect' }, withoutSnapshots],
   ])('%s', (_name, n, given, expected) => {
     expect(claimed(n, given).sort()).toEqual([...expected].sort());
   });
 });
 
-/** Returns the guarantees that a few seeds violate, promised or not. */
-async function seen(over: Partial<RunSettings>, seeds: number): Promise<Set<string>> {
+/** Asserts that all claims hold for a few seeds, and returns the anomalies of unclaimed guarantees. */
+async function anomalyKinds(overrides: Partial<RunSettings>, seeds: number): Promise<Set<string>> {
   const settings: RunSettings = {
     ...defaultSettings,
     workload: 'session',
@@ -71,7 +76,7 @@ async function seen(over: Partial<RunSettings>, seeds: number): Promise<Set<stri
     seed: 'promises',
     timeLimitMs: 5_000,
     rate: 400,
-    ...over,
+    ...overrides,
   };
   const kinds = new Set<string>();
   for await (const { seed, verdict } of checkedSeeds(settings, seeds)) {
@@ -81,9 +86,9 @@ async function seen(over: Partial<RunSettings>, seeds: number): Promise<Set<stri
   return kinds;
 }
 
-describe('guarantees that are not promised are violated, and promised ones are kept', () => {
-  test('w=1 r=1 shows stale reads and session violations', async () => {
-    const kinds = await seen({ nodes: 3, options: { w: 1, r: 1 } }, 3);
+describe('unclaimed guarantees are violated, and claimed ones hold', () => {
+  test('w=1 r=1 causes stale reads and session violations', async () => {
+    const kinds = await anomalyKinds({ nodes: 3, options: { w: 1, r: 1 } }, 3);
     for (const kind of [
       'stale-read',
       'read-your-writes-violation',
@@ -94,12 +99,12 @@ describe('guarantees that are not promised are violated, and promised ones are k
     }
   });
 
-  test('last-write-wins under wrong clocks loses acknowledged writes', async () => {
-    expect(await seen({ options: { order: 'last-write-wins' } }, 10)).toContain('lost-write');
+  test('last-write-wins under clock skew loses acknowledged writes', async () => {
+    expect(await anomalyKinds({ options: { order: 'last-write-wins' } }, 10)).toContain('lost-write');
   });
 
   test('overlapping quorums without repair are not linearizable, but regular', async () => {
-    const kinds = await seen({ nodes: 3, options: { w: 2, r: 2, repair: 'none' } }, 20);
+    const kinds = await anomalyKinds({ nodes: 3, options: { w: 2, r: 2, repair: 'none' } }, 20);
     expect(kinds.has('new-old-inversion') || kinds.has('non-linearizable')).toBe(true);
   });
 
@@ -108,7 +113,7 @@ describe('guarantees that are not promised are violated, and promised ones are k
     ['w=n r=1 with write-back', { nodes: 3, options: { w: 3, r: 1 } }],
     ['r=n without repair', { nodes: 3, options: { w: 1, r: 3, repair: 'none' } }],
     ['w=4 r=2 with write-back', { nodes: 5, options: { w: 4, r: 2 } }],
-  ])('%s keeps all its promises', async (_name, over) => {
-    await seen(over, 15);
+  ])('%s satisfies all its claims', async (_name, overrides) => {
+    await anomalyKinds(overrides, 15);
   });
 });

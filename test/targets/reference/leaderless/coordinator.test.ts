@@ -28,18 +28,18 @@ const plan: SimulationPlan = {
 };
 
 describe('a coordinator that restarts', () => {
-  test('never reuses a message id of an earlier life, so a late answer is not taken for another', async () => {
+  test('never reuses a message id of an earlier incarnation, so a late response matches no new request', async () => {
     const ids = new Map<number, Set<number>>();
-    let lives = 0;
+    let starts = 0;
     const watched: StartReplica = (host, options) => {
-      const life = host.id === 'n1' ? ++lives : 0;
+      const incarnation = host.id === 'n1' ? ++starts : 0;
       return start(
         {
           ...host,
           send: (to: string, body: Body) => {
-            if (life > 0 && body.msg_id !== undefined) {
-              const used = ids.get(life) ?? new Set();
-              ids.set(life, used.add(body.msg_id));
+            if (incarnation > 0 && body.msg_id !== undefined) {
+              const used = ids.get(incarnation) ?? new Set();
+              ids.set(incarnation, used.add(body.msg_id));
             }
             host.send(to, body);
           },
@@ -66,7 +66,7 @@ describe('a coordinator that restarts', () => {
     expect([...second].filter((id) => first.has(id))).toEqual([]);
   });
 
-  test('regression: ignores an old answer to a new request (seed alarm-60 of the session workload)', async () => {
+  test('regression: ignores a stale response to a new request (seed alarm-60 of the session workload)', async () => {
     const { verdict } = await checkSimulated(
       drawPlan(
         {

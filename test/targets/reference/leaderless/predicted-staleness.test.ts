@@ -13,7 +13,7 @@ const network = { minLatencyMs: 1, meanLatencyMs: 10 } as const;
 const CYCLES = 2_000;
 const EVERY_MS = 200;
 
-/** One client writes again and again, and each of ten others reads a little later after each write than the one before. */
+/** Runs one client that writes periodically, and ten that read at increasing delays after each write. */
 async function observed(w: number, r: number) {
   const options = leaderless.options(3).parse({ ...leaderless.quorumOnlyOptions, w, r });
   const readers = Array.from({ length: 10 }, (_, index) =>
@@ -36,7 +36,7 @@ test.each([
   [1, 1],
   [2, 1],
   [1, 2],
-])('with w=%i and r=%i reads are as stale as theory says of such quorums and latencies', async (w, r) => {
+])('with w=%i and r=%i the rate of stale reads matches the prediction', async (w, r) => {
   const history = await observed(w, r);
   const { unit } = stream('predicted', 'legs');
   const leg = Array.from({ length: 20_000 }, () => network.minLatencyMs + 2 * network.meanLatencyMs * unit());
@@ -57,11 +57,11 @@ test.each([
   }
   expect(checked).toBeGreaterThan(10_000);
   expect(expected).toBeGreaterThan(10);
-  // The chance that a right prediction is farther off is 1 in 16,000.
+  // A correct prediction exceeds four standard deviations with a probability of 1 in 16,000.
   expect(Math.abs(stale - expected), `${stale} stale, ${expected.toFixed(1)} expected`).toBeLessThan(
     4 * Math.sqrt(variance),
   );
-  // A write reaches more than w replicas in time, so fewer reads miss it than if it did not.
+  // Writes keep propagating beyond w replicas, so fewer reads miss them than with fixed quorums.
   const { reads, stale: missed } = measureStaleness(history, { maxKeys: 0 }) as {
     reads: number;
     stale: number;

@@ -6,7 +6,7 @@ import { drawPlan } from '../../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
 import { leaderless } from '../../../../targets/reference/leaderless/target.js';
 
-test('a replica reveals each write that it stores, and reports at the end what it revealed last', async () => {
+test('a replica records each stored write as ground truth, and its final state matches the last record', async () => {
   const plan = drawPlan(
     {
       ...defaultSettings,
@@ -16,20 +16,21 @@ test('a replica reveals each write that it stores, and reports at the end what i
     },
     builtIn,
   );
-  const { events, groundTruth: revealed } = await simulate(plan, leaderless);
+  const { events, groundTruth } = await simulate(plan, leaderless);
   const { operations } = pair(events);
-  const looks = operations.filter(({ f, type }) => f === 'inspect' && type === 'ok');
-  expect(looks).toHaveLength(5);
-  for (const look of looks) {
-    const said = Object.entries(look.output as Record<string, { value: unknown }>);
-    for (const [key, { value }] of said) {
-      const heard = revealed.filter(
-        ({ node, at, ...one }) => node === look.node && one.key === key && at < look.completedAt,
+  const inspections = operations.filter(({ f, type }) => f === 'inspect' && type === 'ok');
+  expect(inspections).toHaveLength(5);
+  for (const inspection of inspections) {
+    const reported = Object.entries(inspection.output as Record<string, { value: unknown }>);
+    for (const [key, { value }] of reported) {
+      const recorded = groundTruth.filter(
+        ({ node, at, ...event }) =>
+          node === inspection.node && event.key === key && at < inspection.completedAt,
       );
-      expect(heard.at(-1)?.holds, `${look.node} ${key}`).toBe(value);
+      expect(recorded.at(-1)?.holds, `${inspection.node} ${key}`).toBe(value);
     }
   }
-  expect(new Set(revealed.map(({ node, life }) => `${node} ${life}`)).size).toBeGreaterThan(5);
+  expect(new Set(groundTruth.map(({ node, life }) => `${node} ${life}`)).size).toBeGreaterThan(5);
 });
 
 test('an acknowledged write has reached w replicas', async () => {
@@ -37,11 +38,13 @@ test('an acknowledged write has reached w replicas', async () => {
     { ...defaultSettings, faults: ['partition'], seed: 'reached', timeLimitMs: 2_000 },
     builtIn,
   );
-  const { events, groundTruth: revealed } = await simulate(plan, leaderless);
+  const { events, groundTruth } = await simulate(plan, leaderless);
   const writes = pair(events).operations.filter(({ f, type }) => f === 'write' && type === 'ok');
   expect(writes.length).toBeGreaterThan(50);
   for (const { key, input, completedAt } of writes) {
-    const reached = revealed.filter((one) => one.key === key && one.value === input && one.at < completedAt);
+    const reached = groundTruth.filter(
+      (event) => event.key === key && event.value === input && event.at < completedAt,
+    );
     expect(new Set(reached.map(({ node }) => node)).size).toBeGreaterThanOrEqual(3);
   }
 });

@@ -16,21 +16,21 @@ const settings: RunSettings = {
   rate: 400,
 };
 
-const BUDGET = 60;
+const SEED_BUDGET = 60;
 
-/** Number of seeds of a store without a bug, for each of its options. */
+/** Number of seeds to run without a bug for each set of options. */
 const SEEDS = 20;
 
-describe('every planted bug breaks a promise within the budget of seeds, with an anomaly that it must cause', () => {
+describe('each planted bug causes one of its expected anomalies within the seed budget', () => {
   test.each(bugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) => {
     const { workload = settings.workload, options = {} } = bug;
     const workloadOptions = workload === settings.workload ? settings.workloadOptions : {};
-    return expectFound(bug, { ...settings, workload, workloadOptions, options }, BUDGET);
+    return expectFound(bug, { ...settings, workload, workloadOptions, options }, SEED_BUDGET);
   });
 });
 
 test.each([{}, { topology: 'ring' }, { topology: 'star' }, { topology: 'tree', delivery: 'arrival' }])(
-  'without a bug no promise is broken with the options %j',
+  'without a bug, all claims hold with the options %j',
   async (options) => {
     for (const keys of [5, 200]) {
       for await (const { seed, verdict } of checkedSeeds(

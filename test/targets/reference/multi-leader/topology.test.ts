@@ -1,16 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import type { MultiLeaderOptions } from '../../../../targets/reference/multi-leader/options.js';
-import { forwards, neighborsOf, receiversOf } from '../../../../targets/reference/multi-leader/topology.js';
+import {
+  isForwarding,
+  neighborsOf,
+  receiversOf,
+} from '../../../../targets/reference/multi-leader/topology.js';
 
 type Topology = MultiLeaderOptions['topology'];
 
 const topologies = ['all-to-all', 'ring', 'star', 'tree'] as const satisfies readonly Topology[];
 
-/** Returns the nodes that a write of a node reaches, if each node sends on what it gets. */
+/** Returns the nodes that a write of a node reaches, if each node forwards what it receives. */
 function reached(from: string, members: readonly string[], topology: Topology): Set<string> {
   const seen = new Set([from]);
   for (const node of seen) {
-    if (node !== from && !forwards(topology)) continue;
+    if (node !== from && !isForwarding(topology)) continue;
     for (const next of neighborsOf(node, members, topology)) seen.add(next);
   }
   return seen;
@@ -23,7 +27,7 @@ describe.each(topologies)('%s', (topology) => {
   });
 });
 
-test('each topology has its own neighbours', () => {
+test('the topology determines the neighbors', () => {
   const members = ['a', 'b', 'c', 'd', 'e'];
   const of = (node: string): unknown[] =>
     topologies.map((topology) => neighborsOf(node, members, topology).join(''));
@@ -33,7 +37,7 @@ test('each topology has its own neighbours', () => {
   expect(neighborsOf('stranger', members, 'star')).toEqual([]);
 });
 
-test('followers get writes from their own leader, and send none', () => {
+test('followers receive writes only from their leader, and send none', () => {
   const sentBy = (nodes: readonly string[]): string[] =>
     nodes.map((id) => receiversOf({ id, nodes }, nodes, { topology: 'all-to-all', followers: 2 }).join(' '));
   expect(sentBy(['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual(['n4 n2 n3', '', '', 'n1 n5', '']);

@@ -1,29 +1,31 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Edit, edited, transformedLists } from '../../../../targets/reference/parts/text-edits.js';
+import { type Edit, applyEdits, transform } from '../../../../targets/reference/parts/text-edits.js';
 
-/** Returns edits that make sense one after the other, beginning with a text of three letters. */
+/** Generates a valid sequence of edits to a text of three characters. */
 const editsBy = (by: string): fc.Arbitrary<readonly Edit[]> =>
   fc
-    .array(fc.record({ place: fc.nat({ max: 99 }), letter: fc.option(fc.constantFrom('x', 'y')) }), {
+    .array(fc.record({ offset: fc.nat({ max: 99 }), letter: fc.option(fc.constantFrom('x', 'y')) }), {
       maxLength: 5,
     })
     .map((drafts) => {
       let length = 3;
-      return drafts.flatMap(({ place, letter }): Edit[] => {
+      return drafts.flatMap(({ offset, letter }): Edit[] => {
         if (letter === null && length === 0) return [];
-        const at = place % (letter === null ? length : length + 1);
+        const at = offset % (letter === null ? length : length + 1);
         length += letter === null ? -1 : 1;
         return [letter === null ? { at } : { at, letter, by }];
       });
     });
 
-test('whoever comes first, two lists of edits lead to the same text', () => {
+test('two concurrent lists of edits produce the same text in either order (TP1)', () => {
   fc.assert(
     fc.property(editsBy('a'), editsBy('b'), (ours, theirs) => {
-      const [ourLater, theirLater] = transformedLists(ours, theirs);
+      const [ourLater, theirLater] = transform(ours, theirs);
       const text = 'abc';
-      expect(edited(edited(text, theirs), ourLater)).toBe(edited(edited(text, ours), theirLater));
+      expect(applyEdits(applyEdits(text, theirs), ourLater)).toBe(
+        applyEdits(applyEdits(text, ours), theirLater),
+      );
     }),
     { numRuns: 5_000 },
   );

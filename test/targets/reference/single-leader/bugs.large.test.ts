@@ -3,7 +3,7 @@ import { defaultSettings, type RunSettings } from '../../../../src/run/settings.
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
 import { expectFound } from '../../expect-found.js';
 
-/** Harder settings than the default ones: more operations, and faults in quick succession. */
+/** More stressful than the defaults: more operations, and faults in quick succession. */
 const settings: RunSettings = {
   ...defaultSettings,
   target: 'single-leader',
@@ -14,8 +14,8 @@ const settings: RunSettings = {
   faultIntervalMs: 600,
 };
 
-/** Settings under which a bug is found soon. */
-const over: Readonly<Record<string, Partial<RunSettings>>> = {
+/** Settings under which a bug is found quickly. */
+const overrides: Readonly<Record<string, Partial<RunSettings>>> = {
   'ignore-disk-error': { faults: ['disk-error', 'kill'] },
   'campaign-once': { faults: ['partition', 'minority'] },
   'commit-before-leader-fsync': { faults: ['kill'], rate: 800 },
@@ -33,20 +33,20 @@ const over: Readonly<Record<string, Partial<RunSettings>>> = {
   },
 };
 
-/** Bugs that take hundreds of seeds, which `npm run bench -- bugs` searches. Others have their own tests. */
-const elsewhere = new Set(['vote-twice', 'forget-vote', 'skip-consistency-check']);
+/** Bugs that need hundreds of seeds, and are left to `npm run bench -- bugs`. The other excluded ones have separate tests. */
+const rareBugs = new Set(['vote-twice', 'forget-vote', 'skip-consistency-check']);
 const planted = bugs.filter(
   ({ name, options = {}, faults = [] }) =>
-    !elsewhere.has(name) &&
+    !rareBugs.has(name) &&
     !('topology' in options) &&
     !('partitions' in options) &&
     !faults.includes('members'),
 );
 
-const BUDGET = 120;
+const SEED_BUDGET = 120;
 
-describe('every planted bug breaks a promise within the budget of seeds, with an anomaly that it must cause', () => {
+describe('each planted bug causes one of its expected anomalies within the seed budget', () => {
   test.each(planted.map((bug) => [bug.name, bug] as const))('%s', { timeout: 120_000 }, (name, bug) =>
-    expectFound(bug, { ...settings, ...over[name] }, BUDGET),
+    expectFound(bug, { ...settings, ...overrides[name] }, SEED_BUDGET),
   );
 });

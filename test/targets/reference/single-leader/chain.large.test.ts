@@ -17,27 +17,27 @@ const settings: RunSettings = {
   rate: 200,
 };
 
-test('a chain whose tail answers reads is linearizable under all faults', async () => {
+test('a chain whose tail serves reads is linearizable under all faults', async () => {
   for await (const { seed, verdict } of checkedSeeds(settings, 60)) {
     expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
     expect(verdict.results.some(({ guarantee }) => guarantee === 'linearizability')).toBe(true);
   }
 });
 
-const ofChains = bugs.filter(({ options }) => options?.['topology'] === 'chain');
+const chainBugs = bugs.filter(({ options }) => options?.['topology'] === 'chain');
 
-/** Faults that reveal a bug soon: tails of chains that are cut off, or come back. */
+/** Faults that trigger each bug quickly, by isolating or restarting the tail. */
 const faultsFor: Readonly<Record<string, readonly string[]>> = {
   'ack-before-tail': ['slow-link'],
   'evict-during-lease': ['partition'],
   'tail-joins-behind': ['kill', 'pause', 'disk-full'],
 };
-const BUDGET = 250;
+const SEED_BUDGET = 250;
 
-describe('bugs in chains are found within the budget of seeds', () => {
-  test.each(ofChains.map((bug) => [bug.name, bug] as const))('%s', (name, bug) => {
+describe('bugs in chains are found within the seed budget', () => {
+  test.each(chainBugs.map((bug) => [bug.name, bug] as const))('%s', (name, bug) => {
     const faults = faultsFor[name] ?? settings.faults;
-    // The bug's own options are defaults.
-    return expectFound(bug, { ...settings, options: {}, faults, faultIntervalMs: 500 }, BUDGET);
+    // The bug supplies the options that it needs.
+    return expectFound(bug, { ...settings, options: {}, faults, faultIntervalMs: 500 }, SEED_BUDGET);
   });
 });

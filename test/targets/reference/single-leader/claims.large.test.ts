@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
 import { claims } from '../../../../targets/reference/single-leader/claims.js';
-import { optionsFor } from '../../../../targets/reference/single-leader/options-schema.js';
+import { optionsFor } from '../../../../targets/reference/single-leader/options.js';
 
 const claimed = (given: object): readonly string[] =>
   claims(optionsFor(5).parse(given), 5).map(({ guarantee }) => guarantee);
 
 test.each([
   ['the defaults', {}, true],
-  ['members that a new leader changes at once', { firstChange: 'immediate' }, false],
+  ['immediate membership changes by a new leader', { firstChange: 'immediate' }, false],
   ['a lease', { leaderReads: 'lease' }, true],
   ['a lease as long as an election timeout', { leaderReads: 'lease', leaseMs: 300 }, true],
   ['a longer lease', { leaderReads: 'lease', leaseMs: 301 }, false],
   ['an election timeout shorter than a lease', { leaderReads: 'lease', electionTimeoutMs: 100 }, false],
   ['a lease by the wall clock', { leaderReads: 'lease', leaseClock: 'wall' }, false],
-  ['reads of what the leader has', { leaderReads: 'local' }, false],
-  ['reads anywhere', { reads: 'any' }, false],
+  ['local reads on the leader', { leaderReads: 'local' }, false],
+  ['reads on any node', { reads: 'any' }, false],
   ['asynchronous replication', { acks: 1, votes: 'majority' }, false],
 ])('linearizability with %s', (_name, given, expected) => {
   expect(claimed(given).includes('linearizability')).toBe(expected);
@@ -22,33 +22,33 @@ test.each([
 
 test.each([
   ['the defaults', {}, true],
-  ['reads anywhere', { reads: 'any' }, true],
+  ['reads on any node', { reads: 'any' }, true],
   ['parallel apply, and reads at the leader', { apply: 'parallel' }, true],
-  ['parallel apply, and reads anywhere', { apply: 'parallel', reads: 'any' }, false],
+  ['parallel apply, and reads on any node', { apply: 'parallel', reads: 'any' }, false],
   ['parallel apply, and tokens', { apply: 'parallel', reads: 'token' }, false],
   ['parallel apply in commit order', { apply: 'commit-order', reads: 'any' }, true],
 ])('consistent prefix with %s', (_name, given, expected) => {
   expect(claimed(given).includes('consistent-prefix')).toBe(expected);
 });
 
-test('with parallel apply a token keeps guarantees about single keys, and the tail of a chain none', () => {
+test('with parallel apply, tokens give only per-key guarantees, and tail reads are not linearizable', () => {
   expect(claimed({ reads: 'token' })).toContain('sequential-consistency');
-  const kept = claimed({ reads: 'token', apply: 'parallel' });
-  expect(kept).toEqual(expect.arrayContaining(['read-your-writes', 'monotonic-reads']));
-  expect(kept).not.toEqual(expect.arrayContaining(['causal-consistency']));
-  expect(claimed({ reads: 'token', apply: 'parallel', dependencies: 'tracked' })).toEqual(kept);
-  const atTheEnd = { topology: 'chain', reads: 'tail' };
-  expect(claimed(atTheEnd)).toContain('linearizability');
-  expect(claimed({ ...atTheEnd, apply: 'commit-order' })).not.toContain('linearizability');
+  const guarantees = claimed({ reads: 'token', apply: 'parallel' });
+  expect(guarantees).toEqual(expect.arrayContaining(['read-your-writes', 'monotonic-reads']));
+  expect(guarantees).not.toEqual(expect.arrayContaining(['causal-consistency']));
+  expect(claimed({ reads: 'token', apply: 'parallel', dependencies: 'tracked' })).toEqual(guarantees);
+  const tailReads = { topology: 'chain', reads: 'tail' };
+  expect(claimed(tailReads)).toContain('linearizability');
+  expect(claimed({ ...tailReads, apply: 'commit-order' })).not.toContain('linearizability');
 });
 
 test.each([
   ['the defaults', {}, true],
   ['manual failover', { failover: 'manual' }, false],
-  ['followers that do not say who leads', { followers: 'reject' }, false],
+  ['followers that do not redirect', { followers: 'reject' }, false],
   ['no fencing', { fencing: 'none' }, false],
   ['a lag that heartbeats can prove', { reads: 'fresh', maxLagMs: 300 }, true],
-  ['a lag that they cannot', { reads: 'fresh', maxLagMs: 299 }, false],
+  ['a lag that heartbeats cannot prove', { reads: 'fresh', maxLagMs: 299 }, false],
 ])('liveness with %s', (_name, given, expected) => {
   expect(claimed(given).includes('liveness')).toBe(expected);
 });

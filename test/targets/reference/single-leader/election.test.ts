@@ -14,7 +14,7 @@ async function run(script: Script, given: Record<string, string>) {
   return pair(events);
 }
 
-test('an election ordered by an operator waits for the lease of a leader that is cut off', async () => {
+test('a forced election waits for the lease of a partitioned leader', async () => {
   const history = await run(
     {
       clients: [
@@ -34,7 +34,7 @@ test('an election ordered by an operator waits for the lease of a leader that is
     maxAnomalies: 1,
   });
   expect(results.find(({ guarantee }) => guarantee === 'linearizability')?.holds).toBe(true);
-  const ended = history.operations.map(({ f, input, type }) => `${f} ${JSON.stringify(input)} ${type}`);
-  expect(ended).toContain('write 2 fail');
-  expect(ended).toContain('write 3 ok');
+  const outcomes = history.operations.map(({ f, input, type }) => `${f} ${JSON.stringify(input)} ${type}`);
+  expect(outcomes).toContain('write 2 fail');
+  expect(outcomes).toContain('write 3 ok');
 });

@@ -6,46 +6,45 @@ import { simulate } from '../../../../src/run/controller/simulate.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { planOf } from '../../../../src/search/experiment/script.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
-import { optionsFor } from '../../../../targets/reference/single-leader/options-schema.js';
 import {
-  copiesNeeded,
-  holdersNeeded,
-  type SingleLeaderOptions,
-  votesNeeded,
-  whyFixed,
-} from '../../../../targets/reference/single-leader/options.js';
+  electionQuorum,
+  fixedMembershipReason,
+  readQuorum,
+  writeQuorum,
+} from '../../../../targets/reference/single-leader/membership.js';
+import { optionsFor, type SingleLeaderOptions } from '../../../../targets/reference/single-leader/options.js';
 import { singleLeader } from '../../../../targets/reference/single-leader/target.js';
 import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
 
 const NODES = [1, 2, 3, 4, 5, 6, 7];
 
-/** Returns all options on `n` nodes with which the members can change and acknowledged writes must last. */
+/** Returns all options on `n` nodes with which the members can change and acknowledged writes must be durable. */
 function changeable(n: number): SingleLeaderOptions[] {
   return NODES.slice(0, n)
     .map((acks) => optionsFor(n).parse({ acks }))
-    .filter((options) => whyFixed(options, n) === undefined);
+    .filter((options) => fixedMembershipReason(options, n) === undefined);
 }
 
-describe('quorums overlap, within one configuration and between two successive ones', () => {
+describe('quorums intersect within a configuration and between consecutive configurations', () => {
   test.each(NODES)('of up to %i nodes', (n) => {
     const all = changeable(n);
     expect(all.length).toBeGreaterThan(0);
     for (const options of all) {
       for (let m = 1; m <= n; m++) {
         for (const next of [m, m + 1].filter((count) => count <= n)) {
-          const [copies, votes, holders] = [copiesNeeded, votesNeeded, holdersNeeded].map((needed) => [
+          const [writes, votes, reads] = [writeQuorum, electionQuorum, readQuorum].map((needed) => [
             needed(options, m, n),
             needed(options, next, n),
           ]) as [number[], number[], number[]];
-          const meet = (some: number[], others: number[]): void => {
-            expect((some[0] as number) + (others[1] as number)).toBeGreaterThan(next);
-            expect((some[1] as number) + (others[0] as number)).toBeGreaterThan(next);
+          const expectIntersection = (a: number[], b: number[]): void => {
+            expect((a[0] as number) + (b[1] as number)).toBeGreaterThan(next);
+            expect((a[1] as number) + (b[0] as number)).toBeGreaterThan(next);
           };
-          meet(votes, votes);
-          meet(copies, votes);
-          meet(holders, votes);
-          expect(Math.max(copies[0] as number, votes[0] as number, holders[0] as number)).toBeLessThanOrEqual(
+          expectIntersection(votes, votes);
+          expectIntersection(writes, votes);
+          expectIntersection(reads, votes);
+          expect(Math.max(writes[0] as number, votes[0] as number, reads[0] as number)).toBeLessThanOrEqual(
             m,
           );
         }
@@ -55,15 +54,15 @@ describe('quorums overlap, within one configuration and between two successive o
 });
 
 test.each([
-  [{ topology: 'chain' }, 'a chain has the members'],
+  [{ topology: 'chain' }, 'a chain has a fixed membership'],
   [{ candidate: 'any' }, 'candidate=any'],
   [{ acks: 1 }, 'acks=1'],
   [{ acks: 1, votes: 'majority' }, undefined],
   [{}, undefined],
-])('whether members can change with %o: %s', (given, why) => {
-  const answer = whyFixed(optionsFor(5).parse(given), 5);
-  if (why === undefined) expect(answer).toBeUndefined();
-  else expect(answer).toContain(why);
+])('whether members can change with %o: %s', (given, expected) => {
+  const reason = fixedMembershipReason(optionsFor(5).parse(given), 5);
+  if (expected === undefined) expect(reason).toBeUndefined();
+  else expect(reason).toContain(expected);
 });
 
 const settings: RunSettings = {
@@ -76,7 +75,7 @@ const settings: RunSettings = {
   faultIntervalMs: 500,
 };
 
-test('promises are kept while nodes are added and removed, and in the end all are members', async () => {
+test('claims hold while nodes are added and removed, and all nodes converge', async () => {
   for await (const { seed, verdict } of checkedSeeds({ ...settings, options: { spares: 2 } }, 15)) {
     expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
     const convergence = verdict.results.find(({ guarantee }) => guarantee === 'convergence');
@@ -85,7 +84,7 @@ test('promises are kept while nodes are added and removed, and in the end all ar
 });
 
 /**
- * The schedule of the bug of 2015. n1 leads n1 to n4 and adds n5, which only these two know. n2 is elected by n2, n3
+ * The schedule of Raft's 2015 membership bug. n1 leads n1 to n4 and adds n5, which only these two know. n2 is elected by n2, n3
  * and n4, and removes n1, which only n2 and n3 know. Then n1 is elected by n1, n4 and n5.
  */
 const twoLeadersChangeMembers: Script = {
@@ -115,22 +114,22 @@ describe('a leader that changes members before an entry of its own term is commi
     expect(kinds).toContain('lost-write');
   });
 
-  test('waits, and nothing is lost', async () => {
+  test('waits by default, so nothing is lost', async () => {
     const { verdict } = await checkScript(twoLeadersChangeMembers, 'current-term');
     expect(verdict.results.filter(({ holds }) => holds === false)).toEqual([]);
   });
 });
 
-const BUDGET = 120;
-const ofMembers = bugs.filter(({ faults }) => faults?.includes('members'));
+const SEED_BUDGET = 120;
+const membershipBugs = bugs.filter(({ faults }) => faults?.includes('members'));
 
-describe('bugs in changes of members are found within the budget of seeds', () => {
-  test.each(ofMembers.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) =>
-    expectFound(bug, { ...settings, seed: 'p' }, BUDGET),
+describe('membership bugs are found within the seed budget', () => {
+  test.each(membershipBugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) =>
+    expectFound(bug, { ...settings, seed: 'p' }, SEED_BUDGET),
   );
 });
 
-test('a run marks that a leader removed itself and that a new node needed a snapshot', async () => {
+test('probes report that a leader removed itself and that a learner needed a snapshot', async () => {
   const script: Script = {
     clients: [Array.from({ length: 40 }, (_, index) => write(600 + 20 * index, 'n1', 'x', index + 1))],
     faults: [setMembers(1_500, 2_500, ['n2', 'n3', 'n5'])],
@@ -139,6 +138,6 @@ test('a run marks that a leader removed itself and that a new node needed a snap
   const options = optionsFor(5).parse({ spares: 1, snapshotEvery: 4, retain: 2 });
   const plan = planOf(script, { id: 'x', target: 'single-leader', workload: 'register', nodes: 5, options });
   const { probes } = await simulate(plan, singleLeader);
-  expect(probes['a leader removes itself']).toBeGreaterThan(0);
-  expect(probes['a learner needs a snapshot']).toBeGreaterThan(0);
+  expect(probes['leader removed itself']).toBeGreaterThan(0);
+  expect(probes['learner needed a snapshot']).toBeGreaterThan(0);
 });

@@ -5,15 +5,15 @@ import { builtIn } from '../../../../src/cli/builtins.js';
 import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
 import { defaultSettings, type RunSettings } from '../../../../src/run/settings.js';
 import { defaultFaults } from '../../../../src/run/supported-faults.js';
-import { optionsFor } from '../../../../targets/reference/single-leader/options-schema.js';
-import { ParallelApply } from '../../../../targets/reference/single-leader/parallel-apply.js';
-import type { Change } from '../../../../targets/reference/single-leader/payload.js';
+import { ParallelApply } from '../../../../targets/reference/single-leader/applier.js';
+import type { Change } from '../../../../targets/reference/single-leader/log.js';
+import { optionsFor } from '../../../../targets/reference/single-leader/options.js';
 import { Store } from '../../../../targets/reference/single-leader/store.js';
 import { checkedSeeds } from '../../../run/checked-seeds.js';
 
 type Apply = 'commit-order' | 'parallel';
 
-/** Returns the workers of a follower. Each finishes when the test says so, by the index of its entry, from 1. */
+/** Returns the workers of a follower. `done(index)` completes the entry at that index. */
 function workersOf(apply: Apply, entries: readonly (readonly string[])[]) {
   const work: (() => void)[] = [];
   const host: Host = {
@@ -32,43 +32,49 @@ function workersOf(apply: Apply, entries: readonly (readonly string[])[]) {
   };
   const options = optionsFor(1).parse({ apply });
   const store = new Store(host, options);
-  const workers = new ParallelApply(host, options, new Set(), store, () => {});
-  for (const [place, keys] of entries.entries()) {
-    const at = place + 1;
-    const changes: Change[] = keys.map((key) => ({ key, row: at }));
-    workers.give({ term: 1, at, payload: { kind: 'rows', changes } }, changes);
+  const workers = new ParallelApply({ host, options, bugs: new Set() }, store, () => {});
+  for (const [i, keys] of entries.entries()) {
+    const index = i + 1;
+    const changes: Change[] = keys.map((key) => ({ key, row: index }));
+    workers.submit({ term: 1, at: index, payload: { kind: 'rows', changes } }, changes);
   }
   return {
     workers,
     store,
-    done: (at: number) => work[at - 1]?.(),
+    done: (index: number) => work[index - 1]?.(),
     recovered: () => new Store(host, options),
   };
 }
 
-test('an entry is visible without an earlier one of another row, for which the store waits', () => {
+test('an entry becomes visible ahead of an earlier one for another row, but the store applies them in order', () => {
   const { workers, store, done } = workersOf('parallel', [['x'], ['y'], ['y']]);
   done(2);
-  expect([workers.shown.value('x'), workers.shown.value('y'), store.value('y')]).toEqual([null, 2, null]);
-  expect(workers.seenIn(['x'])).toEqual(store.applied);
-  expect(workers.seenIn(['x', 'y'])).toEqual({ term: 1, at: 2 });
+  expect([workers.visible.value('x'), workers.visible.value('y'), store.value('y')]).toEqual([null, 2, null]);
+  expect(workers.positionOf(['x'])).toEqual(store.applied);
+  expect(workers.positionOf(['x', 'y'])).toEqual({ term: 1, at: 2 });
   done(1);
-  expect([workers.shown.value('x'), store.value('y'), store.applied.at, workers.last]).toEqual([1, 2, 2, 3]);
+  expect([workers.visible.value('x'), store.value('y'), store.applied.at, workers.lastIndex]).toEqual([
+    1, 2, 2, 3,
+  ]);
 });
 
-test('a new leader applies everything at once, and entries that are rolled back are never applied', () => {
+test('a new leader applies all pending entries, and entries that are rolled back are never applied', () => {
   const leading = workersOf('parallel', [['x'], ['y']]);
   leading.done(2);
-  leading.workers.finish();
+  leading.workers.drain();
   leading.done(1);
   expect(leading.store.all()).toMatchObject({ x: { value: 1 }, y: { value: 2 } });
   expect(leading.store.applied.at).toBe(2);
 
   const back = workersOf('parallel', [['x'], ['y']]);
   back.done(2);
-  back.workers.forget();
+  back.workers.cancel();
   back.done(1);
-  expect([back.workers.shown.value('y'), back.store.applied.at, back.workers.last]).toEqual([null, 0, 0]);
+  expect([back.workers.visible.value('y'), back.store.applied.at, back.workers.lastIndex]).toEqual([
+    null,
+    0,
+    0,
+  ]);
 });
 
 test('visible entries depend on the finished workers, and a crash leaves a prefix of the log', () => {
@@ -78,7 +84,7 @@ test('visible entries depend on the finished workers, and a crash leaves a prefi
     fc.tuple(
       fc.constant(all),
       fc.shuffledSubarray(
-        all.map((_, place) => place + 1),
+        all.map((_, i) => i + 1),
         { minLength: 1 },
       ),
     ),
@@ -87,24 +93,24 @@ test('visible entries depend on the finished workers, and a crash leaves a prefi
     fc.property(fc.constantFrom<Apply>('commit-order', 'parallel'), withOrder, (apply, [all, order]) => {
       const { workers, store, done, recovered } = workersOf(apply, all);
       const isDone = new Set<number>();
-      const isShown = (at: number): boolean =>
-        isDone.has(at) &&
-        all.slice(0, at - 1).every((keys, place) => {
-          const isBefore = apply === 'commit-order' || keys.some((key) => all[at - 1]?.includes(key));
-          return !isBefore || isShown(place + 1);
+      const isVisible = (index: number): boolean =>
+        isDone.has(index) &&
+        all.slice(0, index - 1).every((keys, i) => {
+          const isBefore = apply === 'commit-order' || keys.some((key) => all[index - 1]?.includes(key));
+          return !isBefore || isVisible(i + 1);
         });
-      for (const at of order) {
-        done(at);
-        isDone.add(at);
-        const shown = all.map((_, place) => place + 1).filter(isShown);
-        const prefix = all.findIndex((_, place) => !isShown(place + 1));
+      for (const index of order) {
+        done(index);
+        isDone.add(index);
+        const visible = all.map((_, i) => i + 1).filter(isVisible);
+        const prefix = all.findIndex((_, i) => !isVisible(i + 1));
         expect(store.applied.at).toBe(prefix < 0 ? all.length : prefix);
-        for (const one of ['x', 'y', 'z']) {
-          const newest = (regions: readonly number[]) =>
-            regions.findLast((place) => all[place - 1]?.includes(one)) ?? null;
-          expect(workers.shown.value(one)).toBe(newest(shown));
-          expect(store.value(one)).toBe(newest(shown.filter((place) => place <= store.applied.at)));
-          expect(workers.given.value(one)).toBe(newest(all.map((_, place) => place + 1)));
+        for (const row of ['x', 'y', 'z']) {
+          const newest = (indexes: readonly number[]) =>
+            indexes.findLast((i) => all[i - 1]?.includes(row)) ?? null;
+          expect(workers.visible.value(row)).toBe(newest(visible));
+          expect(store.value(row)).toBe(newest(visible.filter((i) => i <= store.applied.at)));
+          expect(workers.submitted.value(row)).toBe(newest(all.map((_, i) => i + 1)));
         }
       }
       expect(recovered().all()).toEqual(store.all());
@@ -124,7 +130,7 @@ const settings: RunSettings = {
   faultIntervalMs: 500,
 };
 
-describe('promises of followers with parallel apply are kept', () => {
+describe('claims hold with parallel apply', () => {
   test.each([
     ['reads at the leader', { apply: 'parallel' }, 'linearizability'],
     ['tokens', { apply: 'parallel', reads: 'token' }, 'monotonic-reads'],
@@ -138,8 +144,8 @@ describe('promises of followers with parallel apply are kept', () => {
     const all = { ...settings, options: { applyMs: 80, ...options } };
     for await (const { seed, verdict } of checkedSeeds(all, 8, { claimedOnly: true })) {
       expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
-      const kept = verdict.results.filter(({ claim }) => claim).map(({ guarantee }) => guarantee);
-      expect(kept).toContain(claimed);
+      const guarantees = verdict.results.filter(({ claim }) => claim).map(({ guarantee }) => guarantee);
+      expect(guarantees).toContain(claimed);
     }
   });
 });

@@ -25,7 +25,7 @@ const settings: RunSettings = {
   faultIntervalMs: 500,
 };
 
-test('each partition has its own leader and log, and an inspection of a node shows all of them', async () => {
+test('each partition has a separate leader and log, and inspecting a node returns all of them', async () => {
   const options = singleLeader.options(3).parse({ partitions: 3, placement: 'key' });
   const script = {
     clients: [
@@ -40,11 +40,11 @@ test('each partition has its own leader and log, and an inspection of a node sho
   const { events } = await simulate(planOf(script, context), singleLeader, {
     onLog: (node, _, text) => logs.push(`${node} ${text}`),
   });
-  const leads = logs.filter((line) => line.includes('leads in term 1'));
+  const leads = logs.filter((line) => line.includes('became leader in term 1'));
   expect(leads.sort()).toEqual([
-    'n1 partition 0: leads in term 1',
-    'n2 partition 1: leads in term 1',
-    'n3 partition 2: leads in term 1',
+    'n1 partition 0: became leader in term 1',
+    'n2 partition 1: became leader in term 1',
+    'n3 partition 2: became leader in term 1',
   ]);
   const results = events.filter(({ type, final }) => type === 'ok' && !final).map(({ value }) => value);
   expect(results).toEqual([1, 2, { k1: 1, k3: 2, k4: null }, 2]);
@@ -60,7 +60,7 @@ test('reports show the metrics of each partition separately: its leader, and its
   const options = singleLeader.options(3).parse({ partitions: 2, placement: 'key' });
   const script = {
     clients: [[write(500, 'n1', 'k1', 1), write(520, 'n1', 'k2', 2), write(540, 'n1', 'k3', 3)]],
-    // A leader that is cut off is deposed, and learns this when it hears from the other.
+    // The partitioned leader is deposed, and finds out when the partition heals.
     faults: [partition(1_000, 2_500, ['n1'], ['n2', 'n3'])],
     untilMs: 4_000,
   };
@@ -85,11 +85,11 @@ test('reports show the metrics of each partition separately: its leader, and its
   );
   const behind = behindByPositions(metrics);
   for (const node of ['n1', 'n2', 'n3']) {
-    expect(behind.findLast((one) => one.node === node)).toMatchObject({ count: 0 });
+    expect(behind.findLast((sample) => sample.node === node)).toMatchObject({ count: 0 });
   }
 });
 
-describe('promises about single keys are kept with several partitions', () => {
+describe('per-key claims hold with several partitions', () => {
   test.each([
     ['reads at the leaders', {}, 'linearizability'],
     ['a token for each partition', { reads: 'token' }, 'monotonic-reads'],
@@ -98,20 +98,20 @@ describe('promises about single keys are kept with several partitions', () => {
     const all = { ...settings, options: { partitions: 2, placement: 'key', ...options } };
     for await (const { seed, verdict } of checkedSeeds(all, 8, { claimedOnly: true })) {
       expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
-      const kept = verdict.results.filter(({ claim }) => claim).map(({ guarantee }) => guarantee);
-      expect(kept).toContain(claimed);
-      expect(kept).not.toContain('consistent-prefix');
+      const guarantees = verdict.results.filter(({ claim }) => claim).map(({ guarantee }) => guarantee);
+      expect(guarantees).toContain(claimed);
+      expect(guarantees).not.toContain('consistent-prefix');
     }
   });
 });
 
-/** Faults that reveal a bug soon: followers that lag, or lag so far that they need a snapshot. */
+/** Faults that trigger these bugs quickly, by making followers lag or need a snapshot. */
 const faults = ['partition', 'kill'];
-const BUDGET = 100;
-const ofPartitions = bugs.filter(({ options }) => options?.['partitions'] !== undefined);
+const SEED_BUDGET = 100;
+const partitionBugs = bugs.filter(({ options }) => options?.['partitions'] !== undefined);
 
-describe('bugs in partitions are found within the budget of seeds', () => {
-  test.each(ofPartitions.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) =>
-    expectFound(bug, { ...settings, faults }, BUDGET),
+describe('bugs in partitions are found within the seed budget', () => {
+  test.each(partitionBugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) =>
+    expectFound(bug, { ...settings, faults }, SEED_BUDGET),
   );
 });

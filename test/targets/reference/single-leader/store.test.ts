@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../../src/api/host.js';
 import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
-import { damagedForm, Store } from '../../../../targets/reference/single-leader/store.js';
+import { corrupted, Store } from '../../../../targets/reference/single-leader/store.js';
 
-/** Returns a store on a disk whose syncs end at once, or never. */
+/** Returns a store on a disk whose fsyncs complete either immediately or never. */
 function opened(appliedIndex: 'atomic' | 'separate', syncs = true) {
   const disk = new SimulatedDisk((done) => {
     if (syncs) done();
@@ -12,9 +12,10 @@ function opened(appliedIndex: 'atomic' | 'separate', syncs = true) {
   return { disk, open: () => new Store(host, { appliedIndex, upgraded: 0 }) };
 }
 
-const put = (store: Store, at: number, row: number) => store.apply({ term: 1, at }, [{ key: 'x', row }]);
+const put = (store: Store, index: number, row: number) =>
+  store.apply({ term: 1, at: index, payload: { kind: 'no-op' } }, [{ key: 'x', row }]);
 
-describe.each(['atomic', 'separate'] as const)('position %s', (appliedIndex) => {
+describe.each(['atomic', 'separate'] as const)('appliedIndex=%s', (appliedIndex) => {
   test('recovers what it had applied', () => {
     const { open } = opened(appliedIndex);
     const store = open();
@@ -26,20 +27,20 @@ describe.each(['atomic', 'separate'] as const)('position %s', (appliedIndex) => 
     expect(again.snapshot.position).toEqual({ term: 1, at: 1 });
   });
 
-  test('goes back to its snapshot permanently', () => {
+  test('rolls back to its snapshot durably', () => {
     const { open } = opened(appliedIndex);
     const store = open();
     put(store, 1, 10);
     store.takeSnapshot([{ term: 1, at: 1 }], () => {});
     put(store, 2, 20);
-    store.rollBack();
-    for (const one of [store, open()]) {
-      expect([one.applied, one.value('x')]).toEqual([{ term: 1, at: 1 }, 10]);
+    store.restore();
+    for (const copy of [store, open()]) {
+      expect([copy.applied, copy.value('x')]).toEqual([{ term: 1, at: 1 }, 10]);
     }
   });
 });
 
-test('a position that is stored after the data is behind them after a crash; one stored with them is not', () => {
+test('after a crash, a separately stored index can lag the data, but an atomic one cannot', () => {
   const after = (appliedIndex: 'atomic' | 'separate') => {
     const { disk, open } = opened(appliedIndex, false);
     put(open(), 1, 10);
@@ -60,6 +61,6 @@ test.each([
   ],
   [[], []],
   [null, null],
-])('a damaged %j is %j, which models of such values accept', (value, damaged) => {
-  expect(damagedForm(value)).toEqual(damaged);
+])('corrupting %j yields %j, which has the same type', (value, expected) => {
+  expect(corrupted(value)).toEqual(expected);
 });

@@ -14,13 +14,13 @@ const settings: RunSettings = {
   timeLimitMs: 3_000,
 };
 
-describe('every planted bug breaks a promise', () => {
+describe('each planted bug violates a claim', () => {
   test.each(bugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) =>
     expectFound(bug, settings, 20),
   );
 });
 
-test('without a bug no promise is broken', async () => {
+test('without a bug, all claims hold', async () => {
   for await (const { seed, verdict } of checkedSeeds(settings, 30, { claimedOnly: true })) {
     expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
   }

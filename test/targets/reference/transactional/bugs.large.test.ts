@@ -14,15 +14,15 @@ const settings: RunSettings = {
   timeLimitMs: 3_000,
 };
 
-const BUDGET = 60;
+const SEED_BUDGET = 60;
 
-/** Number of seeds of a store without a bug, for each of its options. */
+/** Number of seeds to run without a bug for each set of options. */
 const SEEDS = 10;
 
-describe('every planted bug breaks a promise within the budget of seeds, with an anomaly that it must cause', () => {
+describe('each planted bug causes one of its expected anomalies within the seed budget', () => {
   test.each(bugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) => {
     const { workload = settings.workload, options = {} } = bug;
-    return expectFound(bug, { ...settings, workload, options }, BUDGET);
+    return expectFound(bug, { ...settings, workload, options }, SEED_BUDGET);
   });
 });
 
@@ -36,7 +36,7 @@ test.each([
   { reads: 'followers' },
   { partitions: 3 },
   { partitions: 2, conflicts: 'validation' },
-])('without a bug no promise is broken with the options %j', async (options) => {
+])('without a bug, all claims hold with the options %j', async (options) => {
   for await (const { seed, verdict } of checkedSeeds({ ...settings, options }, SEEDS, {
     claimedOnly: true,
   })) {
