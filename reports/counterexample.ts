@@ -1,6 +1,6 @@
 import { plainText } from '../src/base/sentence.js';
 import type { Conclusion } from '../src/search/campaign/conclude-campaign.js';
-import { momentsOf } from './diagram/scene.js';
+import { eventsOfAnomalies } from './diagram/scene.js';
 import { explainAnomaly } from './model/anomalies.js';
 import { planSteps } from './model/campaign.js';
 
@@ -8,7 +8,7 @@ import { planSteps } from './model/campaign.js';
 export const describeCounterexample: Conclusion['describe'] = async (plan, anomaly, withDetails) => {
   const steps = planSteps(plan);
   if (!anomaly) return { ...(steps && { steps }) };
-  const run = await withDetails((record) => momentsOf([anomaly], record));
+  const run = await withDetails((record) => eventsOfAnomalies([anomaly], record));
   const explanation = plainText(explainAnomaly(anomaly, run.history).sentence);
   return { ...(steps && { steps }), explanation, witness: { anomaly, run } };
 };

@@ -1,34 +1,45 @@
+// Renders a campaign as workflow commands, which GitHub Actions displays as annotations of the job.
+
 import type { CampaignRecord } from '../src/search/campaign/record.js';
-import { campaignVerdict, failuresByFrequency } from '../src/search/campaign/tally.js';
-import { campaignAnswer, failureTitle, keptOf, notSeenWords, toldFailure } from './model/campaign.js';
+import { campaignVerdict } from '../src/search/campaign/tally.js';
+import {
+  campaignSummary,
+  describeFailure,
+  describeUnseenFailures,
+  failuresWithRuns,
+  failureTitle,
+  reproduceCommands,
+} from './model/campaign.js';
+import { verdictLabel } from './model/verdict.js';
 
 /** Maximum number of annotations of one level that GitHub shows for a step. */
-const MAX_SHOWN = 10;
+const MAX_ANNOTATIONS = 10;
 
-/**
- * Returns a campaign's failures as workflow commands of GitHub Actions, one on each line, which GitHub shows beside the
- * job.
- */
+/** Returns one annotation per failure. Without failures, the verdict is annotated unless it is a clean pass. */
 export function githubAnnotations(record: CampaignRecord): string[] {
-  const { tally, saved: kept } = record;
-  const failures = failuresByFrequency(tally).slice(0, MAX_SHOWN);
-  const notSeen = notSeenWords(record).map((text) => `::notice title=splitbrain::${message(text)}`);
-  if (failures.length > 0) {
-    const told = failures.map((failure) => {
-      const lines = toldFailure(keptOf(failure, kept) ?? { failure, command: '' });
-      const level = failure.known ? 'notice' : 'error';
-      return `::${level} title=${property(failureTitle(failure))}::${message(lines.join('\n'))}`;
+  const annotations = failuresWithRuns(record)
+    .slice(0, MAX_ANNOTATIONS)
+    .map((saved) => {
+      const lines = [...describeFailure(saved), ...reproduceCommands(saved)];
+      return annotation(
+        saved.failure.known ? 'notice' : 'error',
+        failureTitle(saved.failure),
+        lines.join('\n'),
+      );
     });
-    return [...told, ...notSeen];
-  }
   const valid = campaignVerdict(record);
-  if (valid === true && !Object.values(tally.cells).some(({ unclaimedViolations: beside }) => beside))
-    return notSeen;
-  const level = valid === true ? 'notice' : valid === false ? 'error' : 'warning';
-  return [`::${level} title=splitbrain::${message(campaignAnswer(record))}`, ...notSeen];
+  const isClean =
+    valid === true && !Object.values(record.tally.cells).some((cell) => cell.unclaimedViolations);
+  if (annotations.length === 0 && !isClean) {
+    const level = { PASS: 'notice', FAIL: 'error', UNKNOWN: 'warning' }[verdictLabel(valid)];
+    annotations.push(annotation(level, 'splitbrain', campaignSummary(record)));
+  }
+  return [
+    ...annotations,
+    ...describeUnseenFailures(record).map((text) => annotation('notice', 'splitbrain', text)),
+  ];
 }
 
-const message = (text: string): string =>
-  text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-
-const property = (text: string): string => message(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+function annotation(level: string, title: string, message: string): string {
+  return `::${level} title=${title.replace(/[%\r\n:,]/g, encodeURIComponent)}::${message.replace(/[%\r\n]/g, encodeURIComponent)}`;
+}

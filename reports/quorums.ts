@@ -1,8 +1,8 @@
 import { pluralize } from '../src/base/format.js';
 import type { QuorumStatistics, Service } from '../src/search/experiment/measure-quorums.js';
-import { aboutManyRuns } from './html/base/document.js';
+import { summaryPage } from './html/base/document.js';
 import { html, type Markup } from './html/base/markup.js';
-import { terminalOf, type TerminalOptions } from './terminal/text.js';
+import { Terminal, type TerminalOptions } from './terminal/text.js';
 
 /** The column headings of a quorum comparison. */
 export const columns = [' w', ' r', 'writes ok', 'reads ok', 'write latency', 'read latency', 'stale reads'];
@@ -41,7 +41,7 @@ const padded = (cells: readonly string[]): string =>
 
 /** Returns the heading of the table. */
 export const quorumHeading = (options: TerminalOptions): string =>
-  terminalOf(options).palette.bold(`  ${padded(columns)}`);
+  new Terminal(options).palette.bold(`  ${padded(columns)}`);
 
 /** Returns a line of the table. */
 export const quorumLine = (statistics: QuorumStatistics): string => `  ${padded(cellsOf(statistics))}`;
@@ -112,10 +112,10 @@ function diagram(all: readonly QuorumStatistics[]): Markup {
  */
 export function renderQuorums({ seeds, command, statistics }: QuorumTable): string {
   const title = 'Quorum sizes compared';
-  return aboutManyRuns(
+  return summaryPage(
     title,
     html`<header class="verdict">
-        <p class="subject">Quorums</p>
+        <p class="context">Quorums</p>
         <h1><span>${title}</span></h1>
         <p>
           The same ${pluralize(seeds, 'plan')} ran with each w (write quorum) and r (read quorum). A read is

@@ -7,9 +7,9 @@ const html: Reporter = {
   name: 'html',
   summary: 'a self-contained page with diagrams and a timeline (index.html)',
   async onRun(_run, { write, withDetails }) {
-    const { picturedMoments } = await import('./diagram/scene.js');
+    const { diagramEvents } = await import('./diagram/scene.js');
     const { renderReport } = await import('./html/run/page.js');
-    write('index.html', renderReport(await withDetails(picturedMoments)));
+    write('index.html', renderReport(await withDetails(diagramEvents)));
   },
   async onCampaign(campaign, { write }) {
     const { renderCampaignPage } = await import('./html/campaign/page.js');

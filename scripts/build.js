@@ -1,8 +1,9 @@
-// Compiles the packages, the library and the command with tsc, bundles them, and builds the pages' own code
+// Compiles the packages, the library and the command with tsc, bundles them, and builds the browser apps
 // (reports/html/app, reports/serve/app).
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { build } from 'esbuild';
 import { bundle } from './bundle.js';
 
 const root = join(import.meta.dirname, '..');
@@ -13,18 +14,17 @@ for (const project of ['packages/porcupine-ts', 'tsconfig.build.json']) {
 
 await bundle(root);
 
-const page = join(root, 'reports', 'html', 'app');
-const store = join(root, 'reports', 'serve', 'app');
-if (existsSync(page)) {
-  const { build } = await import('esbuild');
+// Every report of a run embeds uPlot, so its script includes uPlot's license.
+const uplotLicense = readFileSync(join(root, 'node_modules', 'uplot', 'LICENSE'), 'utf8');
+const apps = [
+  { out: 'app', script: 'html/app/main.ts', style: 'html/style.css', notice: `/*! uPlot\n${uplotLicense}*/` },
+  { out: 'store', script: 'serve/app/main.ts', style: 'serve/app/style.css', notice: '' },
+];
+for (const { out, script, style, notice } of apps) {
   await build({
-    entryPoints: [
-      { in: join(page, 'main.ts'), out: 'app' },
-      { in: join(root, 'reports', 'html', 'style.css'), out: 'app' },
-      { in: join(store, 'main.ts'), out: 'store' },
-      { in: join(store, 'style.css'), out: 'store' },
-    ],
+    entryPoints: [script, style].map((path) => ({ in: join(root, 'reports', path), out })),
     outdir: join(root, 'dist', 'reports'),
+    banner: { js: notice },
     bundle: true,
     minify: true,
     format: 'iife',

@@ -16,6 +16,7 @@ const bundledPackages = [
   '@commander-js/extra-typings',
   'commander',
   'fast-check',
+  'get-east-asian-width',
   'picocolors',
   'porcupine-ts',
   'pure-rand',
@@ -68,7 +69,9 @@ export async function bundle(root) {
   for (const name of readdirSync(out)) if (!written.has(name)) rmSync(join(out, name));
   const licenseOf = (name) =>
     ['LICENSE', 'license'].map((file) => join(root, 'node_modules', name, file)).find(existsSync);
-  const licenses = bundledPackages.map((name) => `${name}\n\n${readFileSync(licenseOf(name), 'utf8')}`);
+  const licenses = [...bundledPackages, 'uplot'].map(
+    (name) => `${name}\n\n${readFileSync(licenseOf(name), 'utf8')}`,
+  );
   writeFileSync(join(out, 'LICENSES'), licenses.join('\n\n'));
 }
 

@@ -1,140 +1,135 @@
+// Lays out a few operations along a time axis that preserves the order of all events but not their distances, so that every
+// label fits no matter how short the operations are or how far apart. Positions are in the caller's unit: pixels or columns.
+
+import { firstIndex } from '../../src/base/binary-search.js';
 import type { Operation } from '../../src/history/operation.js';
 
-/** Position of an operation's bar, in the caller's unit (pixels or characters). */
+/** The position of an operation's bar. */
 export interface PlacedInterval {
   readonly operation: Operation;
   readonly start: number;
   readonly end: number;
-  /** True for an operation that never ended: its bar extends to the right edge. */
+  /** True for an operation that never completed. Its bar extends to the right edge. */
   readonly open: boolean;
 }
 
-/** A layout along a time axis that keeps the order of all times, but not their distances. */
-export interface IntervalLayout {
-  /** Bars in order of invocation. */
-  readonly intervals: readonly PlacedInterval[];
-  readonly width: number;
-  /** Positions of the marks, in the order in which they were given. */
-  readonly marks: readonly number[];
-  /** Times with their positions, both ascending. Between them positions are interpolated. */
-  readonly scale: readonly { readonly ns: number; readonly at: number }[];
+/** A time in nanoseconds and its position. */
+interface Anchor {
+  readonly ns: number;
+  readonly x: number;
 }
 
+/** The result of `layoutIntervals`. */
+export interface IntervalLayout {
+  /** The bars in order of invocation. */
+  readonly intervals: readonly PlacedInterval[];
+  readonly width: number;
+  /** Positions of the marks, in the order given. */
+  readonly marks: readonly number[];
+  /** All events in ascending order. Positions between them are interpolated. */
+  readonly scale: readonly Anchor[];
+}
+
+/** The constraints of a layout. */
 export interface LayoutOptions {
-  /** Returns the minimum width of an operation's bar, which is that of its label. */
+  /** Returns the minimum width of an operation's bar. */
   readonly widthOf: (operation: Operation) => number;
-  /** Returns the minimum distance between two times that are so many nanoseconds apart. */
+  /** Returns the minimum distance between two events that are `ns` nanoseconds apart. */
   readonly gapOf: (ns: number) => number;
-  /** Returns the name of an operation's row. Bars and marks must not overlap within a row. */
+  /** Returns the row of an operation. A bar does not start within the label of a mark in its row. */
   readonly rowOf?: (operation: Operation) => string;
-  /** Further times that need a position of their own, with the width of their labels. */
+  /** Additional events that need a position, with the widths of their labels. */
   readonly marks?: readonly { readonly ns: number; readonly row: string; readonly width: number }[];
 }
 
-/**
- * Lays out a few operations along one axis so that every label fits and the order of all invocations and completions is
- * visible, however short the operations are and however far apart.
- */
+/** Preferred minimum distance between the times that `spreadTimes` places. */
+const MIN_GAP = 7;
+
+/** Places the events of some operations from left to right, each as far left as the constraints allow. */
 export function layoutIntervals(
   operations: readonly Operation[],
   { widthOf, gapOf, rowOf = () => '', marks = [] }: LayoutOptions,
 ): IntervalLayout {
-  const moments = operations
+  const events = operations
     .flatMap((operation) => [
-      { operation, ns: operation.invokedAt, order: operation.index, end: false },
-      ...(Number.isFinite(operation.completedIndex)
-        ? [{ operation, ns: operation.completedAt, order: operation.completedIndex, end: true }]
-        : []),
+      { operation, ns: operation.invokedAt, order: operation.index, isEnd: false },
+      { operation, ns: operation.completedAt, order: operation.completedIndex, isEnd: true },
     ])
+    .filter(({ order }) => Number.isFinite(order))
     .sort((a, b) => a.order - b.order);
-  const waiting = [...marks].sort((a, b) => a.ns - b.ns);
-  const placed = new Map<object, number>();
-  const free = new Map<string, number>();
-  const starts = new Map<Operation, number>();
+  const pending = marks.toSorted((a, b) => a.ns - b.ns);
+  const starts = new Map<object, number>();
   const ends = new Map<Operation, number>();
-  const scale: { ns: number; at: number }[] = [];
-  let at = 0;
-  let before: number | undefined;
-  const placeMarks = (until: number): void => {
-    for (let mark = waiting[0]; mark && mark.ns < until; mark = waiting[0]) {
-      waiting.shift();
-      // The same time has one position in all rows.
-      if (before !== undefined && mark.ns > before) at += gapOf(mark.ns - before);
-      at = Math.max(at, free.get(mark.row) ?? 0);
-      free.set(mark.row, at + mark.width);
-      placed.set(mark, at);
-      scale.push({ ns: mark.ns, at });
-      before = mark.ns;
+  const freeFrom = new Map<string, number>();
+  const scale: Anchor[] = [];
+  const advance = (ns: number, minimum: number, isMark: boolean): number => {
+    const previous = scale.at(-1);
+    // Marks with the same time line up across rows.
+    const gap = !previous || (isMark && ns <= previous.ns) ? 0 : gapOf(ns - previous.ns);
+    const x = Math.max((previous?.x ?? 0) + gap, minimum);
+    scale.push({ ns, x });
+    return x;
+  };
+  const placeMarksBefore = (ns: number): void => {
+    const due = pending.splice(
+      0,
+      firstIndex(pending, (mark) => mark.ns >= ns),
+    );
+    for (const mark of due) {
+      const x = advance(mark.ns, freeFrom.get(mark.row) ?? 0, true);
+      starts.set(mark, x);
+      freeFrom.set(mark.row, x + mark.width);
     }
   };
-  for (const { operation, ns, end } of moments) {
-    placeMarks(ns);
-    if (before !== undefined) at += gapOf(ns - before);
-    if (end) at = Math.max(at, (starts.get(operation) ?? 0) + widthOf(operation));
-    else at = Math.max(at, free.get(rowOf(operation)) ?? 0);
-    (end ? ends : starts).set(operation, at);
-    scale.push({ ns, at });
-    before = ns;
+  const labelEnd = (operation: Operation): number => (starts.get(operation) ?? 0) + widthOf(operation);
+  for (const { operation, ns, isEnd } of events) {
+    placeMarksBefore(ns);
+    if (isEnd) ends.set(operation, advance(ns, labelEnd(operation), false));
+    else starts.set(operation, advance(ns, freeFrom.get(rowOf(operation)) ?? 0, false));
   }
-  placeMarks(Infinity);
-  const width = operations.reduce(
-    (widest, operation) =>
-      Math.max(widest, ends.get(operation) ?? (starts.get(operation) ?? 0) + widthOf(operation)),
-    Math.max(at, ...free.values()),
-  );
-  const intervals = [...operations]
-    .sort((a, b) => a.index - b.index)
+  placeMarksBefore(Infinity);
+  const width = Math.max(scale.at(-1)?.x ?? 0, ...freeFrom.values(), ...operations.map(labelEnd));
+  const intervals = operations
+    .toSorted((a, b) => a.index - b.index)
     .map((operation) => ({
       operation,
       start: starts.get(operation) ?? 0,
       end: ends.get(operation) ?? width,
       open: !ends.has(operation),
     }));
-  return { intervals, width, scale, marks: marks.map((mark) => placed.get(mark) ?? width) };
+  return { intervals, width, scale, marks: marks.map((mark) => starts.get(mark) ?? width) };
 }
 
-/** Returns the position of a time; times beyond the ends are at the nearest end. */
-export function placeOf({ scale, width }: IntervalLayout, ns: number): number {
-  const after = scale.findIndex((point) => point.ns >= ns);
-  if (after === -1) return width;
-  const right = scale[after] as { ns: number; at: number };
-  const left = scale[after - 1];
-  if (!left) return right.at;
-  const share = right.ns === left.ns ? 1 : (ns - left.ns) / (right.ns - left.ns);
-  return left.at + share * (right.at - left.at);
-}
+const interpolate = (from: Anchor, to: Anchor, ns: number): number =>
+  from.x + ((ns - from.ns) / (to.ns - from.ns)) * (to.x - from.x);
 
-/** Minimum distance between two times, where there is room. */
-const LEAST_GAP = 7;
+/** Returns the position of a time. Times outside the layout map to its nearest end. */
+export function positionAt({ scale, width }: IntervalLayout, ns: number): number {
+  const index = scale.findIndex((anchor) => anchor.ns >= ns);
+  const [before, after] = [scale[index - 1], scale[index]];
+  if (!after) return width;
+  return before ? interpolate(before, after, ns) : after.x;
+}
 
 /**
- * Returns the positions of further times, interpolated between those of the layout, but with a visible distance between
- * them where there is room. Times beyond the ends have none.
+ * Interpolates the positions of additional times, but keeps them visibly apart where there is room. Times that do not lie
+ * strictly between two events get no position.
  */
-export function spreadMoments(
+export function spreadTimes(
   { scale }: Pick<IntervalLayout, 'scale'>,
-  moments: readonly number[],
+  times: readonly number[],
 ): ReadonlyMap<number, number> {
-  const places = new Map<number, number>();
-  const sorted = [...new Set(moments)].sort((a, b) => a - b);
-  let next = 0;
-  for (let right = 1; right < scale.length; right++) {
-    const [from, to] = [scale[right - 1], scale[right]];
-    if (!from || !to) continue;
-    while ((sorted[next] ?? Infinity) <= from.ns) next++;
-    const between: number[] = [];
-    for (; (sorted[next] ?? Infinity) < to.ns; next++) between.push(sorted[next] as number);
-    const gap = Math.min(LEAST_GAP, (to.at - from.at) / (between.length + 1));
-    let least = from.at;
-    const late = between.map((ns) => {
-      const share = (ns - from.ns) / (to.ns - from.ns);
-      return (least = Math.max(least + gap, from.at + share * (to.at - from.at)));
-    });
-    let most = to.at;
-    for (let i = between.length - 1; i >= 0; i--) {
-      most = Math.min(most - gap, late[i] as number);
-      places.set(between[i] as number, most);
+  const positions = new Map<number, number>();
+  const sorted = [...new Set(times)].sort((a, b) => a - b);
+  for (const [index, to] of scale.slice(1).entries()) {
+    const from = scale[index] as Anchor;
+    const between = sorted.filter((ns) => ns > from.ns && ns < to.ns);
+    const gap = Math.min(MIN_GAP, (to.x - from.x) / (between.length + 1));
+    let x = from.x;
+    for (const [rank, ns] of between.entries()) {
+      x = Math.max(x + gap, interpolate(from, to, ns));
+      positions.set(ns, Math.min(x, to.x - gap * (between.length - rank)));
     }
   }
-  return places;
+  return positions;
 }

@@ -1,57 +1,73 @@
-import type { Anomaly, Relation } from '../../src/api/anomaly.js';
+// Explains anomalies and groups them by kind. The explanation of each kind comes from its checker; this file adds the
+// fallbacks and the description of each dependency between two operations.
+
+import type { Anomaly, Reason, Relation } from '../../src/api/anomaly.js';
 import { type Guarantee, violationOf } from '../../src/api/checker.js';
 import { Explainer, type Narrative } from '../../src/api/explainer.js';
 import type { Claim, GuaranteeResult, Verdict } from '../../src/api/verdict.js';
 import { groupBy } from '../../src/base/collections.js';
 import { showText } from '../../src/base/escape.js';
 import { humanize } from '../../src/base/format.js';
+import { Graph, shortestPath } from '../../src/base/graph.js';
 import { enumerate, plainText, say, type Sentence, strong } from '../../src/base/sentence.js';
 import { withoutVariants } from '../../src/check/pipeline/hierarchy.js';
 import { anomalyDescriptions } from '../../src/check/pipeline/registry.js';
 import { keysOf, showKey } from '../../src/history/describe.js';
-import type { History } from '../../src/history/operation.js';
-import type { RunRecord } from '../../src/run/record.js';
-import { inSentence, titleOf } from './guarantees.js';
+import type { History, Operation } from '../../src/history/operation.js';
+import { inlineTitle, titleOf } from './guarantees.js';
+import { listAll } from './phrases.js';
 
-/** An anomaly in words, without any formatting. */
-export interface AnomalyExplanation {
-  /** Title, such as `Read your writes violated on x`. */
+/** The explanation of an anomaly, without formatting. */
+export interface AnomalyExplanation extends Narrative {
+  /** Title, such as `Stale read of x`. */
   readonly headline: string;
-  /** Description of the anomaly, and why the guarantee forbids it. */
-  readonly sentence: Sentence;
-  /** Reason why one version is older than another, where the explanation depends on it. */
-  readonly order?: Sentence | undefined;
-  /** Reason for each relation between two operations, in the anomaly's order. */
+  /** The anomaly's dependencies in order, each with its justification. */
   readonly relations: readonly { readonly relation: Relation; readonly reason: Sentence }[];
 }
 
-/**
- * Explains an anomaly in words that somebody tired can follow.
- * @param history the one in which it was found
- */
+/** All anomalies of one kind, whichever guarantees they violate. */
+export interface AnomalyGroup {
+  /** The smallest anomaly, which is shown first. */
+  readonly anomaly: Anomaly;
+  /** All anomalies in the verdict. One that several guarantees report for the same operations is listed once. */
+  readonly anomalies: readonly Anomaly[];
+  /** Lower bound on the number of anomalies found. The verdict does not list all of them. */
+  readonly count: number;
+  /** The claims that the anomalies violate, including guarantees that the user required. */
+  readonly claims: readonly Claim[];
+  readonly guarantees: readonly Guarantee[];
+}
+
+/** The meaning of each kind of dependency A → B, for legends. */
+export const dependencyMeanings: Readonly<Record<Reason, string>> = {
+  ww: 'B overwrote a write of A',
+  wr: 'B read a write of A',
+  rw: 'A did not see a write of B (anti-dependency)',
+  'real time': 'A completed before B was invoked',
+  'session order': 'one client ran A and then B',
+  'same read': 'one read observed both A and B',
+};
+
+/** Explains an anomaly that was found in the given history. */
 export function explainAnomaly(anomaly: Anomaly, history: History): AnomalyExplanation {
   const { kind, text } = anomaly;
-  const words = text === undefined ? anomalyDescriptions.get(kind) : undefined;
-  const explainer = new Explainer(anomaly, history, words);
-  const explanation =
-    text === undefined ? words?.explain(explainer) : { sentence: say`${showText(text, 1000)}` };
+  const description = text === undefined ? anomalyDescriptions.get(kind) : undefined;
+  const explainer = new Explainer(anomaly, history, description);
+  const narrative =
+    text === undefined ? description?.explain(explainer) : { sentence: say`${showText(text, 1000)}` };
   return {
     headline:
       (anomaly.headline && showText(anomaly.headline)) ??
-      words?.headline(keysInHeadline(explainer), anomaly) ??
-      ownHeadline(anomaly),
-    ...(explanation ?? untold(explainer)),
-    relations: anomaly.relations.map((relation) => ({ relation, reason: reasonFor(relation, explainer) })),
+      description?.headline(keysInHeadline(explainer), anomaly) ??
+      customHeadline(anomaly),
+    ...(narrative ?? { sentence: genericExplanation(explainer) }),
+    relations: anomaly.relations.map((relation) => ({ relation, reason: justify(relation, explainer) })),
   };
 }
 
-/**
- * Returns the title of an anomaly that a project's own checker found: `Seat sold twice: x` after its kind, or `One
- * passenger a seat violated on x` where the checker names no kind.
- */
-function ownHeadline({ kind, guarantee, key }: Anomaly): string {
-  const isNamed = kind !== violationOf(guarantee);
-  if (isNamed) return humanize(kind) + (key === undefined ? '' : `: ${showKey(key)}`);
+/** Titles an anomaly of a custom checker by its kind, or by its guarantee if the checker gave it no kind. */
+function customHeadline({ kind, guarantee, key }: Anomaly): string {
+  if (kind !== violationOf(guarantee)) return humanize(kind) + (key === undefined ? '' : `: ${showKey(key)}`);
   return `${titleOf(guarantee)} violated${key === undefined ? '' : ` on ${showKey(key)}`}`;
 }
 
@@ -61,108 +77,123 @@ function keysInHeadline({ anomaly, operations, object }: Explainer): string {
     operations.flatMap((operation) => (operation.f === 'multi-read' ? [] : keysOf(operation))),
   );
   if (keys.size === 0) return object;
-  if (keys.size > 4) return `${keys.size} keys`;
-  return enumerate([...keys].map((key) => showKey(key)))
-    .map(({ text }) => text)
-    .join('');
+  return keys.size > 4 ? `${keys.size} keys` : listAll([...keys].map((key) => showKey(key)));
 }
 
-/** Explains an anomaly that does not have the operations expected for its kind, as in a verdict of another version. */
-function untold(explainer: Explainer): Narrative {
+/** Explains an anomaly that lacks the operations expected for its kind, as in a verdict from another version. */
+function genericExplanation(explainer: Explainer): Sentence {
   const operations = explainer.operations.slice(0, 6).map((operation) => explainer.whose(operation));
-  const title = titleOf(explainer.anomaly.guarantee);
-  return {
-    sentence:
-      operations.length > 0
-        ? say`${enumerate(operations)}: ${strong(`together they contradict ${inSentence(title)}.`)}`
-        : say`${strong(`The history contradicts ${inSentence(title)}.`)}`,
-  };
+  const title = inlineTitle(explainer.anomaly.guarantee);
+  if (operations.length === 0) return say`${strong(`The history violates ${title}.`)}`;
+  return say`Together, ${enumerate(operations)} ${strong(`violate ${title}.`)}`;
 }
 
-function reasonFor({ from, to, reason }: Relation, explainer: Explainer): Sentence {
-  const [first, second] = [explainer.operation(from), explainer.operation(to)];
-  if (!first || !second) return say`${reason}`;
+/** Returns the name of a transaction in the explanation of an anomaly, such as `T1`. Other operations have none. */
+export function transactionName({ kind, operations }: Anomaly, { f, index }: Operation): string | undefined {
+  const position = operations.indexOf(index);
+  const isTransaction = f === 'txn' || kind === 'log-g0' || kind === 'log-g1c';
+  return isTransaction && position !== -1 ? `T${position + 1}` : undefined;
+}
+
+function justify({ from, to, reason }: Relation, explainer: Explainer): Sentence {
+  const [source, target] = [explainer.operation(from), explainer.operation(to)];
+  if (!source || !target) return say`${reason}`;
+  const nameOf = (operation: Operation): Sentence => {
+    const text = transactionName(explainer.anomaly, operation);
+    return text === undefined
+      ? explainer.whose(operation)
+      : [{ text, operation: operation.index, tone: 'value' }];
+  };
+  const [a, b] = [nameOf(source), nameOf(target)];
+  const isTransaction = transactionName(explainer.anomaly, source) !== undefined;
   switch (reason) {
     case 'session order':
-      return say`Same client: ${explainer.whose(first)} came before its ${explainer.what(second)}.`;
-    case 'wr':
-      return say`${explainer.whose(second)} returned what ${explainer.whose(first)} had written.`;
+      return say`${a} preceded ${isTransaction ? b : say`its ${explainer.what(target)}`} in the same session.`;
     case 'real time':
-      return say`${explainer.whose(first)} ended (${explainer.at(first.completedAt)}) before ${explainer.whose(second)} began (${explainer.at(second.invokedAt)}).`;
+      return say`${a} completed (${explainer.at(source.completedAt)}) before ${b} was invoked (${explainer.at(target.invokedAt)}).`;
+    case 'wr':
+      return say`${b} observed ${isTransaction ? say`a write of ${a}` : a}.`;
     case 'rw':
-      return say`${explainer.whose(first)} shows a version older than that of ${explainer.whose(second)}.`;
+      return isTransaction
+        ? say`${a} did not see a write of ${b}.`
+        : say`${a} has an older version than ${b}.`;
     case 'ww':
-      return say`A client that had to know ${explainer.whose(first)} returned ${explainer.whose(second)}: so that came later.`;
+      return isTransaction
+        ? say`${b} overwrote a write of ${a}.`
+        : say`${a} is ordered before ${b}, because a client that depended on the former read the latter.`;
     case 'same read':
-      return say`${explainer.what(first)} and ${explainer.what(second)} are seen by one read.`;
+      return say`One read observed both ${explainer.what(source)} and ${explainer.what(target)}.`;
   }
 }
 
-/** Explains how a promise was broken, by its smallest anomaly; empty where there is none. */
-export function proofWords({ anomalies: [first] }: GuaranteeResult, { history }: RunRecord): string {
-  return first ? plainText(explainAnomaly(first, history).sentence) : '';
+/** Returns a shortest cycle among the dependencies, in path order. Returns undefined if they are acyclic. */
+export function shortestCycle(relations: readonly Relation[]): Relation[] | undefined {
+  const nodes = [...new Set(relations.flatMap(({ from, to }) => [from, to]))];
+  const graph = new Graph(nodes.length);
+  // A graph visits its newest edges first, and earlier dependencies should win ties.
+  const edges = relations.toReversed();
+  for (const { from, to } of edges) graph.addEdge(nodes.indexOf(from), nodes.indexOf(to));
+  const cycles = nodes
+    .map((_, node) => shortestPath(graph, node, node))
+    .filter((cycle) => cycle !== undefined);
+  const [shortest] = cycles.sort((a, b) => a.length - b.length);
+  return shortest?.map(({ edge }) => edges[edge] as Relation);
 }
 
-/** All anomalies of one kind, whichever guarantees they violate. */
-export interface AnomalyGroup {
-  /** The smallest anomaly, which is shown first. */
-  readonly anomaly: Anomaly;
-  /** All anomalies in the verdict. Those that several guarantees report for the same operations are listed once. */
-  readonly anomalies: readonly Anomaly[];
-  /** Minimum number of anomalies that were found; the verdict does not list all of them. */
-  readonly count: number;
-  /** True if one of the guarantees was promised or required. */
-  readonly claimed: boolean;
-  /** True if one was required by the user, and the target promised none of them. */
-  readonly isOnlyRequired: boolean;
-  readonly guarantees: readonly Guarantee[];
+/** Groups the anomalies of one result by kind, with a lower bound on the number of each. */
+export function findingsOf(result: GuaranteeResult) {
+  const byKind = groupBy(result.anomalies, ({ kind }) => kind);
+  // The total of a result applies to a kind only if the result has no other kind.
+  const countOf = ({ length }: readonly Anomaly[]): number =>
+    byKind.size === 1 ? result.anomalyCount : length;
+  return [...byKind].map(([kind, anomalies]) => ({ kind, anomalies, count: countOf(anomalies), result }));
 }
 
-/** Groups the anomalies of a verdict by kind: broken promises first, and the smallest anomaly first in each group. */
-export function anomalyGroups(verdict: Verdict): AnomalyGroup[] {
-  const kinds = new Map<
-    string,
-    {
-      anomalies: Map<string, Anomaly>;
-      counts: number[];
-      claims: Claim[];
-      guarantees: Guarantee[];
-    }
-  >();
-  for (const { anomalies, anomalyCount, claim, guarantee } of verdict.results) {
-    const ofKind = groupBy(anomalies, ({ kind }) => kind);
-    for (const [kind, members] of ofKind) {
-      let group = kinds.get(kind);
-      if (!group) kinds.set(kind, (group = { anomalies: new Map(), counts: [], claims: [], guarantees: [] }));
-      for (const member of members) {
-        const operations = [...member.operations].sort((a, b) => a - b).join();
-        if (!group.anomalies.has(operations)) group.anomalies.set(operations, member);
-      }
-      // Where a guarantee has anomalies of one kind only, its count is that of the kind.
-      group.counts.push(ofKind.size === 1 ? anomalyCount : members.length);
-      if (claim) group.claims.push(claim);
-      group.guarantees.push(guarantee);
-    }
-  }
-  return [...kinds.values()]
-    .map(({ anomalies, counts, claims, guarantees }) => {
-      const sorted = [...anomalies.values()].sort((a, b) => a.operations.length - b.operations.length);
-      return {
-        anomaly: sorted[0] as Anomaly,
-        anomalies: sorted,
-        count: Math.max(sorted.length, ...counts),
-        claimed: claims.length > 0,
-        isOnlyRequired: claims.length > 0 && claims.every(({ required }) => required),
-        guarantees: withoutVariants(guarantees),
-      };
-    })
-    .sort(
-      (a, b) =>
-        Number(b.claimed) - Number(a.claimed) ||
-        (isCycle(a.anomaly) && isCycle(b.anomaly) ? sizeOf(a) - sizeOf(b) : 0),
+/** Groups the anomalies of a verdict by kind. Groups that violate a claim come first. */
+export function anomalyGroups({ results }: Verdict): AnomalyGroup[] {
+  const findings = results.flatMap(findingsOf);
+  const groups = [...groupBy(findings, ({ kind }) => kind).values()].map((members): AnomalyGroup => {
+    const byOperations = groupBy(
+      members.flatMap(({ anomalies }) => anomalies),
+      ({ operations }) => operations.toSorted((a, b) => a - b).join(),
     );
+    const anomalies = [...byOperations.values()].map(([first]) => first as Anomaly).sort(bySize);
+    return {
+      anomaly: anomalies[0] as Anomaly,
+      anomalies,
+      count: Math.max(anomalies.length, ...members.map(({ count }) => count)),
+      claims: members.flatMap(({ result }) => result.claim ?? []),
+      guarantees: withoutVariants(members.map(({ result }) => result.guarantee)),
+    };
+  });
+  // Among dependency cycles of transactions, the shortest is the easiest to understand.
+  const isCycle = ({ anomaly }: AnomalyGroup): boolean => 'steps' in anomaly.facts;
+  return groups.sort(
+    (a, b) =>
+      Number(isClaimed(b)) - Number(isClaimed(a)) ||
+      (isCycle(a) && isCycle(b) ? bySize(a.anomaly, b.anomaly) : 0),
+  );
 }
 
-/** Returns whether an anomaly is a cycle of transactions, of which the shortest says most. */
-const isCycle = ({ facts }: Anomaly): boolean => 'steps' in facts;
-const sizeOf = ({ anomaly }: AnomalyGroup): number => anomaly.operations.length;
+const bySize = (a: Anomaly, b: Anomaly): number => a.operations.length - b.operations.length;
+
+/** Returns whether a group of anomalies violates a claimed or required guarantee. */
+export const isClaimed = ({ claims }: AnomalyGroup): boolean => claims.length > 0;
+
+/** Describes how a group of anomalies affects the verdict. */
+export function severityOf({ claims }: AnomalyGroup, { asked }: Verdict): string {
+  if (claims.length === 0) return asked ? 'not required' : 'allowed by the claims';
+  if (asked) return 'violation';
+  return claims.every(({ required }) => required) ? 'required but not claimed' : 'claim violated';
+}
+
+/** Names the guarantees that a group of anomalies violates: `violates PRAM and causal consistency`. */
+export const describeViolated = ({ guarantees }: AnomalyGroup): string =>
+  `violates ${listAll(guarantees.map(inlineTitle))}`;
+
+/** Explains the smallest anomaly of a result in plain text. Returns an empty string if there is none. */
+export function explainViolation({ anomalies: [first] }: GuaranteeResult, history: History): string {
+  if (!first) return '';
+  const { headline, sentence } = explainAnomaly(first, history);
+  return `${headline}. ${plainText(sentence)}`;
+}

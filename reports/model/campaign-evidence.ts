@@ -1,3 +1,6 @@
+// Aggregates the evidence of a campaign across its cells.
+
+import { groupBy } from '../../src/base/collections.js';
 import { showText } from '../../src/base/escape.js';
 import { formatCount } from '../../src/base/format.js';
 import {
@@ -6,87 +9,88 @@ import {
   impliedIn,
   insufficientEvidence,
 } from '../../src/search/campaign/evidence.js';
-import type { Tally } from '../../src/search/campaign/tally.js';
+import type { Outcomes, Tally } from '../../src/search/campaign/tally.js';
+import { present, withCount } from './phrases.js';
 
-/** Evidence for one promise over all cells of a campaign. */
+/** The evidence for one claim across all cells. */
 export interface EvidenceRow {
   readonly name: string;
-  /** Number of chances to fail, in all cells together. */
-  readonly all: number;
-  /** The cell with the fewest chances. */
+  /** Number of cases checked in all cells together. */
+  readonly total: number;
+  /** The cell with the least evidence. */
   readonly least: Evidence & { readonly cell: string };
-  /** True if some cell has too little evidence, both for this guarantee and for every promise that implies it. */
-  readonly isThin: boolean;
-  /** A promise from which it follows in the cell with the fewest chances. Most seeds are then judged only by that one. */
+  /** True if some cell has too little evidence for this claim and for every claim that implies it. */
+  readonly isInsufficient: boolean;
+  /** A claim that implies this one in the cell with the least evidence. Most seeds then check only that claim. */
   readonly impliedBy?: string;
 }
 
-/** Number of times that a kind of fault struck, and of client operations during such faults. */
+/** How often a kind of fault was injected, and how many client operations overlapped it. */
 export interface FaultRow {
   readonly kind: string;
-  readonly struck: number;
+  readonly injected: number;
   readonly operations: number;
 }
 
-/** Returns the evidence for each promise, the thinnest first, and those that follow from others last. */
+/** Returns the evidence for each claim, least evidence first and implied claims last. */
 export function evidenceRows({ cells }: Tally): EvidenceRow[] {
-  const rows = evidenceByName(cells).flatMap((row): EvidenceRow[] => {
-    if (row.least.kind !== undefined) return [];
-    const impliedBy = row.isThin ? undefined : impliedIn(cells[row.least.cell]?.evidence ?? {}, row.name);
-    return [impliedBy === undefined ? row : { ...row, impliedBy }];
+  const entries = Object.entries(cells).flatMap(([cell, { evidence }]) => {
+    const insufficient = insufficientEvidence(evidence);
+    return Object.entries(evidence)
+      .filter(([, { kind }]) => kind === undefined)
+      .map(([name, { observed, required }]) => ({
+        name,
+        counts: { cell, observed, required },
+        isInsufficient: insufficient.includes(name),
+      }));
   });
-  const rank = ({ impliedBy }: EvidenceRow): number => (impliedBy === undefined ? 0 : 1);
-  return rows.sort((a, b) => rank(a) - rank(b) || a.least.observed - b.least.observed);
-}
-
-/** Explains why cells are unknown, a sentence each: the first unknown seed, and activity that falls short. */
-export function gapSentences(cells: Tally['cells']): string[] {
-  const hasSeveral = Object.keys(cells).length > 1;
-  return Object.entries(cells).flatMap(([cell, { firstUnknown, evidence, invalid }]) =>
-    [
-      ...(firstUnknown ? [`Seed ${firstUnknown.seed} is unknown: ${firstUnknown.why}`] : []),
-      ...Object.entries(evidence)
-        .filter(
-          ([, { observed: met, required: needed, kind }]) =>
-            invalid === 0 && kind === 'activity' && met < needed,
-        )
-        .map(
-          ([name, { observed: met, required: needed }]) =>
-            `Too few ${name}: ${formatCount(met)}, but a pass needs ${formatCount(needed)}. Run one seed with splitbrain test to see the errors. If faults are the cause, use fewer or shorter ones, or change the thresholds (--min-success, --min-executed, --min-during-faults).`,
-        ),
-    ].map((sentence) => showText(hasSeveral ? `${cell}: ${sentence}` : sentence, 600)),
+  const rows = [...groupBy(entries, ({ name }) => name)].map(([name, members]): EvidenceRow => {
+    const counts = members.map((member) => member.counts);
+    const least = counts.reduce((a, b) => (a.observed <= b.observed ? a : b));
+    const isInsufficient = members.some((member) => member.isInsufficient);
+    const impliedBy = isInsufficient ? undefined : impliedIn(cells[least.cell]?.evidence ?? {}, name);
+    const total = counts.reduce((sum, { observed }) => sum + observed, 0);
+    return { name, total, least, isInsufficient, ...(impliedBy !== undefined && { impliedBy }) };
+  });
+  return rows.sort(
+    (a, b) => Number(!!a.impliedBy) - Number(!!b.impliedBy) || a.least.observed - b.least.observed,
   );
 }
 
-/** Returns the faults of a campaign, the rarest first. */
+/** Explains why cells are unknown: the first unknown seed of each, and any activity below its threshold. */
+export function describeGaps(cells: Tally['cells']): string[] {
+  const hasSeveral = Object.keys(cells).length > 1;
+  return Object.entries(cells).flatMap(([cell, { firstUnknown, evidence, invalid }]) => {
+    const shortfalls = Object.entries(evidence)
+      .filter(
+        ([, { observed, required, kind }]) => invalid === 0 && kind === 'activity' && observed < required,
+      )
+      .map(
+        ([name, { observed, required }]) =>
+          `Too few ${name}: ${formatCount(observed)}, but a pass needs ${formatCount(required)}. Run one seed with splitbrain test to see the errors. If faults are the cause, use fewer or shorter ones, or change the thresholds (--min-success, --min-executed, --min-during-faults).`,
+      );
+    return present([
+      firstUnknown && `Seed ${firstUnknown.seed} is unknown: ${firstUnknown.why}`,
+      ...shortfalls,
+    ]).map((sentence) => showText(hasSeveral ? `${cell}: ${sentence}` : sentence, 600));
+  });
+}
+
+/** Returns the number of operations in a cell that overlapped a kind of fault. */
+export const operationsDuring = ({ evidence }: Outcomes, kind: string): number =>
+  evidence[faultEvidenceName(kind)]?.observed ?? 0;
+
+/** Returns the faults of a campaign, rarest first. */
 export function faultRows({ cells, faults }: Tally): FaultRow[] {
-  const operations = new Map(evidenceByName(cells).map(({ name, all }) => [name, all]));
-  const rows = Object.entries(faults).map(([kind, struck]) => ({
-    kind,
-    struck,
-    operations: operations.get(faultEvidenceName(kind)) ?? 0,
-  }));
-  return rows.sort((a, b) => a.struck - b.struck);
+  const rows = Object.entries(faults).map(([kind, injected]) => {
+    const operations = Object.values(cells).reduce((sum, cell) => sum + operationsDuring(cell, kind), 0);
+    return { kind, injected, operations };
+  });
+  return rows.sort((a, b) => a.injected - b.injected);
 }
 
-/** Lists the faults of a campaign: `kill 12×, partition 340×`. */
-export function faultWords(tally: Tally): string {
-  return faultRows(tally)
-    .map(({ kind, struck }) => `${kind} ${formatCount(struck)}×`)
-    .join(', ');
-}
-
-function evidenceByName(cells: Tally['cells']): EvidenceRow[] {
-  const rows = new Map<string, EvidenceRow>();
-  for (const [cell, { evidence }] of Object.entries(cells)) {
-    const thin = new Set(insufficientEvidence(evidence));
-    for (const [name, entry] of Object.entries(evidence)) {
-      const { observed: met } = entry;
-      const known = rows.get(name);
-      const least = known && known.least.observed <= met ? known.least : { cell, ...entry };
-      const isThin = thin.has(name) || (known?.isThin ?? false);
-      rows.set(name, { name, all: (known?.all ?? 0) + met, least, isThin });
-    }
-  }
-  return [...rows.values()];
+/** Lists the faults of a campaign: `Faults: kill 12×, partition 340×.` Returns undefined if there are none. */
+export function describeCampaignFaults(tally: Tally): string | undefined {
+  const counts = faultRows(tally).map(({ kind, injected }) => withCount(kind, injected));
+  return counts.length === 0 ? undefined : `Faults: ${counts.join(', ')}.`;
 }

@@ -1,7 +1,9 @@
+// Describes the results of a campaign: its verdict, its failures, and what it did not cover.
+
 import type { Plan } from '../../src/api/plan.js';
 import { groupBy } from '../../src/base/collections.js';
-import { showName } from '../../src/base/escape.js';
-import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
+import { showName, showText } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { guarantees } from '../../src/check/pipeline/registry.js';
 import { showKey, showValue } from '../../src/history/describe.js';
 import type { PlanSize } from '../../src/plan/edit-plan.js';
@@ -10,284 +12,294 @@ import { matchesKnownFailure } from '../../src/search/campaign/failure.js';
 import type { CampaignRecord, Counterexample, SavedFailure } from '../../src/search/campaign/record.js';
 import type { StopReason } from '../../src/search/campaign/shrink.js';
 import {
-  failuresByFrequency,
+  campaignVerdict,
   type FailureTally,
   newFailures,
   type Outcomes,
   type Tally,
 } from '../../src/search/campaign/tally.js';
 import { describeFault } from './faults.js';
-import { inSentence, titleOf } from './guarantees.js';
-import { violatedWords } from './verdict.js';
+import { inlineTitle } from './guarantees.js';
+import { formatMs, listAll, outOf, present } from './phrases.js';
+import { listViolations, type Tone, toneOf } from './verdict.js';
 
-/** Returns the position of a guarantee in verdicts. */
-const placeOf = (name: string): number => (guarantees as readonly string[]).indexOf(name);
-
-/** Maximum number of violated guarantees named in a campaign's answer, and for each of several targets. */
-const MAX_BESIDE = 4;
-const MAX_BESIDE_EACH = 2;
-
-/** The part of a campaign's results that its answer is about. */
+/** The part of a campaign's record that determines its verdict. */
 type Results = Pick<CampaignRecord, 'campaign' | 'tally' | 'complete'>;
 
-/** Returns a summary of a campaign in a sentence or two. */
-export function campaignAnswer(results: Results): string {
-  const { seeds, failures, cells, canaries } = results.tally;
-  const broken = Object.values(cells).reduce((sum, { invalid }) => sum + invalid, 0);
-  const all = Object.keys(failures).length;
-  const fresh = newFailures(results.tally).length;
-  const failed = `${formatCount(broken)} of ${pluralize(seeds, 'seed')} failed`;
-  if (fresh > 0) {
-    return fresh === all
-      ? `${failed}.`
-      : `${failed}: ${pluralize(fresh, 'new failure')}, and ${formatCount(all - fresh)} known.`;
-  }
-  if (canaries.planted > 0 && canaries.reported === 0) {
-    return `No seed failed, but nor did any of the ${pluralize(canaries.planted, 'canary', 'canaries')}: a planted bug would not be found.`;
-  }
-  if (seeds === 0) return 'No seed was run.';
-  const doubt = doubtWords(results);
-  if (all > 0) return `${failed}, all in known ways${doubt}.`;
-  if (!results.complete) return `None of the ${pluralize(seeds, 'seed')} that ended failed${doubt}.`;
-  if (doubt !== '') return `No seed failed${doubt}.`;
-  const violated = besideWords(results);
-  if (violated !== '') return `Nothing promised was broken in ${pluralize(seeds, 'seed')}. ${violated}`;
-  return seeds === 1 ? 'The seed kept every promise.' : `All ${formatCount(seeds)} seeds kept every promise.`;
-}
-
-/** Names the guarantees that were violated but not promised, for each target if there are several; empty if there are none. */
-function besideWords({ campaign, tally }: Results): string {
-  const targets = groupBy(campaign.cells, ({ settings }) => settings.target);
-  if (targets.size < 2)
-    return violatedWords(violatedIn(Object.values(tally.cells)), 'promised', MAX_BESIDE) ?? '';
-  return [...targets]
-    .flatMap(([target, cells]) => {
-      const violated = violatedIn(cells.map(({ name }) => tally.cells[name]));
-      return violatedWords(violated, `promised by ${target}`, MAX_BESIDE_EACH) ?? [];
-    })
-    .join(' ');
-}
-
-/** Says how to get the runs that violate a guarantee which was not promised; undefined if there are none. */
-export function besideHint({ tally }: Results): string | undefined {
-  const [first] = violatedIn(Object.values(tally.cells));
-  return (
-    first &&
-    `What was not promised is looked for in few seeds, which are not kept. To get such a run, add --require ${showName(first)}.`
-  );
-}
-
-/** Returns the guarantees that were violated in some cells but not promised, in the order of verdicts. */
-const violatedIn = (cells: readonly (Outcomes | undefined)[]): string[] =>
-  [...new Set(cells.flatMap((cell) => Object.keys(cell?.unclaimedViolations ?? {})))].sort(
-    (a, b) => placeOf(a) - placeOf(b),
-  );
-
-/** Returns the end of a sentence that says why a campaign without new failures is unknown; empty if it is not. */
-function doubtWords({ tally: { cells, seeds }, complete }: Results): string {
-  if (!complete) return ', but the campaign is incomplete';
-  const unknown = Object.values(cells).reduce((sum, one) => sum + one.unknown, 0);
-  if (unknown > 0) return `; ${formatCount(unknown)} of ${formatCount(seeds)} could not be judged`;
-  const thin = thinIn(cells);
-  return thin.length > 0
-    ? `, but all together there is too little evidence for ${thin.slice(0, 4).join(', ')}`
-    : '';
-}
-
-/** Says in a sentence which seeds a campaign left out, and why; undefined if it ran them all. */
-export function leftOutWords({
-  complete,
-  stoppedAfter,
-  incompleteShards: lacking,
-}: Pick<CampaignRecord, 'complete' | 'stoppedAfter' | 'incompleteShards'>): string | undefined {
-  if (lacking) {
-    const { count, missing, interrupted: cutOff } = lacking;
-    const shards = (numbers: readonly number[], one: string, several: string): string | false =>
-      numbers.length > 0 &&
-      `${numbers.length === 1 ? 'Shard' : 'Shards'} ${listed(numbers)} of ${formatCount(count)} ${numbers.length === 1 ? one : several}.`;
-    const sentences = [
-      shards(missing, 'is missing', 'are missing'),
-      shards(
-        cutOff,
-        'was cut off: only its seeds that had ended count',
-        'were cut off: only their seeds that had ended count',
-      ),
-    ];
-    return sentences.filter((sentence) => sentence !== false).join(' ');
-  }
-  if (!complete) return 'The campaign was cut off: only the seeds that had ended count.';
-  if (stoppedAfter === undefined) return undefined;
-  return `The campaign stopped after ${pluralize(stoppedAfter, 'new failure')}, as asked.`;
-}
-
-const listed = (numbers: readonly number[]): string =>
-  numbers.length < 2 ? numbers.join() : `${numbers.slice(0, -1).join(', ')} and ${numbers.at(-1)}`;
-
-/** Says where a campaign's runs took place: `simulated`, or `on docker`. */
-export function runPlace({ cells }: CampaignRecord['campaign']): string {
-  const kinds = [...new Set(cells.map(({ settings }) => settings.cluster))];
-  return kinds.every((kind) => kind === 'simulation') ? 'simulated' : `on ${kinds.join(' and ')}`;
-}
-
-/** Says how a real cluster's failure was reproduced, there and in simulation; undefined for campaigns in simulation. */
-export function searchWords({ search, reruns: again }: SavedFailure): string | undefined {
-  const there =
-    again &&
-    `Run on the cluster again, ${formatCount(again.failed)} of ${pluralize(again.of, 'run')} failed in the same way.`;
-  const words = [there, search && simulationWords(search)].filter((part) => part !== undefined);
-  return words.length > 0 ? words.join(' ') : undefined;
-}
-
-function simulationWords(search: NonNullable<SavedFailure['search']>): string {
-  if (search.found)
-    return `Seen again in simulation: schedule ${formatCount(search.schedules)} of the same plan.`;
-  return `Not seen in simulation, in ${pluralize(search.schedules, 'schedule')} of the same plan: it may need more of them, or something that only the real cluster has.`;
-}
-
-/** Lists the guarantees and faults with too little evidence in some cell, each once. */
-export function thinIn(cells: Tally['cells']): string[] {
-  return [...new Set(Object.values(cells).flatMap(({ evidence }) => insufficientEvidence(evidence)))];
-}
-
-/** Names a failure in a few words. */
-export function failureTitle({ failure, crash }: FailureTally): string {
-  if (!failure) return `crash: ${crash ?? 'no reason was given'}`;
-  return `${failure.kind} (${inSentence(titleOf(failure.guarantee))})`;
-}
-
-/** Number of seeds below which the rule of three does not hold. */
-const FEW_SEEDS = 30;
-
-/** Says which failures a campaign without failures cannot exclude, by the rule of three. */
-export function ruleOfThree(seeds: number): string {
-  if (seeds < FEW_SEEDS) return 'These are few seeds: even frequent failures may have been missed';
-  return `Failures in fewer than 1 of ${formatCount(Math.floor(seeds / 3))} seeds may have been missed (at 95 % confidence)`;
-}
-
-/** Groups the failures by kind, the most frequent first. */
-export function kindsByFrequency(tally: Tally): readonly KindOfFailure[] {
-  const kinds = new Map<string, { seeds: number; failures: FailureTally[] }>();
-  for (const failure of failuresByFrequency(tally)) {
-    const kind = failure.failure?.kind ?? 'crash';
-    const known = kinds.get(kind) ?? { seeds: 0, failures: [] };
-    kinds.set(kind, {
-      seeds: known.seeds + failure.seeds,
-      failures: [...known.failures, failure],
-    });
-  }
-  return [...kinds]
-    .map(([kind, about]) => ({ kind, ...about }))
-    .sort((a, b) => b.seeds - a.seeds || (a.kind < b.kind ? -1 : 1));
-}
-
-/** The failures of one kind. */
-export interface KindOfFailure {
-  /** Kind of the anomaly, or `crash`. */
+/** The failures that have the same kind of anomaly. */
+export interface FailureKind {
+  /** Kind of anomaly, or `crash`. */
   readonly kind: string;
-  /** Number of seeds that showed it; a seed with two failures of this kind counts twice. */
+  /** Number of failing seeds. A seed with two failures of this kind counts twice. */
   readonly seeds: number;
-  /** The failures, the most frequent first. */
+  /** The failures, most frequent first. */
   readonly failures: readonly FailureTally[];
 }
 
-/** Returns the kept run of a failure, if there is one. */
-export function keptOf(failure: FailureTally, kept: readonly SavedFailure[]): SavedFailure | undefined {
-  return kept.find((one) => one.failure === failure);
-}
+/** Maximum number of unclaimed violations in a summary: in total, and per target if there are several. */
+const MAX_UNCLAIMED = 4;
+const MAX_UNCLAIMED_PER_TARGET = 2;
+/** Minimum number of seeds for which the rule of three is a good approximation. */
+const MIN_SEEDS_FOR_CONFIDENCE = 30;
+/** Maximum number of steps in a plan that is listed in full. */
+const MAX_STEPS = 14;
 
-/** Describes the size of a plan: `2 operations by 1 client, 1 fault, 3 nodes`. */
-export function sizeWords({ operations, clients, faults, nodes }: PlanSize): string {
-  return `${pluralize(operations, 'operation')} by ${pluralize(clients, 'client')}, ${pluralize(faults, 'fault')}, ${pluralize(nodes, 'node')}`;
-}
-
-/** Describes a failure in plain lines: where and how often it happened, its proof, and the command that reproduces it. */
-export function toldFailure(kept: SavedFailure): string[] {
-  const { failure, command, counterexample: shrunk } = kept;
-  const { cell, seeds, smallest } = failure;
-  return [
-    `${failureTitle(failure)} in ${cell}: ${pluralize(seeds, 'seed')}, the smallest ${smallest.seed}.`,
-    knownWords(failure),
-    searchWords(kept),
-    shrunk?.explanation,
-    shrunk && `Shrunk to ${sizeWords(shrunk.size)}${shrinkingWords(shrunk)}: ${shrunk.command}`,
-    command === '' ? undefined : command,
-  ].filter((line) => line !== undefined);
-}
-
-/**
- * Returns remarks on a shrunk plan in brackets: how often it fails on a real cluster, and why shrinking ended early.
- * Empty where there are none.
- */
-export function shrinkingWords({ stoppedBy: cutOffBy, failureRate: seen }: Counterexample): string {
-  const words = [
-    seen &&
-      `${formatCount(seen.failed)} of ${pluralize(seen.of, 'run')} of it on the cluster failed in the same way`,
-    cutOffBy && cutOffs[cutOffBy],
-  ].filter((part) => part !== undefined);
-  return words.length > 0 ? ` (${words.join('; ')})` : '';
-}
-
-const cutOffs: Readonly<Record<StopReason, string>> = {
-  time: 'shrinking ran out of time, and may go further with more',
+const shrinkLimits: Readonly<Record<StopReason, string>> = {
+  time: 'shrinking ran out of time; a larger --shrink-budget may find a smaller counterexample',
   runs: 'shrinking reached its maximum number of runs',
   interrupt: 'shrinking was interrupted',
 };
 
-/** Says until when a failure counts as known, or that it no longer does; undefined for a new one. */
-export function knownWords({ known, overdue }: FailureTally): string | undefined {
-  if (known) return `Known until ${known.until}: ${known.issue}`;
-  return overdue && `Was known until ${overdue.until}, which is over: ${overdue.issue}`;
+/** Summarizes a campaign in a sentence or two. */
+export function campaignSummary(results: Results): string {
+  const { seeds, failures, cells, canaries } = results.tally;
+  const failedSeeds = Object.values(cells).reduce((sum, { invalid }) => sum + invalid, 0);
+  const newCount = newFailures(results.tally).length;
+  const knownCount = Object.keys(failures).length - newCount;
+  const failed = `${formatCount(failedSeeds)} of ${pluralize(seeds, 'seed')} failed`;
+  if (newCount > 0) {
+    return knownCount === 0
+      ? `${failed}.`
+      : `${failed}: ${pluralize(newCount, 'new failure')} and ${formatCount(knownCount)} known.`;
+  }
+  if (canaries.planted > 0 && canaries.reported === 0) {
+    return `No seed failed, but neither did any of the ${pluralize(canaries.planted, 'canary', 'canaries')}, so this campaign would miss a planted bug.`;
+  }
+  if (seeds === 0) return 'No seed was run.';
+  const caveat = unknownClause(results);
+  if (knownCount > 0) return `${failed}, all with known failures${caveat}.`;
+  if (!results.complete) return `None of the ${pluralize(seeds, 'finished seed')} failed${caveat}.`;
+  if (caveat !== '') return `No seed failed${caveat}.`;
+  const unclaimed = unclaimedByTarget(results);
+  if (unclaimed !== '') return `No claim was violated in ${pluralize(seeds, 'seed')}. ${unclaimed}`;
+  return seeds === 1 ? 'The seed passed.' : `All ${formatCount(seeds)} seeds passed.`;
 }
 
-/**
- * Says which known failures a whole campaign did not show, a sentence for each. Failures of cells that the campaign does
- * not have are left out.
- */
-export function notSeenWords({
-  campaign,
-  shard,
-  tally,
+/** Returns the tone of a campaign. Known failures do not fail it, but it is not shown as a clean pass either. */
+export function campaignTone(results: Pick<Results, 'tally' | 'complete'>): Tone {
+  const valid = campaignVerdict(results);
+  return valid === true && Object.keys(results.tally.failures).length > 0 ? 'unknown' : toneOf(valid);
+}
+
+/** Returns a clause that explains why a campaign without new failures is unknown, or an empty string. */
+function unknownClause({ tally: { cells, seeds }, complete }: Results): string {
+  if (!complete) return ', but the campaign is incomplete';
+  const unknown = Object.values(cells).reduce((sum, cell) => sum + cell.unknown, 0);
+  if (unknown > 0) return `; ${outOf(unknown, seeds)} could not be checked`;
+  const insufficient = [
+    ...new Set(Object.values(cells).flatMap(({ evidence }) => insufficientEvidence(evidence))),
+  ];
+  return insufficient.length > 0
+    ? `, but there is too little evidence for ${insufficient.slice(0, 4).join(', ')}`
+    : '';
+}
+
+function unclaimedByTarget({ campaign, tally }: Results): string {
+  const targets = groupBy(campaign.cells, ({ settings }) => settings.target);
+  if (targets.size < 2)
+    return listViolations(unclaimedIn(Object.values(tally.cells)), 'claimed', MAX_UNCLAIMED) ?? '';
+  const sentences = [...targets].map(([target, cells]) => {
+    const violated = unclaimedIn(cells.map(({ name }) => tally.cells[name]));
+    return listViolations(violated, `claimed by ${target}`, MAX_UNCLAIMED_PER_TARGET);
+  });
+  return present(sentences).join(' ');
+}
+
+/** Returns the unclaimed guarantees that were violated in some cells, in the order in which verdicts list them. */
+function unclaimedIn(cells: readonly (Outcomes | undefined)[]): string[] {
+  const order: readonly string[] = guarantees;
+  const names = new Set(cells.flatMap((cell) => Object.keys(cell?.unclaimedViolations ?? {})));
+  return [...names].sort((a, b) => order.indexOf(a) - order.indexOf(b));
+}
+
+/** Explains how to get a run that violates an unclaimed guarantee. Returns undefined if none was violated. */
+export function unclaimedHint({ tally }: Results): string | undefined {
+  const [first] = unclaimedIn(Object.values(tally.cells));
+  return (
+    first &&
+    `Unclaimed guarantees are checked in only a few seeds, and those runs are not saved. To get such a run, add --require ${showName(first)}.`
+  );
+}
+
+/** Bounds the failure rate that a passing campaign could have missed, by the rule of three. */
+export function describeConfidence(results: Results): string | undefined {
+  const { seeds } = results.tally;
+  if (campaignVerdict(results) !== true || seeds < 3) return undefined;
+  if (seeds < MIN_SEEDS_FOR_CONFIDENCE)
+    return 'With so few seeds, even frequent failures may have been missed.';
+  return `Failures that affect fewer than 1 in ${formatCount(Math.floor(seeds / 3))} seeds may have been missed (95% confidence).`;
+}
+
+/** Explains which seeds a campaign did not run. Returns undefined if it ran all of them. */
+export function describeSkippedSeeds({
   complete,
   stoppedAfter,
-  knownFailures = [],
-}: CampaignRecord): string[] {
+  incompleteShards,
+}: Pick<CampaignRecord, 'complete' | 'stoppedAfter' | 'incompleteShards'>): string | undefined {
+  if (incompleteShards) {
+    const describe = (shards: readonly number[], singular: string, plural: string): string | false =>
+      shards.length > 0 &&
+      `${shards.length === 1 ? 'Shard' : 'Shards'} ${listAll(shards)} of ${formatCount(incompleteShards.count)} ${shards.length === 1 ? singular : plural}.`;
+    return present([
+      describe(incompleteShards.missing, 'is missing', 'are missing'),
+      describe(
+        incompleteShards.interrupted,
+        'was interrupted, so only its finished seeds count',
+        'were interrupted, so only their finished seeds count',
+      ),
+    ]).join(' ');
+  }
+  if (!complete) return 'The campaign was interrupted, so only its finished seeds count.';
+  return stoppedAfter === undefined
+    ? undefined
+    : `The campaign stopped after ${pluralize(stoppedAfter, 'new failure')}, as requested.`;
+}
+
+/** Describes where a campaign ran: `simulated` or `on docker`. */
+export function describeClusters({ cells }: CampaignRecord['campaign']): string {
+  const kinds = [...new Set(cells.map(({ settings }) => settings.cluster))];
+  return kinds.every((kind) => kind === 'simulation') ? 'simulated' : `on ${kinds.join(' and ')}`;
+}
+
+/** Returns the number of seeds and operations of a campaign, and their total run time. */
+export function campaignTotals({ campaign, tally }: Results): string[] {
+  const time = `${formatMs(tally.simulatedMs)} ${describeClusters(campaign)}`;
+  return [pluralize(tally.seeds, 'seed'), pluralize(tally.operations, 'operation'), time];
+}
+
+/** Returns the number of seeds that a cell has run. */
+export const seedCount = ({ valid, invalid, unknown }: Outcomes): number => valid + invalid + unknown;
+
+/** Returns the failures with new ones before known ones, and otherwise the most frequent first. */
+export function failuresByFrequency({ failures }: Tally): FailureTally[] {
+  return Object.values(failures).sort(
+    (a, b) => Number(!!a.known) - Number(!!b.known) || b.seeds - a.seeds || a.first - b.first,
+  );
+}
+
+/** Like `failuresByFrequency`, with the saved run of each failure. The command is empty if no run was saved. */
+export function failuresWithRuns({ tally, saved }: CampaignRecord): SavedFailure[] {
+  return failuresByFrequency(tally).map(
+    (failure) => saved.find((run) => run.failure === failure) ?? { failure, command: '' },
+  );
+}
+
+/** Groups failures by kind, most frequent first. */
+export function kindsByFrequency(failures: readonly FailureTally[]): FailureKind[] {
+  return [...groupBy(failures, ({ failure }) => failure?.kind ?? 'crash')]
+    .map(([kind, members]) => ({
+      kind,
+      seeds: members.reduce((sum, { seeds }) => sum + seeds, 0),
+      failures: members,
+    }))
+    .sort((a, b) => b.seeds - a.seeds || (a.kind < b.kind ? -1 : 1));
+}
+
+/** Returns the title of a failure: `lost-write (durability)`. */
+export function failureTitle({ failure, crash }: FailureTally): string {
+  return failure
+    ? `${failure.kind} (${inlineTitle(failure.guarantee)})`
+    : `crash: ${crash ?? 'unknown reason'}`;
+}
+
+/** Reports where and how often a failure occurred, and describes its smallest counterexample. */
+export function describeOccurrences({ cell, seeds, first, smallest, failure }: FailureTally): string {
+  const seed = `seed ${showText(smallest.seed, 60)}, ${pluralize(smallest.operations, 'operation')}`;
+  const example = failure
+    ? `Counterexample: ${showText(failure.shape, 120)} (${seed})`
+    : `Smallest run: ${seed}`;
+  return `Failed in ${pluralize(seeds, 'seed')} of ${showText(cell, 80)}, first in seed number ${formatCount(first)}. ${example}.`;
+}
+
+/** Reports the expiry date and issue of a known failure. Returns undefined for a new one. */
+export function describeKnown({ known, overdue }: FailureTally): string | undefined {
+  if (known) return `Known until ${known.until}: ${known.issue}`;
+  return overdue && `Known failure expired on ${overdue.until}: ${overdue.issue}`;
+}
+
+/** Names the known failures that a complete campaign did not hit, skipping those of cells that it does not have. */
+export function describeUnseenFailures(record: CampaignRecord): string[] {
+  const { campaign, shard, tally, complete, stoppedAfter, knownFailures = [] } = record;
   if (!complete || stoppedAfter !== undefined || shard.count > 1) return [];
-  const failures = Object.values(tally.failures);
   return knownFailures.flatMap((known) => {
     const { cell, kind, crash, issue } = known;
-    const cells = campaign.cells.filter(({ name }) => cell === undefined || name === cell);
-    if (cells.length === 0 || failures.some((failure) => matchesKnownFailure(known, failure))) return [];
-    const seeds = cell === undefined ? tally.seeds : seedsIn(tally, cell);
-    const place = cell === undefined ? '' : ` of ${cell}`;
-    return [
-      `The known failure ${kind ?? `“${crash}”`} did not occur in ${pluralize(seeds, 'seed')}${place}. If it is mended, take it off the list: ${issue}`,
-    ];
+    const isCovered = campaign.cells.some(({ name }) => cell === undefined || name === cell);
+    if (!isCovered || Object.values(tally.failures).some((failure) => matchesKnownFailure(known, failure)))
+      return [];
+    const outcomes = tally.cells[cell ?? ''];
+    const scope =
+      cell === undefined
+        ? pluralize(tally.seeds, 'seed')
+        : `${pluralize(outcomes ? seedCount(outcomes) : 0, 'seed')} of ${cell}`;
+    return `The known failure ${kind ?? `“${crash}”`} did not occur in ${scope}. If it is fixed, remove it from the list: ${issue}`;
   });
 }
 
-function seedsIn({ cells }: Tally, name: string): number {
-  const { valid, unknown, invalid } = cells[name] ?? { valid: 0, unknown: 0, invalid: 0 };
-  return valid + unknown + invalid;
+/** Reports how well a failure of a real cluster reproduces, there and in simulation. */
+export function describeReproduction({ search, reruns }: SavedFailure): string | undefined {
+  const sentences = present([
+    reruns && `Reproduced on the cluster in ${formatCount(reruns.failed)} of ${pluralize(reruns.of, 'run')}.`,
+    search?.found === true &&
+      `Reproduced in simulation by schedule ${formatCount(search.schedules)} of the same plan.`,
+    search?.found === false &&
+      `Not reproduced in simulation in ${pluralize(search.schedules, 'schedule')} of the same plan. It may need more schedules, or behavior that only the real cluster has.`,
+  ]);
+  return sentences.length > 0 ? sentences.join(' ') : undefined;
 }
 
-/** Maximum number of steps of a plan that is shown in full. */
-const MAX_STEPS = 14;
+/** Describes the size of a plan: `2 operations by 1 client, 1 fault, 3 nodes`. */
+export function describeSize({ operations, clients, faults, nodes }: PlanSize): string {
+  return `${pluralize(operations, 'operation')} by ${pluralize(clients, 'client')}, ${pluralize(faults, 'fault')}, ${pluralize(nodes, 'node')}`;
+}
 
-/** Lists the steps of a small plan: `3.1 ms  client 0 at n2: write x=1`. Returns undefined for larger ones. */
+/** Describes a minimal counterexample: its size, how well it reproduces, and why shrinking stopped early. */
+export function describeShrunk({ size, stoppedBy, failureRate }: Counterexample): string {
+  const remarks = present([
+    failureRate &&
+      `reproduced on the cluster in ${formatCount(failureRate.failed)} of ${pluralize(failureRate.of, 'run')}`,
+    stoppedBy && shrinkLimits[stoppedBy],
+  ]).join('; ');
+  return `Shrunk to ${describeSize(size)}${remarks && ` (${remarks})`}.`;
+}
+
+/** Describes a failure in paragraphs of plain text, without its commands. */
+export function describeFailure(saved: SavedFailure): string[] {
+  const { failure, counterexample } = saved;
+  return present([
+    describeOccurrences(failure),
+    describeKnown(failure),
+    describeReproduction(saved),
+    counterexample && describeShrunk(counterexample),
+    counterexample?.explanation,
+  ]);
+}
+
+/** Returns the commands that reproduce a failure, starting with that of the minimal counterexample. */
+export const reproduceCommands = ({ counterexample, command }: SavedFailure): string[] =>
+  present([counterexample?.command, command]);
+
+/** Lists the steps of a small plan: `3.1 ms  client 0 at n2: write x=1`. Returns undefined for a large plan. */
 export function planSteps({ clients, faults }: Plan): readonly string[] | undefined {
   const steps = [
     ...clients.flatMap(({ operations }, client) =>
       operations.map(({ atMs, node, f, key, value }) => {
-        const argument = value === null ? '' : `=${showValue(value)}`;
-        const what = key === undefined ? argument.slice(1) : `${showKey(key)}${argument}`;
-        return { atMs, text: `client ${client} at ${showName(node)}: ${f} ${what}` };
+        const argument = present([
+          key !== undefined && showKey(key),
+          value !== null && showValue(value),
+        ]).join('=');
+        return { atMs, text: `client ${client} at ${showName(node)}: ${f} ${argument}` };
       }),
     ),
     ...faults.map((fault) => ({
       atMs: fault.atMs,
-      text: `${describeFault(fault.kind, fault)}, for ${formatDuration(fault.durationMs * 1e6)}`,
+      text: `${describeFault(fault.kind, fault)}, for ${formatMs(fault.durationMs)}`,
     })),
   ].sort((a, b) => a.atMs - b.atMs);
   if (steps.length > MAX_STEPS) return undefined;
-  return steps.map(({ atMs, text }) => `${formatDuration(atMs * 1e6)}  ${text.trimEnd()}`);
+  return steps.map(({ atMs, text }) => `${formatMs(atMs)}  ${text.trimEnd()}`);
+}
+
+/** Returns the tone of a cell, or of several cells together. */
+export function toneOfCell({ invalid, unknown }: Pick<Outcomes, 'invalid' | 'unknown'>): Tone {
+  return invalid > 0 ? 'failed' : toneOf(unknown === 0 || 'unknown');
 }

@@ -1,7 +1,9 @@
+// Describes an experiment: what it is expected to show, what a run of it showed, and the final state of its replicas.
+
 import type { Anomaly } from '../../src/api/anomaly.js';
 import type { ClusterKind } from '../../src/api/cluster.js';
 import type { Experiment, Never, Shows } from '../../src/api/experiment.js';
-import { compareNames } from '../../src/base/collections.js';
+import { compareNames, groupBy } from '../../src/base/collections.js';
 import { showName } from '../../src/base/escape.js';
 import { pluralize } from '../../src/base/format.js';
 import { enumerate, type Part, plainText, say, type Sentence, valuePart } from '../../src/base/sentence.js';
@@ -12,186 +14,21 @@ import type { History, Operation } from '../../src/history/operation.js';
 import type { CampaignOutcome, ExperimentRun } from '../../src/search/experiment/run-experiment.js';
 import type { ExperimentOutcome } from '../../src/search/store/experiment-outcomes.js';
 import { explainAnomaly } from './anomalies.js';
-import { inSentence, titleOf } from './guarantees.js';
+import { inlineTitle } from './guarantees.js';
+import { capitalize, listAll, present } from './phrases.js';
 
-/** Says in a few words what a design must show. */
-export function showsWords(shows: Shows): string {
-  return 'what' in shows
-    ? shows.what
-    : `${shows.kinds.join(' or ')} (${inSentence(titleOf(shows.guarantee))})`;
-}
-
-/** Says in a few words what a design must never show. */
-export function neverWords(never: Never): string {
-  return typeof never === 'string'
-    ? inSentence(titleOf(never))
-    : `the rule that this never happens: ${never.what}`;
-}
-
-/**
- * Returns the anomaly of a run that says most about its experiment: one that must never happen, if there is one,
- * otherwise the one that must be shown.
- */
-export function mostTellingAnomaly(
-  { shows }: Experiment,
-  { verdict, broken }: ExperimentRun,
-): Anomaly | undefined {
-  const anomalies = verdict.results.flatMap((result) => result.anomalies);
-  if (broken.length > 0) return anomalies.find(({ guarantee }) => broken.includes(guarantee));
-  if (!shows) return undefined;
-  if ('kinds' in shows) return anomalies.find(({ kind }) => shows.kinds.includes(kind));
-  // The operations behind an observation say more than the anomalies that it was derived from.
-  if (shows.shownBy) return undefined;
-  return anomalies.find(({ guarantee }) => shows.guarantees?.includes(guarantee));
-}
-
-/** Maximum number of operations that are described, each in a sentence. */
-const MAX_OPERATIONS = 3;
-
-/**
- * Tells what a run of an experiment showed, with keys and values: the anomaly, or the operations behind another observation, and
- * the final state of each replica.
- */
-export function experimentStory(experiment: Experiment, run: ExperimentRun): readonly Sentence[] {
-  const { history } = run;
-  const anomaly = mostTellingAnomaly(experiment, run);
-  const held = heldSentence(heldValues(history));
-  const told = anomaly ? [explainAnomaly(anomaly, history).sentence] : [];
-  return [...told, ...named(operationsToTell(experiment, run)), ...(held ? [held] : [])];
-}
-
-/** Returns the operations behind an observation. For replicas that differ, these are the writes of the values that they hold. */
-function operationsToTell(experiment: Experiment, run: ExperimentRun): readonly Operation[] {
-  const anomaly = mostTellingAnomaly(experiment, run);
-  const { history, verdict, shown, broken } = run;
-  if (anomaly?.kind === 'diverged-replicas') {
-    return history.operations.filter(({ index, f }) => f !== 'inspect' && anomaly.operations.includes(index));
-  }
-  const { shows } = experiment;
-  const rules = broken.filter((one) => typeof one !== 'string');
-  const seen = rules[0] ?? (shown && shows && 'what' in shows ? shows : undefined);
-  return anomaly ? [] : (seen?.shownBy?.(history, { verdict, logs: [] }) ?? []);
-}
-
-/** Describes operations, such as `Client 0 at n1: write x=2 (ok, 1.100–1.104 s).` */
-function named(operations: readonly Operation[]): readonly Sentence[] {
-  const sentences = operations.slice(0, MAX_OPERATIONS).map((operation) => {
-    const { actor: who, node: where, summary: what, outcome, time: when } = describeOperation(operation);
-    const opening = who.charAt(0).toUpperCase() + who.slice(1);
-    return say`${opening}${where && ` at ${where}`}: ${valuePart(what)} (${outcome}, ${when}).`;
-  });
-  const left = operations.length - sentences.length;
-  return left > 0 ? [...sentences, say`The same holds for ${pluralize(left, 'more operation')}.`] : sentences;
-}
-
-/** A final value of a key and the replicas that hold it. */
-export interface Holders {
-  readonly value: Value;
-  readonly nodes: readonly string[];
-}
-
-/** All final values of a key; more than one where replicas differ. */
-export interface HeldKey {
+/** The final values of a key, each with the replicas that store it. There are several if the replicas diverged. */
+export interface FinalKey {
   readonly key: string;
-  readonly held: readonly Holders[];
+  readonly held: readonly { readonly value: Value; readonly nodes: readonly string[] }[];
 }
 
-/** Final values of some keys. */
-export interface HeldValues {
-  /** The keys, first those on which replicas differ. */
-  readonly keys: readonly HeldKey[];
-  /** Number of keys that are left out. */
+/** The final values of a few keys. */
+export interface FinalState {
+  /** The keys, starting with those on which replicas diverged. */
+  readonly keys: readonly FinalKey[];
+  /** Number of omitted keys. */
   readonly more: number;
-}
-
-/** Maximum number of keys that are shown, and of characters of each value. */
-const MAX_KEYS = 4;
-const VALUE_LENGTH = 40;
-
-/**
- * Returns the values that replicas hold at the end, when all faults have healed and writes have ended. Long values are
- * shortened, and most keys are left out.
- */
-export function heldValues({ operations }: History, mostKeys = MAX_KEYS): HeldValues {
-  const looks = inspectionsOf(operations);
-  const names = [...new Set(looks.flatMap(({ values }) => [...values.keys()]))].sort(compareNames);
-  const keys = names.map((key) => {
-    const held = new Map<string, Holders & { readonly nodes: string[] }>();
-    for (const { node = '', values, elsewhere } of looks) {
-      if (elsewhere.has(key)) continue;
-      const value = values.get(key) ?? null;
-      const text = JSON.stringify(value);
-      const same = held.get(text);
-      if (same) same.nodes.push(node);
-      else held.set(text, { value: bounded(value), nodes: [node] });
-    }
-    return { key, held: [...held.values()] };
-  });
-  const differing = keys.filter(({ held }) => held.length > 1);
-  const shown = [...differing, ...keys.filter(({ held }) => held.length === 1)].slice(0, mostKeys);
-  return { keys: shown, more: keys.length - shown.length };
-}
-
-/** Returns a value, or the beginning of its text where it is long. */
-function bounded(value: Value): Value {
-  return JSON.stringify(value).length <= VALUE_LENGTH ? value : showValue(value, VALUE_LENGTH);
-}
-
-/**
- * Describes final values: `In the end n1 holds x=2, but n2 and n3 hold x=3; all 3 replicas hold y=4.` Returns undefined
- * where replicas hold nothing or their state is unknown.
- */
-export function heldSentence({ keys, more }: HeldValues): Sentence | undefined {
-  const [first] = keys;
-  if (!first) return undefined;
-  const replicas = first.held.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  const shown = (key: string, value: Value): Part => valuePart(formatKeyValue(key, value, VALUE_LENGTH));
-  const clauses = keys
-    .filter(({ held }) => held.length > 1)
-    .map(({ key, held }) =>
-      joined(
-        held.map(({ value, nodes }) => {
-          const who = enumerate(nodes.map((node) => showName(node)));
-          return say`${who} ${nodes.length === 1 ? 'holds' : 'hold'} ${shown(key, value)}`;
-        }),
-        ', but ',
-      ),
-    );
-  const same = keys.flatMap(({ key, held: [all, other] }) => (all && !other ? [shown(key, all.value)] : []));
-  if (same.length > 0) clauses.push(say`all ${pluralize(replicas, 'replica')} hold ${enumerate(same)}`);
-  if (more > 0) clauses.push(say`${pluralize(more, 'more key')} ${more === 1 ? 'is' : 'are'} not shown`);
-  return say`In the end ${joined(clauses, '; ', '; ')}.`;
-}
-
-function joined(clauses: readonly Sentence[], last: string, separator = ', '): Sentence {
-  return clauses.flatMap((clause, index) =>
-    index === 0 ? clause : say`${index === clauses.length - 1 ? last : separator}${clause}`,
-  );
-}
-
-/** Returns the description of an experiment for programs: a line of `splitbrain experiment --json`. */
-export function listedExperiment({
-  id,
-  design,
-  description: explanation,
-  target,
-  workload,
-  nodes,
-  ...rest
-}: Experiment) {
-  const { options, bugs = [], shows, never } = rest;
-  return {
-    id,
-    design,
-    explanation,
-    ...(shows && { shows: showsWords(shows) }),
-    never: never.map(neverWords),
-    target,
-    workload,
-    nodes,
-    options,
-    bugs,
-  };
 }
 
 /** The results of an experiment. */
@@ -207,12 +44,139 @@ export interface PerformedExperiment {
   readonly asSaid: boolean;
 }
 
-/** Returns the outcome of an experiment for programs: a line of `splitbrain experiment SL1 --json`. */
+const MAX_DESCRIBED_OPERATIONS = 3;
+const MAX_KEYS = 4;
+const MAX_VALUE_LENGTH = 40;
+
+/** Describes what a design is expected to show. */
+export function describeExpectation(shows: Shows): string {
+  return 'what' in shows ? shows.what : `${shows.kinds.join(' or ')} (${inlineTitle(shows.guarantee)})`;
+}
+
+/** Describes a guarantee or invariant that a design must never violate. */
+export function describeInvariant(never: Never): string {
+  return typeof never === 'string'
+    ? inlineTitle(never)
+    : `the invariant that this never happens: ${never.what}`;
+}
+
+/** Returns the anomaly that best illustrates a run: one that must never occur, or else the expected one. */
+export function mainAnomaly({ shows }: Experiment, { verdict, broken }: ExperimentRun): Anomaly | undefined {
+  const anomalies = verdict.results.flatMap((result) => result.anomalies);
+  if (broken.length > 0) return anomalies.find(({ guarantee }) => broken.includes(guarantee));
+  if (!shows) return undefined;
+  if ('kinds' in shows) return anomalies.find(({ kind }) => shows.kinds.includes(kind));
+  // The operations behind an observation are more informative than the anomalies that it is derived from.
+  if (shows.shownBy) return undefined;
+  return anomalies.find(({ guarantee }) => shows.guarantees?.includes(guarantee));
+}
+
+/** Explains a run of an experiment: its anomaly or the operations behind its observation, and the final state. */
+export function explainExperiment(experiment: Experiment, run: ExperimentRun): Sentence[] {
+  const anomaly = mainAnomaly(experiment, run);
+  const operations = illustrativeOperations(experiment, run, anomaly);
+  const omitted = operations.length - MAX_DESCRIBED_OPERATIONS;
+  return present([
+    anomaly && explainAnomaly(anomaly, run.history).sentence,
+    ...operations.slice(0, MAX_DESCRIBED_OPERATIONS).map((operation) => {
+      const { actor, summary, outcome, time, node } = describeOperation(operation);
+      return say`${capitalize(actor)}${node && ` at ${node}`}: ${valuePart(summary)} (${outcome}, ${time}).`;
+    }),
+    omitted > 0 && say`The same applies to ${pluralize(omitted, 'more operation')}.`,
+    describeFinalState(finalState(run.history)),
+  ]);
+}
+
+/** Returns the operations behind an observation or, for diverged replicas, the writes of their values. */
+function illustrativeOperations(
+  { shows }: Experiment,
+  { history, verdict, shown, broken }: ExperimentRun,
+  anomaly: Anomaly | undefined,
+): readonly Operation[] {
+  if (anomaly?.kind === 'diverged-replicas') {
+    return history.operations.filter(({ index, f }) => f !== 'inspect' && anomaly.operations.includes(index));
+  }
+  if (anomaly) return [];
+  const invariant = broken.find((never) => typeof never !== 'string');
+  const observation = invariant ?? (shown && shows && 'what' in shows ? shows : undefined);
+  return observation?.shownBy?.(history, { verdict, logs: [] }) ?? [];
+}
+
+/** Returns the values that replicas store after all faults have healed. Long values are truncated. */
+export function finalState({ operations }: History): FinalState {
+  const inspections = inspectionsOf(operations);
+  const names = [...new Set(inspections.flatMap(({ values }) => [...values.keys()]))].sort(compareNames);
+  const keys = names.map((key): FinalKey => {
+    const replicas = inspections
+      .filter(({ elsewhere }) => !elsewhere.has(key))
+      .map(({ node = '', values }) => ({ node, value: values.get(key) ?? null }));
+    const held = [...groupBy(replicas, ({ value }) => JSON.stringify(value))].map(([json, group]) => {
+      const value = group[0]?.value ?? null;
+      return {
+        value: json.length <= MAX_VALUE_LENGTH ? value : showValue(value, MAX_VALUE_LENGTH),
+        nodes: group.map(({ node }) => node),
+      };
+    });
+    return { key, held };
+  });
+  const shown = [
+    ...keys.filter(({ held }) => held.length > 1),
+    ...keys.filter(({ held }) => held.length === 1),
+  ].slice(0, MAX_KEYS);
+  return { keys: shown, more: keys.length - shown.length };
+}
+
+/**
+ * Describes the final state: `Final state: n1 has x=2, but n2 and n3 have x=3; all 3 replicas have y=4.` Returns
+ * undefined if the replicas are empty or were not inspected.
+ */
+export function describeFinalState({ keys, more }: FinalState): Sentence | undefined {
+  const [first] = keys;
+  if (!first) return undefined;
+  const replicas = first.held.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  const entry = (key: string, value: Value): Part => valuePart(formatKeyValue(key, value, MAX_VALUE_LENGTH));
+  const clauses = keys
+    .filter(({ held }) => held.length > 1)
+    .map(({ key, held }) => {
+      const versions = held.map(
+        ({ value, nodes }) =>
+          say`${listAll(nodes.map((node) => showName(node)))} ${nodes.length === 1 ? 'has' : 'have'} ${entry(key, value)}`,
+      );
+      return joinClauses(versions, ', ', ', but ');
+    });
+  const agreed = keys.flatMap(({ key, held: [only, second] }) =>
+    only && !second ? [entry(key, only.value)] : [],
+  );
+  if (agreed.length > 0) clauses.push(say`all ${pluralize(replicas, 'replica')} have ${enumerate(agreed)}`);
+  if (more > 0) clauses.push(say`${pluralize(more, 'more key is', 'more keys are')} not shown`);
+  return say`Final state: ${joinClauses(clauses, '; ', '; ')}.`;
+}
+
+function joinClauses(clauses: readonly Sentence[], separator: string, lastSeparator: string): Sentence {
+  return clauses.flatMap((clause, index) =>
+    index === 0 ? clause : say`${index === clauses.length - 1 ? lastSeparator : separator}${clause}`,
+  );
+}
+
+/** Returns the description of an experiment for `splitbrain experiment --json`. */
+export function listedExperiment(experiment: Experiment) {
+  const { id, design, description, target, workload, nodes, options, bugs = [], shows, never } = experiment;
+  return {
+    id,
+    design,
+    explanation: description,
+    ...(shows && { shows: describeExpectation(shows) }),
+    never: never.map(describeInvariant),
+    ...{ target, workload, nodes, options, bugs },
+  };
+}
+
+/** Returns the outcome of an experiment for `splitbrain experiment SL1 --json`. */
 export function experimentOutcome(
   experiment: Experiment,
   { run, report, tries, slowness, cluster, nodes, campaign, asSaid }: PerformedExperiment,
 ): ExperimentOutcome {
-  const anomaly = mostTellingAnomaly(experiment, run);
+  const anomaly = mainAnomaly(experiment, run);
   return {
     ...listedExperiment(experiment),
     nodes,
@@ -220,12 +184,12 @@ export function experimentOutcome(
     asSaid,
     witness: {
       shown: run.shown,
-      broken: run.broken.map(neverWords),
-      unproven: run.unproven.map(neverWords),
+      broken: run.broken.map(describeInvariant),
+      unproven: run.unproven.map(describeInvariant),
       report,
       ...(anomaly && { anomaly: plainText(explainAnomaly(anomaly, run.history).sentence) }),
-      explanation: experimentStory(experiment, run).map(plainText),
-      held: heldValues(run.history),
+      explanation: explainExperiment(experiment, run).map(plainText),
+      held: finalState(run.history),
       tries,
       slowness,
     },
@@ -233,10 +197,10 @@ export function experimentOutcome(
       random: {
         seeds: campaign.seeds,
         shown: campaign.shown,
-        unproven: campaign.unproven.map(neverWords),
+        unproven: campaign.unproven.map(describeInvariant),
         ...(campaign.first !== undefined && { first: campaign.first }),
         ...(campaign.broken && {
-          broken: { seed: campaign.broken.plan.seed, what: campaign.broken.broken.map(neverWords) },
+          broken: { seed: campaign.broken.plan.seed, what: campaign.broken.broken.map(describeInvariant) },
         }),
       },
     }),

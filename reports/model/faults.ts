@@ -1,89 +1,103 @@
+// Describes faults, and finds those that overlap the operations of an anomaly.
+
 import { describeNodes, type FaultFields, nodesOf } from '../../src/api/fault-fields.js';
+import type { Verdict } from '../../src/api/verdict.js';
 import { showName, showText } from '../../src/base/escape.js';
 import { timeFormat } from '../../src/base/format.js';
 import { showValue } from '../../src/history/describe.js';
-import { NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../src/history/event.js';
+import { isMap, NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../src/history/event.js';
 import type { FaultWindow, History, Operation, OtherAction } from '../../src/history/operation.js';
 import { faults } from '../../src/nemesis/registry.js';
+import { listSome, present, withCount } from './phrases.js';
 
-/** Descriptions of faults by their kinds, and of what a target does wrong by itself. */
-const descriptions: ReadonlyMap<string, (fields: FaultFields) => string | undefined> = new Map([
+/** The time during which an operation was in progress. */
+type Interval = Pick<Operation, 'invokedAt' | 'endedAt'>;
+
+const MAX_NAMED_FAULTS = 4;
+const MAX_FIELDS = 6;
+
+/** Describers by kind of fault, including the pseudo-faults that record a target's own failures. */
+const describers: ReadonlyMap<string, (fields: FaultFields) => string | undefined> = new Map([
   ...faults.map((fault) => [fault.kind, (fields: FaultFields) => fault.describe(fields)] as const),
-  [REPLICA_CRASH, describeNodes('crashed by itself:')],
+  [REPLICA_CRASH, describeNodes('unexpected crash of')],
   [NOT_JOINED, describeNodes('not recovered:')],
-  [PROTOCOL_VIOLATION, describeNodes('protocol broken by')],
+  [PROTOCOL_VIOLATION, describeNodes('protocol violation by')],
 ]);
 
 /** Fields that every fault has. */
-const shared = new Set(['id', 'kind', 'atMs', 'durationMs']);
+const standardFields = new Set(['id', 'kind', 'atMs', 'durationMs']);
+
+/** Returns the fields of a value, or no fields if it is not an object. */
+export const fieldsOf = (value: Value | undefined): FaultFields =>
+  value !== undefined && isMap(value) ? value : {};
 
 /**
- * Describes a fault in one line: `partition (halves): n1 n2 | n3`, `clock of n1, n2 jumps 500 ms ahead`.
- * @param value the fault's fields; those of unknown kinds are listed as they are
+ * Describes a fault in one line: `partition (halves): n1 n2 | n3`.
+ * @param value the fault's fields, which are listed verbatim if its kind is unknown
  */
 export function describeFault(kind: string, value: Value): string {
-  const fields: FaultFields =
-    typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as FaultFields) : {};
+  const fields = fieldsOf(value);
   if (typeof fields['nemesisAction'] === 'string')
-    return describeFromElsewhere(kind, fields, fields['nemesisAction']);
-  return descriptions.get(kind)?.(fields) ?? describeUnknown(kind, fields);
+    return describeImportedFault(kind, fields, fields['nemesisAction']);
+  return describers.get(kind)?.(fields) ?? describeUnknownFault(kind, fields);
 }
 
 /**
- * Describes a fault by another tool's nemesis. The file's own names for the fault and its target are in brackets:
- * `partition (start-partition majority): n1 | n2 n3`, `kill n1`, `packet (start-packet): n1, n2`.
+ * Describes a fault from another tool's nemesis, with that tool's names in parentheses:
+ * `partition (start-partition majority): n1 | n2 n3`, `packet (start-packet): n1, n2`.
  */
-function describeFromElsewhere(kind: string, fields: FaultFields, called: string): string {
-  const { shape, nodes, details: said } = fields;
-  const own = [called === kind ? '' : called, typeof shape === 'string' ? shape : ''].filter(
-    (word) => word !== '',
+function describeImportedFault(kind: string, fields: FaultFields, originalName: string): string {
+  const { shape, nodes, details: result } = fields;
+  const names = present([originalName !== kind && originalName, typeof shape === 'string' && shape]).join(
+    ' ',
   );
-  const words = descriptions.get(kind)?.({ ...fields, ...(own.length > 0 && { shape: own.join(' ') }) });
-  const inBrackets = own.length > 0 ? ` (${showText(own.join(' '), 60)})` : '';
-  if (words !== undefined) return kind === 'partition' ? words : words + inBrackets;
-  const whose = nodesOf(nodes);
-  const more = whose ?? (typeof said === 'string' ? showText(said, 80) : showValue(said ?? null, 60));
-  return showText(kind, 40) + inBrackets + (whose === undefined && said === undefined ? '' : `: ${more}`);
+  const suffix = names && ` (${showText(names, 60)})`;
+  const description = describers.get(kind)?.({ ...fields, ...(names !== '' && { shape: names }) });
+  // The description of a partition already includes its shape.
+  if (description !== undefined) return kind === 'partition' ? description : description + suffix;
+  const title = showText(kind, 40) + suffix;
+  const affected = nodesOf(nodes);
+  if (affected !== undefined) return `${title}: ${affected}`;
+  if (result === undefined) return title;
+  return `${title}: ${typeof result === 'string' ? showText(result, 80) : showValue(result, 60)}`;
 }
 
-/** Describes another action of such a nemesis in the file's own words: `compact {n1: "ok"}`. */
+function describeUnknownFault(kind: string, fields: FaultFields): string {
+  const pairs = Object.entries(fields)
+    .filter(([field]) => !standardFields.has(field))
+    .map(([field, value]) => `${showName(field)}=${showValue(value ?? null, 32)}`);
+  return `${showText(kind, 40)} ${listSome(pairs, MAX_FIELDS, ' ')}`.trimEnd();
+}
+
+/** Describes an action of another tool's nemesis that is not a fault: `compact {n1: "ok"}`. */
 export function describeOtherAction({ name, value, error }: OtherAction): string {
-  const words = value === null ? showText(name, 40) : `${showText(name, 40)} ${showValue(value, 60)}`;
-  return error ? `${words}: ${showText(error.text ?? error.kind, 80)}` : words;
+  const action = value === null ? showText(name, 40) : `${showText(name, 40)} ${showValue(value, 60)}`;
+  return error ? `${action}: ${showText(error.text ?? error.kind, 80)}` : action;
 }
 
-function describeUnknown(kind: string, fields: FaultFields): string {
-  const own = Object.entries(fields).filter(([field]) => !shared.has(field));
-  const words = own.slice(0, 6).map(([field, value]) => `${showName(field)}=${showValue(value ?? null, 32)}`);
-  if (own.length > 6) words.push(`… ${own.length - 6} more`);
-  return [showText(kind, 40), ...words].join(' ');
+/** Lists how often each kind of fault was injected: `kill 2×, partition 5×`. */
+export const listInjected = ({ faults }: Verdict): string =>
+  faults.map(({ kind, injected }) => withCount(kind, injected)).join(', ');
+
+/** Returns the time from the first invocation to the last end of some operations, in nanoseconds. */
+export function timeSpanOf(operations: readonly Interval[]): { readonly from: number; readonly to: number } {
+  const ends = operations.map(({ invokedAt, endedAt }) => (Number.isFinite(endedAt) ? endedAt : invokedAt));
+  return { from: Math.min(...operations.map(({ invokedAt }) => invokedAt)), to: Math.max(...ends) };
 }
 
-/** The time that an operation took. */
-type Span = Pick<Operation, 'invokedAt' | 'endedAt'>;
+/** Returns the faults that overlap the time span of some operations. */
+export function faultsDuring(operations: readonly Interval[], history: History): FaultWindow[] {
+  const { from, to } = timeSpanOf(operations);
+  return history.faults.filter((fault) => fault.from <= to && fault.to >= from);
+}
 
-/**
- * Returns the faults that were active at some time between the first invocation and the last completion of some
- * operations.
- */
-export function faultsDuring(operations: readonly Span[], { faults }: History): FaultWindow[] {
-  const from = Math.min(...operations.map(({ invokedAt }) => invokedAt));
-  const to = Math.max(
-    ...operations.map(({ invokedAt, endedAt }) => (Number.isFinite(endedAt) ? endedAt : invokedAt)),
+/** Describes the faults that overlap some operations. Returns undefined if there are none. */
+export function describeFaultsDuring(operations: readonly Interval[], history: History): string | undefined {
+  const active = faultsDuring(operations, history);
+  if (active.length === 0) return undefined;
+  const times = timeFormat(active.flatMap(({ from, to }) => [from, to]));
+  const descriptions = active.map(
+    ({ kind, value, from, to }) => `${describeFault(kind, value)} (${times.range(from, to)})`,
   );
-  return faults.filter((fault) => fault.from <= to && fault.to >= from);
-}
-
-const NAMED = 4;
-
-/** Names those faults in a sentence; undefined where there were none. */
-export function meanwhile(operations: readonly Span[], history: History): string | undefined {
-  const met = faultsDuring(operations, history);
-  if (met.length === 0) return undefined;
-  const times = timeFormat(met.flatMap(({ from, to }) => [from, to]));
-  const named = met
-    .slice(0, NAMED)
-    .map(({ kind, value, from, to }) => `${describeFault(kind, value)} (${times.range(from, to)})`);
-  const more = met.length > NAMED ? `; and ${met.length - NAMED} more` : '';
-  return `Faults meanwhile: ${named.join('; ')}${more}.`;
+  return `Active faults: ${listSome(descriptions, MAX_NAMED_FAULTS, '; ')}.`;
 }

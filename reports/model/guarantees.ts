@@ -1,23 +1,38 @@
+// Describes guarantees and their results.
+
 import { type Guarantee, isUnsupported } from '../../src/api/checker.js';
 import type { GuaranteeResult, SuspendedClaims, Verdict } from '../../src/api/verdict.js';
 import { showText } from '../../src/base/escape.js';
 import { formatCount, humanize } from '../../src/base/format.js';
 import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
 import { builtInChecker } from '../../src/check/pipeline/registry.js';
-import type { IsolationGuarantee } from '../../src/check/transaction/model/levels.js';
+import { listAll, listSome, present, withCount } from './phrases.js';
 
-/** Returns a title for use within a sentence: `causal consistency`, but `PRAM`. */
-export function inSentence(title: string): string {
-  return title === title.toUpperCase() ? title : title.toLowerCase();
-}
+const MAX_TIMED_OUT = 4;
 
-/** Returns the title of a guarantee; for a project's own it is made from its name. */
+/** The isolation levels that databases commonly offer. */
+const standardLevels: ReadonlySet<Guarantee> = new Set([
+  'read-uncommitted',
+  'read-committed',
+  'repeatable-read',
+  'snapshot-isolation',
+  'serializability',
+  'strict-serializability',
+]);
+
+/** Returns the title of a guarantee. The title of a custom guarantee is derived from its name. */
 export function titleOf(guarantee: Guarantee): string {
   return builtInChecker(guarantee)?.title ?? humanize(guarantee);
 }
 
-/** Returns the meaning of a judged guarantee in a sentence; empty where a project's own checker gives none. */
-export function meaningOf({
+/** Returns the title of a guarantee for use inside a sentence: `causal consistency`, but `PRAM`. */
+export function inlineTitle(guarantee: Guarantee): string {
+  const title = titleOf(guarantee);
+  return title === title.toUpperCase() ? title : title.toLowerCase();
+}
+
+/** Returns the one-sentence definition of a guarantee, or an empty string if a custom checker has none. */
+export function definitionOf({
   guarantee,
   meaning = '',
 }: Pick<GuaranteeResult, 'guarantee' | 'meaning'>): string {
@@ -27,27 +42,36 @@ export function meaningOf({
   return text === '' || /[.!?…)]$/.test(text) ? text : `${text}.`;
 }
 
-/**
- * Says how many chances a guarantee had to fail, such as `51 operations after the last fault had healed`, or that it was
- * not checked.
- */
-export function chancesWords({
-  evidence: { checked, what },
-  reason,
-}: Pick<GuaranteeResult, 'evidence' | 'reason'>): string {
-  return reason?.kind === 'unsupported' ? 'not checked' : `${formatCount(checked)} ${showText(what, 120)}`;
+/** Returns whether a result is the violation of a guarantee that was claimed or required. */
+export const violatesClaim = ({ claim, holds }: GuaranteeResult): boolean =>
+  claim !== undefined && holds === false;
+
+/** Returns the status of a guarantee: `holds`, `unknown` or `violated 3×`. */
+export function statusOf({ holds, anomalyCount }: GuaranteeResult): string {
+  if (holds === 'unknown') return 'unknown';
+  return holds ? 'holds' : withCount('violated', anomalyCount);
 }
 
-/** Maximum number of guarantees named as timed out; the others are counted. */
-const MAX_TIMED_OUT = 4;
+/** Describes the evidence for a result: `checked 412 reads after an acknowledged write`. */
+export function describeEvidence(result: Pick<GuaranteeResult, 'evidence' | 'reason'>): string {
+  const { checked, what } = result.evidence;
+  return result.reason?.kind === 'unsupported'
+    ? 'not checked'
+    : `checked ${formatCount(checked)} ${showText(what, 120)}`;
+}
 
-/** Returns the claimed or requested guarantees that cannot be checked on this data type or workload. */
-export function unsupportedIn({ results }: Verdict): string[] {
+/** Names the guarantee that a result was inferred from. Returns undefined if it was checked directly. */
+export function describeInference({ holds, impliedBy }: GuaranteeResult): string | undefined {
+  return impliedBy && `because ${inlineTitle(impliedBy)} ${holds === true ? 'holds' : 'is violated'}`;
+}
+
+/** Returns the claimed or requested guarantees that cannot be checked for this data type or workload. */
+export function unsupportedIn({ results }: Verdict): Guarantee[] {
   return results.filter((result) => result.claim && isUnsupported(result)).map(({ guarantee }) => guarantee);
 }
 
-/** Says which names were mapped to counterparts and which guarantees were not checked, a sentence each. */
-export function coverageWords(verdict: Verdict): string[] {
+/** Returns notes on guarantees that were mapped to a counterpart, were not checked, or timed out. */
+export function coverageNotes(verdict: Verdict): string[] {
   const mapped = verdict.results.flatMap(({ guarantee, claim }) =>
     claim?.mappedFrom ? `${claim.mappedFrom.join(', ')} as ${guarantee}` : [],
   );
@@ -55,52 +79,44 @@ export function coverageWords(verdict: Verdict): string[] {
   const timedOut = verdict.results
     .filter((result) => result.reason?.kind === 'timeout')
     .map(({ guarantee }) => guarantee);
-  const more = timedOut.length > MAX_TIMED_OUT ? ` and ${timedOut.length - MAX_TIMED_OUT} more` : '';
-  return [
+  return present([
     mapped.length > 0 && `Mapped to this data type: checked ${mapped.join('; ')}.`,
     unsupported.length > 0 && `Not checked: ${unsupported.join(', ')}.`,
-    timedOut.length > 0 &&
-      `Not decided before the timeout: ${timedOut.slice(0, MAX_TIMED_OUT).join(', ')}${more}.`,
-  ].flatMap((sentence) => (sentence ? showText(sentence, 1_000) : []));
+    timedOut.length > 0 && `Not decided before the timeout: ${listSome(timedOut, MAX_TIMED_OUT)}.`,
+  ]).map((note) => showText(note, 1_000));
 }
-
-/** The levels that people know from their databases. */
-const wellKnown: readonly IsolationGuarantee[] = [
-  'read-uncommitted',
-  'read-committed',
-  'repeatable-read',
-  'snapshot-isolation',
-  'serializability',
-  'strict-serializability',
-];
 
 /**
- * Returns which of the well-known levels of isolation a history has, and which not: `Isolation: snapshot isolation, but not
- * serializability.` Undefined if it was not judged by them, or if it has all.
+ * Places a history among the standard isolation levels: `Isolation: snapshot isolation, but not serializability.`
+ * Returns undefined if none of them was checked or all of them hold.
  */
-export function isolationSentence({ results }: Verdict): string | undefined {
-  const known = results.filter(({ guarantee }) => (wellKnown as readonly string[]).includes(guarantee));
-  const resultOf = (name: IsolationGuarantee): unknown =>
-    known.find(({ guarantee }) => guarantee === name)?.holds;
-  // Only selections by a condition make a difference between the two.
-  const isSame = resultOf('repeatable-read') === resultOf('serializability');
-  const checked = known.filter(({ guarantee }) => !isSame || guarantee !== 'repeatable-read');
-  const { strongestHeld, weakestBroken } = latticeOf(checked);
-  const open = checked.filter(({ holds, evidence }) => holds === 'unknown' && evidence.checked > 0);
-  const list = (names: readonly string[], type: 'conjunction' | 'disjunction' = 'conjunction'): string =>
-    new Intl.ListFormat('en-GB', { type }).format(names.map((name) => inSentence(titleOf(name))));
+export function describeIsolation({ results }: Verdict): string | undefined {
+  const levels = results.filter(({ guarantee }) => standardLevels.has(guarantee));
+  const outcomeOf = (name: Guarantee) => levels.find(({ guarantee }) => guarantee === name)?.holds;
+  // These two levels differ only for predicate reads.
+  const isRedundant = outcomeOf('repeatable-read') === outcomeOf('serializability');
+  const distinct = levels.filter(({ guarantee }) => !isRedundant || guarantee !== 'repeatable-read');
+  const { strongestHeld, weakestBroken } = latticeOf(distinct);
+  const held = listAll(strongestHeld.map(inlineTitle));
   if (weakestBroken.length > 0) {
-    const held = strongestHeld.length === 0 ? '' : `${list(strongestHeld)}, but `;
-    return `Isolation: ${held}not ${list(weakestBroken, 'disjunction')}.`;
+    return `Isolation: ${held && `${held}, but `}not ${weakestBroken.map(inlineTitle).join(' or ')}.`;
   }
-  if (open.length === 0) return undefined;
-  const held = strongestHeld.length === 0 ? 'unknown' : list(strongestHeld);
-  return `Isolation: ${held}. Undecided: ${list(open.map(({ guarantee }) => guarantee))}.`;
+  const undecided = distinct.filter(({ holds, evidence }) => holds === 'unknown' && evidence.checked > 0);
+  if (undecided.length === 0) return undefined;
+  return `Isolation: ${held || 'unknown'}. Undecided: ${listAll(undecided.map(({ guarantee }) => inlineTitle(guarantee)))}.`;
 }
 
-/** Says which promises do not count in a run, and which of its faults is the reason. */
-export function suspendedSentence({ fault, guarantees, because }: SuspendedClaims): string {
-  const titles = guarantees.map((guarantee) => titleOf(guarantee));
-  const list = new Intl.ListFormat('en-GB').format(titles);
-  return `Not promised under faults of kind ${showText(fault, 40)}, because ${showText(because, 300)}: ${list}.`;
+/** Names the strongest guarantees that hold. Returns an empty string if there are none. */
+export const describeStrongest = (names: readonly Guarantee[]): string =>
+  labeled('Strongest satisfied', names);
+
+/** Names the weakest guarantees that are violated. Returns an empty string if there are none. */
+export const describeWeakest = (names: readonly Guarantee[]): string => labeled('Weakest violated', names);
+
+const labeled = (label: string, names: readonly Guarantee[]): string =>
+  names.length === 0 ? '' : `${label}: ${names.map(titleOf).join(', ')}.`;
+
+/** Explains which claims do not apply to a run because of one of its faults. */
+export function describeSuspended({ fault, guarantees, because }: SuspendedClaims): string {
+  return `Not claimed under ${showText(fault, 40)} faults, because ${showText(because, 300)}: ${listAll(guarantees.map(titleOf))}.`;
 }

@@ -1,151 +1,140 @@
+// Describes the results of the model checker: the state space that it explored, and the steps of a counterexample.
+
 import type { Plan } from '../../src/api/plan.js';
 import { showName, showText } from '../../src/base/escape.js';
-import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { latticeOf } from '../../src/check/pipeline/hierarchy.js';
 import { formatKeyValue } from '../../src/history/describe.js';
 import { type HistoryEvent, NEMESIS } from '../../src/history/event.js';
 import type { ScheduledStep } from '../../src/run/schedule.js';
 import type { ModelCheckResult } from '../../src/search/model-check/model-check.js';
-import type { StopReason } from '../../src/search/model-check/search.js';
 import { titleOf } from './guarantees.js';
+import { endpointName, formatMs, present } from './phrases.js';
 
-/** Numbers from here on are not exact. */
-const EXACT = 2 ** 53;
+/** Message fields that only match responses to requests. */
+const envelopeFields: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
 
-/** Formats a number of schedules: `4,812,331`, or `about 3.1·10^18` if it cannot be exact. */
-export function scheduleCount(count: number): string {
-  if (count < EXACT) return formatCount(Math.round(count));
-  const [digits, power] = count.toExponential(1).split('e+');
-  return `about ${digits}·10^${power}`;
-}
+/** Maximum number of characters shown of a message body or an error. */
+const MAX_TEXT = 60;
 
-/** Formats an estimated number of schedules with one digit: `about 300,000`. */
-export const roughCount = (count: number): string =>
-  count < EXACT ? `about ${formatCount(Number(count.toPrecision(1)))}` : scheduleCount(count);
-
-const reasons: Readonly<Record<StopReason, string>> = {
-  time: 'time was up',
-  memory: 'there was no memory for more',
-  interrupted: 'it was interrupted',
+const stopReasons: Readonly<Record<NonNullable<ModelCheckResult['stopped']>, string>> = {
+  time: 'ran out of time',
+  memory: 'ran out of memory',
+  interrupted: 'was interrupted',
 };
 
-/** Says what a search without a violation has shown, in a sentence. */
-export function answerOf({ stopped, schedules, steps, valid, claims }: ModelCheckResult): string {
-  if (stopped) {
-    return `No violation in the first ${pluralize(steps, 'step')} of any schedule. Then ${reasons[stopped]}.`;
-  }
-  const all = `all ${scheduleCount(schedules)} schedules`;
-  if (valid === 'unknown' && claims.some(({ histories }) => histories > 0))
-    return `No violation in ${all}, but not every claim could be checked.`;
-  return valid === 'unknown' ? `No promise could have been broken in ${all}.` : `No violation in ${all}.`;
+/** Formats a number of schedules: `4,812,331`, or `about 3.1·10^18` if it is too large to be exact. */
+export function scheduleCount(count: number): string {
+  if (count <= Number.MAX_SAFE_INTEGER) return formatCount(Math.round(count));
+  const [digits, exponent] = count.toExponential(1).split('e+');
+  return `about ${digits}·10^${exponent}`;
 }
 
-/** Says more about a search without a violation: what was looked at, and which promises were put to the test. */
-export function detailsOf({
+/** Formats an estimated number of schedules with one significant digit: `about 300,000`. */
+export const roughCount = (count: number): string =>
+  count <= Number.MAX_SAFE_INTEGER
+    ? `about ${formatCount(Number(count.toPrecision(1)))}`
+    : scheduleCount(count);
+
+/** Summarizes a search that found no violation. */
+export function modelCheckSummary({ stopped, schedules, steps, valid, claims }: ModelCheckResult): string {
+  if (stopped) {
+    return `No violation in the first ${pluralize(steps, 'step')} of any schedule. The search then ${stopReasons[stopped]}.`;
+  }
+  const scope = `all ${scheduleCount(schedules)} schedules`;
+  if (valid !== 'unknown') return `No violation in ${scope}.`;
+  return claims.some(({ histories }) => histories > 0)
+    ? `No violation in ${scope}, but not every claim could be checked.`
+    : `None of the ${scheduleCount(schedules)} schedules could have violated a claim.`;
+}
+
+/** Describes the state space of a search that found no violation, and the claims that it exercised. */
+export function modelCheckDetails({
   states,
   histories,
   claims,
   stopped,
   system,
-}: ModelCheckResult): readonly string[] {
-  const tested = claims.filter(({ histories: all }) => all > 0);
-  const strongest = latticeOf(tested.map(({ guarantee }) => ({ guarantee, holds: true }))).strongestHeld;
-  const untested = claims.filter((claim) => claim.histories === 0).map(({ guarantee }) => titleOf(guarantee));
-  const seen = `They lead through ${pluralize(states, 'state')} to ${pluralize(histories.size, 'history', 'histories')}.`;
+}: ModelCheckResult): string[] {
   const hidden = system.nodes.find((node) => node.hidden !== undefined)?.hidden;
-  const slow =
-    hidden === undefined
-      ? []
-      : [`The replicas hold ${hidden}, which cannot be looked into: without it there would be fewer states.`];
-  if (stopped) return [`${pluralize(states, 'state')} were looked at.`, ...slow];
-  return [
-    seen,
-    ...slow,
-    ...(tested.length > 0 ? [`Kept: ${strongest.map(titleOf).join(', ')}, and all that follows.`] : []),
-    ...(untested.length > 0 ? [`Not put to the test by these operations: ${untested.join(', ')}.`] : []),
-  ];
+  const opaque =
+    hidden && `The replicas contain ${hidden}, which cannot be inspected and enlarges the state space.`;
+  if (stopped) return present([`Explored ${pluralize(states, 'state')}.`, opaque]);
+  const tested = claims.filter((claim) => claim.histories > 0);
+  const untested = claims.filter((claim) => claim.histories === 0).map(({ guarantee }) => titleOf(guarantee));
+  const { strongestHeld } = latticeOf(tested.map(({ guarantee }) => ({ guarantee, holds: true })));
+  return present([
+    `Explored ${pluralize(states, 'state')} and ${pluralize(histories.size, 'distinct history', 'distinct histories')}.`,
+    opaque,
+    tested.length > 0 && `Satisfied: ${strongestHeld.map(titleOf).join(', ')}, and all weaker guarantees.`,
+    untested.length > 0 && `Not exercised by these operations: ${untested.join(', ')}.`,
+  ]);
 }
 
-/** Tells the operations of a small plan as they are typed: `write x then read x, write x at n2`. */
-export const operationsInWords = ({ clients, nodes }: Pick<Plan, 'clients' | 'nodes'>): string =>
-  clients
-    .map(({ operations }, client) =>
-      operations
-        .map(({ f, key = '', node }) => {
-          const place = node === nodes[client % nodes.length] ? '' : ` at ${showName(node)}`;
-          return `${showName(f)} ${showName(key)}${place}`;
-        })
-        .join(' then '),
-    )
-    .join(', ');
+/** Formats the operations of a small plan in the command line's syntax: `write x then read x, write x at n2`. */
+export function formatOperations({ clients, nodes }: Pick<Plan, 'clients' | 'nodes'>): string {
+  const sessions = clients.map(({ operations }, client) => {
+    const defaultNode = nodes[client % nodes.length];
+    return operations
+      .map(
+        ({ f, key = '', node }) =>
+          `${showName(f)} ${showName(key)}${node === defaultNode ? '' : ` at ${showName(node)}`}`,
+      )
+      .join(' then ');
+  });
+  return sessions.join(', ');
+}
 
-/** Fields of messages that only match answers to requests. */
-const ids: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
+/** Describes each step of a schedule in one line: `n2 receives store from n1: {"key":"x","value":1}`. */
+export function scheduleLines(steps: readonly ScheduledStep[]): string[] {
+  return steps.map((step) =>
+    present([
+      describeStep(step),
+      step.crashed !== undefined && `${showName(step.crashed)} crashes before the fsync`,
+      ...step.events.filter(({ type }) => type !== 'invoke').map(describeCompletion),
+    ]).join('; '),
+  );
+}
 
-/** Maximum number of characters of a message. */
-const LONGEST_BODY = 60;
-
-/** Tells the steps of a schedule, a line each: `n2 receives store from n1: {"key":"x","value":1}`. */
-export const scheduleLines = (steps: readonly ScheduledStep[]): readonly string[] =>
-  steps.map((step) => [happeningOf(step), ...endsIn(step)].join('; '));
-
-function happeningOf(step: ScheduledStep): string {
-  const { kind, from, body, events } = step;
-  const at = whoIs(step.at);
+function describeStep(step: ScheduledStep): string {
+  const { kind, from = '', body, events, passedMs = 0 } = step;
+  const actor = endpointName(step.at);
+  const delay = passedMs > 0 ? `${formatMs(passedMs)} later, ` : '';
   switch (kind) {
     case 'begin': {
-      const begun = events.find(({ type }) => type === 'invoke');
-      if (!begun) return `${at} begins`;
-      return `${clientOf(begun)} begins ${operationOf(begun)} at ${showName(begun.node ?? '')}`;
+      const invocation = events.find(({ type }) => type === 'invoke');
+      if (!invocation) return `${actor} starts`;
+      return `client ${invocation.process} invokes ${formatEvent(invocation)} at ${showName(invocation.node ?? '')}`;
     }
     case 'deliver': {
-      const { type = '', ...fields } = body ?? {};
-      const told = Object.entries(fields).filter(([name]) => !ids.has(name));
+      const payload = Object.entries(body ?? {}).filter(([field]) => !envelopeFields.has(field));
       const text =
-        told.length > 0 ? `: ${showText(JSON.stringify(Object.fromEntries(told)), LONGEST_BODY)}` : '';
-      return `${at} receives ${showName(type)} from ${whoIs(from ?? '')}${text}`;
+        payload.length > 0 ? `: ${showText(JSON.stringify(Object.fromEntries(payload)), MAX_TEXT)}` : '';
+      return `${actor} receives ${showName(body?.type ?? '')} from ${endpointName(from)}${text}`;
     }
     case 'timer':
-      return `${after(step)}a timer of ${at} fires`;
+      return `${delay}a timer of ${actor} fires`;
     case 'client-timer':
-      return `${after(step)}${at} gives up`;
+      return `${delay}${actor} times out`;
     case 'pause':
-      return `the nodes are left alone for ${formatDuration((step.passedMs ?? 0) * 1e6)}`;
+      return `the cluster is idle for ${formatMs(passedMs)}`;
     case 'crash':
-      return `${at} crashes`;
+      return `${actor} crashes`;
     case 'restart':
-      return `${at} starts again`;
+      return `${actor} restarts`;
   }
 }
 
-/** Names a node, or a client by its number. */
-const whoIs = (name: string): string => (/^c\d+$/.test(name) ? `client ${name.slice(1)}` : showName(name));
-
-/** Tells how much time passes before a step. */
-const after = ({ passedMs = 0 }: ScheduledStep): string =>
-  passedMs > 0 ? `${formatDuration(passedMs * 1e6)} later ` : '';
-
-/** Tells how operations end in a step, and which nodes do. */
-const endsIn = ({ events, crashed }: ScheduledStep): readonly string[] => [
-  ...(crashed === undefined ? [] : [`${showName(crashed)} crashes before its disk has synced that`]),
-  ...events.filter(({ type }) => type !== 'invoke').map(endOf),
-];
-
-function endOf(event: HistoryEvent): string {
+function describeCompletion(event: HistoryEvent): string {
   const { process, type, error, value } = event;
   if (process === NEMESIS) {
     const { nodes, why } = value as { readonly nodes: readonly string[]; readonly why: string };
-    return `${nodes.map((node) => showName(node)).join(', ')} ends with an error: ${showText(why, LONGEST_BODY)}`;
+    return `${nodes.map((node) => showName(node)).join(', ')} exits with an error: ${showText(why, MAX_TEXT)}`;
   }
-  if (type === 'ok') return `${clientOf(event)} is told ${operationOf(event)}`;
-  const outcome = type === 'fail' ? 'is refused' : 'never learns the outcome of';
-  const reason = error ? ` (${showText(error.text ?? error.kind, LONGEST_BODY)})` : '';
-  return `${clientOf(event)} ${outcome} ${operationOf(event)}${reason}`;
+  if (type === 'ok') return `client ${process} completes ${formatEvent(event)}`;
+  const reason = error ? ` (${showText(error.text ?? error.kind, MAX_TEXT)})` : '';
+  return `client ${process}'s ${formatEvent(event)} ${type === 'fail' ? 'fails' : 'has an unknown outcome'}${reason}`;
 }
 
-const clientOf = ({ process }: HistoryEvent): string => `client ${process}`;
-
-const operationOf = ({ f, key, value, type }: HistoryEvent): string =>
-  type === 'invoke' && value === null
-    ? `${showName(f)} ${showName(key ?? '')}`
-    : `${showName(f)} ${formatKeyValue(key, value)}`;
+const formatEvent = ({ f, key, value, type }: HistoryEvent): string =>
+  `${showName(f)} ${type === 'invoke' && value === null ? showName(key ?? '') : formatKeyValue(key, value)}`;

@@ -1,6 +1,6 @@
 import type { RunRecord } from '../../src/run/record.js';
 
-/** For each kind of anomaly an experiment that shows it, and nothing else, in a small simulation. */
+/** For each kind of anomaly, an experiment that shows only that anomaly in a small simulation. */
 export const similarExperiments: { readonly [kind: string]: string | undefined } = {
   'broken-word': 'ML14',
   'causality-violation': 'LA7',
@@ -32,7 +32,10 @@ export const similarExperiments: { readonly [kind: string]: string | undefined }
   'wrong-total': 'TX3',
 };
 
-/** For kinds of anomalies that no experiment is judged by, such as those of queues, one in which the same cause is at work. */
+/**
+ * For kinds of anomalies that no experiment checks for, such as those of queues, an experiment with the same root
+ * cause.
+ */
 export const relatedExperiments: { readonly [kind: string]: string | undefined } = {
   'aborted-message': 'LL22',
   'duplicate-item': 'ML13',
@@ -45,8 +48,8 @@ export const relatedExperiments: { readonly [kind: string]: string | undefined }
 };
 
 /**
- * Returns the command that shows a kind of anomaly in a small simulation, step by step; undefined if there is none, or if the run was
- * a simulation itself.
+ * Returns the command of an experiment that shows a kind of anomaly step by step. Returns undefined if there is none,
+ * or if the run is itself a simulation or an experiment.
  */
 export function similarExperiment({ clusterKind, replay = '' }: RunRecord, kind: string): string | undefined {
   const name = similarExperiments[kind] ?? relatedExperiments[kind];

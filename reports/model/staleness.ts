@@ -1,110 +1,97 @@
+// Describes how stale the reads of a history were, in terms of k-, Δ- and Γ-atomicity, and compares that with the
+// prediction of probabilistically bounded staleness (PBS).
+
 import type { KeyStaleness, Staleness } from '../../src/api/staleness.js';
-import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
 import { showKey } from '../../src/history/describe.js';
+import { formatMs, percent, present } from './phrases.js';
 
-const NS_PER_MS = 1e6;
-
-/** A number with its name and meaning. */
-export interface StalenessFigure {
-  readonly name: string;
-  readonly value: string;
-  readonly meaning: string;
-}
-
-/** The share of stale reads among those that began some time after an acknowledgement. */
-export interface StaleShare {
-  /** The range of time, such as `1–2 ms`. */
+/** The reads that were invoked within some interval after the latest write was acknowledged. */
+export interface StalenessBucket {
+  /** The interval, such as `1–2 ms`. */
   readonly after: string;
   readonly reads: number;
   readonly stale: number;
-  /** Observed share, from 0 to 1. */
+  /** Observed fraction of stale reads. */
   readonly observed: number;
   readonly predicted?: number;
 }
 
-/** Returns whether no read was stale in any sense. */
-export function isFresh({ k, stale }: Staleness): boolean {
-  return k.atMost === 1 && stale === 0;
-}
+/** Returns whether no read was stale by any measure. */
+export const isFresh = ({ k, stale }: Staleness): boolean => k.atMost === 1 && stale === 0;
 
-/** Returns the values of k, Δ and Γ for the stalest keys. */
-export function stalenessFigures(staleness: Staleness): readonly StalenessFigure[] {
+/** Returns k, Δ and Γ for the stalest keys. */
+export function stalenessMeasures(
+  staleness: Staleness,
+): (readonly [name: string, value: string, meaning: string])[] {
   const { k, deltaMs, gammaMs } = staleness;
   return [
-    { name: 'k', value: boundsText(k), meaning: `${meaningOfK(k)}${whichKey(staleness)}` },
-    {
-      name: 'Δ',
-      value: durationOf(deltaMs),
-      meaning: 'had each read begun so much earlier, all would fit one order',
-    },
-    {
-      name: 'Γ',
-      value: durationOf(gammaMs),
-      meaning: 'had each operation taken so much longer, half of it at either end, all would fit one order',
-    },
+    ['k', formatBounds(k), `k-atomicity: ${describeK(k)}${worstKey(staleness)}`],
+    ['Δ', formatStaleness(deltaMs), 'Δ-atomicity: reads were at most this stale'],
+    [
+      'Γ',
+      formatStaleness(gammaMs),
+      'Γ-atomicity: widening each operation by this much makes the history linearizable',
+    ],
   ];
 }
 
-/** Formats a number, or a range such as `3 to 5` where it is not known exactly. */
-export function boundsText({ atLeast, atMost }: KeyStaleness['k']): string {
+/** Formats a number, or a range such as `3 to 5` if only its bounds are known. */
+export function formatBounds({ atLeast, atMost }: KeyStaleness['k']): string {
   return atLeast === atMost ? formatCount(atLeast) : `${formatCount(atLeast)} to ${formatCount(atMost)}`;
 }
 
-function meaningOfK({ atLeast, atMost }: KeyStaleness['k']): string {
+function describeK({ atLeast, atMost }: KeyStaleness['k']): string {
   if (atMost === 1) return 'every read returned the latest value';
-  if (atLeast === atMost) {
-    return `every read returned one of the ${formatCount(atLeast)} latest values, and not always one of fewer`;
-  }
-  return `every read returned one of the ${formatCount(atMost)} latest values; whether fewer do, but at least ${formatCount(atLeast)}, would take too long to find out`;
+  const bound = `every read returned one of the ${formatCount(atMost)} latest values`;
+  if (atLeast === atMost) return bound;
+  return `${bound}; k is at least ${formatCount(atLeast)}, and finding its exact value would take too long`;
 }
 
-/** Names the stalest key, where there are several. */
-function whichKey({ keys: [worst], staleKeys }: Staleness): string {
+function worstKey({ keys: [worst], staleKeys }: Staleness): string {
   if (worst?.key === undefined) return '';
   const others =
-    staleKeys > 1 ? `, and ${pluralize(staleKeys - 1, 'other key is', 'other keys are')} stale too` : '';
-  return ` (worst on ${showKey(worst.key)}${others})`;
+    staleKeys > 1 ? `; ${pluralize(staleKeys - 1, 'other key is', 'other keys are')} also stale` : '';
+  return ` (worst key: ${showKey(worst.key)}${others})`;
 }
 
-/** Describes in sentences how clients were affected by stale reads. */
-export function feltStaleness(staleness: Staleness): readonly string[] {
-  const { reads, stale, missed, staleForMs, impossibleReads } = staleness;
-  const sentences: string[] = [];
-  if (stale === 0) {
-    sentences.push(
-      `0 of ${pluralize(reads, 'read')} missed a newer write that had been acknowledged before it began.`,
+/** Describes how many reads were stale and by how much. The first sentence has the count. */
+export function describeStaleReads({
+  reads,
+  stale,
+  missed,
+  staleForMs,
+  impossibleReads,
+}: Staleness): string[] {
+  const histogram = missed
+    .filter(({ from }) => from > 0)
+    .map(
+      ({ from, to, reads: count }) =>
+        `${formatCount(count)} missed ${formatBounds({ atLeast: from, atMost: to })}`,
     );
-  } else {
-    const parts = missed
-      .filter(({ from }) => from > 0)
-      .map(({ from, to, reads: count }) => {
-        const writes = from === to ? formatCount(from) : `${formatCount(from)} to ${formatCount(to)}`;
-        return `${formatCount(count)} missed ${writes}`;
-      });
-    sentences.push(
-      `${formatCount(stale)} of ${pluralize(reads, 'read')} (${percent(stale / reads)}) missed newer writes that had been acknowledged before they began: ${parts.join(', ')}.`,
-    );
-  }
-  if (staleForMs) {
-    const { p50, p90, p99, max } = staleForMs;
-    sentences.push(
-      stale === 1
-        ? `What it missed had been acknowledged for ${durationOf(max)}.`
-        : `What they missed had been acknowledged for ${durationOf(p50)} (median), ${durationOf(p90)} (90 %), ${durationOf(p99)} (99 %), ${durationOf(max)} (at most).`,
-    );
-  }
-  if (impossibleReads > 0) {
-    sentences.push(`Left out: ${pluralize(impossibleReads, 'read')} of values that no write can have given.`);
-  }
-  return sentences;
+  const count = `${formatCount(stale)} of ${pluralize(reads, 'read')}`;
+  return present([
+    stale === 0
+      ? `${count} missed a write that was acknowledged before the read was invoked.`
+      : `${count} (${percent(stale / reads)}) missed writes that were acknowledged before the read was invoked: ${histogram.join(', ')}.`,
+    staleForMs &&
+      `Age of the missed writes: ${stale === 1 ? formatStaleness(staleForMs.max) : formatAges(staleForMs)}.`,
+    impossibleReads > 0 &&
+      `Excluded: ${pluralize(impossibleReads, 'read')} of a value that no write could have produced.`,
+  ]);
 }
 
-/** Returns the share of stale reads by the time since the newest acknowledgement. */
-export function staleShares({ visibility, prediction }: Staleness): readonly StaleShare[] {
+const formatAges = (ages: NonNullable<Staleness['staleForMs']>): string =>
+  (['p50', 'p90', 'p99', 'max'] as const).map((name) => `${name} ${formatStaleness(ages[name])}`).join(', ');
+
+/** Returns the fraction of stale reads by time since the latest acknowledged write (t-visibility). */
+export function stalenessBuckets({ visibility, prediction }: Staleness): StalenessBucket[] {
   return visibility.map(({ fromMs, toMs, reads, stale }, index) => {
     const predicted = prediction?.staleShares[index];
+    const [size, unit] = toMs <= 1000 ? [1, 'ms'] : [1000, 's'];
+    const digits = (ms: number): number => Number((ms / size).toPrecision(3));
     return {
-      after: stretch(fromMs, toMs),
+      after: `${digits(fromMs)}–${digits(toMs)} ${unit}`,
       reads,
       stale,
       observed: stale / reads,
@@ -113,43 +100,27 @@ export function staleShares({ visibility, prediction }: Staleness): readonly Sta
   });
 }
 
-/** Says what theory predicts for the quorums; undefined where they are not known. */
-export function predictionWords({ prediction, stale, reads }: Staleness): string | undefined {
+/** Compares the prediction for the run's quorums with the observation. Returns undefined if the quorums are unknown. */
+export function describePrediction({ prediction, stale, reads }: Staleness): string | undefined {
   if (!prediction) return undefined;
-  const { n, w, r, missAtLeast } = prediction;
-  const miss = missAtLeast[0] ?? 0;
-  const quorums = `n = ${n}, w = ${w}, r = ${r}`;
-  if (miss === 0) {
-    return `Predicted for ${quorums}: no stale reads, because every read quorum meets every write quorum; observed ${percent(stale / Math.max(1, reads))}.`;
-  }
-  return `Predicted for ${quorums}: at most ${percent(miss)} of reads miss the latest write, ${percent(missAtLeast[1] ?? 0)} the 2 latest, if nothing reaches a replica beyond the write quorum; observed ${percent(stale / Math.max(1, reads))} stale reads.`;
+  const { n, w, r } = prediction;
+  const [missOne = 0, missTwo = 0] = prediction.missAtLeast;
+  const predicted =
+    missOne === 0
+      ? 'no stale reads, because every read quorum intersects every write quorum'
+      : `at most ${percent(missOne)} of reads miss the latest write and ${percent(missTwo)} miss the latest two, assuming that writes reach only their write quorum`;
+  return `Predicted for n = ${n}, w = ${w}, r = ${r}: ${predicted}. Observed: ${percent(stale / Math.max(1, reads))} stale reads.`;
 }
 
 /**
- * Returns the time after an acknowledgement, in nanoseconds, from which fewer than 1 % of reads were predicted to miss
- * the write; undefined where there is no such prediction.
+ * Returns the time after an acknowledgment, in nanoseconds, from which fewer than 1% of reads are predicted to miss the
+ * write. Returns undefined if there is no prediction or no such time.
  */
 export function freshFrom({ prediction, visibility }: Partial<Staleness> = {}): number | undefined {
   if (!prediction || !visibility) return undefined;
-  const last = prediction.staleShares.findLastIndex((share) => share >= 0.01);
+  const last = prediction.staleShares.findLastIndex((fraction) => fraction >= 0.01);
   if (last === prediction.staleShares.length - 1) return undefined;
-  return (visibility[last + 1]?.fromMs ?? 0) * NS_PER_MS;
+  return (visibility[last + 1]?.fromMs ?? 0) * 1e6;
 }
 
-/** Formats a share: `3.5 %`. */
-export function percent(share: number): string {
-  const hundredths = share * 100;
-  if (hundredths > 0 && hundredths < 0.1) return '< 0.1 %';
-  if (hundredths < 100 && hundredths > 99.9) return '> 99.9 %';
-  return `${Number(hundredths.toFixed(hundredths < 10 ? 1 : 0))} %`;
-}
-
-function stretch(fromMs: number, toMs: number): string {
-  const [size, unit] = toMs <= 1000 ? [1, 'ms'] : [1000, 's'];
-  const digits = (ms: number): string => String(Number((ms / size).toPrecision(3)));
-  return `${digits(fromMs)}–${digits(toMs)} ${unit}`;
-}
-
-function durationOf(ms: number): string {
-  return ms === 0 ? '0' : formatDuration(ms * NS_PER_MS);
-}
+const formatStaleness = (ms: number): string => (ms === 0 ? '0' : formatMs(ms));

@@ -1,127 +1,114 @@
-import type { StoreIndex } from '../../src/search/store/store-index.js';
-import { loadRun, noFilter, type RunFilter } from '../../src/search/store/stored-runs.js';
-import { storeAssets } from '../html/base/document.js';
-import { type Answer, type Asked, namesIn, plain } from './http.js';
-import type { LiveCampaigns } from './live-campaigns.js';
+// Maps request paths to the server's own pages and assets.
+
+import { StoreIndex } from '../../src/search/store/store-index.js';
+import { loadRun, noFilter } from '../../src/search/store/stored-runs.js';
+import { readAsset } from '../html/base/document.js';
+import { decodeSegment, type HttpResponse, listDirectory, type RequestTarget, textResponse } from './http.js';
+import { LiveCampaigns } from './live-campaigns.js';
 import { campaignsPage, livePage } from './pages/campaigns.js';
 import { comparePage } from './pages/compare.js';
-import { experimentsPage, filesPage, messagePage } from './pages/layout.js';
+import { experimentsPage, filesPage, messagePage, storeDocument, type StorePage } from './pages/layout.js';
 import { runsPage } from './pages/runs.js';
 
-export interface Served {
+/** What the routes need to know about the server. */
+export interface ServerContext {
   readonly index: StoreIndex;
   readonly live: LiveCampaigns;
-  /** Address of this server as the browser has it, such as `http://127.0.0.1:4711`. */
+  /** The server's origin as the browser sees it, such as `http://127.0.0.1:4711`. */
   readonly origin: string;
-  /** Path of the store's folder, shortened for people. */
+  /** Display path of the store. */
   readonly storeName: string;
 }
 
-/** Returns the page or asset that a request asks for, or an error page. */
-export async function answerTo({ parts, query }: Asked, served: Served): Promise<Answer> {
-  const { index, live, storeName } = served;
-  const [first = '', ...rest] = parts;
+const ICON =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><path d="M3 8a5 5 0 0 1 4.5-5v10A5 5 0 0 1 3 8z" fill="#5b5fd6"/><path d="M13 8a5 5 0 0 1-4.500 5V3A5 5 0 0 1 13 8z" fill="#d0364a"/></svg>';
+
+const assetTypes: ReadonlyMap<string, string> = new Map([
+  ['store.js', 'text/javascript; charset=utf-8'],
+  ['store.css', 'text/css; charset=utf-8'],
+  ['icon.svg', 'image/svg+xml'],
+]);
+
+/** Returns the page or asset for a request, or an error page. */
+export async function route(target: RequestTarget, context: ServerContext): Promise<HttpResponse> {
+  const [first, ...rest] = target.segments;
   const path = rest.join('/');
-  switch (first) {
-    case '':
-      return rest.length === 0
-        ? page(served, runsPage(index.list(), { filter: filterOf(query), page: pageOf(query) }, storeName))
-        : notFound(served);
-    case 'campaigns':
-      return rest.length === 0 ? page(served, campaignsPage(index.list(), storeName)) : notFound(served);
-    case 'experiments':
-      return rest.length === 0 ? page(served, experimentsPage(index.list(), storeName)) : notFound(served);
-    case 'live': {
-      const view = live.view(path);
-      return view ? page(served, livePage(view, storeName)) : notFound(served);
-    }
-    case 'compare':
-      return rest.length === 0 ? compare(query.getAll('run'), served) : notFound(served);
-    case 'files': {
-      const folder = path.replace(/\/$/, '');
-      // Links in the list of files are relative to the folder, so its own address must end with a slash.
-      const names = rest.at(-1) === '' ? namesIn(index.store, folder) : undefined;
-      return names ? page(served, filesPage(folder, names, storeName)) : notFound(served);
-    }
-    case 'assets':
-      return asset(path) ?? notFound(served);
-    case 'events':
-      return plain(503, 'There is no such campaign, or too many pages look on.');
-    default:
-      return notFound(served);
-  }
+  const type = first === 'assets' && assetTypes.get(path);
+  if (type) return { ...textResponse(200, ''), type, body: path === 'icon.svg' ? ICON : readAsset(path) };
+  if (first === 'events')
+    return textResponse(503, 'The campaign does not exist, or too many pages are following it.');
+  if (first === 'compare' && rest.length === 0) return compare(target.query.getAll('run'), context);
+  const page = pageAt(target, context);
+  return page ? pageResponse(200, page, context) : notFound(context);
 }
 
-async function compare(paths: readonly string[], served: Served): Promise<Answer> {
-  const [a, b, ...more] = paths.map((path) => served.index.run(decoded(path)));
-  if (paths.length !== 2 || more.length > 0) {
-    return message(served, 400, 'Choose two runs', 'Tick two runs in the list, and compare them.');
+function pageAt(
+  { segments: [first, ...rest], query }: RequestTarget,
+  { index, live }: ServerContext,
+): StorePage | undefined {
+  const path = rest.join('/');
+  if (first === 'live') {
+    const view = live.view(path);
+    return view && livePage(view);
   }
-  if (!a || !b) return notFound(served);
+  // Links in a listing are relative to its directory, so its URL must end with a slash.
+  if (first === 'files' && rest.at(-1) === '') {
+    const directory = path.replace(/\/$/, '');
+    const names = listDirectory(index.store, directory);
+    return names && filesPage(directory, names);
+  }
+  if (rest.length > 0) return undefined;
+  if (first === 'campaigns') return campaignsPage(index.list());
+  if (first === 'experiments') return experimentsPage(index.list());
+  if (first !== '') return undefined;
+  const filter = Object.fromEntries(
+    Object.keys(noFilter).map((name) => [name, query.get(name)?.trim() ?? '']),
+  );
+  const page = Number(query.get('page'));
+  return runsPage(
+    index.list(),
+    { ...noFilter, ...filter },
+    Number.isSafeInteger(page) && page > 0 ? page - 1 : 0,
+  );
+}
+
+async function compare(paths: readonly string[], context: ServerContext): Promise<HttpResponse> {
+  const { index } = context;
+  if (paths.length !== 2)
+    return pageResponse(
+      400,
+      messagePage('Select two runs', 'Select two runs in the list to compare them.'),
+      context,
+    );
+  // The form sends encoded paths, because browsers would normalize some characters of a plain one.
+  const [a, b] = paths.map((path) => index.run(decodeSegment(path) ?? ''));
+  if (!a || !b) return notFound(context);
   try {
-    const { store, catalog } = served.index;
-    const pair = [await loadRun(store, a, catalog), await loadRun(store, b, catalog)] as const;
-    return page(served, comparePage(pair, served.storeName));
+    const { store, catalog } = index;
+    return pageResponse(
+      200,
+      comparePage([await loadRun(store, a, catalog), await loadRun(store, b, catalog)]),
+      context,
+    );
   } catch (error) {
-    return message(served, 422, 'These cannot be compared', (error as Error).message);
+    return pageResponse(422, messagePage('These runs cannot be compared', (error as Error).message), context);
   }
 }
 
-/** Decodes a path that a form has sent. Forms would change some characters of a plain path. */
-function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return '';
-  }
-}
+const notFound = (context: ServerContext): HttpResponse =>
+  pageResponse(404, messagePage('Page not found', 'It may have been removed from the store.'), context);
 
-function filterOf(query: URLSearchParams): RunFilter {
-  const given = Object.keys(noFilter).map((name) => [name, query.get(name)?.trim() ?? ''] as const);
-  return { ...noFilter, ...Object.fromEntries(given) };
-}
-
-function pageOf(query: URLSearchParams): number {
-  const page = Number(query.get('page') ?? 1);
-  return Number.isSafeInteger(page) && page > 0 ? page - 1 : 0;
-}
-
-function asset(name: string): Answer | undefined {
-  const { script, style, icon } = storeAssets();
-  const known = new Map([
-    ['store.js', { type: 'text/javascript; charset=utf-8', body: script }],
-    ['store.css', { type: 'text/css; charset=utf-8', body: style }],
-    ['icon.svg', { type: 'image/svg+xml', body: icon }],
-  ]);
-  const found = known.get(name);
-  return found && { ...plain(200, ''), ...found };
-}
-
-const notFound = (served: Served): Answer =>
-  message(served, 404, 'There is no such page', 'It may have been removed from the store.');
-
-function message(served: Served, status: number, title: string, text: string): Answer {
-  return { ...page(served, messagePage(title, text, served.storeName)), status };
-}
-
-/**
- * Returns a page of this server. Its policy allows only the server's own script and style, by their full addresses, so
- * that no file of the store can run as a script.
- */
-function page({ origin }: Served, body: string): Answer {
-  return {
-    status: 200,
-    type: 'text/html; charset=utf-8',
-    policy: [
-      "default-src 'none'",
-      `script-src ${origin}/assets/store.js`,
-      `style-src ${origin}/assets/store.css`,
-      `img-src ${origin}/assets/icon.svg`,
-      "connect-src 'self'",
-      "form-action 'self'",
-      "base-uri 'none'",
-      "frame-ancestors 'none'",
-    ].join('; '),
-    body,
-  };
+/** The policy names the server's script and style by their full URLs, so that no file in the store can run as a script. */
+function pageResponse(status: number, page: StorePage, { origin, storeName }: ServerContext): HttpResponse {
+  const policy = [
+    "default-src 'none'",
+    `script-src ${origin}/assets/store.js`,
+    `style-src ${origin}/assets/store.css`,
+    `img-src ${origin}/assets/icon.svg`,
+    "connect-src 'self'",
+    "form-action 'self'",
+    "base-uri 'none'",
+    "frame-ancestors 'none'",
+  ].join('; ');
+  return { status, type: 'text/html; charset=utf-8', policy, body: storeDocument(page, storeName) };
 }

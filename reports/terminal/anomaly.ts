@@ -1,103 +1,94 @@
-import type { Anomaly } from '../../src/api/anomaly.js';
-import { Explainer } from '../../src/api/explainer.js';
-import { groupBy } from '../../src/base/collections.js';
-import { actorOf, describeOperation, formatOperation } from '../../src/history/describe.js';
-import type { History, Operation } from '../../src/history/operation.js';
-import { type IntervalLayout, layoutIntervals } from '../diagram/interval-layout.js';
-import { alignColumns, type Palette, widthOf } from './text.js';
+// Draws an anomaly in the terminal: a table of its operations, a timeline, and the dependency cycle of its transactions.
 
-const MAX_ROWS = 8;
+import { Explainer } from '../../src/api/explainer.js';
+import { actorOf, describeOperation, formatOperation } from '../../src/history/describe.js';
+import type { Operation } from '../../src/history/operation.js';
+import { layoutIntervals } from '../diagram/interval-layout.js';
+import { dependencyMeanings, shortestCycle, transactionName } from '../model/anomalies.js';
+import { present } from '../model/phrases.js';
+import { indent, pad, Terminal, widthOf } from './text.js';
+
+const MAX_TIMELINE_ROWS = 8;
+const MAX_TABLE_ROWS = 12;
+const MARGIN = '    ';
+
+/** Returns the operations of an anomaly in order of invocation. */
+const inOrder = ({ operations }: Explainer): Operation[] => operations.toSorted((a, b) => a.index - b.index);
+
+/** Lists the operations of an anomaly, one per line. */
+export function operationsTable(explainer: Explainer, terminal: Terminal): string[] {
+  const { dim, cyan, green, red, yellow } = terminal.palette;
+  const operations = inOrder(explainer);
+  const rows = operations.slice(0, MAX_TABLE_ROWS).map((operation) => {
+    const { actor, summary, outcome, time, node, source } = describeOperation(operation, explainer.times);
+    return [
+      dim(time),
+      present([transactionName(explainer.anomaly, operation), actor]).join('  '),
+      cyan(summary),
+      { ok: green, fail: red, info: yellow }[operation.type](outcome),
+      node && dim(`at ${node}`),
+      source && dim(source),
+    ];
+  });
+  const omitted = operations.length - MAX_TABLE_ROWS;
+  return [...terminal.table(rows, MARGIN), ...(omitted > 0 ? [MARGIN + dim(`… and ${omitted} more`)] : [])];
+}
 
 /**
- * Draws the operations of an anomaly along time; the order is right, but not the scale:
+ * Draws the operations of an anomaly in the right order, but not to scale. Returns nothing if they do not fit.
  *
- * client 1  ├─ write x=9 ─┤
- * client 3                  ├─ write x=17 ─┤ ├─ read x=9 ─┤
- *
- * Empty when it does not fit.
+ *     client 1  ├─ write x=9 ─┤
+ *     client 3                  ├─ write x=17 ─┤ ├─ read x=9 ─┤
  */
-export function diagramOf(anomaly: Anomaly, history: History, palette: Palette, width: number): string[] {
-  const { operations, keys } = new Explainer(anomaly, history);
-  const rows = groupBy(
-    [...operations].sort((a, b) => a.index - b.index),
-    (operation) => actorOf(operation),
-  );
-  if (operations.length < 2 || rows.size > MAX_ROWS) return [];
-  const margin = Math.max(...[...rows.keys()].map(widthOf)) + 2;
-  for (const labelOf of [
-    (operation: Operation) => formatOperation(operation, { length: 12, keys }),
-    (operation: Operation) => shortLabel(operation, keys),
-  ]) {
+export function timelineLines(explainer: Explainer, { palette, width }: Terminal): string[] {
+  const { anomaly, operations, keys } = explainer;
+  const actors = [...new Set(inOrder(explainer).map(actorOf))];
+  if (operations.length < 2 || actors.length > MAX_TIMELINE_ROWS) return [];
+  const gutter = Math.max(...actors.map(widthOf)) + 2;
+  const named = (operation: Operation, label: string): string =>
+    present([transactionName(anomaly, operation), label]).join(': ');
+  const full = (operation: Operation): string =>
+    named(operation, formatOperation(operation, { length: 12, keys }));
+  const abbreviated = (operation: Operation): string =>
+    named(operation, formatOperation(operation, { length: 8, keys }).replace(/^([rw])(?:ead|rite) /, '$1 '));
+  const nameOnly = (operation: Operation): string =>
+    transactionName(anomaly, operation) ?? abbreviated(operation);
+
+  for (const labelOf of [full, abbreviated, nameOnly]) {
     const layout = layoutIntervals(operations, {
       widthOf: (operation) => widthOf(labelOf(operation)) + 5,
       gapOf: (ns) => (ns > 50e6 ? 3 : 2),
     });
-    if (margin + layout.width + 1 > width) continue;
-    return [...rows].map(([who, members]) => {
-      const bars = members.map((operation) => ({ operation, label: labelOf(operation) }));
-      return palette.dim(who.padEnd(margin)) + drawRow(bars, layout, palette);
+    if (MARGIN.length + gutter + layout.width + 1 > width) continue;
+    return actors.map((actor) => {
+      let row = '';
+      for (const { operation, start, end, open } of layout.intervals) {
+        if (actorOf(operation) !== actor) continue;
+        const label = labelOf(operation);
+        const paint = { ok: palette.cyan, fail: palette.red, info: palette.yellow }[operation.type];
+        const line = '─'.repeat(Math.max(1, end - start - 4 - widthOf(label)));
+        row = `${pad(row, start)}├─ ${paint(label)} ${line}${open ? '?' : '┤'}`;
+      }
+      return MARGIN + palette.dim(pad(actor, gutter)) + row;
     });
   }
   return [];
 }
 
-function shortLabel(operation: Operation, keys: ReadonlySet<string>): string {
-  const what = formatOperation(operation, { length: 8, keys });
-  if (operation.f === 'write') return what.replace(/^write /, 'w ');
-  return operation.f === 'read' || operation.f === 'multi-read' ? what.replace(/^read /, 'r ') : what;
-}
-
-function drawRow(
-  bars: readonly { readonly operation: Operation; readonly label: string }[],
-  layout: IntervalLayout,
-  palette: Palette,
-): string {
-  let row = '';
-  let column = 0;
-  for (const { operation, label } of bars) {
-    const place = layout.intervals.find((interval) => interval.operation === operation);
-    if (!place) continue;
-    row += ' '.repeat(Math.max(0, place.start - column));
-    const room = place.end - place.start - 4 - widthOf(label);
-    const paint =
-      operation.type === 'ok' ? palette.cyan : operation.type === 'fail' ? palette.red : palette.yellow;
-    row += `├─ ${paint(label)} ${'─'.repeat(Math.max(1, room))}${place.open ? '?' : '┤'}`;
-    column = place.end + 1;
-  }
-  return row;
-}
-
-const SHOWN = 12;
-
-/** Lists the operations of an anomaly, one on each line, in order of invocation. */
-export function operationsTable(
-  anomaly: Anomaly,
-  history: History,
-  palette: Palette,
-  width: number,
-): string[] {
-  const { operations, times } = new Explainer(anomaly, history);
-  const sorted = [...operations].sort((a, b) => a.index - b.index);
-  const rows = sorted.slice(0, SHOWN).map((operation) => {
-    const {
-      actor: who,
-      summary: what,
-      outcome,
-      time: when,
-      node: where,
-      source: place,
-    } = describeOperation(operation, times);
-    const paint =
-      operation.type === 'ok' ? palette.green : operation.type === 'fail' ? palette.red : palette.yellow;
-    return [
-      palette.dim(when),
-      who,
-      palette.cyan(what),
-      paint(outcome),
-      where && palette.dim(`at ${where}`),
-      place && palette.dim(place),
-    ];
+/** Prints the dependency cycle of transactions with a legend: `T1 –rw→ T2 –rw→ T1`. Other anomalies have none. */
+export function cycleLines(explainer: Explainer, terminal: Terminal): string[] {
+  const cycle = shortestCycle(explainer.anomaly.relations) ?? [];
+  const names = cycle.map(({ from }) => {
+    const operation = explainer.operation(from);
+    return operation && transactionName(explainer.anomaly, operation);
   });
-  const lines = alignColumns(rows, { indent: '', width });
-  return sorted.length > SHOWN ? [...lines, palette.dim(`… and ${sorted.length - SHOWN} more`)] : lines;
+  if (cycle.length === 0 || names.includes(undefined)) return [];
+  const path = cycle.map(({ reason }, index) => `${names[index]} –${reason}→ `).join('');
+  const legend = [...new Set(cycle.map(({ reason }) => reason))].map(
+    (reason) => `A –${reason}→ B: ${dependencyMeanings[reason]}`,
+  );
+  return indent([
+    ...terminal.paragraphs([`Cycle: ${path}${names[0]}`]),
+    ...terminal.paragraphs(legend, terminal.palette.dim),
+  ]);
 }

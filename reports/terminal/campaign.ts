@@ -1,153 +1,116 @@
-import { showText } from '../../src/base/escape.js';
-import { formatCount, formatDuration, pluralize } from '../../src/base/format.js';
-import type { CampaignRecord, SavedFailure } from '../../src/search/campaign/record.js';
-import {
-  campaignVerdict,
-  failuresByFrequency,
-  type FailureTally,
-  type Tally,
-} from '../../src/search/campaign/tally.js';
-import { evidenceRows, faultWords, gapSentences } from '../model/campaign-evidence.js';
-import {
-  besideHint,
-  campaignAnswer,
-  failureTitle,
-  keptOf,
-  knownWords,
-  leftOutWords,
-  notSeenWords,
-  ruleOfThree,
-  runPlace,
-  searchWords,
-  shrinkingWords,
-  sizeWords,
-} from '../model/campaign.js';
-import { alignColumns, indent, type Palette, terminalOf, type TerminalOptions, wrap } from './text.js';
+// Prints the results of a campaign.
 
-const MAX_SHOWN = 12;
+import { showText } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
+import type { CampaignRecord, SavedFailure } from '../../src/search/campaign/record.js';
+import { campaignVerdict, type Tally } from '../../src/search/campaign/tally.js';
+import { describeCampaignFaults, describeGaps, evidenceRows } from '../model/campaign-evidence.js';
+import {
+  campaignSummary,
+  campaignTone,
+  campaignTotals,
+  describeConfidence,
+  describeKnown,
+  describeOccurrences,
+  describeReproduction,
+  describeShrunk,
+  describeSkippedSeeds,
+  describeUnseenFailures,
+  failuresWithRuns,
+  failureTitle,
+  toneOfCell,
+  unclaimedHint,
+} from '../model/campaign.js';
+import { present } from '../model/phrases.js';
+import { verdictLabel } from '../model/verdict.js';
+import { indent, joinBlocks, Terminal, type TerminalOptions, wrap } from './text.js';
+
+const MAX_FAILURES = 12;
+const MAX_EVIDENCE_ROWS = 4;
 
 /**
- * Renders the results of a campaign for the terminal: the answer, the failures with the commands that reproduce them,
- * then the numbers.
- * @param folder path of the campaign's folder, shortened for people
+ * Prints a campaign's verdict, its failures with the commands that reproduce them, and its cells and probes.
+ * @param directory display path of the campaign's directory
  */
-export function renderCampaign(record: CampaignRecord, folder: string, options: TerminalOptions): string {
-  const { palette, width } = terminalOf(options);
-  const { tally, saved: kept } = record;
-  const failures = failuresByFrequency(tally);
-  const leftOut = leftOutWords(record);
-  const sections = [
-    answerLines(record, palette, width),
-    leftOut === undefined ? [] : [palette.yellow(`  ${leftOut}`)],
-    ...failures
-      .slice(0, MAX_SHOWN)
-      .map((failure) => failureLines(failure, keptOf(failure, kept), folder, palette, width)),
-    failures.length > MAX_SHOWN
-      ? [palette.dim(`… and ${pluralize(failures.length - MAX_SHOWN, 'more failure')}`)]
-      : [],
-    notSeenWords(record).flatMap((text) => wrap(showText(text, 500), width)),
-    cellLines(tally, palette, width),
-    probeLines(tally, palette, width),
-  ];
-  return sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n');
+export function renderCampaign(record: CampaignRecord, directory: string, options: TerminalOptions): string {
+  const terminal = new Terminal(options);
+  const { dim, yellow } = terminal.palette;
+  const failures = failuresWithRuns(record);
+  const omitted = failures.length - MAX_FAILURES;
+  return joinBlocks([
+    headerLines(record, terminal),
+    indent(present([describeSkippedSeeds(record)]).map(yellow)),
+    ...failures.slice(0, MAX_FAILURES).map((failure) => failureLines(failure, directory, terminal)),
+    omitted > 0 ? [dim(`… and ${pluralize(omitted, 'more failure')}`)] : [],
+    describeUnseenFailures(record).flatMap((text) => wrap(showText(text, 500), terminal.width)),
+    terminal.section('Cells', cellLines(record.tally, terminal)),
+    terminal.section('Probes', probeLines(record.tally, terminal)),
+  ]);
 }
 
-function answerLines(record: CampaignRecord, palette: Palette, width: number): string[] {
+function headerLines(record: CampaignRecord, terminal: Terminal): string[] {
+  const { dim } = terminal.palette;
   const { tally } = record;
-  const { seeds, operations, simulatedMs, canaries } = tally;
+  const { planted, reported } = tally.canaries;
   const valid = campaignVerdict(record);
-  const badge =
-    valid === true && Object.keys(tally.failures).length > 0
-      ? palette.bgYellow(palette.black(palette.bold(' KNOWN ')))
-      : valid === true
-        ? palette.bgGreen(palette.black(palette.bold(' PASS ')))
-        : valid === false
-          ? palette.bgRed(palette.black(palette.bold(' FAIL ')))
-          : palette.bgYellow(palette.black(palette.bold(' UNKNOWN ')));
-  const figures = [
-    pluralize(seeds, 'seed'),
-    pluralize(operations, 'operation'),
-    `${formatDuration(simulatedMs * 1e6)} ${runPlace(record.campaign)}`,
-    canaries.planted > 0 &&
-      `${canaries.reported} of ${pluralize(canaries.planted, 'canary', 'canaries')} reported`,
-  ].filter((part) => part !== false);
-  const lines = [
-    `${badge}  ${palette.bold(campaignAnswer(record))}`,
-    palette.dim(`  ${figures.join(' · ')}`),
-  ];
-  const least = evidenceRows(tally)
+  const label = valid === true && Object.keys(tally.failures).length > 0 ? 'KNOWN' : verdictLabel(valid);
+  const canaries = planted > 0 && `${reported} of ${pluralize(planted, 'canary', 'canaries')} detected`;
+  const leastEvidence = evidenceRows(tally)
     .filter(({ impliedBy }) => impliedBy === undefined)
-    .slice(0, 4)
-    .map(({ name, least: { observed: met } }) => `${name} ${formatCount(met)}`);
-  if (valid === true && seeds >= 3) lines.push(...indent(wrap(`${ruleOfThree(seeds)}.`, width - 4), '  '));
-  for (const sentence of gapSentences(tally.cells).slice(0, MAX_SHOWN))
-    lines.push(...indent(wrap(sentence, width - 4), '  '));
-  const faults = faultWords(tally);
-  const told = [
-    valid === true && (besideHint(record) ?? false),
-    least.length > 0 && `Least evidence: ${least.join(' · ')}.`,
-    faults !== '' && `Faults: ${faults}.`,
-  ].filter((sentence) => sentence !== false);
-  lines.push(...told.flatMap((text) => indent(wrap(text, width - 4).map(palette.dim), '  ')));
-  return lines;
-}
-
-function failureLines(
-  failure: FailureTally,
-  kept: SavedFailure | undefined,
-  folder: string,
-  palette: Palette,
-  width: number,
-): string[] {
-  const { cell, seeds, first, smallest } = failure;
-  const lines = [
-    (failure.known ? palette.yellow : palette.red)(
-      palette.bold(`✗ ${showText(failureTitle(failure), width - 2)}`),
-    ),
-    `  ${showText(cell, 60)} · ${pluralize(seeds, 'seed')}, first number ${formatCount(first)} · smallest ${showText(smallest.seed, 60)}, ${pluralize(smallest.operations, 'operation')}`,
+    .slice(0, MAX_EVIDENCE_ROWS)
+    .map(({ name, least }) => `${name} ${formatCount(least.observed)}`);
+  const notes = [
+    valid === true && unclaimedHint(record),
+    leastEvidence.length > 0 && `Least evidence (cases checked): ${leastEvidence.join(' · ')}.`,
+    describeCampaignFaults(tally),
   ];
-  const known = knownWords(failure);
-  if (known !== undefined) lines.push(palette.yellow(`  ${showText(known, 300)}`));
-  if (failure.failure) lines.push(palette.dim(`  shape: ${showText(failure.failure.shape, width - 9)}`));
-  if (kept?.command) lines.push(`  ${palette.cyan(kept.command)}`);
-  if (kept?.report !== undefined) lines.push(`  report: ${folder}/${kept.report}`);
-  const search = kept && searchWords(kept);
-  if (search) lines.push(...indent(wrap(search, width - 4), '  '));
-  if (kept?.counterexample) {
-    const { size, report, command, explanation } = kept.counterexample;
-    lines.push(
-      `  shrunk to ${palette.bold(sizeWords(size))}${palette.dim(shrinkingWords(kept.counterexample))}`,
-      ...(explanation === undefined ? [] : indent(wrap(showText(explanation, 1000), width - 6), '    ')),
-      `  ${palette.cyan(command)}`,
-      `  report: ${folder}/${report}`,
-    );
-  }
-  return lines;
+  return [
+    ...terminal.banner(campaignTone(record), label, campaignSummary(record)),
+    dim(`  ${present([...campaignTotals(record), canaries]).join(' · ')}`),
+    ...terminal.paragraphs([describeConfidence(record), ...describeGaps(tally.cells).slice(0, MAX_FAILURES)]),
+    ...terminal.paragraphs(notes, dim),
+  ];
 }
 
-function cellLines({ cells }: Tally, palette: Palette, width: number): string[] {
-  const entries = Object.entries(cells);
-  if (entries.length < 2) return [];
-  const rows = entries.map(([name, { valid, unknown, invalid }]) => [
-    invalid > 0 ? palette.red('✗') : unknown > 0 ? palette.yellow('?') : palette.green('✓'),
+function failureLines(saved: SavedFailure, directory: string, terminal: Terminal): string[] {
+  const { bold, cyan, yellow } = terminal.palette;
+  const { failure, counterexample } = saved;
+  const known = describeKnown(failure);
+  const links = ({ command, report }: Pick<SavedFailure, 'command' | 'report'>): string[] =>
+    indent(present([command && cyan(command), report && `Report: ${directory}/${report}`]));
+  const explanation = counterexample?.explanation && showText(counterexample.explanation, 1000);
+  return [
+    terminal.paint(
+      failure.known ? 'unknown' : 'failed',
+      bold(`✗ ${showText(failureTitle(failure), terminal.width - 2)}`),
+    ),
+    ...terminal.paragraphs([describeOccurrences(failure)]),
+    ...terminal.paragraphs([known && showText(known, 300)], yellow),
+    ...links(saved),
+    ...terminal.paragraphs([describeReproduction(saved)]),
+    ...terminal.paragraphs([counterexample && describeShrunk(counterexample)], bold),
+    ...indent(terminal.paragraphs([explanation])),
+    ...(counterexample ? links(counterexample) : []),
+  ];
+}
+
+function cellLines({ cells }: Tally, terminal: Terminal): string[] {
+  const rows = Object.entries(cells).map(([name, outcomes]) => [
+    terminal.symbol(toneOfCell(outcomes)),
     showText(name, 60),
-    `${formatCount(valid)} kept`,
-    invalid > 0 ? palette.red(`${formatCount(invalid)} failed`) : '0 failed',
-    `${formatCount(unknown)} unknown`,
+    `${formatCount(outcomes.valid)} passed`,
+    outcomes.invalid > 0 ? terminal.palette.red(`${formatCount(outcomes.invalid)} failed`) : '0 failed',
+    `${formatCount(outcomes.unknown)} unknown`,
   ]);
-  return [palette.bold('Cells'), ...alignColumns(rows, { indent: '  ', width })];
+  return rows.length < 2 ? [] : terminal.table(rows);
 }
 
-function probeLines({ probes }: Tally, palette: Palette, width: number): string[] {
-  const entries = Object.entries(probes);
-  if (entries.length === 0) return [];
-  const rows = entries.map(([name, count]) => [
-    count > 0 ? palette.green('✓') : palette.yellow('!'),
-    showText(name, 70),
-    count > 0 ? `${formatCount(count)}×` : palette.yellow('never seen'),
-  ]);
-  return [palette.bold('Probes'), ...alignColumns(rows, { indent: '  ', width })];
+function probeLines({ probes }: Tally, terminal: Terminal): string[] {
+  const { green, yellow } = terminal.palette;
+  const rows = Object.entries(probes).map(([name, count]) =>
+    count > 0
+      ? [green('✓'), showText(name, 70), `${formatCount(count)}×`]
+      : [yellow('!'), showText(name, 70), yellow('never hit')],
+  );
+  return terminal.table(rows);
 }

@@ -1,192 +1,166 @@
+// Prints experiments and their results, both in the terminal and as the sample output in docs/replication.
+
 import type { ClusterKind } from '../../src/api/cluster.js';
-import type { Experiment, ExperimentGroup, Never, Shows } from '../../src/api/experiment.js';
+import type { Experiment, ExperimentGroup, Never } from '../../src/api/experiment.js';
 import { shellQuote } from '../../src/base/escape.js';
 import { formatCount, pluralize } from '../../src/base/format.js';
-import { enumerate, plainText } from '../../src/base/sentence.js';
 import type { CampaignOutcome, ExperimentRun } from '../../src/search/experiment/run-experiment.js';
-import { experimentStory, neverWords, showsWords } from '../model/experiment.js';
-import {
-  alignColumns,
-  colorSentence,
-  indent,
-  type Palette,
-  terminalOf,
-  type TerminalOptions,
-  wrap,
-} from './text.js';
+import { describeExpectation, describeInvariant, explainExperiment } from '../model/experiment.js';
+import { capitalize, listAll, present } from '../model/phrases.js';
+import type { Tone } from '../model/verdict.js';
+import { indent, joinBlocks, Terminal, type TerminalOptions, wrap } from './text.js';
 
-/** Lists all experiments by group: the name, the design, and below it what it must show. */
+const clusterNames: Readonly<Record<ClusterKind, string>> = {
+  simulation: 'In simulation',
+  processes: 'On local processes',
+  docker: 'In Docker',
+  existing: 'On an existing cluster',
+};
+
+/** Lists all experiments by group, each with its design and the expected result. */
 export function experimentList(groups: readonly ExperimentGroup[], options: TerminalOptions): string {
-  const { palette, width } = terminalOf(options);
+  const terminal = new Terminal(options);
+  const { bold, underline, green, cyan, yellow } = terminal.palette;
   const blocks = groups.map(({ about, experiments }) => {
     const rows = experiments.flatMap(({ id, design, shows }) => [
-      [palette.bold(id), design],
-      ['', outcomeOf(shows, palette)],
+      [bold(id), design],
+      [
+        '',
+        shows ? ('what' in shows ? cyan : yellow)(`→ ${describeExpectation(shows)}`) : green('→ no anomaly'),
+      ],
     ]);
-    return [
-      ...wrap(about, width).map(palette.underline),
-      ...alignColumns(rows, { indent: '  ', width }),
-    ].join('\n');
+    return [...wrap(about, terminal.width).map(underline), ...terminal.table(rows)];
   });
-  return `${blocks.join('\n\n')}\n\nRun one, with all its variants: npx splitbrain experiment SL1`;
+  return joinBlocks([...blocks, ['To run an experiment and its variants: npx splitbrain experiment SL1']]);
 }
 
-/** Says what a design must show: an anomaly, another observation, or that it is sound. */
-function outcomeOf(shows: Shows | undefined, palette: Palette): string {
-  if (!shows) return palette.green('→ sound');
-  const paint = 'what' in shows ? palette.cyan : palette.yellow;
-  return paint(`→ ${showsWords(shows)}`);
-}
-
-/** Describes an experiment before it runs. */
+/** Introduces an experiment before it runs. */
 export function experimentLines(
-  { id, design, description: explanation, options, bugs = [] }: Experiment,
-  terminal: TerminalOptions,
+  { id, design, description, options, bugs = [] }: Experiment,
+  terminalOptions: TerminalOptions,
 ): string {
-  const { palette, width } = terminalOf(terminal);
-  const given = [
+  const terminal = new Terminal(terminalOptions);
+  const flags = [
     ...Object.entries(options).map(([name, value]) => `-o ${name}=${JSON.stringify(value)}`),
     ...bugs.map((bug) => `--bug ${bug}`),
   ].join(' ');
-  return [
-    palette.bold(`${id}  ${design}`),
-    ...indent(wrap(explanation, width - 4), '  '),
-    ...(given === '' ? [] : [palette.dim(`  ${given}`)]),
-  ].join('\n');
+  return present([
+    terminal.palette.bold(`${id}  ${design}`),
+    ...terminal.paragraphs([description]),
+    flags && terminal.palette.dim(`  ${flags}`),
+  ]).join('\n');
 }
 
-/** Says where an experiment runs, when that is not in simulation with its own number of nodes. */
-export function stageLine(cluster: ClusterKind, nodes: number, options: TerminalOptions): string {
-  const where = {
-    simulation: 'In simulation',
-    processes: 'On local processes',
-    docker: 'In Docker',
-    existing: 'On an existing cluster',
-  }[cluster];
-  return terminalOf(options).palette.dim(`  ${where}, ${pluralize(nodes, 'node')}`);
+/** Reports the cluster that an experiment runs on. */
+export function clusterLine(cluster: ClusterKind, nodes: number, options: TerminalOptions): string {
+  return new Terminal(options).palette.dim(`  ${clusterNames[cluster]}, ${pluralize(nodes, 'node')}`);
 }
 
-/** Says that a try did not show the anomaly, as happens on a real cluster whose times are not exact. */
+/** Reports that an attempt did not reproduce the anomaly, which happens because timing on a real cluster is inexact. */
 export function retryLine(
   { tries, of, slowness, report }: { tries: number; of: number; slowness: number; report: string },
   options: TerminalOptions,
 ): string {
-  const { palette } = terminalOf(options);
-  return [
-    `  ${palette.yellow('!')} Try ${tries} of ${of}, with all times ×${slowness}, did not show the anomaly. Trying again, slower.`,
-    palette.dim(`    ${report}`),
-  ].join('\n');
+  const { yellow, dim } = new Terminal(options).palette;
+  return `  ${yellow('!')} Attempt ${tries} of ${of}, with all times ×${slowness}, did not reproduce the anomaly. Retrying more slowly.\n${dim(`    ${report}`)}`;
 }
 
-/** Describes the result of the directed schedule. */
+/** Prints the result of an experiment's scripted schedule. */
 export function scriptLines(
   experiment: Experiment,
   run: ExperimentRun,
-  { cluster, report }: { readonly cluster: ClusterKind; readonly report: string },
+  { report }: { readonly report: string },
   options: TerminalOptions,
 ): string {
   const { shows, never } = experiment;
   const { shown, broken, unproven } = run;
-  const { palette, width } = terminalOf(options);
-  const marked = (mark: string, text: string): string[] => {
-    const [first = '', ...more] = wrap(text, width - 4);
-    return [`  ${mark} ${first}`, ...indent(more, '    ')];
-  };
-  const good = (text: string): string[] => marked(palette.green('✓'), text);
-  const bad = (text: string): string[] => marked(palette.red('✗'), text);
-  const lines: string[] = [];
-  if (shows) {
-    const what = showsWords(shows);
-    const when = cluster === 'simulation' ? 'At once' : 'Shown';
-    lines.push(...(shown ? good(`${when}: ${what}`) : bad(`Not shown by the directed schedule: ${what}`)));
-  }
-  if (broken.length > 0) lines.push(...bad(`Broken, but must never be: ${titles(broken)}`));
-  const kept = never.filter((one) => !unproven.includes(one));
-  if (broken.length === 0 && kept.length > 0) lines.push(...good(`Kept: ${titles(kept)}`));
-  if (unproven.length > 0)
-    lines.push(...bad(`Without evidence, because nothing could break it: ${titles(unproven)}`));
-  for (const sentence of experimentStory(experiment, run)) {
-    lines.push(...indent(colorSentence(sentence, width - 6, palette), '    '));
-  }
-  lines.push(palette.dim(`    ${report}`));
-  return lines.join('\n');
+  const terminal = new Terminal(options);
+  const satisfied = broken.length === 0 ? never.filter((invariant) => !unproven.includes(invariant)) : [];
+  const expected = shows && describeExpectation(shows);
+  const results = present<readonly [Tone, string]>([
+    expected !== undefined &&
+      (shown
+        ? ['passed', `Reproduced: ${expected}`]
+        : ['failed', `Not reproduced by the scripted schedule: ${expected}`]),
+    broken.length > 0 && ['failed', `Unexpectedly violated: ${listInvariants(broken)}`],
+    satisfied.length > 0 && ['passed', `Satisfied: ${listInvariants(satisfied)}`],
+    unproven.length > 0 && [
+      'failed',
+      `No evidence, because no operation could have violated it: ${listInvariants(unproven)}`,
+    ],
+  ]);
+  return [
+    ...results.flatMap(([tone, text]) => bullet(terminal.symbol(tone), text, terminal)),
+    ...explainExperiment(experiment, run).flatMap((sentence) => terminal.sentence(sentence, '    ')),
+    terminal.palette.dim(`    ${report}`),
+  ].join('\n');
 }
 
-/** Describes the results of the random plans. */
-export function campaignSentence(
+/** Prints the results of an experiment's random plans. */
+export function randomPlanLines(
   { shows, never }: Experiment,
   { seeds, shown, first, broken, unproven }: CampaignOutcome,
   options: TerminalOptions,
 ): string {
-  const { palette, width } = terminalOf(options);
-  const marked = (mark: string, text: string): string => {
-    const [line = '', ...more] = wrap(text, width - 4);
-    return [`  ${mark} ${line}`, ...indent(more, '    ')].join('\n');
-  };
-  const plans = pluralize(seeds, 'random plan');
+  const terminal = new Terminal(options);
   if (broken) {
-    return marked(
-      palette.red('✗'),
-      `Random plan ${formatCount(seeds)} (seed ${broken.plan.seed}) broke what must never be broken: ${titles(broken.broken)}`,
-    );
+    const text = `Random plan ${formatCount(seeds)} (seed ${broken.plan.seed}) unexpectedly violated ${listInvariants(broken.broken)}`;
+    return bullet(terminal.symbol('failed'), text, terminal).join('\n');
   }
-  const found = !shows
-    ? ''
-    : first === undefined
-      ? `none of ${plans} showed it`
-      : `${formatCount(shown)} of ${plans} showed it, the first was number ${formatCount(first)}`;
-  const proven = never.filter((one) => !unproven.includes(one));
-  const kept = proven.length === 0 ? '' : `none of ${plans} broke ${titles(proven)}`;
-  const untried = unproven.length === 0 ? '' : `none of ${plans} could have broken ${titles(unproven)}`;
-  const text = [found, kept, untried].filter((part) => part !== '').join('; ');
-  const isThin = (shows && first === undefined) || untried !== '';
-  const mark = isThin ? palette.yellow('!') : palette.green('✓');
-  return marked(mark, `${text.charAt(0).toUpperCase()}${text.slice(1)}`);
+  const plans = pluralize(seeds, 'random plan');
+  const satisfied = never.filter((invariant) => !unproven.includes(invariant));
+  const clauses = present([
+    shows &&
+      (first === undefined
+        ? `none of ${plans} reproduced it`
+        : `${formatCount(shown)} of ${plans} reproduced it, starting with number ${formatCount(first)}`),
+    satisfied.length > 0 && `none of ${plans} violated ${listInvariants(satisfied)}`,
+    unproven.length > 0 && `none of ${plans} could have violated ${listInvariants(unproven)}`,
+  ]);
+  const isWeak = (shows && first === undefined) || unproven.length > 0;
+  const symbol = isWeak ? terminal.palette.yellow('!') : terminal.symbol('passed');
+  return bullet(symbol, capitalize(clauses.join('; ')), terminal).join('\n');
 }
 
-/** Names guarantees, and then rules, which are whole sentences. */
-function titles(nevers: readonly Never[]): string {
-  const isName = (one: Never): boolean => typeof one === 'string';
-  const inOrder = [...nevers.filter(isName), ...nevers.filter((never) => !isName(never))];
-  return plainText(enumerate(inOrder.map(neverWords)));
+function bullet(symbol: string, text: string, { width }: Terminal): string[] {
+  const [first, ...rest] = wrap(text, width - 4);
+  return [`  ${symbol} ${first}`, ...indent(rest, '    ')];
 }
 
-const plain = { color: false, width: 100 } as const;
+/** Lists guarantees first and custom invariants last, because those are whole sentences. */
+function listInvariants(invariants: readonly Never[]): string {
+  const sorted = invariants.toSorted((a, b) => Number(typeof b === 'string') - Number(typeof a === 'string'));
+  return listAll(sorted.map(describeInvariant));
+}
 
-/**
- * Returns the text about an experiment in the documentation's chapter on replication: the command, its output, and the
- * picture.
- * @param hasPicture whether there is one in `pictures/`
- */
+/** Returns the generated documentation of an experiment: its command, its output, and a link to its diagram. */
 export function experimentBlock(experiment: Experiment, run: ExperimentRun, hasDiagram: boolean): string {
   const { id, design, target, workload } = experiment;
+  const options = { color: false };
   const report = `store/${target}/${workload}/<time>-script_${id}/index.html`;
-  return [
-    '```console',
-    `$ npx splitbrain experiment ${shellQuote(id)} --exact --seeds 0`,
-    '',
-    experimentLines(experiment, plain),
-    '',
-    scriptLines(experiment, run, { cluster: 'simulation', report }, plain),
-    '```',
-    ...(hasDiagram ? ['', `![${id}: ${design}](pictures/${diagramFile(id)})`] : []),
-  ].join('\n');
+  return present([
+    `\`\`\`console\n$ npx splitbrain experiment ${shellQuote(id)} --exact --seeds 0`,
+    experimentLines(experiment, options),
+    `${scriptLines(experiment, run, { report }, options)}\n\`\`\``,
+    hasDiagram && `![${id}: ${design}](pictures/${diagramFile(id)})`,
+  ]).join('\n\n');
 }
 
-/** Returns the file name of an experiment's picture. */
-export function diagramFile(id: string): string {
-  return `${id.replaceAll("'", '-prime')}.svg`;
-}
+/** Returns the file name of an experiment's diagram. */
+export const diagramFile = (id: string): string => `${id.replaceAll("'", '-prime')}.svg`;
 
-/** Matches the text about an experiment, between the marks `<!-- SL1 -->` and `<!-- /SL1 -->`. */
-const marked = /<!-- ([\w'-]+) -->\n([\s\S]*?)<!-- \/\1 -->/g;
+/** Matches the generated documentation of an experiment, between the markers `<!-- SL1 -->` and `<!-- /SL1 -->`. */
+const GENERATED_BLOCK = /<!-- ([\w'-]+) -->\n([\s\S]*?)<!-- \/\1 -->/g;
 
-/** Returns the names of the experiments on a page, each with its current text. */
+/** Returns the generated blocks of a documentation page. */
 export function blocksIn(page: string): readonly (readonly [id: string, text: string])[] {
-  return [...page.matchAll(marked)].map(([, id = '', text = '']) => [id, text.trim()]);
+  return [...page.matchAll(GENERATED_BLOCK)].map(([, id = '', text = '']) => [id, text.trim()]);
 }
 
-/** Returns the page with new texts between the marks. */
+/** Replaces the generated blocks of a documentation page. */
 export function withBlocks(page: string, textOf: (id: string) => string): string {
-  return page.replace(marked, (_, id: string) => `<!-- ${id} -->\n\n${textOf(id)}\n\n<!-- /${id} -->`);
+  return page.replace(
+    GENERATED_BLOCK,
+    (_, id: string) => `<!-- ${id} -->\n\n${textOf(id)}\n\n<!-- /${id} -->`,
+  );
 }

@@ -1,169 +1,110 @@
+// Prepares the faults of a run and the state of its nodes for the timeline.
+
+import type { FaultFields } from '../../src/api/fault-fields.js';
 import type { Plan } from '../../src/api/plan.js';
+import { groupBy } from '../../src/base/collections.js';
 import { showName, showText } from '../../src/base/escape.js';
 import type { Value } from '../../src/history/event.js';
 import type { GroundTruthEvent } from '../../src/history/ground-truth.js';
-import type { FaultWindow, History } from '../../src/history/operation.js';
-import { describeFault, describeOtherAction } from '../model/faults.js';
-import { metricsByPart, type ReplicaMetric } from '../model/logs.js';
-import type { FaultEffect, PageBehind, PageCluster, PageFault, PageMetrics } from './data.js';
-import { behindByPositions, behindByTruth } from './lag.js';
+import type { FaultWindow } from '../../src/history/operation.js';
+import { describeFault, fieldsOf } from '../model/faults.js';
+import type { ReplicaMetric } from '../model/metrics.js';
+import type { FaultEffect, PageCluster, PageFault, Series } from './data.js';
+import { backlogByKey, backlogByPosition, hasLogPositions } from './lag.js';
 
-/** Returns a function that numbers the plan's nodes, followed by the clients. */
-export function nodeNumbers(plan: Plan | undefined): (name: string) => number | undefined {
-  const numbers = new Map((plan ? [...plan.nodes, 'clients'] : []).map((name, number) => [name, number]));
-  return (name) => numbers.get(name);
-}
+/** Approximate maximum number of values in all series of one kind together, which keeps the page small. */
+const MAX_VALUES = 20_000;
+const MAX_METRIC_NAMES = 50;
 
-/** Returns the nodes of a plan with their metrics and the writes that they received, for the page. */
+const effectTypes: ReadonlyMap<string, FaultEffect['type']> = new Map([
+  ['partition', 'partitioned'],
+  ['clog', 'degraded'],
+  ['slow-link', 'degraded'],
+  ['loss', 'degraded'],
+  ['kill', 'down'],
+  ['pause', 'paused'],
+  ['clock', 'clock'],
+]);
+
+/** Returns the nodes of a plan with their clocks, metrics and replication backlogs. */
 export function pageCluster(
   plan: Plan,
-  metrics: readonly ReplicaMetric[] = [],
+  allMetrics: readonly ReplicaMetric[] = [],
   groundTruth: readonly GroundTruthEvent[] = [],
 ): PageCluster {
+  const names = [...new Set(allMetrics.map(({ name }) => name))].slice(0, MAX_METRIC_NAMES);
+  const metrics = downsample(
+    allMetrics.filter(({ name }) => names.includes(name)),
+    ({ node, name }) => `${node} ${name}`,
+  );
+  const hasLog = hasLogPositions(allMetrics);
+  const backlogs = downsample(
+    hasLog ? backlogByPosition(allMetrics) : backlogByKey(groundTruth),
+    ({ node }) => node,
+  );
+  const seriesOf = <Entry extends { time: number }, T>(
+    entries: readonly Entry[] = [],
+    valueOf: (entry: Entry) => T,
+  ): Series<T> => ({
+    times: entries.map(({ time }) => time),
+    values: entries.map(valueOf),
+  });
   return {
     names: [...plan.nodes, 'clients'].map((name) => showName(name, 16)),
-    metrics: pageMetrics(metrics, nodeNumbers(plan)),
-    behind: pageBehind(metrics, groundTruth, nodeNumbers(plan)),
+    metrics: plan.nodes.map((node) =>
+      names.map((name) => ({
+        name: showName(name, 24),
+        ...seriesOf(metrics.get(`${node} ${name}`), ({ value }) => value),
+      })),
+    ),
+    backlogs: plan.nodes.map((node) =>
+      seriesOf(backlogs.get(node), ({ count, since }) => [count, since] as const),
+    ),
+    backlogUnit: hasLog ? 'entry' : 'key',
     clocks: plan.nodes.map((node) => plan.clocks[node] ?? { offsetMs: 0, driftPpm: 0 }),
   };
 }
 
-/** Returns the faults for the page. Their effects on nodes are known only where there is a plan. */
-export function pageFaults(faults: readonly FaultWindow[], plan: Plan | undefined): PageFault[] {
-  const numberOf = nodeNumbers(plan);
-  return faults.map(({ kind, value, from, to }) => {
-    const effect = plan && faultEffect(kind, value, numberOf);
-    return {
-      kind: showText(kind, 30),
-      text: describeFault(kind, value),
-      from,
-      to: Number.isFinite(to) ? to : null,
-      ...(effect && { effect }),
-    };
-  });
+/** Groups entries into series. If there are too many, each series keeps only its last entry in each interval. */
+function downsample<T extends { readonly time: number }>(
+  entries: readonly T[],
+  seriesOf: (entry: T) => string,
+): Map<string, T[]> {
+  const series = groupBy(entries, seriesOf);
+  const interval = ((entries.at(-1)?.time ?? 0) * series.size) / MAX_VALUES;
+  if (entries.length <= MAX_VALUES || interval === 0) return series;
+  const lastPerInterval = (all: readonly T[]): T[] => [
+    ...new Map(all.map((entry) => [Math.floor(entry.time / interval), entry])).values(),
+  ];
+  return new Map([...series].map(([name, all]) => [name, lastPerInterval(all)]));
 }
 
-/** Returns other actions of another tool's nemesis, which have a row of their own above the timeline. */
-export function pageActions({ otherActions = [] }: History): PageFault[] {
-  return otherActions.map((action) => ({
-    kind: 'other',
-    text: describeOtherAction(action),
-    from: action.from,
-    to: action.to,
+/** Returns the faults of a history. Their effects on nodes are known only if there is a plan. */
+export function pageFaults(faults: readonly FaultWindow[], plan: Plan | undefined): PageFault[] {
+  return faults.map(({ kind, value, from, to }) => ({
+    kind: showText(kind, 30),
+    text: describeFault(kind, value),
+    from,
+    to: Number.isFinite(to) ? to : null,
+    ...(plan && { effect: effectOf(kind, fieldsOf(value), [...plan.nodes, 'clients']) }),
   }));
 }
 
-type Fields = { readonly [field: string]: Value | undefined };
-
-/**
- * Returns the effect of a fault on nodes and links, for the picture of the cluster; undefined when it names neither.
- * @param value the fault's fields
- * @param numberOf returns a node's number, or undefined for an unknown name
- */
-export function faultEffect(
-  kind: string,
-  value: Value,
-  numberOf: (name: string) => number | undefined,
-): FaultEffect | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
-  const fields = value as Fields;
-  const numbers = (names: Value | undefined): number[] =>
-    Array.isArray(names)
-      ? names.flatMap((name) => (typeof name === 'string' ? (numberOf(name) ?? []) : []))
-      : [];
-  const listed = fields['links'];
-  const links = Array.isArray(listed)
-    ? (listed as readonly Value[]).map((link) => numbers(link)).filter((link) => link.length === 2)
-    : [];
-  const nodes = numbers(fields['nodes']);
-  switch (kind) {
-    case 'partition':
-      return { does: 'cut', links, nodes };
-    case 'clog':
-    case 'slow-link':
-    case 'loss':
-      return { does: 'hinder', links, nodes };
-    case 'kill':
-      return { does: 'down', links, nodes };
-    case 'pause':
-      return { does: 'paused', links, nodes };
-    case 'clock': {
-      const number = (name: string): number => (typeof fields[name] === 'number' ? fields[name] : 0);
-      return {
-        does: 'clock',
-        links,
-        nodes,
-        clock: {
-          offsetMs: number('offsetMs'),
-          driftPpm: number('driftPpm'),
-          periodMs: number('periodMs'),
-        },
-      };
-    }
-    default:
-      return nodes.length > 0 || links.length > 0 ? { does: 'trouble', links: [], nodes } : undefined;
-  }
-}
-
-type NumberOf = (name: string) => number | undefined;
-
-/** Maximum number of values, to keep the page small. Of several at almost the same time only the last is kept. */
-const MAX_MOMENTS = 20_000;
-const MAX_NAMES = 50;
-
-/** Returns the metrics of nodes for the page, of at most fifty names. */
-export function pageMetrics(metrics: readonly ReplicaMetric[], numberOf: NumberOf): PageMetrics {
-  const names = [...new Set(metrics.map(({ name }) => name))].slice(0, MAX_NAMES);
-  const known = metrics.flatMap(({ node, name, at, value }) => {
-    const [number, place] = [numberOf(node), names.indexOf(name)];
-    return number === undefined || place === -1 ? [] : [{ at, value, node: number, name: place }];
-  });
-  const kept = lastOfEach(known, ({ node, name }) => `${node} ${name}`);
+function effectOf(kind: string, fields: FaultFields, names: readonly Value[]): FaultEffect {
+  const listOf = (value: Value | undefined): readonly Value[] =>
+    Array.isArray(value) ? (value as Value[]) : [];
+  const indexes = (nodes: Value | undefined): number[] =>
+    listOf(nodes)
+      .map((node) => names.indexOf(node))
+      .filter((index) => index !== -1);
+  const number = (field: string): number => (typeof fields[field] === 'number' ? fields[field] : 0);
+  const clock = { offsetMs: number('offsetMs'), driftPpm: number('driftPpm'), periodMs: number('periodMs') };
   return {
-    names: names.map((name) => showName(name, 24)),
-    at: kept.map(({ at }) => at),
-    node: kept.map(({ node }) => node),
-    name: kept.map(({ name }) => name),
-    value: kept.map(({ value }) => value),
+    type: effectTypes.get(kind) ?? 'other',
+    links: listOf(fields['links'])
+      .map(indexes)
+      .filter((link) => link.length === 2),
+    nodes: indexes(fields['nodes']),
+    ...(kind === 'clock' && { clock }),
   };
-}
-
-/**
- * Returns how far nodes are behind for the page: from their log positions if they report any, otherwise from what they
- * revealed.
- */
-export function pageBehind(
-  metrics: readonly ReplicaMetric[],
-  groundTruth: readonly GroundTruthEvent[],
-  numberOf: NumberOf,
-): PageBehind {
-  const hasLog = metricsByPart(metrics, 'position').size > 0;
-  const all = (hasLog ? behindByPositions(metrics) : behindByTruth(groundTruth)).flatMap(
-    ({ node, ...rest }) => {
-      const number = numberOf(node);
-      return number === undefined ? [] : [{ ...rest, node: number }];
-    },
-  );
-  const kept = lastOfEach(all, ({ node }) => `${node}`);
-  return {
-    unit: hasLog ? 'entry' : 'key',
-    at: kept.map(({ at }) => at),
-    node: kept.map(({ node }) => node),
-    count: kept.map(({ count }) => count),
-    since: kept.map(({ since }) => since),
-  };
-}
-
-/**
- * Thins out values where there are too many: of each kind only the last within each interval is kept, so that later
- * values stay right.
- */
-function lastOfEach<T extends { readonly at: number }>(all: readonly T[], kindOf: (one: T) => string): T[] {
-  const end = all.at(-1)?.at ?? 0;
-  const kinds = Math.max(1, new Set(all.map(kindOf)).size);
-  const stretch = all.length <= MAX_MOMENTS ? 0 : (end * kinds) / MAX_MOMENTS;
-  if (stretch === 0) return [...all];
-  const kept = new Map<string, T>();
-  for (const one of all) kept.set(`${kindOf(one)} ${Math.floor(one.at / stretch)}`, one);
-  return [...kept.values()].sort((a, b) => a.at - b.at);
 }

@@ -1,143 +1,120 @@
 import { deflateSync } from 'node:zlib';
 import { showName, showText, truncate } from '../../src/base/escape.js';
 import { formatOperation, keysOf, showKey } from '../../src/history/describe.js';
-import { formatJson } from '../../src/history/json.js';
 import type { RunRecord } from '../../src/run/record.js';
-import { turnsOf } from '../model/causality.js';
-import { metricsByPart, metricsIn } from '../model/logs.js';
+import { turningPoints } from '../model/causality.js';
+import { describeOtherAction } from '../model/faults.js';
+import { metricsIn } from '../model/logs.js';
+import { present } from '../model/phrases.js';
 import { freshFrom } from '../model/staleness.js';
-import { nodeNumbers, pageActions, pageCluster, pageFaults } from './cluster.js';
-import type { Columns, PageData } from './data.js';
-import { lagOfPositions, replicationLag, staleReads } from './lag.js';
+import { pageCluster, pageFaults } from './cluster.js';
+import { OUTCOMES, type PageData } from './data.js';
+import { hasLogPositions, lagByKey, lagByPosition, staleReads } from './lag.js';
 import { lanesOf } from './lanes.js';
 import { Packer } from './packing.js';
 
-/** Maximum number of keys of an operation that the page's key filter can find it by. */
+/** Maximum number of keys by which the page can find an operation. */
 const MAX_KEYS = 32;
-const MAX_WHAT = 200;
+const MAX_SUMMARY_LENGTH = 200;
 
 /**
- * Encodes the history for the page's script: packed, deflated, and in base64, so that no text in it can close its HTML
- * element.
+ * Encodes a run for the page's script: a JSON header followed by the operations column by column, in the order in which
+ * html/app/run-data.ts reads them. The result is deflated and in base64, so no text in it can close its HTML element.
  */
-export function encodePageData(run: RunRecord): string {
-  return deflateSync(packPage(pageData(run))).toString('base64');
-}
-
-/**
- * Writes everything but the operations as JSON, followed by the operations column by column, as `unpackPage` reads them.
- */
-function packPage({ columns, ...rest }: PageData): Uint8Array {
-  const packer = new Packer();
-  const { index, lane, process, f, keys, what, type, invoked, duration, node, error } = columns;
-  packer.text(formatJson(rest));
-  packer.natural(index.length);
-  for (const column of [index, lane, process, f, type, invoked]) packer.column(column);
-  // These columns use -1 for a missing value.
-  for (const column of [duration, node, error]) packer.column(column.map((one) => one + 1));
-  // Most operations have one key. The others are stored as 0, and their lists follow.
-  packer.column(keys.map((own) => (typeof own === 'number' ? own + 1 : 0)));
-  for (const own of keys)
-    if (typeof own !== 'number') for (const one of [own.length, ...own]) packer.natural(one);
-  packer.column(what.map((text) => text.length));
-  packer.text(what.join(''));
-  return packer.bytes;
-}
-
-/** Returns the history in columns. Texts are shortened and made readable. */
-export function pageData({
+export function encodePageData({
   history,
   plan,
   verdict,
   groundTruth = [],
   logs = [],
   explanation,
-}: RunRecord): PageData {
-  const { operations, faults, endedAt } = history;
+}: RunRecord): string {
+  const { operations, faults, endedAt, otherActions = [] } = history;
   const { lanes, laneOf } = lanesOf(history, plan);
   const metrics = metricsIn(logs);
-  const predictedFresh = freshFrom(verdict.staleness);
-  const kinds = new Dictionary((f) => showName(f, 24));
-  const keys = new Dictionary((key) => showKey(key, 32));
-  const nodes = new Dictionary((node) => showName(node, 24));
-  const errors = new Dictionary((error) => error);
-  const columns: Columns = {
-    index: [],
-    lane: [...laneOf],
-    process: [],
-    f: [],
-    keys: [],
-    what: [],
-    type: [],
-    invoked: [],
-    duration: [],
-    node: [],
-    error: [],
-  };
-  let before = { index: 0, invoked: 0 };
-  for (const operation of operations) {
-    const { index, endedAt: ended, error } = operation;
-    const invoked = whole(operation.invokedAt);
-    columns.index.push(index - before.index);
-    columns.invoked.push(invoked - before.invoked);
-    before = { index, invoked };
-    columns.duration.push(Number.isFinite(ended) ? whole(ended) - invoked : -1);
-    columns.process.push(operation.process);
-    columns.f.push(kinds.numberOf(operation.f));
-    const about = keysOf(operation);
-    const numbers = about.length <= MAX_KEYS ? about.map((key) => keys.numberOf(key)) : [];
-    columns.keys.push(numbers.length === 1 ? (numbers[0] as number) : numbers);
-    columns.what.push(truncate(formatOperation(operation, { length: 32 }), MAX_WHAT));
-    columns.type.push({ ok: 0, fail: 1, info: 2 }[operation.type]);
-    columns.node.push(operation.node === undefined ? -1 : nodes.numberOf(operation.node));
-    const text =
-      error && showText(error.text === undefined ? error.kind : `${error.kind}: ${error.text}`, 120);
-    columns.error.push(text === undefined ? -1 : errors.numberOf(text));
-  }
-  const marked = new Set(verdict.results.flatMap(({ anomalies }) => anomalies.flatMap((a) => a.operations)));
-  return {
+  const anomalous = new Set(
+    verdict.results.flatMap(({ anomalies }) => anomalies.flatMap((anomaly) => anomaly.operations)),
+  );
+  const [kinds, keys, nodes, errors] = [
+    new Dictionary(),
+    new Dictionary(),
+    new Dictionary(),
+    new Dictionary(),
+  ];
+  const deltas = (values: readonly number[]): number[] =>
+    values.map((value, index) => value - (values[index - 1] ?? 0));
+
+  // In the columns of durations, nodes and errors, 0 stands for a missing value.
+  const columns = [
+    deltas(operations.map(({ index }) => index)),
+    laneOf,
+    operations.map(({ process }) => process),
+    operations.map(({ f }) => kinds.indexOf(f)),
+    operations.map(({ type }) => OUTCOMES.indexOf(type)),
+    operations.map(({ index }) => Number(anomalous.has(index))),
+    deltas(operations.map(({ invokedAt }) => toInteger(invokedAt))),
+    operations.map(({ invokedAt, endedAt: end }) =>
+      Number.isFinite(end) ? toInteger(end) - toInteger(invokedAt) + 1 : 0,
+    ),
+    operations.map(({ node }) => (node === undefined ? 0 : nodes.indexOf(node) + 1)),
+    operations.map(({ error }) =>
+      error ? errors.indexOf(showText(present([error.kind, error.text]).join(': '), 120)) + 1 : 0,
+    ),
+  ];
+  const keyLists = operations.map((operation) => {
+    const names = keysOf(operation);
+    return names.length <= MAX_KEYS ? names.map((key) => keys.indexOf(key)) : [];
+  });
+  const summaries = operations.map((operation) =>
+    truncate(formatOperation(operation, { length: 32 }), MAX_SUMMARY_LENGTH),
+  );
+  const actions = otherActions.map((action) => ({
+    kind: 'other',
+    text: describeOtherAction(action),
+    from: action.from,
+    to: action.to,
+  }));
+  const header: PageData = {
     endedAt,
     lanes,
-    columns,
-    kinds: kinds.shown,
-    keys: keys.shown,
-    nodes: nodes.shown,
-    errors: errors.shown,
-    faults: [...pageFaults(faults, plan), ...pageActions(history)],
-    marked: [...marked].sort((a, b) => a - b),
-    ...(plan && { cluster: pageCluster(plan, metrics, groundTruth) }),
-    lag:
-      metricsByPart(metrics, 'position').size > 0
-        ? lagOfPositions(metrics, nodeNumbers(plan))
-        : replicationLag(groundTruth, nodeNumbers(plan)),
+    kinds: kinds.entries.map((f) => showName(f, 24)),
+    keyNames: keys.entries.map((key) => showKey(key, 32)),
+    nodes: nodes.entries.map((node) => showName(node, 24)),
+    errors: errors.entries,
+    faults: [...pageFaults(faults, plan), ...actions],
+    cluster: plan && pageCluster(plan, metrics, groundTruth),
+    lag: hasLogPositions(metrics)
+      ? lagByPosition(metrics, plan?.nodes ?? [])
+      : lagByKey(groundTruth, plan?.nodes ?? []),
     stale: staleReads(operations),
-    ...(explanation && { turns: turnsOf(explanation) }),
-    ...(predictedFresh !== undefined && { predictedFresh }),
+    turningPoints: explanation ? turningPoints(explanation) : [],
+    predictedFresh: freshFrom(verdict.staleness),
   };
-}
 
-/** Rounds a time; histories from elsewhere may have any numbers. */
-function whole(ns: number): number {
-  return Math.min(Number.MAX_SAFE_INTEGER, Math.round(ns));
-}
-
-/** Numbers texts that occur often. Texts that look alike after they are shortened stay different. */
-class Dictionary {
-  readonly shown: string[] = [];
-  readonly #numbers = new Map<string, number>();
-  readonly #show: (text: string) => string;
-
-  constructor(show: (text: string) => string) {
-    this.#show = show;
+  const packer = new Packer();
+  packer.text(JSON.stringify(header));
+  packer.natural(operations.length);
+  for (const column of columns) packer.column(column);
+  // Most operations have exactly one key. The others are stored as 0, and their lists follow the column.
+  packer.column(keyLists.map((indexes) => (indexes.length === 1 ? (indexes[0] as number) + 1 : 0)));
+  for (const indexes of keyLists) {
+    if (indexes.length !== 1) for (const number of [indexes.length, ...indexes]) packer.natural(number);
   }
+  packer.column(summaries.map(({ length }) => length));
+  packer.text(summaries.join(''));
+  return deflateSync(packer.bytes).toString('base64');
+}
 
-  numberOf(text: string): number {
-    let number = this.#numbers.get(text);
-    if (number === undefined) {
-      number = this.shown.length;
-      this.#numbers.set(text, number);
-      this.shown.push(this.#show(text));
-    }
-    return number;
+/** Rounds a time, which in an imported history can be any number. */
+const toInteger = (ns: number): number => Math.min(Number.MAX_SAFE_INTEGER - 1, Math.round(ns));
+
+/** Assigns consecutive indexes to strings. */
+class Dictionary {
+  readonly entries: string[] = [];
+  readonly #indexes = new Map<string, number>();
+
+  indexOf(text: string): number {
+    if (!this.#indexes.has(text)) this.#indexes.set(text, this.entries.push(text) - 1);
+    return this.#indexes.get(text) as number;
   }
 }

@@ -1,59 +1,48 @@
 import type { Plan } from '../../src/api/plan.js';
 import { compareNames } from '../../src/base/collections.js';
-import { actorOf } from '../../src/history/describe.js';
+import { showName } from '../../src/base/escape.js';
 import { QUORUM_READERS } from '../../src/history/event.js';
 import type { History, Operation } from '../../src/history/operation.js';
+import type { Lane } from './data.js';
 
-/** A row of the timeline, whose operations never overlap. */
-export interface Lane {
-  readonly label: string;
-  /** True for the rows of the final phase, which belong to no client. */
-  readonly final: boolean;
-}
-
-/** The rows of the timeline, and the row of each operation. */
+/** The lanes of a timeline, and the lane of each operation. */
 export interface Lanes {
   readonly lanes: readonly Lane[];
-  /** Number of each operation's row, by position in the history. */
+  /** The index of each operation's lane, by position in the history. */
   readonly laneOf: readonly number[];
 }
 
-/** Maximum number of processes with rows of their own, where no plan says which client they belong to. */
+/** Maximum number of processes that get a lane each if there is no plan that maps them to clients. */
 const MAX_ROWS = 64;
 
 /**
- * Gives every client a row. After an operation of unknown outcome a client continues with a new process, so a row may
- * hold several processes.
+ * Gives each client a lane. A client continues as a new process after an operation with an unknown outcome, so a lane
+ * can contain several processes.
  */
 export function lanesOf({ operations }: History, plan?: Plan): Lanes {
   const clients = plan?.clients.length ?? 0;
-  const rowOf = (operation: Operation): string => {
-    if (operation.process >= QUORUM_READERS) return actorOf(operation).replace(' reader', '');
-    if (operation.final) return `final ${actorOf(operation).replace(/^(final reader|replica) /, '')}`;
-    return `client ${clients > 0 ? operation.process % clients : operation.process}`;
-  };
-  const rows = new Map<string, { final: boolean; first: number }>();
-  const names = operations.map((operation) => {
-    const name = rowOf(operation);
-    if (!rows.has(name)) {
-      const first = clients > 0 ? operation.process % clients : operation.process;
-      rows.set(name, { final: operation.final === true || operation.process >= QUORUM_READERS, first });
-    }
-    return name;
+  const lanes = new Map<string, Lane & { readonly client: number }>();
+  const labels = operations.map(({ process, node, final = false }) => {
+    const client = clients > 0 ? process % clients : process;
+    const isQuorumRead = process >= QUORUM_READERS;
+    const reader = `${isQuorumRead && !final ? 'quorum' : 'final'} ${node === undefined ? process : showName(node)}`;
+    const label = final || isQuorumRead ? reader : `client ${client}`;
+    if (!lanes.has(label)) lanes.set(label, { label, final: final || isQuorumRead, client });
+    return label;
   });
-  if (clients === 0 && rows.size > MAX_ROWS) return packed(operations);
-  const sorted = [...rows].sort(
-    ([a, one], [b, other]) =>
-      Number(one.final) - Number(other.final) || (one.final ? compareNames(a, b) : one.first - other.first),
+  if (clients === 0 && lanes.size > MAX_ROWS) return packed(operations);
+  const sorted = [...lanes.values()].sort(
+    (a, b) =>
+      Number(a.final) - Number(b.final) || (a.final ? compareNames(a.label, b.label) : a.client - b.client),
   );
-  const numbers = new Map(sorted.map(([name], index) => [name, index]));
+  const indexes = new Map(sorted.map(({ label }, index) => [label, index]));
   return {
-    lanes: sorted.map(([label, { final }]) => ({ label, final })),
-    laneOf: names.map((name) => numbers.get(name) ?? 0),
+    lanes: sorted.map(({ label, final }) => ({ label, final })),
+    laneOf: labels.map((label) => indexes.get(label) ?? 0),
   };
 }
 
-/** Puts the operations into as few rows as possible without overlap. */
+/** Packs the operations into as few lanes as possible (greedy interval partitioning). */
 function packed(operations: readonly Operation[]): Lanes {
   const freeFrom: number[] = [];
   const laneOf = operations.map(({ invokedAt, endedAt }) => {

@@ -1,34 +1,42 @@
-/** A window of time with quantiles of the durations that ended in it, all in nanoseconds. */
+/** The quantiles that latency charts show. */
+export const LATENCY_QUANTILES = [0.5, 0.95, 0.99] as const;
+
+/** Minimum number of samples in a window. Windows with fewer are omitted. */
+const MIN_SAMPLES = 5;
+
+/** The latency quantiles of the operations that completed in a window of time, all in nanoseconds. */
 export interface WindowQuantiles {
   readonly from: number;
   readonly to: number;
-  /** The quantile for each share that was asked for. */
   readonly ns: readonly number[];
 }
 
-/** Minimum number of durations in a window; windows with fewer are left out. */
-const FEWEST = 5;
+/** Returns a quantile of sorted values by the nearest-rank method. */
+export const quantileOf = (sorted: Float64Array, fraction: number): number =>
+  sorted[Math.ceil(fraction * sorted.length) - 1] as number;
 
 /**
- * Computes quantiles of durations for windows of equal length. A quantile is the smallest duration that is at least as
- * long as the given share of them. Windows with fewer than five durations are left out.
- * @param ends times at which the operations ended; `ns` holds their durations, both in nanoseconds
+ * Divides a run into windows of equal length and computes the latency quantiles of each.
+ * @param samples the completion time and latency of each operation, in nanoseconds
  */
 export function quantilesOver(
-  { ends, ns }: { readonly ends: readonly number[]; readonly ns: readonly number[] },
+  samples: { readonly ends: readonly number[] | Float64Array; readonly ns: ArrayLike<number> },
   endedAt: number,
   windows: number,
-  shares: readonly number[],
+  fractions: readonly number[],
 ): WindowQuantiles[] {
   const length = endedAt / windows;
-  const inWindow = Array.from({ length: windows }, (): number[] => []);
-  for (const [index, end] of ends.entries()) {
-    inWindow[Math.min(windows - 1, Math.floor(end / length))]?.push(ns[index] as number);
+  const buckets = Array.from({ length: windows }, (): number[] => []);
+  for (const [index, end] of samples.ends.entries()) {
+    buckets[Math.min(windows - 1, Math.floor(end / length))]?.push(samples.ns[index] as number);
   }
-  return inWindow.flatMap((durations, window): WindowQuantiles[] => {
-    if (durations.length < FEWEST) return [];
-    const sorted = Float64Array.from(durations).sort();
-    const quantile = (share: number): number => sorted[Math.ceil(share * sorted.length) - 1] as number;
-    return [{ from: window * length, to: (window + 1) * length, ns: shares.map(quantile) }];
+  return buckets.flatMap((latencies, window) => {
+    if (latencies.length < MIN_SAMPLES) return [];
+    const sorted = Float64Array.from(latencies).sort();
+    return {
+      from: window * length,
+      to: (window + 1) * length,
+      ns: fractions.map((fraction) => quantileOf(sorted, fraction)),
+    };
   });
 }

@@ -4,13 +4,13 @@ import { availableParallelism } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import pc from 'picocolors';
 import { renderExperimentTable } from '../../reports/html/experiment/page.js';
-import { experimentOutcome, experimentStory } from '../../reports/model/experiment.js';
+import { experimentOutcome, explainExperiment } from '../../reports/model/experiment.js';
 import {
-  campaignSentence,
+  clusterLine,
   experimentLines,
+  randomPlanLines,
   retryLine,
   scriptLines,
-  stageLine,
 } from '../../reports/terminal/experiment.js';
 import type { ClusterKind } from '../api/cluster.js';
 import type { Experiment } from '../api/experiment.js';
@@ -134,12 +134,12 @@ async function runOne(defined: Experiment, context: Context): Promise<Experiment
   const { cluster, nodes = defined.nodes, store, print } = context;
   const experiment = { ...defined, options: { ...defined.options, ...defined.optionsOn?.(nodes) } };
   print(`\n${experimentLines(experiment, printing)}`);
-  if (cluster !== 'simulation' || nodes !== defined.nodes) print(stageLine(cluster, nodes, printing));
+  if (cluster !== 'simulation' || nodes !== defined.nodes) print(clusterLine(cluster, nodes, printing));
   print('');
   const { run, report, tries, slowness } = await runScriptUntilShown(experiment, context);
-  print(scriptLines(experiment, run, { cluster, report: shortPath(report) }, printing));
+  print(scriptLines(experiment, run, { report: shortPath(report) }, printing));
   const campaign = cluster === 'simulation' ? await runRandomPlans(defined, context) : undefined;
-  if (campaign) print(campaignSentence(experiment, campaign, printing));
+  if (campaign) print(randomPlanLines(experiment, campaign, printing));
   return experimentOutcome(experiment, {
     ...{ run, tries, slowness, cluster, nodes, campaign },
     report: relativeUrl(store, report),
@@ -203,7 +203,7 @@ async function runScript(experiment: Experiment, plan: Plan, context: Context) {
   const record = {
     ...runRecordOf(folder, plan, history, run.verdict, environment, catalog),
     title: `${experiment.id}: ${experiment.design}`,
-    notes: experimentStory(experiment, run).map(plainText),
+    notes: explainExperiment(experiment, run).map(plainText),
     replay,
   };
   await reportStage(folder, record, signal, catalog);

@@ -7,7 +7,7 @@ import { githubAnnotations } from '../../reports/github.js';
 import { renderCampaignPage } from '../../reports/html/campaign/page.js';
 import { renderJunit } from '../../reports/junit.js';
 import { renderMarkdown } from '../../reports/markdown.js';
-import { besideHint, campaignAnswer } from '../../reports/model/campaign.js';
+import { campaignSummary, unclaimedHint } from '../../reports/model/campaign.js';
 import { renderCampaign } from '../../reports/terminal/campaign.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { cellsOf } from '../../src/search/campaign/campaign.js';
@@ -203,11 +203,11 @@ test('the answer of a campaign of several targets says which one violated what w
       report({ cell: 'leaderless, 5 nodes', unclaimedViolations: ['read-your-writes', 'linearizability'] }),
     ]),
   );
-  expect(campaignAnswer({ ...recordOf(tally), campaign: { seed: 's', cells, swarm: true } })).toBe(
+  expect(campaignSummary({ ...recordOf(tally), campaign: { seed: 's', cells, swarm: true } })).toBe(
     'Nothing promised was broken in 5 seeds. Not promised by leaderless, and violated: read your writes, linearizability. Not promised by multi-leader, and violated: linearizability.',
   );
-  expect(besideHint(recordOf(tally))).toContain('add --require read-your-writes.');
-  expect(besideHint(recordOf(tallyOf(good)))).toBeUndefined();
+  expect(unclaimedHint(recordOf(tally))).toContain('add --require read-your-writes.');
+  expect(unclaimedHint(recordOf(tallyOf(good)))).toBeUndefined();
 });
 
 describe('annotations', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { renderRunJunit } from '../../reports/junit.js';
-import { gapSentences } from '../../reports/model/campaign-evidence.js';
+import { describeGaps } from '../../reports/model/campaign-evidence.js';
 import { summarizeVerdict } from '../../reports/terminal/run.js';
 import { builtIn } from '../../src/cli/builtins.js';
 import { pair } from '../../src/history/pair.js';
@@ -44,7 +44,7 @@ describe('evidence', () => {
     async (flaw) => {
       const tally = await campaign(flaw);
       expect(verdictOf(tally)).toBe('unknown');
-      expect(gapSentences(tally.cells)[0]).toMatch(
+      expect(describeGaps(tally.cells)[0]).toMatch(
         /^Seed \d+ is unknown: .*(after all faults had healed|with no fault active)/,
       );
     },
@@ -101,7 +101,7 @@ describe('evidence', () => {
       const tally = await campaign('none', thresholds, 0, 4);
       expect(tally.cells['all']).toMatchObject({ unknown: 0 });
       expect(verdictOf(tally)).toBe('unknown');
-      expect(gapSentences(tally.cells)).toEqual([expect.stringContaining('Too few operations that')]);
+      expect(describeGaps(tally.cells)).toEqual([expect.stringContaining('Too few operations that')]);
     },
   );
 

@@ -1,80 +1,65 @@
-/**
- * Connects the explanation of each anomaly with its picture: pointing at an operation highlights it everywhere, and the
- * arrow keys or two buttons step through the operations.
- */
-export function addProofs(): void {
+import { button, closest, element, hasModifier } from './dom.js';
+
+/** Links the explanation of each anomaly to its diagrams, and lets the user play its space-time diagram back. */
+export function enhanceAnomalies(): void {
   for (const article of document.querySelectorAll<HTMLElement>('article.anomaly')) {
-    lightUp(article);
-    addSteps(article);
+    highlightOnHover(article);
+    const diagram = article.querySelector<HTMLElement>('.space-time');
+    if (diagram) addPlayback(diagram);
   }
 }
 
-const nameOf = (target: EventTarget | null): string | undefined =>
-  (target as Element | null)?.closest<HTMLElement>('[data-operation]')?.getAttribute('data-operation') ??
-  undefined;
-
-function lightUp(article: HTMLElement): void {
-  const light = (name: string | undefined): void => {
-    for (const lit of article.querySelectorAll('.lit')) lit.classList.remove('lit');
-    if (name === undefined) return;
-    for (const one of article.querySelectorAll(`[data-operation="${CSS.escape(name)}"]`))
-      one.classList.add('lit');
+/** Highlights every mention of the operation that is under the pointer or has the focus. */
+function highlightOnHover(article: HTMLElement): void {
+  const highlight = (operation: string | undefined): void => {
+    for (const mention of article.querySelectorAll<HTMLElement>('[data-operation]')) {
+      mention.classList.toggle('highlighted', mention.dataset['operation'] === operation);
+    }
   };
-  article.addEventListener('pointerover', ({ target }) => light(nameOf(target)));
-  article.addEventListener('focusin', ({ target }) => light(nameOf(target)));
-  article.addEventListener('pointerleave', () => light(undefined));
-  article.addEventListener('focusout', () => light(undefined));
+  for (const type of ['pointerover', 'focusin']) {
+    article.addEventListener(type, (event) =>
+      highlight(closest(event, '[data-operation]')?.dataset['operation']),
+    );
+  }
+  for (const type of ['pointerleave', 'focusout']) article.addEventListener(type, () => highlight(undefined));
 }
 
-function addSteps(article: HTMLElement): void {
-  const place = article.querySelector<HTMLElement>('.picture');
-  const bars = [...(place?.querySelectorAll<SVGElement>('.bar') ?? [])];
-  if (!place || bars.length < 2) return;
-  const parts = [...place.querySelectorAll<SVGElement>('[data-step]')];
-  const words = document.createElement('span');
-  words.setAttribute('role', 'status');
+/** Adds buttons and arrow keys that step through the operations. The last step shows the whole diagram. */
+function addPlayback(diagram: HTMLElement): void {
+  const bars = [...diagram.querySelectorAll<SVGGraphicsElement>('.bar')];
+  if (bars.length < 2) return;
+  const status = element('span', { role: 'status' });
   let step = bars.length;
-  const show = (next: number): void => {
-    step = Math.min(bars.length, Math.max(0, next));
-    const whole = step === bars.length;
-    for (const part of parts) {
-      const at = Number(part.getAttribute('data-step'));
-      part.classList.toggle('later', at > step);
-      part.classList.toggle('now', !whole && at === step && part.classList.contains('bar'));
+  const move = (delta: number): void => {
+    step = Math.max(0, step + delta) % (bars.length + 1);
+    const bar = bars[step];
+    for (const part of diagram.querySelectorAll<SVGElement>('[data-step]')) {
+      part.classList.toggle('later', Number(part.dataset['step']) > step);
+      part.classList.toggle('now', part === bar);
     }
-    words.textContent = whole
-      ? `All ${bars.length} operations. Step through them with the arrow keys.`
-      : `${step + 1} of ${bars.length}: ${bars[step]?.querySelector('title')?.textContent ?? ''}`;
-    const bar = bars[step] as SVGGraphicsElement | undefined;
-    if (bar) {
-      const { x, width } = bar.getBBox();
-      if (x < place.scrollLeft || x + width > place.scrollLeft + place.clientWidth) place.scrollLeft = x - 90;
-    }
+    status.textContent = bar
+      ? `${step + 1} of ${bars.length}: ${bar.querySelector('title')?.textContent ?? ''}`
+      : `All ${bars.length} operations. Use the arrow keys to step through them.`;
+    if (!bar) return;
+    const { x, width } = bar.getBBox();
+    if (x < diagram.scrollLeft || x + width > diagram.scrollLeft + diagram.clientWidth)
+      diagram.scrollLeft = x - 90;
   };
-  const bar = document.createElement('p');
-  bar.className = 'steps';
-  bar.append(
-    button('‹', 'Step back', () => show(step - 1)),
-    button('›', 'Step forward', () => show(step === bars.length ? 0 : step + 1)),
-    words,
+  const controls = element(
+    'p',
+    { className: 'steps' },
+    button('‹', 'Step back', () => move(-1)),
+    button('›', 'Step forward', () => move(1)),
+    status,
   );
-  place.before(bar);
-  show(step);
-  for (const element of [place, bar]) {
-    element.addEventListener('keydown', (event) => {
-      const way = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-      if (way === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+  diagram.before(controls);
+  move(0);
+  for (const target of [diagram, controls]) {
+    target.addEventListener('keydown', (event) => {
+      const delta = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+      if (delta === undefined || hasModifier(event)) return;
       event.preventDefault();
-      show(way === 1 && step === bars.length ? 0 : step + way);
+      move(delta);
     });
   }
-}
-
-function button(text: string, label: string, press: () => void): HTMLButtonElement {
-  const made = document.createElement('button');
-  made.type = 'button';
-  made.textContent = text;
-  made.setAttribute('aria-label', label);
-  made.addEventListener('click', press);
-  return made;
 }

@@ -1,364 +1,224 @@
-import { formatCount } from '../../../src/base/format.js';
+// Drawing primitives that the timeline's panels share: colors, the time axis, fault windows, and a fast rasterizer. All
+// coordinates are in CSS pixels, and all times are in nanoseconds.
+
 import type { PageFault } from '../../timeline/data.js';
-import type { View } from './view.js';
+import type { PlotArea } from '../base/chart.js';
+import { faultClass } from '../base/colors.js';
+import { element } from './dom.js';
+import { type TimeWindow, View } from './view.js';
 
-const names = [
-  'text',
-  'muted',
-  'faint',
-  'line',
-  'hairline',
-  'surface',
-  'read',
-  'write',
-  'other',
-  'ok',
-  'fail',
-  'info',
-  'accent',
-  'on-bar',
-  'fault-partition',
-  'fault-clock',
-  'fault-kill',
-  'fault-pause',
-  'fault-other',
-] as const;
+/** The 2D context of a canvas. */
+export type Context = CanvasRenderingContext2D;
 
-/** Colours of the style sheet in the current colour scheme, for drawing on a canvas. */
-export type Theme = Readonly<Record<(typeof names)[number], string>> & {
-  /** Font family for names and numbers; `sans` is the one for sentences. */
-  readonly font: string;
-  readonly sans: string;
-  /** Width of a character of `font` at a size of 11 pixels. */
-  readonly character: number;
-};
+const timeUnits = [
+  { unit: 's', size: 1e9, from: 1e8 },
+  { unit: 'ms', size: 1e6, from: 1e6 },
+  { unit: 'µs', size: 1e3, from: 1e3 },
+];
 
-let current: Theme | undefined;
+const variables = new Map<string, string>();
 
-/** Returns the colours of the current colour scheme. */
-export function theme(): Theme {
-  if (current) return current;
-  const style = getComputedStyle(document.documentElement);
-  const colors = Object.fromEntries(names.map((name) => [name, style.getPropertyValue(`--${name}`).trim()]));
-  const font = style.getPropertyValue('--mono').trim();
-  const probe = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D;
-  probe.font = `11px ${font}`;
-  current = {
-    ...(colors as Record<(typeof names)[number], string>),
-    font,
-    sans: style.getPropertyValue('--sans').trim(),
-    character: probe.measureText('x').width,
-  };
-  return current;
+/** Returns the current value of a CSS variable, such as the color `fail` or the font `mono`. */
+export function themed(name: string): string {
+  if (!variables.has(name))
+    variables.set(name, getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim());
+  return variables.get(name) as string;
 }
 
-/**
- * Calls back when the system changes between light and dark, and when the page is printed, which always uses light
- * colours.
- */
+/** Calls a listener when the color scheme changes, which includes printing, because that always uses light colors. */
 export function onThemeChange(listener: () => void): void {
   for (const query of ['(prefers-color-scheme: dark)', 'print']) {
     matchMedia(query).addEventListener('change', () => {
-      current = undefined;
+      variables.clear();
       listener();
     });
   }
 }
 
-const knownFaults = new Set(['partition', 'clock', 'kill', 'pause']);
-
-/** Returns the colour of a kind of fault. */
-export function faultColor(kind: string): string {
-  return theme()[(knownFaults.has(kind) ? `fault-${kind}` : 'fault-other') as (typeof names)[number]];
-}
-
-/** Returns the colour of a kind of operation. */
-export function operationColor(f: string | undefined): string {
-  if (f === 'write') return theme().write;
-  return f === 'read' || f === 'multi-read' ? theme().read : theme().other;
-}
-
-/** The area of a picture in which time runs from `left` to `right`, in CSS pixels. */
-export interface Frame {
-  readonly left: number;
-  readonly right: number;
-  readonly top: number;
-  readonly bottom: number;
+/** Returns the area in which a panel of the given width shows time. Its horizontal extent is the same in all panels. */
+export function timeArea(width: number, top = 0, bottom = 0): PlotArea {
+  return { left: width < 560 ? 66 : 86, right: width - 12, top, bottom };
 }
 
 /** Returns the x coordinate of a time. */
-export function xOf(ns: number, { from, span }: View, { left, right }: Frame): number {
-  return left + ((ns - from) / span) * (right - left);
-}
+export const xOf = (time: number, { from, span }: TimeWindow, { left, right }: PlotArea): number =>
+  left + ((time - from) / span) * (right - left);
 
 /** Returns the time at an x coordinate. */
-export function timeAt(x: number, { from, span }: View, { left, right }: Frame): number {
-  return from + ((x - left) / (right - left)) * span;
+export const timeAt = (x: number, { from, span }: TimeWindow, { left, right }: PlotArea): number =>
+  from + ((x - left) / (right - left)) * span;
+
+/** Returns the horizontal extent of an interval, clipped to the area. It is negative if the interval is not visible. */
+export function extentOf(
+  from: number,
+  to: number,
+  window: TimeWindow,
+  area: PlotArea,
+): { readonly x: number; readonly width: number } {
+  const x = Math.max(area.left, xOf(from, window, area));
+  return { x, width: Math.min(area.right, xOf(to, window, area)) - x };
 }
 
-/** Returns a round step that divides a length into about `count` parts. */
-export function roundStep(length: number, count: number): number {
+/** Returns a step of 1, 2 or 5 times a power of ten that divides a length into about `count` parts. */
+export function niceStep(length: number, count: number): number {
   const rough = length / Math.max(1, count);
   const power = 10 ** Math.floor(Math.log10(rough));
-  const factor = [1, 2, 5, 10].find((candidate) => candidate * power >= rough) ?? 10;
-  return factor * power;
+  return power * ([1, 2, 5].find((factor) => factor * power >= rough) ?? 10);
 }
 
-const units = [
-  { unit: 's', ns: 1e9 },
-  { unit: 'ms', ns: 1e6 },
-  { unit: 'µs', ns: 1e3 },
-  { unit: 'ns', ns: 1 },
-] as const;
-
-/** Returns round times along the axis with their labels; the closer the view, the finer they are. */
-export function ticks(view: View, { left, right }: Frame): { readonly ns: number; readonly label: string }[] {
-  const step = roundStep(view.span, (right - left) / 90);
-  const { unit, ns: size } = view.to >= 1e8 ? units[0] : (units.find(({ ns }) => ns <= view.to) ?? units[3]);
+/** Returns the ticks of the time axis with their labels. */
+export function timeTicks(
+  { from, to, span }: View,
+  { left, right }: PlotArea,
+): { readonly time: number; readonly label: string }[] {
+  const step = niceStep(span, (right - left) / 90);
+  const { unit = 'ns', size = 1 } = timeUnits.find((candidate) => to >= candidate.from) ?? {};
   const decimals = Math.max(0, Math.min(9, Math.ceil(-Math.log10(step / size) - 1e-9)));
-  const marks: { ns: number; label: string }[] = [];
-  for (let ns = Math.ceil(view.from / step) * step; ns <= view.to; ns += step) {
-    marks.push({ ns, label: `${(ns / size).toFixed(decimals)} ${unit}` });
-  }
-  return marks;
+  const ticks = [];
+  for (let time = Math.ceil(from / step) * step; time <= to; time += step)
+    ticks.push({ time, label: `${(time / size).toFixed(decimals)} ${unit}` });
+  return ticks;
 }
 
-/** Draws vertical lines at round times, with labels below the frame where `labelled`. */
-export function drawTimeAxis(
-  context: CanvasRenderingContext2D,
-  view: View,
-  frame: Frame,
-  labelled: boolean,
+/** Fills a rectangle with a color of the theme. */
+export function fillRect(
+  context: Context,
+  color: string,
+  x: number,
+  y: number,
+  width: number,
+  height: number,
+  alpha = 1,
 ): void {
-  const colors = theme();
-  context.font = `11px ${colors.font}`;
-  context.textAlign = 'center';
-  for (const { ns, label } of ticks(view, frame)) {
-    const x = Math.round(xOf(ns, view, frame)) + 0.5;
-    context.strokeStyle = colors.hairline;
-    line(context, x, frame.top, x, frame.bottom);
-    if (!labelled) continue;
-    context.fillStyle = colors.muted;
-    const half = context.measureText(label).width / 2;
-    context.fillText(label, Math.min(Math.max(x, frame.left + half), frame.right - half), frame.bottom + 15);
-  }
+  context.globalAlpha = alpha;
+  context.fillStyle = themed(color);
+  context.fillRect(x, y, width, height);
+  context.globalAlpha = 1;
 }
 
-/** Draws a horizontal line with a number at each of the given heights. */
-export function drawHeights(
-  context: CanvasRenderingContext2D,
-  { left, right }: Frame,
-  marks: readonly { readonly y: number; readonly label: string }[],
+/** Draws a vertical line across an area. */
+export function verticalLine(
+  context: Context,
+  color: string,
+  x: number,
+  { top, bottom }: PlotArea,
+  width = 1,
 ): void {
-  const colors = theme();
-  context.font = `11px ${colors.font}`;
-  context.textAlign = 'right';
-  for (const { y, label } of marks) {
-    context.strokeStyle = colors.hairline;
-    line(context, left, Math.round(y) + 0.5, right, Math.round(y) + 0.5);
-    context.fillStyle = colors.muted;
-    context.fillText(label, left - 8, y + 4);
-  }
+  fillRect(context, color, Math.round(x), top, width, bottom - top);
 }
 
-/** Draws the faults as tinted bands over a frame. */
-export function drawFaultBands(
-  context: CanvasRenderingContext2D,
-  view: View,
-  frame: Frame,
+/** Returns the font of labels. */
+export const labelFont = (): string => `11px ${themed('mono')}`;
+
+/** Draws a label in a color of the theme. */
+export function drawLabel(
+  context: Context,
+  text: string,
+  x: number,
+  y: number,
+  color: string,
+  align: CanvasTextAlign = 'left',
+): void {
+  context.font = labelFont();
+  context.textAlign = align;
+  context.textBaseline = 'alphabetic';
+  context.fillStyle = themed(color);
+  context.fillText(text, x, y);
+}
+
+let characterWidth: number | undefined;
+
+/** Truncates a label to a width. Returns an empty string if too little of it would remain. */
+export function fitText(context: Context, text: string, width: number): string {
+  context.font = labelFont();
+  characterWidth ??= context.measureText('x').width;
+  const length = Math.floor(width / characterWidth);
+  if (text.length <= length) return text;
+  return length >= 6 ? `${text.slice(0, length - 1)}…` : '';
+}
+
+/** Tints the area wherever a fault is active. */
+export function drawFaultWindows(
+  context: Context,
+  window: TimeWindow,
+  area: PlotArea,
   faults: readonly PageFault[],
+  alpha = 0.09,
 ): void {
-  context.save();
   for (const { kind, from, to } of faults) {
-    const end = to ?? view.end;
-    if (end < view.from || from > view.to) continue;
-    const [x, right] = clip(xOf(from, view, frame), xOf(end, view, frame), frame);
-    context.globalAlpha = 0.09;
-    context.fillStyle = faultColor(kind);
-    context.fillRect(x, frame.top, Math.max(1, right - x), frame.bottom - frame.top);
-  }
-  context.restore();
-}
-
-/** Draws a vertical line at the pointer's time, which all pictures share. */
-export function drawCursor(context: CanvasRenderingContext2D, view: View, frame: Frame): void {
-  if (view.cursor === undefined || view.cursor < view.from || view.cursor > view.to) return;
-  const x = Math.round(xOf(view.cursor, view, frame)) + 0.5;
-  context.strokeStyle = theme().faint;
-  line(context, x, frame.top, x, frame.bottom);
-}
-
-/** Draws a vertical line at each time from which on the failure was likely, with words below the first. */
-export function drawTurns(
-  context: CanvasRenderingContext2D,
-  view: View,
-  frame: Frame,
-  turns: readonly number[],
-): void {
-  const colors = theme();
-  for (const [number, at] of turns.entries()) {
-    if (at < view.from || at > view.to) continue;
-    const x = Math.round(xOf(at, view, frame));
-    context.fillStyle = colors.fail;
-    context.fillRect(x, frame.top, 2, frame.bottom - frame.top);
-    if (number > 0) continue;
-    context.font = `600 11px ${colors.sans}`;
-    const words = 'likely from here on';
-    const width = context.measureText(words).width + 10;
-    const left = x + width > frame.right ? x + 2 - width : x;
-    context.fillRect(left, frame.bottom, width, 18);
-    context.fillStyle = colors['on-bar'];
-    context.textAlign = 'left';
-    context.fillText(words, left + 5, frame.bottom + 13);
+    const { x, width } = extentOf(from, to ?? Infinity, window, area);
+    if (width >= 0)
+      fillRect(context, faultClass(kind), x, area.top, Math.max(1, width), area.bottom - area.top, alpha);
   }
 }
 
-/** Limits two x coordinates to the frame. */
-export function clip(left: number, right: number, frame: Frame): readonly [left: number, right: number] {
-  return [Math.max(frame.left, left), Math.min(frame.right, right)];
-}
-
-/** Draws a thin line. */
-export function line(
-  context: CanvasRenderingContext2D,
-  x1: number,
-  y1: number,
-  x2: number,
-  y2: number,
-): void {
-  context.lineWidth = 1;
-  context.beginPath();
-  context.moveTo(x1, y1);
-  context.lineTo(x2, y2);
-  context.stroke();
-}
-
-/** Draws a picture's title above its frame, with a legend for its colours. */
-export function drawTitle(
-  context: CanvasRenderingContext2D,
-  { left, right }: Frame,
-  title: string,
-  unit: string,
-  legend?: readonly (readonly [name: string, color: string])[],
-): void {
-  const colors = theme();
-  let x = left;
-  const write = (text: string, color: string, weight = 400): void => {
-    context.font = `${weight} 12px ${colors.sans}`;
-    context.fillStyle = color;
-    context.fillText(text, x, 14);
-    x += context.measureText(text).width;
-  };
-  context.textAlign = 'left';
-  write(title, colors.text, 600);
-  x += 8;
-  if (right - left > 460) write(unit, colors.muted);
-  const outcomes = legend ?? [
-    ['ok', colors.ok],
-    ['failed', colors.fail],
-    ['unknown', colors.info],
-  ];
-  const room = outcomes.reduce((sum, [name]) => sum + 27 + context.measureText(name).width, 0);
-  x = Math.max(x + 8, right - room + 14);
-  for (const [outcome, color] of outcomes) {
-    context.fillStyle = color;
-    context.fillRect(x, 6, 8, 8);
-    x += 13;
-    write(outcome, colors.muted);
-    x += 14;
-  }
-}
-
-/** Shortens a number where `12,000` does not fit: `12k`. */
-export function shortCount(count: number): string {
-  return count >= 10_000
-    ? `${formatCount(Math.round(count / 1000))}k`
-    : formatCount(Math.round(count * 10) / 10);
-}
-
-/** Returns the width for the names of rows, which is smaller on a narrow screen. */
-export function gutter(width: number): number {
-  return width < 560 ? 66 : 86;
+/** Draws the cursor that all panels share. */
+export function drawCursor(context: Context, view: View, area: PlotArea): void {
+  if (view.cursor !== undefined && view.contains(view.cursor))
+    verticalLine(context, 'faint', xOf(view.cursor, view, area), area);
 }
 
 /**
- * Draws thousands of small rectangles as one image. A canvas takes milliseconds for so many, while writing numbers into
- * an array takes hardly any time. Later rectangles hide earlier ones, and nothing is drawn outside the frame.
+ * Rasterizes many small rectangles into one image. Writing to an array is far faster than thousands of canvas calls. Later
+ * rectangles replace earlier ones, and everything is clipped to the area.
  */
-export class Pixels {
-  readonly #canvas = document.createElement('canvas');
-  readonly #context = this.#canvas.getContext('2d') as CanvasRenderingContext2D;
+export class Raster {
+  readonly #canvas = element('canvas');
   #image = new ImageData(1, 1);
-  #colors = new Uint32Array(this.#image.data.buffer);
-  /** Left edge of the frame in device pixels. */
+  #pixels = new Uint32Array(this.#image.data.buffer);
+  /** The top left corner of the area, in device pixels. */
   #left = 0;
   #top = 0;
   #ratio = 1;
 
-  /** Begins an image of a frame. */
-  begin({ left, right, top, bottom }: Frame, ratio = window.devicePixelRatio || 1): void {
-    this.#ratio = ratio;
+  /** Starts an empty image that covers an area. */
+  begin({ left, right, top, bottom }: PlotArea): void {
+    const ratio = (this.#ratio = devicePixelRatio);
     this.#left = Math.round(left * ratio);
     this.#top = Math.round(top * ratio);
     const width = Math.max(1, Math.round(right * ratio) - this.#left);
     const height = Math.max(1, Math.round(bottom * ratio) - this.#top);
-    if (this.#image.width === width && this.#image.height === height) this.#colors.fill(0);
+    if (this.#image.width === width && this.#image.height === height) this.#pixels.fill(0);
     else {
-      this.#canvas.width = width;
-      this.#canvas.height = height;
+      Object.assign(this.#canvas, { width, height });
       this.#image = new ImageData(width, height);
-      this.#colors = new Uint32Array(this.#image.data.buffer);
+      this.#pixels = new Uint32Array(this.#image.data.buffer);
     }
   }
 
-  /**
-   * Fills a rectangle, given in CSS pixels of the picture. It is rounded to whole device pixels, at least one.
-   * @param colour a value of `pixelColour`
-   */
+  /** Fills a rectangle of at least one device pixel with a value from `rasterColor`. */
   fill(x: number, y: number, width: number, height: number, color: number): void {
-    const { width: wide, height: high } = this.#image;
+    const { width: columns, height: rows } = this.#image;
     const ratio = this.#ratio;
-    const x1 = Math.round(x * ratio) - this.#left;
-    const y1 = Math.round(y * ratio) - this.#top;
-    const from = Math.max(0, x1);
-    const to = Math.min(wide, Math.max(x1 + 1, Math.round((x + width) * ratio) - this.#left));
-    const down = Math.min(high, Math.max(y1 + 1, Math.round((y + height) * ratio) - this.#top));
-    const colors = this.#colors;
-    for (let row = Math.max(0, y1); row < down; row++)
-      for (let i = row * wide + from; i < row * wide + to; i++) colors[i] = color;
+    const left = Math.round(x * ratio) - this.#left;
+    const top = Math.round(y * ratio) - this.#top;
+    const right = Math.min(columns, Math.max(left + 1, Math.round((x + width) * ratio) - this.#left));
+    const bottom = Math.min(rows, Math.max(top + 1, Math.round((y + height) * ratio) - this.#top));
+    const pixels = this.#pixels;
+    for (let row = Math.max(0, top); row < bottom; row++) {
+      for (let i = row * columns + Math.max(0, left); i < row * columns + right; i++) pixels[i] = color;
+    }
   }
 
-  /** Fills a small square around a point. */
+  /** Draws a square around a point, unless that point already has the color. */
   dot(x: number, y: number, size: number, color: number): void {
-    this.fill(x - size / 2, y - size / 2, size, size, color);
-  }
-
-  /** Returns whether the pixel at a point already has a colour. */
-  has(x: number, y: number, color: number): boolean {
-    const at = Math.round(x * this.#ratio) - this.#left;
     const row = Math.round(y * this.#ratio) - this.#top;
-    return this.#colors[row * this.#image.width + at] === color;
+    const center = row * this.#image.width + Math.round(x * this.#ratio) - this.#left;
+    if (this.#pixels[center] !== color) this.fill(x - size / 2, y - size / 2, size, size, color);
   }
 
-  /** Draws the image over the picture. */
-  paint(context: CanvasRenderingContext2D): void {
-    this.#context.putImageData(this.#image, 0, 0);
+  /** Draws the image onto a canvas. */
+  paint(context: Context): void {
+    this.#canvas.getContext('2d')?.putImageData(this.#image, 0, 0);
     context.save();
-    context.setTransform(1, 0, 0, 1, 0, 0);
+    context.resetTransform();
     context.drawImage(this.#canvas, this.#left, this.#top);
     context.restore();
   }
 }
 
-/** Converts a colour of the style sheet, such as `#4f56d3`, to the four bytes of a pixel. */
-export function pixelColor(css: string, alpha = 1): number {
-  let color = opaque.get(css);
-  if (color === undefined) {
-    const hex = Number.parseInt(css.slice(1), 16);
-    color = ((hex >> 16) & 0xff) | (hex & 0xff00) | ((hex & 0xff) << 16);
-    opaque.set(css, color);
-  }
-  return ((Math.round(alpha * 255) << 24) | color) >>> 0;
+/** Converts a color of the theme, which is written as `#rrggbb`, to a little-endian RGBA pixel. */
+export function rasterColor(color: string, alpha: number): number {
+  const rgb = Number.parseInt(themed(color).slice(1), 16);
+  return ((Math.round(alpha * 255) << 24) | ((rgb & 0xff) << 16) | (rgb & 0xff00) | (rgb >> 16)) >>> 0;
 }
-
-const opaque = new Map<string, number>();

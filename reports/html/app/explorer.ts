@@ -1,294 +1,252 @@
+// The interactive timeline: its controls, its panels, and the details of the selection.
+
+import { formatCount } from '../../../src/base/format.js';
+import { present } from '../../model/phrases.js';
+import { operationClass } from '../base/colors.js';
 import { onThemeChange } from './canvas.js';
-import { ClusterPanel } from './cluster-panel.js';
-import { Controls } from './controls.js';
-import { scrollToTimeline } from './dom.js';
-import { LanesDiagram } from './lanes.js';
-import { addOverviewGestures, OverviewDiagram } from './overview.js';
-import { addPlots } from './plots.js';
+import { clusterPanel } from './cluster-panel.js';
+import { button, element } from './dom.js';
+import { LanesPanel } from './lanes.js';
+import { overviewPanel } from './overview.js';
+import { plotPanels } from './plots.js';
 import type { RunData } from './run-data.js';
-import { nearbyList, type RowKind, rowKinds, rowsBy, search, selectionWords } from './selection.js';
-import { Stage, type Surface } from './stage.js';
-import { View } from './view.js';
+import { describeSelection, nearbyList, search, searchFields } from './selection.js';
+import { Stage } from './stage.js';
+import { readFragment, type RowKind, rowKinds, View, writeFragment } from './view.js';
 
-/** A range of time in nanoseconds. */
-export interface Stretch {
-  readonly from: number;
-  readonly to: number;
-}
+/** Maximum number of keys in the drop-down list. */
+const MAX_KEYS = 500;
+/** Time without changes after which the view counts as idle. */
+const IDLE_MS = 300;
 
-/** The timeline with all its pictures, which share one range of time, one pointer and one selection. */
+/** The timeline of a run. All of its panels share one interval, cursor and selection. */
 export class Explorer {
+  /** Called when the view has stopped moving, with the visible interval, or with undefined if that is the whole run. */
+  onIdle: (interval: Pick<View, 'from' | 'to'> | undefined) => void = () => {};
   readonly #data: RunData;
   readonly #view: View;
   readonly #stage: Stage;
-  readonly #controls: Controls;
-  readonly #details = document.createElement('p');
-  readonly #nearby = document.createElement('div');
-  readonly #lanes: LanesDiagram;
-  readonly #lanesSurface: Surface;
-  #cluster: ClusterPanel | undefined;
-  #rows: RowKind = 'client';
-  #query = '';
-  #onRest: (stretch: Stretch | undefined) => void = () => {};
-  #resting: ReturnType<typeof setTimeout> | undefined;
+  readonly #lanes: LanesPanel;
+  readonly #cluster: ReturnType<typeof clusterPanel> | undefined;
+  readonly #keySelect = element('select', {
+    onchange: () => this.#select({ key: this.#keySelect.value ? Number(this.#keySelect.value) : undefined }),
+  });
+  readonly #rowSelect = element('select', {
+    onchange: () => this.#groupRows(this.#rowSelect.value as RowKind),
+  });
+  readonly #query = element('input', {
+    type: 'search',
+    placeholder: 'key:x value:17 node:n1',
+    title: `All terms must match. A term is any text, or ${[...searchFields.keys()].map((field) => `${field}:…`).join(', ')}. Press Enter to zoom to the matches.`,
+    oninput: () => this.#search(this.#query.value),
+    onkeydown: ({ key }) => void (key === 'Enter' && this.#showMatches()),
+  });
+  readonly #matchCount = element('span', { className: 'found', role: 'status' });
+  readonly #clear = button('Clear selection', 'Clear selection', () => {
+    this.#search('');
+    this.#select({});
+  });
+  readonly #details = element('p', { className: 'details', ariaLive: 'polite' });
+  readonly #nearby = element('div');
+  #idleTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(parent: HTMLElement, data: RunData) {
+    const view = new View(data.endedAt, () => this.#draw());
+    const stage = new Stage(data, view, (position) => this.#selectOperation(position));
     this.#data = data;
-    this.#view = new View(data.endedAt);
-    const view = this.#view;
-    parent.replaceChildren();
-    this.#controls = new Controls(data, view, {
-      chooseKey: (key) => this.#choose({ key }),
-      chooseRows: (rows) => this.#setRows(rows),
-      search: (query) => this.#search(query),
-      showFound: () => this.#showFound(),
-      clear: () => this.#clear(),
-    });
-    parent.append(this.#controls.element);
-    this.#stage = new Stage(parent, data, view, (at) => {
-      if (at === undefined) this.#choose({});
-      else this.#select(at);
-    });
-    const overview = new OverviewDiagram(data, view);
-    addOverviewGestures(
-      this.#stage.addPlain(overview, 'The whole run at a glance; drag to choose what is shown below'),
-      view,
-      overview,
+    this.#view = view;
+    this.#stage = stage;
+    this.#lanes = new LanesPanel(data, view);
+    this.#cluster = data.cluster && clusterPanel(data, data.cluster);
+    parent.replaceChildren(
+      this.#controls(),
+      stage.addPassive(overviewPanel(data, view)),
+      stage.add(this.#lanes),
+      this.#details,
+      this.#nearby,
+      this.#cluster?.element ?? '',
+      ...plotPanels(data, view).map((panel) => stage.add(panel)),
     );
-    const lanes = new LanesDiagram(data, view);
-    this.#lanes = lanes;
-    this.#lanesSurface = this.#stage.add(
-      lanes,
-      `Timeline of ${data.count} operations of ${data.lanes.length} rows. Arrow keys pan, plus and minus zoom, 0 shows the whole run.`,
-      {
-        find: (...place) => lanes.operationAt(...place),
-        tell: (...place) => {
-          const fault = lanes.faultAt(...place);
-          return fault && [fault.text];
-        },
-      },
-    );
-    this.#details.className = 'details';
-    this.#details.setAttribute('aria-live', 'polite');
-    parent.append(this.#details, this.#nearby);
-    if (data.cluster) {
-      this.#cluster = new ClusterPanel(data, data.cluster);
-      parent.append(this.#cluster.element);
-    }
-    addPlots(data, view, this.#stage);
-    this.#describe();
+    this.#describeSelection();
     this.#showCluster();
-    this.#view.onChange(() => this.#draw());
-    this.#obeyFragment();
-    addEventListener('hashchange', () => this.#obeyFragment());
-    onThemeChange(() => this.#stage.draw('all'));
-    addEventListener('beforeprint', () => this.#stage.catchUp());
-  }
-
-  /** Resolves when the visible pictures are drawn; the others follow when the browser is idle. */
-  async settled(): Promise<void> {
-    await this.#stage.settled();
-    this.#stage.catchUpWhenIdle();
-  }
-
-  /** Calls back when the view has stopped moving, with its range of time, or undefined when it is the whole run. */
-  onRest(listener: (stretch: Stretch | undefined) => void): void {
-    this.#onRest = listener;
-  }
-
-  /** Scrolls and zooms to some operations and highlights them. */
-  show(indexes: readonly number[]): void {
-    const names = new Set(indexes);
-    const positions: number[] = [];
-    for (let i = 0; i < this.#data.count; i++)
-      if (names.has(this.#data.index[i] as number)) positions.push(i);
-    if (positions.length === 0) return;
-    this.#choose({
-      spotlight: new Set(positions),
-      ...(positions.length === 1 && { selected: positions[0] }),
+    this.#restore();
+    addEventListener('hashchange', () => this.#restore());
+    addEventListener('beforeprint', () => stage.flush());
+    onThemeChange(() => {
+      stage.redraw();
+      stage.flush();
     });
-    const from = Math.min(...positions.map((index) => this.#data.start[index] as number));
-    const to = Math.max(
-      ...positions.map((index) =>
-        this.#data.open[index] ? (this.#data.start[index] as number) : (this.#data.end[index] as number),
-      ),
+  }
+
+  /** Resolves once the visible panels are drawn. */
+  ready(): Promise<void> {
+    return this.#stage.ready();
+  }
+
+  /** Zooms to the operations with the given `Operation.index` and highlights them. */
+  showOperations(indexes: readonly number[]): void {
+    const { index, start, end, open } = this.#data;
+    const positions = indexes.map((wanted) => index.indexOf(wanted)).filter((position) => position !== -1);
+    if (positions.length === 0) return;
+    this.#select({
+      spotlight: new Set(positions),
+      selected: positions.length === 1 ? positions[0] : undefined,
+    });
+    const times = positions.flatMap((position) => [
+      start[position],
+      (open[position] ? start : end)[position],
+    ]) as number[];
+    this.#zoomTo(Math.min(...times), Math.max(...times), 0.25);
+  }
+
+  /** Zooms to a time and puts the cursor there. */
+  showTime(time: number): void {
+    this.#view.cursor = time;
+    this.#view.centerOn(time, Math.min(this.#view.span, this.#view.end / 20));
+  }
+
+  #controls(): HTMLElement {
+    const view = this.#view;
+    const { keyNames, kinds, marked } = this.#data;
+    this.#keySelect.append(
+      new Option('all keys', ''),
+      ...keyNames.slice(0, MAX_KEYS).map((name, key) => new Option(name, String(key))),
     );
-    const margin = Math.max((to - from) * 0.25, 2e6);
-    this.#view.glide(from - margin, to + margin);
+    this.#rowSelect.append(...rowKinds.map((kind) => new Option(kind, kind)));
+    const colors = new Set(kinds.map((f) => operationClass({ f, type: 'ok' })));
+    const legend = present<readonly [string, string]>([
+      ...(['write', 'read', 'other'] as const).map((color) => colors.has(color) && ([color, color] as const)),
+      ['fail', 'failed'],
+      ['info', 'unknown outcome'],
+      marked.includes(1) && ['mark', 'in an anomaly'],
+    ]).map(([className, text]) => element('li', {}, element('i', { className }), text));
+    const zoom = [
+      button('−', 'Zoom out', () => view.zoom(2)),
+      button('+', 'Zoom in', () => view.zoom(0.5)),
+      button('Whole run', 'Show the whole run', () => view.showAll()),
+    ];
+    return element(
+      'div',
+      { className: 'controls' },
+      element('div', { className: 'buttons' }, ...zoom),
+      element('label', {}, 'Highlight ', this.#keySelect),
+      element('label', {}, 'Rows by ', this.#rowSelect),
+      element('label', {}, 'Search ', this.#query),
+      this.#matchCount,
+      this.#clear,
+      element('ul', { className: 'legend' }, ...legend),
+    );
   }
 
-  #setRows(rows: RowKind): void {
-    this.#rows = rows;
-    this.#lanes.setRows(rowsBy(rows, this.#data));
-    this.#lanesSurface.canvas.style.height = `${this.#lanes.height}px`;
-    this.#changed();
+  /** @param margin extra space on each side, as a fraction of the interval */
+  #zoomTo(from: number, to: number, margin: number): void {
+    const padding = Math.max((to - from) * margin, 2e6);
+    this.#view.animateTo(from - padding, to + padding);
   }
 
-  #search(query: string): void {
-    this.#query = query;
-    this.#view.found = search(query, this.#data);
-    this.#changed();
-  }
-
-  #showFound(): void {
-    const { found } = this.#view;
-    const first = found?.indexOf(1) ?? -1;
-    if (!found || first === -1) return;
-    const last = found.lastIndexOf(1);
-    const [from, to] = [this.#data.start[first] as number, this.#data.end[last] as number];
-    const margin = Math.max((to - from) * 0.05, 2e6);
-    this.#view.glide(from - margin, to + margin);
-  }
-
-  #clear(): void {
-    this.#search('');
-    this.#choose({});
-  }
-
-  #changed(): void {
-    this.#controls.update(this.#rows, this.#query);
+  #groupRows(kind: RowKind): void {
+    this.#rowSelect.value = kind;
+    this.#lanes.groupRowsBy(kind);
     this.#view.changed();
   }
 
-  /** Applies the view that is in the page's address. */
-  #obeyFragment(): void {
-    const shown = readFragment(location.hash);
-    if (!shown) return;
-    this.#setRows(shown.rows);
-    this.#search(shown.query);
-    const selected = shown.operation === undefined ? -1 : this.#data.index.indexOf(shown.operation);
-    const key = shown.key !== undefined && shown.key < this.#data.keyNames.length ? shown.key : undefined;
-    this.#choose({ key, ...(selected !== -1 && { selected }) });
-    this.#view.show(shown.from ?? 0, shown.to ?? this.#view.end);
-    document.getElementById('timeline')?.scrollIntoView();
+  #search(query: string): void {
+    if (this.#query.value !== query) this.#query.value = query;
+    const matches = (this.#view.matches = search(query, this.#data));
+    this.#matchCount.textContent = matches
+      ? `${formatCount(matches.reduce((sum, match) => sum + match, 0))} found`
+      : '';
+    this.#describeSelection();
+    this.#view.changed();
   }
 
-  /** Called when the view has stopped moving: updates the page's address, and draws pictures that are out of sight. */
-  #rest(): void {
-    clearTimeout(this.#resting);
-    this.#resting = setTimeout(() => {
-      this.#stage.catchUp();
-      const { from, to, span, end, key, selected } = this.#view;
-      this.#onRest(span < end ? { from, to } : undefined);
-      const fragment = writeFragment({
-        ...(span < end && { from, to }),
-        rows: this.#rows,
-        query: this.#query,
-        ...(key !== undefined && { key }),
-        ...(selected !== undefined && { operation: this.#data.index[selected] as number }),
-      });
-      const isBare = fragment === '#timeline' && readFragment(location.hash) === undefined;
-      if (!isBare && fragment !== location.hash) history.replaceState(null, '', fragment);
-    }, 300);
+  #showMatches(): void {
+    const { matches } = this.#view;
+    if (!matches?.includes(1)) return;
+    this.#zoomTo(
+      this.#data.start[matches.indexOf(1)] as number,
+      this.#data.end[matches.lastIndexOf(1)] as number,
+      0.05,
+    );
   }
 
-  /** Scrolls to a time and marks it with a line. */
-  showMoment(ns: number): void {
-    const half = Math.min(this.#view.span, this.#data.endedAt / 20) / 2;
-    this.#view.cursor = ns;
-    this.#view.glide(ns - half, ns + half);
-    scrollToTimeline();
-  }
-
-  #draw(): void {
-    this.#stage.draw('seen');
-    this.#showCluster();
-    this.#rest();
-  }
-
-  /** Shows the cluster at the pointer's time, or in the middle of the view without a pointer. */
-  #showCluster(): void {
-    const { cursor, from, to } = this.#view;
-    this.#cluster?.show(Math.min(Math.max(0, cursor ?? (from + to) / 2), this.#data.endedAt));
-  }
-
-  #select(at: number): void {
-    this.#choose({ selected: at, key: this.#soleKey(at) });
-  }
-
-  /** Selects an operation, and moves the view to it if necessary. */
-  #showSelected(index: number): void {
-    this.#select(index);
-    const { from, to, span } = this.#view;
-    const start = this.#data.start[index] as number;
-    if (start < from || start > to) this.#view.glide(start - span / 2, start + span / 2);
-  }
-
-  #soleKey(at: number): number | undefined {
-    const keys = this.#data.keys(at);
-    return typeof keys === 'number' ? keys : undefined;
-  }
-
-  #choose({
+  #select({
     selected,
     key,
     spotlight = new Set(),
-  }: {
-    readonly selected?: number | undefined;
-    readonly key?: number | undefined;
-    readonly spotlight?: ReadonlySet<number>;
-  }): void {
-    this.#view.selected = selected;
-    this.#view.key = key;
-    this.#view.spotlight = spotlight;
-    this.#describe();
-    this.#changed();
+  }: Partial<Pick<View, 'selected' | 'key' | 'spotlight'>>): void {
+    Object.assign(this.#view, { selected, key, spotlight });
+    this.#describeSelection();
+    this.#view.changed();
   }
 
-  /** Describes the selection and lists the operations around it. */
-  #describe(): void {
-    const { selected, spotlight } = this.#view;
-    this.#details.classList.toggle('hint', selected === undefined && spotlight.size === 0);
-    this.#details.replaceChildren(...selectionWords(this.#data, this.#view));
-    this.#nearby.replaceChildren(
-      ...(selected === undefined ? [] : [nearbyList(selected, this.#data, (at) => this.#showSelected(at))]),
-    );
+  /** Selects an operation and highlights its key, if it has exactly one. */
+  #selectOperation(position: number | undefined): void {
+    const keys = position === undefined ? [] : this.#data.keys(position);
+    this.#select({ selected: position, key: typeof keys === 'number' ? keys : undefined });
   }
-}
 
-/** The state of the timeline in the page's address, so that a link shows what its sender saw. */
-export interface Shown {
-  /** Beginning of the view in nanoseconds; absent for the whole run. */
-  readonly from?: number;
-  readonly to?: number;
-  readonly rows: RowKind;
-  readonly query: string;
-  /** Number of the chosen key. */
-  readonly key?: number;
-  /** `Operation.index` of the selected operation. */
-  readonly operation?: number;
-}
-
-const PREFIX = '#timeline?';
-
-/** Returns the address fragment for a state; only the timeline's own name where nothing was chosen. */
-export function writeFragment({ from, to, rows, query, key, operation }: Shown): string {
-  const fields = new URLSearchParams();
-  if (from !== undefined && to !== undefined) {
-    fields.set('from', String(Math.round(from)));
-    fields.set('to', String(Math.round(to)));
+  #describeSelection(): void {
+    const view = this.#view;
+    const { selected, spotlight, key } = view;
+    const isEmpty = selected === undefined && spotlight.size === 0;
+    const jumpTo = (position: number): void => {
+      this.#selectOperation(position);
+      const start = this.#data.start[position] as number;
+      if (!view.contains(start)) view.centerOn(start);
+    };
+    this.#keySelect.value = String(key ?? '');
+    this.#clear.hidden = isEmpty && key === undefined && this.#query.value === '';
+    this.#details.classList.toggle('hint', isEmpty);
+    this.#details.replaceChildren(...describeSelection(this.#data, view));
+    this.#nearby.replaceChildren(selected === undefined ? '' : nearbyList(selected, this.#data, jumpTo));
   }
-  if (rows !== 'client') fields.set('rows', rows);
-  if (query !== '') fields.set('find', query);
-  if (key !== undefined) fields.set('key', String(key));
-  if (operation !== undefined) fields.set('operation', String(operation));
-  return fields.size === 0 ? '#timeline' : `${PREFIX}${fields}`;
-}
 
-/** Reads a fragment; returns undefined when it is not about the timeline. Parts that cannot be read are ignored. */
-export function readFragment(fragment: string): Shown | undefined {
-  if (!fragment.startsWith(PREFIX)) return undefined;
-  const fields = new URLSearchParams(fragment.slice(PREFIX.length));
-  const number = (name: string): number | undefined => {
-    const value = Number(fields.get(name) ?? NaN);
-    return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
-  };
-  const [from, to, key, operation] = [number('from'), number('to'), number('key'), number('operation')];
-  return {
-    rows: rowKinds.find((kind) => kind === fields.get('rows')) ?? 'client',
-    query: fields.get('find') ?? '',
-    ...(from !== undefined && to !== undefined && from < to && { from, to }),
-    ...(key !== undefined && { key }),
-    ...(operation !== undefined && { operation }),
-  };
+  #draw(): void {
+    this.#stage.redraw();
+    this.#showCluster();
+    clearTimeout(this.#idleTimer);
+    this.#idleTimer = setTimeout(() => this.#idle(), IDLE_MS);
+  }
+
+  /** Shows the cluster at the cursor or, without a cursor, in the middle of the view. */
+  #showCluster(): void {
+    const { cursor, from, to, end } = this.#view;
+    this.#cluster?.show(Math.min(Math.max(0, cursor ?? (from + to) / 2), end));
+  }
+
+  /** Draws the off-screen panels and stores the view in the URL. */
+  #idle(): void {
+    const { from, to, span, end, key, selected = -1 } = this.#view;
+    const interval = span < end ? { from, to } : undefined;
+    this.#stage.flush();
+    this.onIdle(interval);
+    const rows = this.#rowSelect.value as RowKind;
+    const fragment = writeFragment({
+      ...interval,
+      rows,
+      query: this.#query.value,
+      key,
+      operation: this.#data.index[selected],
+    });
+    // The default view does not replace a fragment that points to another part of the page.
+    if (fragment !== location.hash && (readFragment(fragment) || readFragment(location.hash)))
+      history.replaceState(null, '', fragment);
+  }
+
+  /** Restores the view that is stored in the URL. */
+  #restore(): void {
+    const link = readFragment(location.hash);
+    if (!link) return;
+    const { rows, query, key = Infinity, operation = NaN, from = 0, to = this.#view.end } = link;
+    const selected = this.#data.index.indexOf(operation);
+    this.#groupRows(rows);
+    this.#search(query);
+    this.#select({
+      key: key < this.#data.keyNames.length ? key : undefined,
+      selected: selected === -1 ? undefined : selected,
+    });
+    this.#view.show(from, to);
+    document.getElementById('timeline')?.scrollIntoView();
+  }
 }

@@ -1,119 +1,105 @@
-import { type Frame, timeAt } from './canvas.js';
-import type { Surface } from './stage.js';
-import type { View } from './view.js';
+// Pointer and keyboard controls for panning and zooming the timeline.
 
-/** Called when the pointer moves or clicks on a picture. */
-export interface Pointing {
-  /** Called with the pointer's position in CSS pixels from the picture's corner. */
-  readonly hover: (x: number, y: number) => void;
+import type { PlotArea, Point } from '../base/chart.js';
+import { timeArea, timeAt } from './canvas.js';
+import { hasModifier } from './dom.js';
+import { View } from './view.js';
+
+/** Handlers for pointer events that are not gestures. Coordinates are CSS pixels from the panel's corner. */
+export interface PointerHandlers {
+  readonly hover: (x: number, y: number, time: number) => void;
   readonly leave: () => void;
-  readonly press: (x: number, y: number) => void;
+  readonly click: (x: number, y: number) => void;
 }
 
-/** Maximum movement of a click in pixels; anything longer is a drag. */
-const CLICK_PIXELS = 4;
+/** Maximum distance in pixels that the pointer can move during a click. Anything longer is a drag. */
+export const CLICK_TOLERANCE = 4;
 
-/** Lets users pan by dragging, zoom by pinching or with the wheel, and point at things. */
-export function addGestures(
-  surface: Surface,
+/** Returns the position of the pointer within an element, and the element's time area. */
+export function locate(
+  target: HTMLElement,
+  { clientX, clientY }: MouseEvent,
+): Point & { readonly area: PlotArea } {
+  const { left, top, width } = target.getBoundingClientRect();
+  return { x: clientX - left, y: clientY - top, area: timeArea(width) };
+}
+
+const clamp = (value: number, min: number, max: number): number => Math.min(max, Math.max(min, value));
+
+/** Lets the user pan by dragging, and zoom by pinching, double-clicking or using the wheel. */
+export function addPointerControls(
+  target: HTMLElement,
   view: View,
-  frameOf: () => Frame,
-  { hover, leave, press }: Pointing,
+  { hover, leave, click }: PointerHandlers,
 ): void {
-  const { canvas } = surface;
-  const fingers = new Map<number, { x: number; y: number }>();
+  const pointers = new Map<number, Point>();
   let dragged = 0;
-  const place = (event: PointerEvent | MouseEvent): { x: number; y: number } => {
-    const { left, top } = canvas.getBoundingClientRect();
-    return { x: event.clientX - left, y: event.clientY - top };
-  };
-  const nsPerPixel = (): number => {
-    const { left, right } = frameOf();
-    return view.span / Math.max(1, right - left);
-  };
+  const panBy = (pixels: number, { left, right }: PlotArea): void =>
+    view.pan((pixels * view.span) / Math.max(1, right - left));
 
-  canvas.addEventListener('pointerdown', (event) => {
+  target.addEventListener('pointerdown', (event) => {
     if (event.button !== 0) return;
-    canvas.setPointerCapture(event.pointerId);
-    fingers.set(event.pointerId, place(event));
+    target.setPointerCapture(event.pointerId);
+    pointers.set(event.pointerId, locate(target, event));
     dragged = 0;
   });
-  canvas.addEventListener('pointermove', (event) => {
-    const now = place(event);
-    const before = fingers.get(event.pointerId);
-    if (!before) {
-      hover(now.x, now.y);
-      return;
+  target.addEventListener('pointermove', (event) => {
+    const { x, y, area } = locate(target, event);
+    const previous = pointers.get(event.pointerId);
+    if (!previous) return hover(x, y, timeAt(x, view, area));
+    pointers.set(event.pointerId, { x, y });
+    dragged += Math.abs(x - previous.x) + Math.abs(y - previous.y);
+    const pivot = [...pointers].find(([id]) => id !== event.pointerId)?.[1];
+    if (pivot) {
+      // A pinch keeps both fingers on the same times.
+      const factor = Math.abs(previous.x - pivot.x) / Math.max(1, Math.abs(x - pivot.x));
+      if (factor > 0) view.zoom(clamp(factor, 0.67, 1.5), timeAt(pivot.x, view, area));
+    } else if (dragged > CLICK_TOLERANCE) {
+      target.classList.add('dragging');
+      panBy(previous.x - x, area);
     }
-    fingers.set(event.pointerId, now);
-    dragged += Math.abs(now.x - before.x) + Math.abs(now.y - before.y);
-    if (fingers.size === 1) {
-      if (dragged > CLICK_PIXELS) {
-        canvas.classList.add('dragging');
-        view.pan((before.x - now.x) * nsPerPixel());
-      }
-    } else pinch(event.pointerId, before, now);
   });
   const release = (event: PointerEvent): void => {
-    const began = fingers.delete(event.pointerId);
-    canvas.classList.remove('dragging');
-    if (began && event.type === 'pointerup' && dragged <= CLICK_PIXELS && fingers.size === 0) {
-      const { x, y } = place(event);
-      press(x, y);
-    }
+    const wasPressed = pointers.delete(event.pointerId);
+    target.classList.remove('dragging');
+    const { x, y } = locate(target, event);
+    if (wasPressed && event.type === 'pointerup' && dragged <= CLICK_TOLERANCE && pointers.size === 0)
+      click(x, y);
   };
-  canvas.addEventListener('pointerup', release);
-  canvas.addEventListener('pointercancel', release);
-  canvas.addEventListener('pointerleave', leave);
+  target.addEventListener('pointerup', release);
+  target.addEventListener('pointercancel', release);
+  target.addEventListener('pointerleave', leave);
 
-  /** Zooms and pans so that the two fingers stay at the same times. */
-  function pinch(moved: number, before: { x: number }, now: { x: number }): void {
-    const other = [...fingers].find(([id]) => id !== moved)?.[1];
-    if (!other) return;
-    const factor = Math.abs(before.x - other.x) / Math.max(1, Math.abs(now.x - other.x));
-    if (Number.isFinite(factor) && factor > 0) {
-      view.zoom(Math.min(1.5, Math.max(0.67, factor)), timeAt(other.x, view, frameOf()));
-    }
-  }
-
-  canvas.addEventListener(
-    'wheel',
-    (event) => {
-      const sideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey;
-      if (event.ctrlKey || event.metaKey || event.altKey) {
-        event.preventDefault();
-        const { x } = place(event);
-        view.zoom(Math.exp(Math.min(60, Math.max(-60, event.deltaY)) * 0.006), timeAt(x, view, frameOf()));
-      } else if (sideways) {
-        event.preventDefault();
-        view.pan((event.deltaX || event.deltaY) * nsPerPixel());
-      }
-      // Otherwise the wheel scrolls the page, as users expect.
-    },
-    { passive: false },
-  );
-  canvas.addEventListener('dblclick', (event) => {
-    const about = timeAt(place(event).x, view, frameOf());
-    const span = view.span / 4;
-    view.glide(about - span / 2, about + span / 2);
+  const onWheel = (event: WheelEvent): void => {
+    const { deltaX, deltaY, shiftKey } = event;
+    // A plain vertical movement scrolls the page.
+    if (!hasModifier(event) && !shiftKey && Math.abs(deltaX) <= Math.abs(deltaY)) return;
+    event.preventDefault();
+    const { x, area } = locate(target, event);
+    if (hasModifier(event)) view.zoom(Math.exp(clamp(deltaY, -60, 60) * 0.006), timeAt(x, view, area));
+    else panBy(deltaX || deltaY, area);
+  };
+  target.addEventListener('wheel', onWheel, { passive: false });
+  target.addEventListener('dblclick', (event) => {
+    const { x, area } = locate(target, event);
+    view.centerOn(timeAt(x, view, area), view.span / 4);
   });
 }
 
-/** Lets users pan and zoom with the keyboard while a picture has the focus. */
-export function addKeys(element: HTMLElement, view: View, clear: () => void): void {
-  element.addEventListener('keydown', (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const act = {
+/** Lets the user pan and zoom with the keyboard while a panel has the focus. */
+export function addKeyboardControls(target: HTMLElement, view: View, clearSelection: () => void): void {
+  target.addEventListener('keydown', (event) => {
+    const action = {
       ArrowLeft: () => view.pan(-view.span / 8),
       ArrowRight: () => view.pan(view.span / 8),
       '+': () => view.zoom(0.6),
       '=': () => view.zoom(0.6),
       '-': () => view.zoom(1 / 0.6),
-      '0': () => view.glide(0, view.end),
-      Escape: clear,
+      '0': () => view.showAll(),
+      Escape: clearSelection,
     }[event.key];
-    if (!act) return;
+    if (!action || hasModifier(event)) return;
     event.preventDefault();
-    act();
+    action();
   });
 }

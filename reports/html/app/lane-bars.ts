@@ -1,234 +1,190 @@
-import { clip, type Frame, operationColor, pixelColor, Pixels, theme, xOf } from './canvas.js';
-import { firstEndingAfter, isChosen, type RunData } from './run-data.js';
-import type { Rows } from './selection.js';
-import type { View } from './view.js';
+// Draws the operations of the timeline as bars. Of the operations that fall into one pixel, only the first is drawn, so the
+// cost depends on the size of the screen and hardly at all on the length of the run.
 
-const DIM = 0.13;
-/** Minimum width in pixels of a bar with a label, or with the marks of an unfinished operation. */
-const LABELLED = 26;
-const HATCHED = 6;
+import { OUTCOMES } from '../../timeline/data.js';
+import type { PlotArea } from '../base/chart.js';
+import { operationClass } from '../base/colors.js';
+import {
+  type Context,
+  drawLabel,
+  extentOf,
+  fillRect,
+  fitText,
+  Raster,
+  rasterColor,
+  themed,
+  timeArea,
+  xOf,
+} from './canvas.js';
+import { firstEndingAfter, matchesFilter, type Rows, type RunData } from './run-data.js';
+import { View } from './view.js';
 
-/**
- * Draws the bars of the timeline. The time that it takes depends on the size of the screen, hardly on the length of the
- * run.
- */
+/** Opacity of operations that do not match the filter. */
+const DIMMED = 0.13;
+/** Minimum width in pixels for a bar to get a label, or the outline of an unsuccessful operation. */
+const MIN_LABEL_WIDTH = 26;
+const MIN_OUTLINE_WIDTH = 6;
+const MIN_LABEL_HEIGHT = 11;
+
+interface Bar {
+  readonly position: number;
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** Draws the bars of all rows. */
 export class LaneBars {
   readonly #data: RunData;
   readonly #view: View;
-  readonly #pixels = new Pixels();
-  /** Bars that need more than a filled rectangle, and the y coordinates of their rows. */
-  #special: { readonly at: number; readonly y: number }[] = [];
-  #row = 0;
+  readonly #raster = new Raster();
+  /** Bars of the current frame that need more than a filled rectangle. */
+  #decorated: Bar[] = [];
+  #area = timeArea(0);
+  #rowHeight = 0;
 
   constructor(data: RunData, view: View) {
     this.#data = data;
     this.#view = view;
   }
 
-  /**
-   * Draws all bars.
-   * @param row height of a row in CSS pixels
-   */
-  draw(context: CanvasRenderingContext2D, frame: Frame, { byLane, notableByLane }: Rows, row: number): void {
-    this.#row = row;
-    this.#special = [];
-    this.#pixels.begin(frame);
-    for (const [lane, positions] of byLane.entries()) {
-      const y = frame.top + lane * row;
-      if (this.#hasFilter) this.#drawRow(frame, y, positions, { lit: false });
-      this.#drawRow(frame, y, positions, this.#hasFilter ? { lit: true } : {});
-      // Drawn last, so that failed operations are not hidden by successful ones in the same pixel.
-      this.#drawRow(frame, y, notableByLane[lane] as Int32Array, { notable: true });
+  draw(context: Context, area: PlotArea, { byLane, notableByLane }: Rows, rowHeight: number): void {
+    const { spotlight, key, matches } = this.#view;
+    const isOk = (position: number): boolean => this.#data.type[position] === 0;
+    const isFiltered = spotlight.size > 0 || key !== undefined || matches !== undefined;
+    this.#area = area;
+    this.#rowHeight = rowHeight;
+    this.#decorated = [];
+    this.#raster.begin(area);
+    for (const [lane, row] of byLane.entries()) {
+      // Later passes cover earlier ones within a pixel: dimmed, then highlighted, then failed and anomalous operations.
+      if (isFiltered)
+        this.#drawRow(lane, row, (position) => isOk(position) && !this.#isHighlighted(position));
+      this.#drawRow(lane, row, (position) => isOk(position) && this.#isHighlighted(position));
+      this.#drawRow(lane, notableByLane[lane] ?? [], () => true);
     }
-    this.#pixels.paint(context);
-    for (const { at, y } of this.#special) this.#drawSpecial(context, frame, y, at);
-    for (const [lane, positions] of notableByLane.entries())
-      this.#drawMarks(context, frame, frame.top + lane * row, positions);
+    this.#raster.paint(context);
+    for (const bar of this.#decorated) this.#decorate(context, bar);
+    for (const [lane, row] of notableByLane.entries()) this.#drawAnomalyMarks(context, lane, row);
   }
 
-  /** Draws one row. Of several operations in the same pixel only the first is drawn. */
-  #drawRow(
-    frame: Frame,
-    y: number,
-    positions: Int32Array,
-    { notable = false, lit }: { readonly notable?: boolean; readonly lit?: boolean },
-  ): void {
+  #drawRow(lane: number, row: readonly number[], includes: (position: number) => boolean): void {
     const data = this.#data;
     const view = this.#view;
-    const pixel = view.span / (frame.right - frame.left);
-    let drawnTo = -Infinity;
-    for (let next = firstEndingAfter(positions, data, view.from); next < positions.length;) {
-      const index = positions[next] as number;
-      const start = data.start[index] as number;
+    const pixel = view.span / (this.#area.right - this.#area.left);
+    let next = firstEndingAfter(row, data, view.from);
+    while (next < row.length) {
+      const position = row[next++] as number;
+      const start = data.start[position] as number;
       if (start > view.to) break;
-      const end = data.end[index] as number;
-      if (end <= drawnTo) {
-        next = Math.max(next + 1, firstEndingAfter(positions, data, drawnTo, next));
-        continue;
-      }
-      next++;
-      // Operations that did not end with ok are drawn in a pass of their own.
-      if (!notable && data.type[index] !== 0) continue;
-      if (lit !== undefined && this.#isLit(index) !== lit) continue;
-      this.#drawBar(frame, y, index);
-      if (end - start < pixel) drawnTo = start + pixel;
+      if (!includes(position)) continue;
+      this.#drawBar(lane, position);
+      if ((data.end[position] as number) - start < pixel)
+        next = firstEndingAfter(row, data, start + pixel, next);
     }
   }
 
-  #drawBar(frame: Frame, y: number, index: number): void {
-    const { x, width, top, height } = this.#box(frame, y, index);
-    const unfinished = this.#data.type[index] !== 0 && width >= HATCHED;
-    if (!unfinished) {
-      const alpha = this.#isLit(index) ? 1 : DIM;
-      this.#pixels.fill(x, top, width, height, pixelColor(this.#color(index), alpha));
-    }
-    if (unfinished || (width > LABELLED && height >= 11) || this.#isPointedOut(index))
-      this.#special.push({ at: index, y });
-  }
-
-  #drawSpecial(context: CanvasRenderingContext2D, frame: Frame, y: number, index: number): void {
-    const type = this.#data.type[index];
-    const { x, width, top, height } = this.#box(frame, y, index);
-    context.globalAlpha = this.#isLit(index) ? 1 : DIM;
-    if (type !== 0 && width >= HATCHED) {
-      context.fillStyle = this.#color(index);
-      drawUnfinished(context, this.#color(index), x, top, width, height, type === 2);
-    }
-    if (width > LABELLED && height >= 11) this.#drawLabel(context, index, x, top, width, height);
-    context.globalAlpha = 1;
-    if (!this.#isPointedOut(index)) return;
-    const colors = theme();
-    const chosen = index === this.#view.selected || this.#view.spotlight.has(index);
-    context.strokeStyle = chosen ? colors.accent : colors.text;
-    context.lineWidth = chosen ? 2 : 1;
-    context.strokeRect(x - 1, top - 1, width + 2, height + 2);
-  }
-
-  /** Returns the position of an operation's bar, in CSS pixels. */
-  #box(frame: Frame, y: number, index: number) {
+  #drawBar(lane: number, position: number): void {
     const { start, end } = this.#data;
-    const view = this.#view;
-    const [x, right] = clip(
-      xOf(start[index] as number, view, frame),
-      xOf(end[index] as number, view, frame),
-      frame,
-    );
-    const gap = this.#row >= 14 ? 3 : 1;
-    return { x, width: Math.max(1.5, right - x), top: y + gap, height: this.#row - 2 * gap };
+    const extent = extentOf(start[position] as number, end[position] as number, this.#view, this.#area);
+    const gap = this.#rowHeight >= 14 ? 3 : 1;
+    const y = this.#area.top + lane * this.#rowHeight + gap;
+    const bar = {
+      position,
+      x: extent.x,
+      y,
+      width: Math.max(1.5, extent.width),
+      height: this.#rowHeight - 2 * gap,
+    };
+    const isOutlined = this.#isOutlined(bar);
+    if (!isOutlined)
+      this.#raster.fill(
+        bar.x,
+        y,
+        bar.width,
+        bar.height,
+        rasterColor(this.#color(position), this.#opacity(position)),
+      );
+    if (isOutlined || hasLabel(bar) || this.#isSelected(position) || position === this.#view.hovered)
+      this.#decorated.push(bar);
   }
 
-  #color(index: number): string {
-    const { type, kinds, f } = this.#data;
-    if (type[index] === 1) return theme().fail;
-    return type[index] === 2 ? theme().info : operationColor(kinds[f[index] as number]);
-  }
-
-  #isPointedOut(at: number): boolean {
-    const { selected, hovered, spotlight } = this.#view;
-    return at === selected || at === hovered || spotlight.has(at);
-  }
-
-  /** Draws a mark below each operation of an anomaly, or one mark for several that are close together. */
-  #drawMarks(context: CanvasRenderingContext2D, frame: Frame, y: number, positions: Int32Array): void {
-    const data = this.#data;
-    const view = this.#view;
-    let last = -Infinity;
-    for (let next = firstEndingAfter(positions, data, view.from); next < positions.length; next++) {
-      const index = positions[next] as number;
-      const start = data.start[index] as number;
-      if (start > view.to) break;
-      const x = Math.max(frame.left, xOf(start, view, frame));
-      if (!data.marked[index] || x - last < 8) continue;
-      last = x;
-      context.globalAlpha = this.#isLit(index) ? 1 : DIM;
-      drawMark(context, x, y + this.#row);
-      context.globalAlpha = 1;
+  #decorate(context: Context, bar: Bar): void {
+    const { position, x, y, width, height } = bar;
+    const opacity = this.#opacity(position);
+    if (this.#isOutlined(bar)) {
+      fillRect(context, this.#color(position), x, y, width, height, opacity * 0.22);
+      // The outline of an operation with an unknown outcome is open on the right.
+      const close = OUTCOMES[this.#data.type[position] as number] === 'fail' ? 'z' : '';
+      context.globalAlpha = opacity;
+      context.strokeStyle = themed(this.#color(position));
+      context.lineWidth = 1.25;
+      context.stroke(new Path2D(`M${x + width},${y + 0.5} H${x + 0.5} v${height - 1} H${x + width}${close}`));
     }
+    if (hasLabel(bar)) {
+      const summary = this.#data.summary(position);
+      const text =
+        fitText(context, summary, width - 8) ||
+        fitText(context, summary.replace(/^\w+ (?=\S*=)/, ''), width - 6);
+      context.globalAlpha = opacity;
+      drawLabel(
+        context,
+        text,
+        x + 4,
+        y + height / 2 + 4,
+        this.#data.type[position] === 0 ? 'on-bar' : 'text',
+      );
+    }
+    context.globalAlpha = 1;
+    const isSelected = this.#isSelected(position);
+    if (!isSelected && position !== this.#view.hovered) return;
+    context.strokeStyle = themed(isSelected ? 'accent' : 'text');
+    context.lineWidth = isSelected ? 2 : 1;
+    context.strokeRect(x - 1, y - 1, width + 2, height + 2);
   }
 
-  #drawLabel(
-    context: CanvasRenderingContext2D,
-    index: number,
-    x: number,
-    top: number,
-    width: number,
-    height: number,
-  ): void {
-    const data = this.#data;
-    const what = data.what(index);
-    const short = what.replace(/^(read|write|holds) /, '');
-    const text = fit(what, width - 8) ?? fit(short, width - 6);
-    if (!text) return;
-    context.font = `11px ${theme().font}`;
-    context.textAlign = 'left';
-    context.fillStyle = data.type[index] === 0 ? theme()['on-bar'] : theme().text;
-    context.fillText(text, x + 4, top + height / 2 + 4);
+  /** Draws a triangle below each operation of an anomaly, or one for several that are close together. */
+  #drawAnomalyMarks(context: Context, lane: number, row: readonly number[]): void {
+    const y = this.#area.top + (lane + 1) * this.#rowHeight;
+    let previous = -Infinity;
+    context.fillStyle = themed('fail');
+    for (let next = firstEndingAfter(row, this.#data, this.#view.from); next < row.length; next++) {
+      const position = row[next] as number;
+      const x = Math.max(this.#area.left, xOf(this.#data.start[position] as number, this.#view, this.#area));
+      if (x > this.#area.right) break;
+      if (!this.#data.marked[position] || x - previous < 8) continue;
+      previous = x;
+      context.globalAlpha = this.#opacity(position);
+      context.fill(new Path2D(`M${x + 1},${y - 5} l3.5,5.5 h-7`));
+    }
+    context.globalAlpha = 1;
   }
 
-  get #hasFilter(): boolean {
-    const { spotlight, key, found } = this.#view;
-    return spotlight.size > 0 || key !== undefined || found !== undefined;
+  #color(position: number): string {
+    const { type, kinds, f } = this.#data;
+    return operationClass({
+      f: kinds[f[position] as number] ?? '',
+      type: OUTCOMES[type[position] as number] ?? 'ok',
+    });
   }
 
-  #isLit(at: number): boolean {
+  #opacity(position: number): number {
+    return this.#isHighlighted(position) ? 1 : DIMMED;
+  }
+
+  #isOutlined({ position, width }: Bar): boolean {
+    return this.#data.type[position] !== 0 && width >= MIN_OUTLINE_WIDTH;
+  }
+
+  #isSelected(position: number): boolean {
+    return position === this.#view.selected || this.#view.spotlight.has(position);
+  }
+
+  #isHighlighted(position: number): boolean {
     const { spotlight } = this.#view;
-    if (spotlight.size > 0) return spotlight.has(at);
-    return isChosen(this.#data, at, this.#view);
+    return spotlight.size > 0 ? spotlight.has(position) : matchesFilter(this.#data, position, this.#view);
   }
 }
 
-/** Draws a failed operation as an outline, and one of unknown outcome hatched and without its right edge. */
-export function drawUnfinished(
-  context: CanvasRenderingContext2D,
-  color: string,
-  x: number,
-  top: number,
-  width: number,
-  height: number,
-  unknown: boolean,
-): void {
-  const alpha = context.globalAlpha;
-  context.globalAlpha = alpha * 0.22;
-  context.fillRect(x, top, width, height);
-  context.globalAlpha = alpha;
-  context.strokeStyle = color;
-  context.lineWidth = 1.25;
-  context.beginPath();
-  context.moveTo(x + width, top + 0.5);
-  context.lineTo(x + 0.5, top + 0.5);
-  context.lineTo(x + 0.5, top + height - 0.5);
-  context.lineTo(x + width, top + height - 0.5);
-  if (!unknown) context.closePath();
-  context.stroke();
-}
-
-/** Draws the mark of an operation that belongs to an anomaly. */
-export function drawMark(context: CanvasRenderingContext2D, x: number, y: number): void {
-  context.fillStyle = theme().fail;
-  context.beginPath();
-  context.moveTo(x + 1, y - 5);
-  context.lineTo(x + 4.5, y + 0.5);
-  context.lineTo(x - 2.5, y + 0.5);
-  context.fill();
-}
-
-/** Writes a row's name, shortened to the space beside the row. */
-export function label(
-  context: CanvasRenderingContext2D,
-  text: string,
-  x: number,
-  y: number,
-  color: string,
-): void {
-  context.font = `11px ${theme().font}`;
-  context.textAlign = 'right';
-  context.fillStyle = color;
-  context.fillText(fit(text, x - 2) ?? '', x, y);
-}
-
-/** Shortens a text to a width; returns undefined when hardly anything of it would be left. */
-export function fit(text: string, width: number): string | undefined {
-  const room = Math.floor(width / theme().character);
-  if (text.length <= room) return text;
-  return room >= 6 ? `${text.slice(0, room - 1)}…` : undefined;
-}
+const hasLabel = ({ width, height }: Bar): boolean => width > MIN_LABEL_WIDTH && height >= MIN_LABEL_HEIGHT;

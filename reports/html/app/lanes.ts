@@ -1,146 +1,160 @@
+// The main panel of the timeline: a row per client, node or key, with strips for the faults above them.
+
+import { groupBy } from '../../../src/base/collections.js';
+import { isActive, type PageFault } from '../../timeline/data.js';
+import { faultClass } from '../base/colors.js';
 import {
-  clip,
+  type Context,
   drawCursor,
-  drawFaultBands,
-  drawTimeAxis,
-  drawTurns,
-  faultColor,
-  type Frame,
-  gutter,
-  line,
-  theme,
+  drawFaultWindows,
+  drawLabel,
+  extentOf,
+  fillRect,
+  fitText,
+  timeArea,
   timeAt,
+  timeTicks,
+  verticalLine,
   xOf,
 } from './canvas.js';
-import { fit, label, LaneBars } from './lane-bars.js';
-import { firstEndingAfter, type RunData } from './run-data.js';
-import type { Rows } from './selection.js';
-import type { Surface } from './stage.js';
-import type { View } from './view.js';
+import { element } from './dom.js';
+import { LaneBars } from './lane-bars.js';
+import { firstEndingAfter, type Rows, type RunData } from './run-data.js';
+import { rowsBy } from './selection.js';
+import { type Panel, prepareCanvas } from './stage.js';
+import { type RowKind, View } from './view.js';
 
-const STRIP = 16;
-const AXIS = 24;
+const STRIP_HEIGHT = 16;
+const AXIS_HEIGHT = 24;
+const MAX_FAULT_KINDS = 8;
+/** Distance in pixels within which the pointer hits an operation. */
+const HIT_RADIUS = 5;
 
-/** The timeline itself: a row for each client, a bar for each operation, and the faults above and behind them. */
-export class LanesDiagram {
-  height = 0;
+/** Draws the rows, the faults and the time axis. lane-bars.ts draws the operations. */
+export class LanesPanel implements Panel {
+  readonly element = element('canvas');
+  readonly label: string;
   readonly #data: RunData;
-  #rows: Rows;
-  #row = 0;
   readonly #view: View;
   readonly #bars: LaneBars;
-  readonly #faultKinds: readonly string[];
+  readonly #faultsByKind: readonly (readonly [string, readonly PageFault[]])[];
+  #rows: Rows = { lanes: [], byLane: [], notableByLane: [] };
+  #rowHeight = 0;
+  #area = timeArea(0);
 
   constructor(data: RunData, view: View) {
+    this.label = `Timeline of ${data.count} operations in ${data.lanes.length} rows. The arrow keys pan, plus and minus zoom, and 0 shows the whole run.`;
     this.#data = data;
     this.#view = view;
     this.#bars = new LaneBars(data, view);
-    this.#faultKinds = [...new Set(data.faults.map(({ kind }) => kind))].slice(0, 8);
-    this.#rows = data;
-    this.setRows(data);
+    this.#faultsByKind = [...groupBy(data.faults, ({ kind }) => kind)].slice(0, MAX_FAULT_KINDS);
+    this.groupRowsBy('client');
   }
 
-  /** Sorts the operations into other rows, which may change the picture's height. */
-  setRows(rows: Rows): void {
-    this.#rows = rows;
-    const count = Math.max(1, rows.lanes.length);
-    this.#row = Math.max(8, Math.min(24, Math.floor(560 / count)));
-    this.height = this.#top + count * this.#row + AXIS;
+  /** Regroups the operations, which may change the height of the panel. */
+  groupRowsBy(kind: RowKind): void {
+    this.#rows = rowsBy(kind, this.#data);
+    const count = Math.max(1, this.#rows.lanes.length);
+    const strips = this.#faultsByKind.length;
+    const top = 6 + strips * STRIP_HEIGHT + (strips > 0 ? 6 : 0);
+    this.#rowHeight = Math.max(8, Math.min(24, Math.floor(560 / count)));
+    this.#area = { ...this.#area, top, bottom: top + count * this.#rowHeight };
+    this.element.style.height = `${this.#area.bottom + AXIS_HEIGHT}px`;
   }
 
-  get #top(): number {
-    return 6 + this.#faultKinds.length * STRIP + (this.#faultKinds.length > 0 ? 6 : 0);
-  }
-
-  /** Returns the area in which time runs. */
-  frame({ width, height }: Surface): Frame {
-    return { left: gutter(width), right: width - 12, top: this.#top, bottom: height - AXIS };
-  }
-
-  draw(context: CanvasRenderingContext2D, surface: Surface): void {
-    const frame = this.frame(surface);
-    drawFaultBands(context, this.#view, frame, this.#data.faults);
-    drawTimeAxis(context, this.#view, frame, true);
-    this.#drawFaultStrips(context, frame);
-    for (const lane of this.#rows.lanes.keys()) this.#drawRow(context, frame, lane);
-    this.#bars.draw(context, frame, this.#rows, this.#row);
-    drawTurns(context, this.#view, frame, this.#data.turns);
-    drawCursor(context, this.#view, frame);
-  }
-
-  #drawFaultStrips(context: CanvasRenderingContext2D, frame: Frame): void {
+  draw(width: number): void {
     const view = this.#view;
-    const colors = theme();
-    for (const [index, kind] of this.#faultKinds.entries()) {
-      const y = 4 + index * STRIP;
-      label(context, kind, frame.left - 10, y + 10, colors.muted);
-      const faults = this.#data.faults.filter((fault) => fault.kind === kind);
-      for (const [number, fault] of faults.entries()) {
-        const end = fault.to ?? view.end;
-        if (end < view.from || fault.from > view.to) continue;
-        const [x, right] = clip(xOf(fault.from, view, frame), xOf(end, view, frame), frame);
-        const width = Math.max(2, right - x);
-        context.fillStyle = faultColor(kind);
-        context.globalAlpha = 0.28;
-        context.fillRect(x, y, width, STRIP - 3);
-        context.globalAlpha = 1;
-        context.fillRect(x, y, 2, STRIP - 3);
-        context.font = `11px ${colors.font}`;
-        const text = fault.text.replace(`${kind} `, '').replace(/^of /, '');
-        // When another fault of the same kind begins, its own label starts there.
-        const next = faults[number + 1];
-        const room = next ? Math.min(width, xOf(next.from, view, frame) - x) : width;
-        const fitting = fit(text, room - 10);
-        if (fitting) {
-          context.textAlign = 'left';
-          context.fillStyle = colors.text;
-          context.fillText(fitting, x + 6, y + 10);
-        }
+    const area = (this.#area = timeArea(width, this.#area.top, this.#area.bottom));
+    const context = prepareCanvas(this.element, width, area.bottom + AXIS_HEIGHT);
+    drawFaultWindows(context, view, area, this.#data.faults);
+    for (const { time, label } of timeTicks(view, area)) {
+      const x = xOf(time, view, area);
+      const half = label.length * 3.3;
+      verticalLine(context, 'hairline', x, area);
+      drawLabel(
+        context,
+        label,
+        Math.min(Math.max(x, area.left + half), area.right - half),
+        area.bottom + 15,
+        'muted',
+        'center',
+      );
+    }
+    this.#drawFaultStrips(context);
+    this.#drawRows(context);
+    this.#bars.draw(context, area, this.#rows, this.#rowHeight);
+    this.#drawTurningPoints(context);
+    drawCursor(context, view, area);
+  }
+
+  #drawRowLabel(context: Context, text: string, y: number, color: string): void {
+    drawLabel(context, fitText(context, text, this.#area.left - 12), this.#area.left - 10, y, color, 'right');
+  }
+
+  #drawFaultStrips(context: Context): void {
+    for (const [strip, [kind, faults]] of this.#faultsByKind.entries()) {
+      const y = 4 + strip * STRIP_HEIGHT;
+      this.#drawRowLabel(context, kind, y + 10, 'muted');
+      for (const [index, { from, to, text }] of faults.entries()) {
+        const { x, width } = extentOf(from, to ?? Infinity, this.#view, this.#area);
+        if (width < 0) continue;
+        fillRect(context, faultClass(kind), x, y, width, STRIP_HEIGHT - 3, 0.28);
+        fillRect(context, faultClass(kind), x, y, 2, STRIP_HEIGHT - 3);
+        // The label must end before that of the next fault starts.
+        const space = Math.min(width, xOf(faults[index + 1]?.from ?? Infinity, this.#view, this.#area) - x);
+        const label = text.replace(`${kind} `, '').replace(/^of /, '');
+        drawLabel(context, fitText(context, label, space - 10), x + 6, y + 10, 'text');
       }
     }
   }
 
-  #drawRow(context: CanvasRenderingContext2D, frame: Frame, lane: number): void {
-    const y = frame.top + lane * this.#row;
-    const { label: name, final } = this.#rows.lanes[lane] as RunData['lanes'][number];
-    const colors = theme();
-    context.strokeStyle = colors.hairline;
-    line(context, frame.left, y + this.#row - 0.5, frame.right, y + this.#row - 0.5);
-    if (this.#row >= 11 || lane % 2 === 0 || this.#rows !== this.#data) {
-      label(context, name, frame.left - 10, y + this.#row / 2 + 4, final ? colors.faint : colors.muted);
+  #drawRows(context: Context): void {
+    const { left, right, top } = this.#area;
+    const height = this.#rowHeight;
+    // If the rows of clients are too low for a label each, every second one is labeled.
+    const every = height < 11 && this.#rows.lanes === this.#data.lanes ? 2 : 1;
+    for (const [row, { label, final }] of this.#rows.lanes.entries()) {
+      fillRect(context, 'hairline', left, top + (row + 1) * height - 1, right - left, 1);
+      if (row % every === 0)
+        this.#drawRowLabel(context, label, top + (row + 0.5) * height + 4, final ? 'faint' : 'muted');
     }
   }
 
-  /** Returns the operation at a point, or close to it. */
-  operationAt(surface: Surface, x: number, y: number): number | undefined {
-    const frame = this.frame(surface);
-    const lane = Math.floor((y - frame.top) / this.#row);
-    const positions = this.#rows.byLane[lane];
-    if (!positions || x < frame.left - 4 || x > frame.right + 4) return undefined;
-    const reach = (this.#view.span / (frame.right - frame.left)) * 5;
-    const ns = timeAt(x, this.#view, frame);
+  #drawTurningPoints(context: Context): void {
+    const area = this.#area;
+    for (const [index, time] of this.#data.turningPoints.entries()) {
+      if (!this.#view.contains(time)) continue;
+      const x = Math.round(xOf(time, this.#view, area));
+      verticalLine(context, 'fail', x, area, 2);
+      if (index > 0) continue;
+      const text = 'failure likely from here';
+      const width = context.measureText(text).width + 10;
+      const left = x + width > area.right ? x + 2 - width : x;
+      fillRect(context, 'fail', left, area.bottom, width, 18);
+      drawLabel(context, text, left + 5, area.bottom + 13, 'on-bar');
+    }
+  }
+
+  operationAt(x: number, y: number): number | undefined {
+    const { left, right, top } = this.#area;
+    const row = this.#rows.byLane[Math.floor((y - top) / this.#rowHeight)];
+    if (!row || x < left - 4 || x > right + 4) return undefined;
     const { start, end } = this.#data;
-    let best: number | undefined;
-    let distance = reach;
-    for (let next = firstEndingAfter(positions, this.#data, ns - reach); next < positions.length; next++) {
-      const index = positions[next] as number;
-      if ((start[index] as number) > ns + reach) break;
-      const away = Math.max(0, (start[index] as number) - ns, ns - (end[index] as number));
-      if (away < distance || (best === undefined && away <= distance)) {
-        best = index;
-        distance = away;
-      }
-    }
-    return best;
+    const time = timeAt(x, this.#view, this.#area);
+    const distanceTo = (position: number): number =>
+      Math.max(0, (start[position] as number) - time, time - (end[position] as number));
+    const next = firstEndingAfter(row, this.#data, time);
+    const [nearest] = row
+      .slice(Math.max(0, next - 1), next + 1)
+      .sort((a, b) => distanceTo(a) - distanceTo(b));
+    return nearest !== undefined && distanceTo(nearest) <= (this.#view.span / (right - left)) * HIT_RADIUS
+      ? nearest
+      : undefined;
   }
 
-  /** Returns the fault at a point, among the strips above the rows. */
-  faultAt(surface: Surface, x: number, y: number): RunData['faults'][number] | undefined {
-    const kind = this.#faultKinds[Math.floor((y - 4) / STRIP)];
-    if (kind === undefined) return undefined;
-    const ns = timeAt(x, this.#view, this.frame(surface));
-    return this.#data.faults.find(
-      (fault) => fault.kind === kind && fault.from <= ns && (fault.to ?? Infinity) >= ns,
-    );
+  tooltipAt(x: number, y: number): readonly string[] | undefined {
+    const [, faults = []] = this.#faultsByKind[Math.floor((y - 4) / STRIP_HEIGHT)] ?? [];
+    const fault = faults.find((candidate) => isActive(candidate, timeAt(x, this.#view, this.#area)));
+    return fault && [fault.text];
   }
 }

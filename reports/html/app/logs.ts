@@ -1,101 +1,69 @@
-import type { Stretch } from './explorer.js';
+// Makes the logs of a report searchable, merges them on request, and keeps them in step with the timeline.
 
-/** A line of a log in the page. */
+import { element } from './dom.js';
+import { View } from './view.js';
+
+type Interval = Pick<View, 'from' | 'to'>;
+
 interface Line {
-  readonly element: HTMLElement;
+  readonly item: HTMLElement;
+  /** The list of the line's node. */
   readonly list: HTMLElement;
-  /** The text in the form in which it is searched. */
+  /** The text in lowercase. */
   readonly text: string;
-  /** Time in nanoseconds; a line without a time has that of the line before. */
-  readonly at: number;
+  /** Time in nanoseconds. A line without a timestamp inherits that of the previous line. */
+  readonly time: number;
 }
 
-/** The logs in the page. They can be searched, shown in one list or one for each node, and follow the timeline. */
-export class Logs {
-  readonly #lines: readonly Line[];
-  readonly #lists: readonly HTMLElement[];
-  #stretch: Stretch | undefined;
-  readonly #together = document.createElement('ol');
-
-  /** @param section the section of the page that contains the logs */
-  constructor(section: HTMLElement) {
-    const logs = [...section.querySelectorAll<HTMLDetailsElement>('.log')];
-    this.#lists = logs.map((log) => log.querySelector('ol') as HTMLElement);
-    this.#lines = logs.flatMap(linesOf);
-    this.#together.tabIndex = 0;
-    this.#together.setAttribute('aria-label', 'Logs of all nodes in order of time');
-    const box = document.createElement('div');
-    box.className = 'log together';
-    box.hidden = true;
-    box.append(this.#together);
-    section.append(box);
-    this.#addSearch(logs);
-    // A folded list cannot be scrolled.
-    for (const log of logs) log.addEventListener('toggle', () => this.align(this.#stretch));
-    if (logs.length > 1) this.#addChoice(section, logs, box);
-  }
-
-  /** Marks the lines within a range of time and scrolls to the first; with undefined it marks none. */
-  align(stretch: Stretch | undefined): void {
-    this.#stretch = stretch;
-    const { from, to } = stretch ?? { from: NaN, to: NaN };
-    const first = new Map<HTMLElement, HTMLElement>();
-    for (const { element, list, at } of this.#lines) {
-      const shown = at >= from && at <= to;
-      element.classList.toggle('shown', shown);
-      const holder = element.parentElement ?? list;
-      if (shown && !element.hidden && !first.has(holder)) first.set(holder, element);
+/** Enhances the section with the logs. Returns a function that highlights the lines of an interval and scrolls to them. */
+export function enhanceLogs(section: HTMLElement): (interval: Interval | undefined) => void {
+  const logs = [...section.querySelectorAll<HTMLDetailsElement>('.log')];
+  const lines = logs.flatMap(linesOf);
+  let current: Interval | undefined;
+  const highlight = (interval: Interval | undefined): void => {
+    current = interval;
+    for (const { item, time } of lines)
+      item.classList.toggle('shown', !!interval && time >= interval.from && time <= interval.to);
+    for (const list of section.querySelectorAll('ol')) {
+      const first = list.querySelector<HTMLElement>('.shown:not([hidden])');
+      if (first) list.scrollTop = first.offsetTop - list.offsetTop - list.clientTop;
     }
-    for (const [list, element] of first) list.scrollTop = element.offsetTop - list.offsetTop - list.clientTop;
-  }
+  };
+  // A collapsed list cannot be scrolled.
+  for (const log of logs) log.addEventListener('toggle', () => highlight(current));
 
-  /** Makes the field find lines. A search opens all logs. */
-  #addSearch(logs: readonly HTMLDetailsElement[]): void {
-    const field = document.getElementById('log-search') as HTMLInputElement | null;
-    const count = document.getElementById('log-count');
-    field?.addEventListener('input', () => {
-      const wanted = field.value.trim().toLowerCase();
-      let found = 0;
-      for (const { element, text } of this.#lines) {
-        element.hidden = wanted !== '' && !text.includes(wanted);
-        if (!element.hidden) found++;
-      }
-      for (const log of logs) log.open ||= wanted !== '';
-      if (count) count.textContent = wanted === '' ? '' : `${found} of ${this.#lines.length} lines`;
-      this.align(this.#stretch);
-    });
-  }
+  const field = section.querySelector('#log-search') as HTMLInputElement;
+  field.addEventListener('input', () => {
+    const query = field.value.trim().toLowerCase();
+    for (const { item, text } of lines) item.hidden = !text.includes(query);
+    for (const log of logs) log.open ||= query !== '';
+    const count = lines.filter(({ item }) => !item.hidden).length;
+    section.querySelector('#log-count')?.replaceChildren(query && `${count} of ${lines.length} lines`);
+    highlight(current);
+  });
 
-  /** Adds a checkbox that shows all logs in one list. */
-  #addChoice(section: HTMLElement, logs: readonly HTMLElement[], together: HTMLElement): void {
-    const label = document.createElement('label');
-    const box = document.createElement('input');
-    box.type = 'checkbox';
-    label.append(box, ' all nodes in one list');
-    section.querySelector('.search')?.append(label);
-    const byTime = [...this.#lines].sort((a, b) => a.at - b.at);
-    box.addEventListener('change', () => {
-      if (box.checked) this.#together.append(...byTime.map(({ element }) => element));
-      else {
-        for (const list of this.#lists) {
-          list.append(...this.#lines.filter((line) => line.list === list).map(({ element }) => element));
-        }
-      }
-      together.hidden = !box.checked;
-      for (const log of logs) log.hidden = box.checked;
-      this.align(this.#stretch);
-    });
-  }
+  const merged = element('ol', { tabIndex: 0, ariaLabel: 'Logs of all nodes in order of time' });
+  const mergedLog = section.appendChild(element('div', { className: 'log merged', hidden: true }, merged));
+  const checkbox = element('input', { type: 'checkbox' });
+  checkbox.addEventListener('change', () => {
+    const { checked } = checkbox;
+    for (const { item, list } of checked ? lines.toSorted((a, b) => a.time - b.time) : lines)
+      (checked ? merged : list).append(item);
+    mergedLog.hidden = !checked;
+    for (const log of logs) log.hidden = checked;
+    highlight(current);
+  });
+  if (logs.length > 1)
+    section.querySelector('.search')?.append(element('label', {}, checkbox, ' all nodes in one list'));
+  return highlight;
 }
 
 function linesOf(log: HTMLElement): Line[] {
-  const node = log.dataset['node'] ?? '';
   const list = log.querySelector('ol') as HTMLElement;
-  let at = 0;
-  return [...log.querySelectorAll<HTMLElement>('li')].map((element) => {
-    const time = element.querySelector('[data-time]')?.getAttribute('data-time');
-    if (time) at = Number(time);
-    element.dataset['node'] = node;
-    return { element, list, text: (element.textContent ?? '').toLowerCase(), at };
+  let time = 0;
+  return [...list.querySelectorAll('li')].map((item) => {
+    time = Number(item.querySelector<HTMLElement>('[data-time]')?.dataset['time'] ?? time);
+    item.dataset['node'] = log.dataset['node'];
+    return { item, list, text: (item.textContent ?? '').toLowerCase(), time };
   });
 }

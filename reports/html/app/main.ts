@@ -1,70 +1,58 @@
-import { addProofs } from './anomalies.js';
-import { addCopyButtons, scrollToTimeline } from './dom.js';
+// The script of a run's report. It adds the timeline and other interactive parts to a page that is readable without it.
+//
+// Read run-data.ts and view.ts first: they hold the history and the state that all panels share. explorer.ts assembles the
+// timeline on a stage (stage.ts) from overview.ts, lanes.ts and plots.ts. Panels redraw at most once per frame, and only
+// while they are near the viewport. Text from the system under test is only ever inserted as text, never as HTML.
+
+import { enhanceAnomalies } from './anomalies.js';
+import { closest, enableCopyButtons, prefersReducedMotion } from './dom.js';
 import { Explorer } from './explorer.js';
-import { Logs } from './logs.js';
+import { enhanceLogs } from './logs.js';
 import { readRunData } from './run-data.js';
 
-/** Adds the interactive parts. Everything else on the page can be read without them. */
 async function main(): Promise<void> {
-  addCopyButtons();
-  addProofs();
-  openFolded();
+  enableCopyButtons();
+  enhanceAnomalies();
+  expandLinkTargets();
   const parent = document.getElementById('explorer');
   const source = document.getElementById('run-data');
-  if (!parent || !source) {
-    document.documentElement.dataset['ready'] = 'true';
-    return;
+  if (parent && source) {
+    const explorer = new Explorer(parent, await readRunData(source.textContent ?? ''));
+    const logs = document.getElementById('logs');
+    if (logs) explorer.onIdle = enhanceLogs(logs);
+    enableTimelineLinks(explorer);
+    await explorer.ready();
   }
-  const explorer = new Explorer(parent, await readRunData(source.textContent ?? ''));
-  addOperationLinks(explorer);
-  const section = document.getElementById('logs');
-  if (section) {
-    const logs = new Logs(section);
-    explorer.onRest((stretch) => logs.align(stretch));
-  }
-  addMomentLinks(explorer);
-  await explorer.settled();
   document.documentElement.dataset['ready'] = 'true';
 }
 
-/** Makes a click on an operation in the text show it in the timeline. */
-function addOperationLinks(explorer: Explorer): void {
+/** Makes links to operations and times show them in the timeline. */
+function enableTimelineLinks(explorer: Explorer): void {
   document.addEventListener('click', (event) => {
-    const link = (event.target as Element | null)?.closest('a[data-operation], a[data-operations]');
-    const names = link?.getAttribute('data-operations') ?? link?.getAttribute('data-operation');
-    if (!names) return;
+    const link = closest(event, 'a[data-operation], a[data-operations], a[data-time]');
+    if (!link) return;
     event.preventDefault();
-    explorer.show(names.split(' ').map(Number));
-    scrollToTimeline();
+    const { operation = '', operations = operation, time } = link.dataset;
+    if (time === undefined) explorer.showOperations(operations.split(' ').map(Number));
+    else explorer.showTime(Number(time));
+    document
+      .getElementById('timeline')
+      ?.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth' });
   });
 }
 
-/** Makes a click on the time of a log line show it in the timeline. */
-function addMomentLinks(explorer: Explorer): void {
-  document.addEventListener('click', (event) => {
-    const link = (event.target as Element | null)?.closest('a[data-time]');
-    if (!link) return;
-    event.preventDefault();
-    explorer.showMoment(Number(link.getAttribute('data-time')));
-  });
+/** Makes a link into a collapsed block expand that block. */
+function expandLinkTargets(): void {
+  const expand = (fragment: string): void => {
+    let block = document.getElementById(decodeURIComponent(fragment.slice(1)))?.closest('details');
+    for (; block; block = block.parentElement?.closest('details')) block.open = true;
+  };
+  document.addEventListener('click', (event) =>
+    expand(closest(event, 'a[href^="#"]')?.getAttribute('href') ?? ''),
+  );
+  expand(location.hash);
 }
 
 main().catch((error: unknown) => {
-  const parent = document.getElementById('explorer');
-  if (parent) parent.textContent = `The timeline could not be drawn: ${String(error)}`;
+  document.getElementById('explorer')?.replaceChildren(`The timeline could not be drawn: ${String(error)}`);
 });
-
-/** Makes links to a place within a folded part of the page open that part. */
-export function openFolded(): void {
-  const open = (fragment: string): void => {
-    const target =
-      fragment.length > 1 ? document.getElementById(decodeURIComponent(fragment.slice(1))) : null;
-    for (let folded = target?.closest('details'); folded; folded = folded.parentElement?.closest('details')) {
-      folded.open = true;
-    }
-  };
-  document.addEventListener('click', ({ target }) => {
-    open((target as Element | null)?.closest('a[href^="#"]')?.getAttribute('href') ?? '');
-  });
-  open(location.hash);
-}

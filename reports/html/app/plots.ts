@@ -1,583 +1,464 @@
-import { formatDuration } from '../../../src/base/format.js';
-import { clockOffset, clocksGoWrong, type PageCluster, type PagePoints } from '../../timeline/data.js';
-import { quantilesOver, type WindowQuantiles } from '../../timeline/quantiles.js';
+// The time series below the timeline: latency, throughput, staleness, replication lag and clock skew. uPlot draws their
+// scales, axes, lines and bars. Scatter plots can have a million points, so those are rasterized on top.
+
+import uPlot from 'uplot';
+import { lowerBound } from '../../../src/base/binary-search.js';
+import { formatCount, formatDuration } from '../../../src/base/format.js';
+import { present } from '../../model/phrases.js';
+import { clockOffset, hasClockSkew, type PageCluster, type PagePoints } from '../../timeline/data.js';
+import { LATENCY_QUANTILES, quantilesOver } from '../../timeline/quantiles.js';
+import type { PlotArea } from '../base/chart.js';
 import {
+  type Context,
   drawCursor,
-  drawFaultBands,
-  drawHeights,
-  drawTimeAxis,
-  drawTitle,
-  type Frame,
-  gutter,
-  line,
-  pixelColor,
-  Pixels,
-  roundStep,
-  shortCount,
-  theme,
+  drawFaultWindows,
+  labelFont,
+  niceStep,
+  Raster,
+  rasterColor,
+  themed,
+  timeArea,
   timeAt,
+  timeTicks,
   xOf,
 } from './canvas.js';
-import { firstStartingAfter, isChosen, type RunData } from './run-data.js';
+import { formatOffset } from './cluster-state.js';
+import { element } from './dom.js';
+import { matchesFilter, type RunData } from './run-data.js';
 import { operationLines } from './selection.js';
-import type { Stage, Surface, TellAt } from './stage.js';
-import type { View } from './view.js';
+import type { Panel } from './stage.js';
+import { View } from './view.js';
 
-/**
- * Adds the plots: latency and rate always; staleness, replication lag and clock skew where there is something to show.
- */
-export function addPlots(data: RunData, view: View, stage: Stage): void {
-  const { stale, lag, cluster } = data;
-  const latency = new LatencyDiagram(data, view);
-  stage.add(latency, 'Latency of every operation over time', {
-    find: (...place) => latency.operationAt(...place),
-  });
-  stage.add(new RateDiagram(data, view), 'Operations begun per second over time, by outcome', {});
-  if (stale.at.length > 0) {
-    const diagram = new PointsDiagram(data, view, stale, {
-      title: 'Staleness',
-      unit: 'for how long what a read returned had been overwritten',
-      tell: (index) => [
-        `${formatDuration(stale.ns[index] as number)} stale`,
-        ...operationLines(data, stale.of[index] as number),
-      ],
-      isChosen: (index) => isChosen(data, stale.of[index] as number, view),
-      ...(data.predictedFresh !== undefined && {
-        level: { ns: data.predictedFresh, words: 'predicted: 99 % of reads fresh from here on' },
-      }),
-    });
-    stage.add(diagram, 'Staleness of reads over time', { tell: (...place) => diagram.tellAt(...place) });
-  }
-  if (lag.at.length > 0) {
-    const diagram = new PointsDiagram(data, view, lag, {
-      title: 'Replication lag',
-      unit: 'from the first replica that took in a write to each other one',
-      tell: (index) => [
-        `${formatDuration(lag.ns[index] as number)} after the first replica`,
-        `replica ${cluster?.names[lag.of[index] as number] ?? ''}`,
-      ],
-    });
-    stage.add(diagram, 'Replication lag over time', { tell: (...place) => diagram.tellAt(...place) });
-  }
-  if (cluster && clocksGoWrong(cluster, data.faults)) {
-    const diagram = new SkewDiagram(data, view, cluster);
-    const tell: TellAt = (surface, x) => {
-      const ns = timeAt(x, view, diagram.frame(surface));
-      const nodes = cluster.names.slice(0, -1);
-      return [
-        'Wall clocks',
-        ...nodes.map((name, node) => {
-          const ms = diagram.offsetAt(node, ns);
-          return `${name}: ${ms === 0 ? 'right' : `${formatDuration(Math.abs(ms) * 1e6)} ${ms < 0 ? 'behind' : 'ahead'}`}`;
-        }),
-      ];
-    };
-    stage.add(diagram, 'Offset of every wall clock over time', { tell });
-  }
+/** The parts of a plot that are computed when it is first drawn, so that the page opens sooner. */
+interface Chart {
+  readonly scale: uPlot.Scale;
+  readonly axis: Pick<uPlot.Axis, 'values' | 'splits' | 'filter' | 'space'>;
+  readonly series: readonly uPlot.Series[];
+  /** Returns the times in the visible interval, followed by the values of each series. */
+  readonly data: (area: PlotArea) => (number | null)[][];
+  readonly overlay?: (context: Context, area: PlotArea, y: (value: number) => number) => void;
 }
 
-/** Number of time windows over which quantiles are computed, and the quantiles. */
-const WINDOWS = 60;
-const SHARES = [0.5, 0.95, 0.99] as const;
-/** Minimum width in pixels of a frame in which the lines have labels. */
-const ROOMY = 760;
-
-/** Durations prepared for drawing, in nanoseconds. */
-interface Measured {
-  /** The ends of the scale. */
-  readonly shortest: number;
-  readonly longest: number;
-  readonly quantiles: readonly WindowQuantiles[];
-  /** Height of each operation's point, from 0 to 1. */
-  readonly parts: Float32Array;
-}
-
-/**
- * The latency of operations over time: a point for each on a logarithmic scale, and lines for the median and the 95th and
- * 99th percentile of acknowledged operations.
- */
-export class LatencyDiagram {
-  readonly height = 190;
-  readonly #data: RunData;
-  readonly #view: View;
-  #known: Measured | undefined;
-  readonly #pixels = new Pixels();
-
-  constructor(data: RunData, view: View) {
-    this.#data = data;
-    this.#view = view;
-  }
-
-  /** Computed when the picture is first visible, so that the page opens sooner. */
-  get #measured(): Measured {
-    return (this.#known ??= measure(this.#data));
-  }
-
-  frame({ width, height }: Surface): Frame {
-    return { left: gutter(width), right: width - 12, top: 28, bottom: height - 24 };
-  }
-
-  draw(context: CanvasRenderingContext2D, surface: Surface): void {
-    const frame = this.frame(surface);
-    const lines =
-      frame.right - frame.left > ROOMY ? '; below the lines 50, 95 and 99 % of those that were ok' : '';
-    drawTitle(context, frame, 'Latency', `at the moment of the answer${lines}`);
-    drawFaultBands(context, this.#view, frame, this.#data.faults);
-    drawTimeAxis(context, this.#view, frame, true);
-    drawHeights(context, frame, this.#heights(frame));
-    this.#drawPoints(context, frame);
-    this.#drawQuantiles(context, frame);
-    drawCursor(context, this.#view, frame);
-  }
-
-  #heights(frame: Frame): { y: number; label: string }[] {
-    const { shortest, longest } = this.#measured;
-    const marks: { y: number; label: string }[] = [];
-    for (let ns = shortest; ns <= longest * 1.001; ns *= 10) {
-      marks.push({ y: this.#y(ns, frame), label: formatDuration(ns) });
-    }
-    const most = Math.max(2, Math.floor((frame.bottom - frame.top) / 22));
-    const every = Math.ceil(marks.length / most);
-    return marks.filter((_, index) => index % every === 0);
-  }
-
-  #y(ns: number, { top, bottom }: Frame): number {
-    return bottom - partOf(ns, this.#measured) * (bottom - top);
-  }
-
-  /**
-   * Draws the points. Each pixel is filled only once; operations that did not end with ok come last, so that they are not
-   * hidden.
-   */
-  #drawPoints(context: CanvasRenderingContext2D, frame: Frame): void {
-    const { key, found } = this.#view;
-    const { ok, info, fail } = theme();
-    const kinds = [
-      [0, ok],
-      [2, info],
-      [1, fail],
-    ] as const;
-    this.#pixels.begin(frame);
-    for (const lit of key === undefined && found === undefined ? [true] : [false, true])
-      for (const [type, color] of kinds)
-        this.#fillPoints(frame, type, pixelColor(color, lit ? 0.75 : 0.12), lit);
-    this.#pixels.paint(context);
-    if (this.#view.hovered !== undefined) this.#ring(context, frame, this.#view.hovered);
-  }
-
-  #fillPoints(frame: Frame, type: number, color: number, lit: boolean): void {
-    const data = this.#data;
-    const view = this.#view;
-    const { left, right, top, bottom } = frame;
-    const { from, to } = view;
-    const { longest, parts } = this.#measured;
-    const scale = (right - left) / view.span;
-    for (let i = firstStartingAfter(data, from - longest); i < data.count; i++) {
-      if ((data.start[i] as number) > to) break;
-      const end = data.end[i] as number;
-      if (data.type[i] !== type || end < from || end > to || data.open[i]) continue;
-      if (isChosen(data, i, view) !== lit) continue;
-      const x = left + (end - from) * scale;
-      const y = bottom - (parts[i] as number) * (bottom - top);
-      if (!this.#pixels.has(x, y, color)) this.#pixels.dot(x, y, 2.5, color);
-    }
-  }
-
-  #drawQuantiles(context: CanvasRenderingContext2D, frame: Frame): void {
-    context.save();
-    context.strokeStyle = theme().text;
-    context.lineWidth = 1.25;
-    for (const share of SHARES.keys()) {
-      context.globalAlpha = 0.85 - 0.2 * share;
-      context.setLineDash(share === 0 ? [] : [6 / share, 3]);
-      context.beginPath();
-      let drawnTo = -Infinity;
-      for (const { from, to, ns } of this.#measured.quantiles) {
-        if (to < this.#view.from || from > this.#view.to) continue;
-        const y = this.#y(ns[share] as number, frame);
-        // Dashes outside the frame would take time to draw as well.
-        const x = Math.max(frame.left, xOf(from, this.#view, frame));
-        const right = Math.min(frame.right, xOf(to, this.#view, frame));
-        // Windows without answers leave a gap in the line.
-        if (from > drawnTo) context.moveTo(x, y);
-        else context.lineTo(x, y);
-        context.lineTo(right, y);
-        drawnTo = to;
-      }
-      context.stroke();
-    }
-    context.restore();
-  }
-
-  #ring(context: CanvasRenderingContext2D, frame: Frame, index: number): void {
-    const [start, end] = [this.#data.start[index] as number, this.#data.end[index] as number];
-    if (this.#data.open[index] || end < this.#view.from || end > this.#view.to) return;
-    context.strokeStyle = theme().text;
-    context.lineWidth = 1.5;
-    context.beginPath();
-    context.arc(xOf(end, this.#view, frame), this.#y(end - start, frame), 4.5, 0, 2 * Math.PI);
-    context.stroke();
-  }
-
-  /** Returns the operation whose point is closest to a position, if one is near. */
-  operationAt(surface: Surface, x: number, y: number): number | undefined {
-    const data = this.#data;
-    const view = this.#view;
-    const frame = this.frame(surface);
-    const { longest, parts } = this.#measured;
-    let best: number | undefined;
-    let distance = 8;
-    for (let i = firstStartingAfter(data, view.from - longest); i < data.count; i++) {
-      if ((data.start[i] as number) > view.to) break;
-      if (data.open[i]) continue;
-      const end = data.end[i] as number;
-      const dx = xOf(end, view, frame) - x;
-      if (dx > distance || dx < -distance) continue;
-      const dy = frame.bottom - (parts[i] as number) * (frame.bottom - frame.top) - y;
-      const away = Math.hypot(dx, dy);
-      if (away < distance) {
-        best = i;
-        distance = away;
-      }
-    }
-    return best;
-  }
-}
-
-function measure(data: RunData): Measured {
-  const acknowledged = { ends: [] as number[], ns: [] as number[] };
-  let [least, most] = [Infinity, 0];
-  for (let i = 0; i < data.count; i++) {
-    if (data.open[i]) continue;
-    const ns = Math.max(1, (data.end[i] as number) - (data.start[i] as number));
-    least = Math.min(least, ns);
-    most = Math.max(most, ns);
-    if (data.type[i] !== 0) continue;
-    acknowledged.ends.push(data.end[i] as number);
-    acknowledged.ns.push(ns);
-  }
-  const shortest = 10 ** Math.floor(Math.log10(Math.min(least, most || 1e6)));
-  const longest = Math.max(shortest * 10, 10 ** Math.ceil(Math.log10(most || 1e6)));
-  const parts = new Float32Array(data.count);
-  for (let i = 0; i < data.count; i++)
-    parts[i] = partOf((data.end[i] as number) - (data.start[i] as number), { shortest, longest });
-  const quantiles = quantilesOver(acknowledged, data.endedAt, WINDOWS, SHARES);
-  return { shortest, longest, quantiles, parts };
-}
-
-/** Returns the height of a duration, from 0 to 1. */
-function partOf(ns: number, { shortest, longest }: Pick<Measured, 'shortest' | 'longest'>): number {
-  return Math.log(Math.max(ns, shortest) / shortest) / Math.log(longest / shortest);
-}
-
-const BUCKET_PIXELS = 7;
-
-/** The number of operations that began in each second, stacked by outcome. */
-export class RateDiagram {
-  readonly height = 150;
-  readonly #data: RunData;
-  readonly #view: View;
-  #sums: (Pick<View, 'key' | 'found'> & { readonly byOutcome: readonly Uint32Array[] }) | undefined;
-
-  constructor(data: RunData, view: View) {
-    this.#data = data;
-    this.#view = view;
-  }
-
-  frame({ width, height }: Surface): Frame {
-    return { left: gutter(width), right: width - 12, top: 28, bottom: height - 24 };
-  }
-
-  draw(context: CanvasRenderingContext2D, surface: Surface): void {
-    const frame = this.frame(surface);
-    const view = this.#view;
-    const { counts, step, first } = this.#buckets(frame);
-    const perSecond = 1e9 / step;
-    const highest =
-      counts.reduce((most, [ok, fail, info]) => Math.max(most, ok + fail + info), 0) * perSecond;
-    const heightStep = roundStep(Math.max(highest, 1), 3);
-    const top = Math.ceil(Math.max(highest, 1) / heightStep) * heightStep;
-    const y = (rate: number): number => frame.bottom - (rate / top) * (frame.bottom - frame.top);
-    drawTitle(context, frame, 'Rate', 'operations begun per second');
-    drawFaultBands(context, view, frame, this.#data.faults);
-    drawTimeAxis(context, view, frame, true);
-    const marks = Array.from({ length: Math.round(top / heightStep) + 1 }, (_, index) => index * heightStep);
-    drawHeights(
-      context,
-      frame,
-      marks.map((rate) => ({ y: y(rate), label: shortCount(rate) })),
-    );
-    context.save();
-    context.beginPath();
-    context.rect(frame.left, frame.top - 1, frame.right - frame.left, frame.bottom - frame.top + 1);
-    context.clip();
-    const colors = theme();
-    for (const [index, [ok, fail, info]] of counts.entries()) {
-      const left = xOf((first + index) * step, view, frame);
-      const width = Math.max(1, xOf((first + index + 1) * step, view, frame) - left - 1);
-      let base = 0;
-      for (const [count, color] of [
-        [fail, colors.fail],
-        [info, colors.info],
-        [ok, colors.ok],
-      ] as const) {
-        if (count === 0) continue;
-        const [low, high] = [y(base * perSecond), y((base + count) * perSecond)];
-        context.globalAlpha = color === colors.ok ? 0.55 : 0.95;
-        context.fillStyle = color;
-        context.fillRect(left, high, width, low - high);
-        base += count;
-      }
-    }
-    context.restore();
-    drawCursor(context, view, frame);
-  }
-
-  /**
-   * Counts operations by outcome. Bucket number `first` begins at `first * step` nanoseconds, so that panning does not
-   * change the counts.
-   */
-  #buckets(frame: Frame): {
-    counts: [ok: number, fail: number, info: number][];
-    step: number;
-    first: number;
-  } {
-    const data = this.#data;
-    const view = this.#view;
-    const step = roundStep(view.span, (frame.right - frame.left) / BUCKET_PIXELS);
-    const first = Math.floor(view.from / step);
-    const last = Math.floor(view.to / step);
-    const sums = this.#sumsOf();
-    let from = firstStartingAfter(data, first * step);
-    const counts = Array.from({ length: last - first + 1 }, (_, bucket): [number, number, number] => {
-      const to = firstStartingAfter(data, (first + bucket + 1) * step);
-      const [ok, fail, info] = sums.map((sum) => (sum[to] as number) - (sum[from] as number));
-      from = to;
-      return [ok as number, fail as number, info as number];
-    });
-    return { counts, step, first };
-  }
-
-  /** Returns running totals of the chosen operations for each outcome. They are computed once for each choice. */
-  #sumsOf(): readonly Uint32Array[] {
-    const data = this.#data;
-    const { key, found } = this.#view;
-    const sums = this.#sums;
-    if (sums && sums.key === key && sums.found === found) return sums.byOutcome;
-    const byOutcome = [0, 1, 2].map(() => new Uint32Array(data.count + 1));
-    for (const [type, before] of byOutcome.entries()) {
-      let sum = 0;
-      for (let i = 0; i < data.count; i++) {
-        if (data.type[i] === type && isChosen(data, i, this.#view)) sum++;
-        before[i + 1] = sum;
-      }
-    }
-    this.#sums = { key, found, byOutcome };
-    return byOutcome;
-  }
-}
-
-/** Title and meaning of a plot of points. */
-export interface PointsOptions {
+interface Caption {
   readonly title: string;
-  readonly unit: string;
-  /** Returns the text of a point's tooltip. */
-  readonly tell: (at: number) => readonly string[];
-  /** Returns whether a point belongs to the chosen key or search; by default all do. */
-  readonly isChosen?: (at: number) => boolean;
-  /** A duration to compare the points with, drawn as a line. */
-  readonly level?: { readonly ns: number; readonly words: string };
+  readonly subtitle: string;
+  /** Names with their colors. */
+  readonly legend?: readonly (readonly [name: string, color: string])[];
 }
 
-/** Durations over time: a point for each, on a logarithmic scale. */
-export class PointsDiagram {
-  readonly height = 150;
-  readonly #data: RunData;
-  readonly #view: View;
-  readonly #points: PagePoints;
-  readonly #options: PointsOptions;
-  readonly #shortest: number;
-  readonly #longest: number;
-  readonly #pixels = new Pixels();
-
-  constructor(data: RunData, view: View, points: PagePoints, options: PointsOptions) {
-    this.#data = data;
-    this.#view = view;
-    this.#points = points;
-    this.#options = options;
-    let [shortest, longest] = [Infinity, 0];
-    for (const ns of options.level ? [...points.ns, options.level.ns] : points.ns) {
-      shortest = Math.min(shortest, ns);
-      longest = Math.max(longest, ns);
-    }
-    this.#shortest = 10 ** Math.floor(Math.log10(Math.max(1, Math.min(shortest, longest || 1e6))));
-    this.#longest = Math.max(this.#shortest * 10, 10 ** Math.ceil(Math.log10(longest || 1e6)));
-  }
-
-  frame({ width, height }: Surface): Frame {
-    return { left: gutter(width), right: width - 12, top: 28, bottom: height - 24 };
-  }
-
-  draw(context: CanvasRenderingContext2D, surface: Surface): void {
-    const frame = this.frame(surface);
-    const view = this.#view;
-    const { every } = this.#points;
-    const sample = every > 1 ? `, one of ${every} shown` : '';
-    drawTitle(context, frame, this.#options.title, `${this.#options.unit}${sample}`, []);
-    drawFaultBands(context, view, frame, this.#data.faults);
-    drawTimeAxis(context, view, frame, true);
-    const marks: { y: number; label: string }[] = [];
-    const decades = Math.round(Math.log10(this.#longest / this.#shortest));
-    const step = 10 ** Math.max(1, Math.ceil(decades / 4));
-    for (let mark = this.#shortest; mark <= this.#longest * 1.001; mark *= step) {
-      marks.push({ y: this.#y(mark, frame), label: formatDuration(mark) });
-    }
-    drawHeights(context, frame, marks);
-    this.#drawPoints(context, frame);
-    this.#drawLevel(context, frame);
-    drawCursor(context, view, frame);
-  }
-
-  #drawPoints(context: CanvasRenderingContext2D, frame: Frame): void {
-    const { at, ns } = this.#points;
-    const [dim, lit] = [0.12, 0.75].map((alpha) => pixelColor(theme().info, alpha)) as [number, number];
-    // Few points are drawn larger, so that they are not overlooked.
-    const size = at.length < 100 ? 5 : 2.5;
-    this.#pixels.begin(frame);
-    for (let point = this.#firstAfter(this.#view.from); point < at.length; point++) {
-      const moment = at[point] as number;
-      if (moment > this.#view.to) break;
-      const color = (this.#options.isChosen?.(point) ?? true) ? lit : dim;
-      this.#pixels.dot(xOf(moment, this.#view, frame), this.#y(ns[point] as number, frame), size, color);
-    }
-    this.#pixels.paint(context);
-  }
-
-  #drawLevel(context: CanvasRenderingContext2D, frame: Frame): void {
-    const { level } = this.#options;
-    if (!level) return;
-    const y = Math.round(this.#y(Math.max(level.ns, this.#shortest), frame)) + 0.5;
-    const colors = theme();
-    context.strokeStyle = colors.text;
-    context.setLineDash([5, 4]);
-    line(context, frame.left, y, frame.right, y);
-    context.setLineDash([]);
-    context.font = `11px ${colors.font}`;
-    context.textAlign = 'right';
-    context.fillStyle = colors.text;
-    context.fillText(level.words, frame.right - 4, y - frame.top > 16 ? y - 4 : y + 13);
-  }
-
-  #y(ns: number, { top, bottom }: Frame): number {
-    const part = Math.log(ns / this.#shortest) / Math.log(this.#longest / this.#shortest);
-    return bottom - part * (bottom - top);
-  }
-
-  #firstAfter(ns: number): number {
-    let [low, high] = [0, this.#points.at.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#points.at[middle] as number) < ns) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
-  /** Returns the tooltip of the point closest to a position, if one is near. */
-  tellAt(surface: Surface, x: number, y: number): readonly string[] | undefined {
-    const nearest = this.#nearest(surface, x, y);
-    return nearest === undefined ? undefined : this.#options.tell(nearest);
-  }
-
-  #nearest(surface: Surface, x: number, y: number): number | undefined {
-    const frame = this.frame(surface);
-    const { at, ns } = this.#points;
-    let best: number | undefined;
-    let distance = 8;
-    for (let point = this.#firstAfter(this.#view.from); point < at.length; point++) {
-      if ((at[point] as number) > this.#view.to) break;
-      const dx = xOf(at[point] as number, this.#view, frame) - x;
-      if (Math.abs(dx) > distance) continue;
-      const away = Math.hypot(dx, this.#y(ns[point] as number, frame) - y);
-      if (away < distance) [best, distance] = [point, away];
-    }
-    return best;
-  }
+/** A line that is sampled once per pixel. A null value leaves a gap. */
+interface Line extends uPlot.Series {
+  readonly color: string;
+  readonly valueAt: (time: number) => number | null;
 }
 
-/** Offsets below this, in milliseconds, are drawn as 0. */
-const LEAST_MS = 0.1;
+/** Durations over time, on a logarithmic scale. A point with a time of NaN is skipped. */
+interface Scatter {
+  readonly times: ArrayLike<number>;
+  readonly durations: ArrayLike<number>;
+  /** Colors in drawing order, and the index of each point's color. */
+  readonly colors: readonly string[];
+  readonly colorIndex?: (point: number) => number;
+  /** Returns the operation that a point belongs to. */
+  readonly operationOf?: (point: number) => number;
+  readonly lines: readonly Line[];
+}
 
-/** The offset of each node's wall clock over time. The scale is linear near 0 and logarithmic beyond. */
-export class SkewDiagram {
-  readonly height = 150;
-  readonly #data: RunData;
-  readonly #view: View;
-  readonly #cluster: PageCluster;
-  readonly #most: number;
+const CAPTION_HEIGHT = 28;
+const AXIS_HEIGHT = 24;
+const QUANTILE_WINDOWS = 60;
+const BUCKET_WIDTH = 7;
+/** Distance in pixels within which the pointer hits a point. */
+const HIT_RADIUS = 8;
+/** Clock offset in milliseconds at which the scale changes from linear to logarithmic. */
+const LINEAR_SKEW_MS = 0.1;
 
-  constructor(data: RunData, view: View, cluster: PageCluster) {
-    this.#data = data;
-    this.#view = view;
-    this.#cluster = cluster;
-    const drift = data.endedAt / 1e6;
-    const sizes = [...cluster.clocks, ...data.faults.flatMap(({ effect }) => effect?.clock ?? [])].map(
-      ({ offsetMs, driftPpm }) => Math.abs(offsetMs) + (Math.abs(driftPpm) * drift) / 1e6,
+const nodeColors = ['write', 'read', 'info', 'fail', 'other'];
+const outcomeLegend = [
+  ['ok', 'ok'],
+  ['failed', 'fail'],
+  ['unknown', 'info'],
+] as const;
+
+/** Creates the plots of a run. Those without anything to show are omitted. */
+export function plotPanels(data: RunData, view: View): Panel[] {
+  const { stale, lag, cluster, faults } = data;
+  return present([
+    latencyPlot(data, view),
+    throughputPlot(data, view),
+    stale.times.length > 0 && stalenessPlot(data, view),
+    lag.times.length > 0 && lagPlot(data, view),
+    cluster && hasClockSkew(cluster, faults) && skewPlot(data, view, cluster),
+  ]);
+}
+
+/** Creates a panel whose time axis, fault windows and cursor follow the view. */
+function plotPanel(
+  data: RunData,
+  view: View,
+  height: number,
+  { title, subtitle, legend = [] }: Caption,
+  create: () => Chart,
+): Panel {
+  const keys = legend.map(([name, color]) =>
+    element('span', {}, element('i', { className: `swatch ${color}` }), name),
+  );
+  const caption = element(
+    'p',
+    {},
+    element('strong', {}, title),
+    element('span', { className: 'subtitle' }, subtitle),
+    ...keys,
+  );
+  const container = element('div', { className: 'plot' }, caption);
+  container.style.height = `${height}px`;
+  let area = timeArea(0);
+  let state: { readonly chart: Chart; readonly plot: uPlot } | undefined;
+
+  const inCssPixels = (paint: (context: Context, plot: uPlot) => void) => (plot: uPlot) => {
+    plot.ctx.save();
+    plot.ctx.scale(devicePixelRatio, devicePixelRatio);
+    paint(plot.ctx, plot);
+    plot.ctx.restore();
+  };
+  const optionsFor = ({ scale, axis, series, overlay }: Chart, width: number): uPlot.Options => {
+    const style = {
+      stroke: () => themed('muted'),
+      grid: { stroke: () => themed('hairline'), width: 1 },
+      ticks: { show: false },
+      font: labelFont(),
+    };
+    // A label at the right edge would be cut off.
+    const labels = () =>
+      timeTicks(view, area).map(({ time, label }) => (xOf(time, view, area) < area.right - 16 ? label : ''));
+    const drawOverlay = inCssPixels((context, plot) => {
+      overlay?.(context, area, (value) => area.top + plot.valToPos(value, 'y'));
+      drawCursor(context, view, area);
+    });
+    return {
+      width,
+      height,
+      padding: [CAPTION_HEIGHT, width - area.right, 0, 0],
+      cursor: { show: false },
+      legend: { show: false },
+      scales: { x: { time: false, range: () => [view.from, view.to] }, y: scale },
+      axes: [
+        {
+          ...style,
+          size: AXIS_HEIGHT,
+          space: 1,
+          incrs: () => [view.span],
+          splits: () => timeTicks(view, area).map(({ time }) => time),
+          values: labels,
+        },
+        { ...style, size: () => area.left, ...axis },
+      ],
+      series: [{}, ...series.map((options) => ({ ...options, points: { show: false } }))],
+      hooks: {
+        drawClear: [inCssPixels((context) => drawFaultWindows(context, view, area, data.faults))],
+        draw: [drawOverlay],
+      },
+    };
+  };
+  const draw = (width: number): void => {
+    area = timeArea(width, CAPTION_HEIGHT, height - AXIS_HEIGHT);
+    const chart = state?.chart ?? create();
+    const values = chart.data(area) as uPlot.AlignedData;
+    const { plot } = (state ??= { chart, plot: new uPlot(optionsFor(chart, width), values, container) });
+    plot.batch(() => {
+      if (plot.width !== width) plot.setSize({ width, height });
+      plot.setData(values);
+    });
+  };
+  return { element: container, label: `${title} over time: ${subtitle}`, draw };
+}
+
+/** Returns the series and data of some lines. */
+function sampled(view: View, lines: readonly Line[]): Pick<Chart, 'series' | 'data'> {
+  return {
+    series: lines.map((line) => ({ width: 1.25, ...line, stroke: () => themed(line.color) })),
+    data: (area) => {
+      const times = Array.from({ length: area.right - area.left + 1 }, (_, x) =>
+        timeAt(area.left + x, view, area),
+      );
+      return [times, ...lines.map(({ valueAt }) => times.map(valueAt))];
+    },
+  };
+}
+
+/** Creates a scatter plot, together with a function that finds the point under the pointer. */
+function scatterPlot(data: RunData, view: View, height: number, caption: Caption, create: () => Scatter) {
+  const raster = new Raster();
+  let drawn:
+    | { readonly times: ArrayLike<number>; readonly ys: Float32Array; readonly area: PlotArea }
+    | undefined;
+  const panel = plotPanel(data, view, height, caption, () => {
+    const { times, durations, colors, colorIndex, operationOf, lines } = create();
+    const decades = decadesAround(
+      Float64Array.from(durations).filter((_, point) => !Number.isNaN(times[point])),
+      lines,
     );
-    this.#most = Math.max(1, ...sizes);
-  }
+    const [min = 1, max = 10] = [decades[0], decades.at(-1)];
+    const step = Math.ceil((decades.length * 22) / (height - CAPTION_HEIGHT - AXIS_HEIGHT + 22));
+    const size = times.length < 100 ? 5 : 2.5;
+    const overlay: Chart['overlay'] = (context, area, y) => {
+      const ys = drawn?.ys ?? Float32Array.from(durations, (duration) => y(Math.max(min, duration)));
+      drawn = { times, ys, area };
+      const { from, to, hovered } = view;
+      const isFiltered = operationOf && (view.key !== undefined || view.matches !== undefined);
+      let ring: number | undefined;
+      raster.begin(area);
+      for (const isMatch of isFiltered ? [false, true] : [true]) {
+        for (const [index, name] of colors.entries()) {
+          const color = rasterColor(name, isMatch ? 0.75 : 0.12);
+          for (let point = 0; point < times.length; point++) {
+            const time = times[point] as number;
+            if (!(time >= from && time <= to) || (colorIndex?.(point) ?? 0) !== index) continue;
+            if (isFiltered && matchesFilter(data, operationOf(point), view) !== isMatch) continue;
+            if (hovered !== undefined && operationOf?.(point) === hovered) ring = point;
+            raster.dot(xOf(time, view, area), ys[point] as number, size, color);
+          }
+        }
+      }
+      // The points go behind the lines.
+      context.globalCompositeOperation = 'destination-over';
+      raster.paint(context);
+      context.globalCompositeOperation = 'source-over';
+      if (ring !== undefined) drawRing(context, xOf(times[ring] as number, view, area), ys[ring] as number);
+    };
+    return {
+      // uPlot needs at least one series, even if it is empty.
+      ...sampled(view, lines.length > 0 ? lines : [{ color: 'text', valueAt: () => null }]),
+      scale: { distr: 3, range: () => [min, max] },
+      axis: {
+        splits: () => decades.filter((_, index) => index % step === 0),
+        filter: (_, splits) => splits,
+        values: (_, splits) => splits.map(formatDuration),
+      },
+      overlay,
+    };
+  });
+  const pointAt = (x: number, y: number): number | undefined => {
+    if (!drawn) return undefined;
+    const { times, ys, area } = drawn;
+    let nearest: number | undefined;
+    let distance = HIT_RADIUS;
+    for (let point = 0; point < times.length; point++) {
+      const dx = xOf(times[point] as number, view, area) - x;
+      const candidate = Math.abs(dx) < distance ? Math.hypot(dx, (ys[point] as number) - y) : Infinity;
+      if (candidate < distance) [nearest, distance] = [point, candidate];
+    }
+    return nearest;
+  };
+  return { panel, pointAt };
+}
 
-  frame({ width, height }: Surface): Frame {
-    return { left: gutter(width), right: width - 12, top: 28, bottom: height - 24 };
-  }
+/** Returns at least two powers of ten that cover some durations and the start of some lines. */
+function decadesAround(durations: Float64Array, lines: readonly Line[]): number[] {
+  const levels = lines.flatMap(({ valueAt }) => valueAt(0) ?? []);
+  const max = durations.reduce((a, b) => Math.max(a, b), Math.max(0, ...levels)) || 1e6;
+  const min = durations.reduce((a, b) => Math.min(a, b), Math.min(max, ...levels));
+  const first = Math.floor(Math.log10(Math.max(1, min)));
+  return Array.from(
+    { length: Math.max(2, Math.ceil(Math.log10(max)) - first + 1) },
+    (_, index) => 10 ** (first + index),
+  );
+}
 
-  draw(context: CanvasRenderingContext2D, surface: Surface): void {
-    const frame = this.frame(surface);
-    const view = this.#view;
-    const names = this.#cluster.names.slice(0, this.#cluster.clocks.length);
-    drawTitle(
-      context,
-      frame,
-      'Clock skew',
-      'wall clocks ahead (above) and behind (below)',
-      names.slice(0, 5).map((name, node) => [name, colorOf(node)] as const),
+function drawRing(context: Context, x: number, y: number): void {
+  context.strokeStyle = themed('text');
+  context.lineWidth = 1.5;
+  context.setLineDash([]);
+  context.beginPath();
+  context.arc(x, y, 4.5, 0, 2 * Math.PI);
+  context.stroke();
+}
+
+function latencyPlot(data: RunData, view: View): Panel {
+  const caption = {
+    title: 'Latency',
+    subtitle: 'by time of completion; lines are p50, p95 and p99 of successful operations',
+    legend: outcomeLegend,
+  };
+  const { panel, pointAt } = scatterPlot(data, view, 190, caption, () => {
+    const times = data.end.map((end, position) => (data.open[position] ? NaN : end));
+    const durations = data.end.map((end, position) => Math.max(1, end - (data.start[position] as number)));
+    const ofSuccessful = (column: Float64Array): Float64Array =>
+      column.filter((_, position) => data.type[position] === 0);
+    const windows = quantilesOver(
+      { ends: ofSuccessful(times), ns: ofSuccessful(durations) },
+      view.end,
+      QUANTILE_WINDOWS,
+      LATENCY_QUANTILES,
     );
-    drawFaultBands(context, view, frame, this.#data.faults);
-    drawTimeAxis(context, view, frame, true);
-    const heights = [this.#most, 0, -this.#most].map((ms) => ({
-      y: this.#y(ms, frame),
-      label: ms === 0 ? '0' : `${ms < 0 ? '−' : '+'}${formatDuration(Math.abs(ms) * 1e6)}`,
+    const lines = LATENCY_QUANTILES.map((_, line): Line => ({
+      color: 'text',
+      alpha: 0.85 - 0.2 * line,
+      dash: line === 0 ? [] : [6 / line, 3],
+      valueAt: (time) => windows.find(({ from, to }) => from <= time && time <= to)?.ns[line] ?? null,
     }));
-    drawHeights(context, frame, heights);
-    for (const node of names.keys()) this.#drawNode(context, frame, node);
-    drawCursor(context, view, frame);
-  }
-
-  #drawNode(context: CanvasRenderingContext2D, frame: Frame, node: number): void {
-    context.strokeStyle = colorOf(node);
-    context.lineWidth = 1.5;
-    context.beginPath();
-    for (let x = frame.left; x <= frame.right; x++) {
-      const y = this.#y(this.offsetAt(node, timeAt(x, this.#view, frame)), frame) + (node % 5) - 2;
-      if (x === frame.left) context.moveTo(x, y);
-      else context.lineTo(x, y);
-    }
-    context.stroke();
-  }
-
-  /** Returns the milliseconds by which a node's clock is ahead. */
-  offsetAt(node: number, ns: number): number {
-    return clockOffset(node, ns, this.#cluster, this.#data.faults);
-  }
-
-  #y(ms: number, { top, bottom }: Frame): number {
-    const middle = (top + bottom) / 2;
-    const part = Math.log1p(Math.abs(ms) / LEAST_MS) / Math.log1p(this.#most / LEAST_MS);
-    return middle - Math.sign(ms) * part * ((bottom - top) / 2);
-  }
+    // Failures are drawn last, so that they are not hidden.
+    const colorIndex = (position: number): number => (3 - (data.type[position] as number)) % 3;
+    return {
+      times,
+      durations,
+      lines,
+      colors: ['ok', 'info', 'fail'],
+      colorIndex,
+      operationOf: (position) => position,
+    };
+  });
+  return { ...panel, operationAt: pointAt };
 }
 
-function colorOf(node: number): string {
-  const { write, read, info, fail, other } = theme();
-  return [write, read, info, fail, other][node % 5] as string;
+/** Creates a scatter plot of points that the report has precomputed. */
+function pointsPlot(
+  data: RunData,
+  view: View,
+  points: PagePoints,
+  caption: Caption,
+  describe: (duration: string, owner: number) => string[],
+  extra: Partial<Scatter> = {},
+): Panel {
+  const subtitle = caption.subtitle + (points.every > 1 ? `; 1 in ${points.every} shown` : '');
+  const { panel, pointAt } = scatterPlot(data, view, 150, { ...caption, subtitle }, () => ({
+    ...points,
+    colors: ['info'],
+    lines: [],
+    ...extra,
+  }));
+  const tooltipAt = (x: number, y: number): string[] | undefined => {
+    const point = pointAt(x, y);
+    return point === undefined
+      ? undefined
+      : describe(formatDuration(points.durations[point] as number), points.owners[point] as number);
+  };
+  return { ...panel, tooltipAt };
+}
+
+function stalenessPlot(data: RunData, view: View): Panel {
+  const { stale, predictedFresh } = data;
+  const lines =
+    predictedFresh === undefined
+      ? []
+      : [
+          {
+            color: 'text',
+            dash: [5, 4],
+            valueAt: () => predictedFresh || stale.durations.reduce((a, b) => Math.min(a, b)),
+          },
+        ];
+  const subtitle = `how long ago the value of a read had been overwritten${lines.length > 0 ? '; 99% of reads are predicted to be fresh beyond the line' : ''}`;
+  const describe = (duration: string, position: number): string[] => [
+    `${duration} stale`,
+    ...operationLines(data, position),
+  ];
+  return pointsPlot(data, view, stale, { title: 'Staleness', subtitle }, describe, {
+    lines,
+    operationOf: (point) => stale.owners[point] as number,
+  });
+}
+
+function lagPlot(data: RunData, view: View): Panel {
+  const caption = {
+    title: 'Replication lag',
+    subtitle: 'from the first replica that applied a write to each of the others',
+  };
+  return pointsPlot(data, view, data.lag, caption, (duration, node) => [
+    `${duration} after the first replica`,
+    `replica ${data.cluster?.names[node] ?? ''}`,
+  ]);
+}
+
+function throughputPlot(data: RunData, view: View): Panel {
+  // uPlot does not stack bars, so each series includes those that are drawn over it.
+  const layers = [
+    { color: 'ok', outcomes: [0, 1, 2] },
+    { color: 'info', outcomes: [1, 2] },
+    { color: 'fail', outcomes: [1] },
+  ];
+  let cache: (Pick<View, 'key' | 'matches'> & { readonly sums: readonly Uint32Array[] }) | undefined;
+  const prefixCounts = (outcomes: readonly number[]): Uint32Array => {
+    const sums = new Uint32Array(data.count + 1);
+    for (let i = 0; i < data.count; i++)
+      sums[i + 1] =
+        (sums[i] as number) +
+        Number(outcomes.includes(data.type[i] as number) && matchesFilter(data, i, view));
+    return sums;
+  };
+  const buckets = ({ left, right }: PlotArea): number[][] => {
+    const { key, matches } = view;
+    if (!cache || cache.key !== key || cache.matches !== matches)
+      cache = { key, matches, sums: layers.map(({ outcomes }) => prefixCounts(outcomes)) };
+    // Buckets are aligned to multiples of their length, so that panning does not change their counts.
+    const step = niceStep(view.span, (right - left) / BUCKET_WIDTH);
+    const first = Math.floor(view.from / step);
+    const centers = Array.from(
+      { length: Math.floor(view.to / step) - first + 1 },
+      (_, index) => (first + index + 0.5) * step,
+    );
+    const before = (sums: Uint32Array, time: number): number => sums[lowerBound(data.start, time)] as number;
+    const rates = cache.sums.map((sums) =>
+      centers.map(
+        (center) => ((before(sums, center + step / 2) - before(sums, center - step / 2)) * 1e9) / step,
+      ),
+    );
+    return [centers, ...rates];
+  };
+  const formatRate = (rate: number): string =>
+    rate >= 10_000 ? `${formatCount(Math.round(rate / 1000))}k` : formatCount(rate);
+  return plotPanel(
+    data,
+    view,
+    150,
+    { title: 'Throughput', subtitle: 'operations invoked per second', legend: outcomeLegend },
+    () => ({
+      scale: { range: (_, _min, max) => [0, Math.max(1, max) * 1.05] },
+      axis: { space: 24, values: (_, splits) => splits.map(formatRate) },
+      series: layers.map(({ color }) => ({
+        fill: () => themed(color),
+        width: 0,
+        paths: uPlot.paths.bars!({ size: [0.9, Infinity] }),
+      })),
+      data: buckets,
+    }),
+  );
+}
+
+function skewPlot(data: RunData, view: View, cluster: PageCluster): Panel {
+  const nodes = cluster.names.slice(0, -1).map((name, node) => ({
+    name,
+    color: nodeColors[node % nodeColors.length] as string,
+    // Later nodes get thinner lines, so that equal offsets do not hide each other.
+    width: 3 - 0.5 * (node % nodeColors.length),
+    valueAt: (time: number) => clockOffset(node, time, cluster, data.faults),
+  }));
+  const errors = [...cluster.clocks, ...data.faults.flatMap(({ effect }) => effect?.clock ?? [])];
+  const max = Math.max(
+    1,
+    ...errors.map(
+      ({ offsetMs, driftPpm }) => Math.abs(offsetMs) + (Math.abs(driftPpm) * data.endedAt) / 1e12,
+    ),
+  );
+  const legend = nodes.slice(0, nodeColors.length).map(({ name, color }) => [name, color] as const);
+  const panel = plotPanel(
+    data,
+    view,
+    150,
+    { title: 'Clock skew', subtitle: 'offset of each wall clock from true time', legend },
+    () => ({
+      ...sampled(view, nodes),
+      scale: { distr: 4, asinh: LINEAR_SKEW_MS, range: () => [-1.5 * max, 1.5 * max] },
+      axis: {
+        splits: () => [-max, 0, max],
+        filter: (_, splits) => splits,
+        values: (_, splits) => splits.map(formatOffset),
+      },
+    }),
+  );
+  const tooltipAt = (x: number): string[] => {
+    const time = timeAt(x, view, timeArea(panel.element.clientWidth));
+    return ['Clock offsets', ...nodes.map(({ name, valueAt }) => `${name}: ${formatOffset(valueAt(time))}`)];
+  };
+  return { ...panel, tooltipAt };
 }

@@ -1,196 +1,161 @@
-import { type Frame, theme, timeAt } from './canvas.js';
-import { Tooltip } from './dom.js';
-import { addGestures, addKeys } from './gestures.js';
+// Stacks the panels of the timeline, draws those that are near the viewport, and routes pointer events to them.
+
+import { type Context, fillRect } from './canvas.js';
+import { element } from './dom.js';
+import { addKeyboardControls, addPointerControls } from './gestures.js';
 import type { RunData } from './run-data.js';
 import { operationLines } from './selection.js';
-import type { View } from './view.js';
+import { View } from './view.js';
 
-/** Something that is drawn along the shared time axis. */
-export interface Diagram {
-  readonly height: number;
-  draw(context: CanvasRenderingContext2D, surface: Surface): void;
-  frame(surface: Surface): Frame;
+/** Something that is drawn along the shared time axis. Coordinates are CSS pixels from its top left corner. */
+export interface Panel {
+  readonly element: HTMLElement;
+  /** Description for screen readers. */
+  readonly label: string;
+  draw(width: number): void;
+  /** Returns the position of the operation at a point. */
+  operationAt?(x: number, y: number): number | undefined;
+  /** Returns the tooltip for anything else at a point. Its first line is the title. */
+  tooltipAt?(x: number, y: number): readonly string[] | undefined;
 }
 
-/** Returns the operation at a point of a picture, if there is one. */
-export type FindAt = (surface: Surface, x: number, y: number) => number | undefined;
+interface Slot {
+  readonly panel: Panel;
+  /** Cached, because reading it from the element would force a layout in every frame. */
+  width: number;
+  isNearViewport: boolean;
+  isStale: boolean;
+}
 
-/** Returns the tooltip for other things at a point of a picture. */
-export type TellAt = (surface: Surface, x: number, y: number) => readonly string[] | undefined;
+/** Time after loading during which off-screen panels are not drawn, so that the page responds immediately. */
+const STARTUP_MS = 500;
 
-/** Milliseconds after opening during which nothing out of sight is drawn, so that the page responds at once. */
-const FIRST_MS = 500;
+/** Sizes a canvas for the screen's pixel density, clears it, and returns its context in CSS pixels. */
+export function prepareCanvas(canvas: HTMLCanvasElement, width: number, height: number): Context {
+  const size = { width: Math.round(width * devicePixelRatio), height: Math.round(height * devicePixelRatio) };
+  if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
+  // An opaque canvas is faster, because it is not blended with the page.
+  const context = canvas.getContext('2d', { alpha: false }) as Context;
+  context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
+  fillRect(context, 'surface', 0, 0, width, height);
+  return context;
+}
 
-/** The pictures, one below the other, and their reaction to the pointer. */
+/** The panels of a timeline. */
 export class Stage {
-  readonly #parent: HTMLElement;
   readonly #data: RunData;
   readonly #view: View;
-  /** Called with the operation that was clicked, or with undefined where there is none. */
-  readonly #press: (at: number | undefined) => void;
-  readonly #tooltip = new Tooltip();
-  readonly #surfaces: Surface[] = [];
+  readonly #select: (position: number | undefined) => void;
+  readonly #tooltip = document.body.appendChild(
+    element('div', { className: 'tooltip', hidden: true, role: 'status' }),
+  );
+  readonly #slots: Slot[] = [];
+  readonly #firstObservations: Promise<void>[] = [];
 
-  constructor(parent: HTMLElement, data: RunData, view: View, press: (at: number | undefined) => void) {
-    this.#parent = parent;
+  /** @param select called with the operation that was clicked, or with undefined to clear the selection */
+  constructor(data: RunData, view: View, select: (position: number | undefined) => void) {
     this.#data = data;
     this.#view = view;
-    this.#press = press;
+    this.#select = select;
   }
 
-  /** Adds a picture that responds to the keyboard only. */
-  addPlain(diagram: Diagram, label: string): Surface {
-    const surface = new Surface(this.#parent, diagram.height, label, (context, on) =>
-      diagram.draw(context, on),
-    );
-    this.#surfaces.push(surface);
-    surface.canvas.tabIndex = 0;
-    addKeys(surface.canvas, this.#view, () => this.#press(undefined));
-    return surface;
+  /** Adds a panel that handles the pointer itself, and returns its element. */
+  addPassive(panel: Panel): HTMLElement {
+    const slot = { panel, width: 0, isNearViewport: false, isStale: true };
+    this.#slots.push(slot);
+    Object.assign(panel.element, { role: 'img', ariaLabel: panel.label, tabIndex: 0 }).classList.add('panel');
+    addKeyboardControls(panel.element, this.#view, () => this.#select(undefined));
+    new ResizeObserver(() => {
+      slot.width = panel.element.clientWidth;
+      invalidate(slot);
+    }).observe(panel.element);
+    const observed = new Promise<void>((resolve) => {
+      const onIntersection = (entries: IntersectionObserverEntry[]): void => {
+        slot.isNearViewport = entries.at(-1)?.isIntersecting ?? true;
+        if (slot.isNearViewport) refresh(slot);
+        resolve();
+      };
+      new IntersectionObserver(onIntersection, { rootMargin: '300px' }).observe(panel.element);
+    });
+    this.#firstObservations.push(observed);
+    return panel.element;
   }
 
-  /** Adds a picture that also responds to the pointer. */
-  add(
-    diagram: Diagram,
-    label: string,
-    { find = () => undefined, tell = () => undefined }: { readonly find?: FindAt; readonly tell?: TellAt },
-  ): Surface {
-    const surface = this.addPlain(diagram, label);
+  /** Adds a panel with panning, zooming, tooltips and selection, and returns its element. */
+  add(panel: Panel): HTMLElement {
     const view = this.#view;
-    const frameOf = (): Frame => diagram.frame(surface);
-    addGestures(surface, view, frameOf, {
-      hover: (x, y) => {
-        const at = find(surface, x, y);
-        const words = at === undefined ? tell(surface, x, y) : operationLines(this.#data, at);
-        view.hovered = at;
-        view.cursor = timeAt(x, view, frameOf());
-        surface.canvas.classList.toggle('pointing', at !== undefined);
-        const { left, top } = surface.canvas.getBoundingClientRect();
-        if (words) this.#tooltip.show(words, left + x, top + y);
-        else this.#tooltip.hide();
+    addPointerControls(panel.element, view, {
+      hover: (x, y, time) => {
+        const position = panel.operationAt?.(x, y);
+        view.hovered = position;
+        view.cursor = time;
+        panel.element.classList.toggle('pointing', position !== undefined);
+        const { left, top } = panel.element.getBoundingClientRect();
+        this.#showTooltip(
+          position === undefined ? panel.tooltipAt?.(x, y) : operationLines(this.#data, position),
+          left + x,
+          top + y,
+        );
         view.changed();
       },
       leave: () => {
-        view.hovered = undefined;
-        view.cursor = undefined;
-        this.#tooltip.hide();
+        view.hovered = view.cursor = undefined;
+        this.#tooltip.hidden = true;
         view.changed();
       },
-      press: (x, y) => this.#press(find(surface, x, y)),
+      click: (x, y) => this.#select(panel.operationAt?.(x, y)),
     });
-    return surface;
+    return this.addPassive(panel);
   }
 
-  /** Draws all pictures, or only the visible ones; the others wait for `catchUp`. */
-  draw(which: 'all' | 'seen'): void {
-    for (const surface of this.#surfaces) {
-      if (which === 'all') surface.draw();
-      else surface.drawIfSeen();
-    }
+  /** Redraws the panels near the viewport, and marks the others as stale. */
+  redraw(): void {
+    this.#slots.forEach(invalidate);
   }
 
-  /** Resolves when the visible pictures are drawn for the first time. */
-  async settled(): Promise<void> {
-    await Promise.all(this.#surfaces.map(({ settled }) => settled));
+  /** Draws all stale panels. */
+  flush(): void {
+    this.#slots.forEach(refresh);
   }
 
-  catchUp(): void {
-    for (const surface of this.#surfaces) surface.catchUp();
-  }
-
-  /** Draws the pictures that are out of sight, one each time that the browser is idle. */
-  catchUpWhenIdle(): void {
-    const behind = [...this.#surfaces];
-    const next = (): void => {
-      behind.shift()?.catchUp();
-      if (behind.length > 0) whenIdle(next);
+  /** Resolves once the panels near the viewport are drawn. The others are then drawn one by one in idle time. */
+  async ready(): Promise<void> {
+    await Promise.all(this.#firstObservations);
+    // Safari has no `requestIdleCallback`.
+    const whenIdle =
+      'requestIdleCallback' in window ? requestIdleCallback : (task: () => void) => setTimeout(task, 50);
+    const drawFrom = (index: number): void => {
+      const slot = this.#slots[index];
+      if (!slot) return;
+      whenIdle(() => {
+        refresh(slot);
+        drawFrom(index + 1);
+      });
     };
-    setTimeout(() => whenIdle(next), FIRST_MS);
+    setTimeout(() => drawFrom(0), STARTUP_MS);
+  }
+
+  #showTooltip(lines: readonly string[] | undefined, x: number, y: number): void {
+    const tooltip = this.#tooltip;
+    tooltip.hidden = !lines;
+    if (!lines) return;
+    tooltip.replaceChildren(
+      ...lines.map((line, index) => element(index === 0 ? 'strong' : 'span', {}, line)),
+    );
+    const { offsetWidth: width, offsetHeight: height } = tooltip;
+    const left = x + 14 + width > innerWidth - 8 ? x - 14 - width : x + 14;
+    const top = y + 16 + height > innerHeight - 8 ? y - 12 - height : y + 16;
+    tooltip.style.transform = `translate(${Math.max(8, left)}px, ${Math.max(8, top)}px)`;
   }
 }
 
-/** Calls back when the browser is idle; Safari has no `requestIdleCallback`. */
-function whenIdle(act: () => void): void {
-  if ('requestIdleCallback' in window) requestIdleCallback(act);
-  else setTimeout(act, 50);
+function invalidate(slot: Slot): void {
+  slot.isStale = true;
+  if (slot.isNearViewport) refresh(slot);
 }
 
-/** Distance from the visible area within which pictures are drawn, so that they are ready when the page scrolls. */
-const NEAR = '300px';
-
-/** A canvas that follows the size of its element and is sharp on every screen. */
-export class Surface {
-  readonly canvas: HTMLCanvasElement;
-  /** Width and height in CSS pixels. */
-  width = 0;
-  height = 0;
-  readonly #draw: (context: CanvasRenderingContext2D, surface: Surface) => void;
-  /** Resolves when the picture is drawn, or at once if it is out of sight. */
-  readonly settled: Promise<void>;
-  #isSeen = false;
-  #isBehind = true;
-
-  /**
-   * @param height in CSS pixels
-   * @param label describes the picture for users who cannot see it
-   */
-  constructor(
-    parent: HTMLElement,
-    height: number,
-    label: string,
-    draw: (context: CanvasRenderingContext2D, surface: Surface) => void,
-  ) {
-    this.canvas = document.createElement('canvas');
-    this.canvas.setAttribute('role', 'img');
-    this.canvas.setAttribute('aria-label', label);
-    this.canvas.style.height = `${height}px`;
-    this.height = height;
-    this.#draw = draw;
-    parent.append(this.canvas);
-    // Reading the size at each drawing would force a layout of the page each time.
-    new ResizeObserver(() => {
-      this.width = this.canvas.clientWidth;
-      this.height = this.canvas.clientHeight;
-      this.drawIfSeen();
-    }).observe(this.canvas);
-    this.settled = new Promise((settle) => {
-      new IntersectionObserver(
-        (entries) => {
-          this.#isSeen = entries.at(-1)?.isIntersecting ?? true;
-          if (this.#isSeen) this.catchUp();
-          settle();
-        },
-        { rootMargin: NEAR },
-      ).observe(this.canvas);
-    });
-  }
-
-  /** Redraws the picture if it is visible; otherwise it waits for `catchUp`. */
-  drawIfSeen(): void {
-    if (this.#isSeen) this.draw();
-    else this.#isBehind = true;
-  }
-
-  /** Draws the picture if it changed while it was out of sight. */
-  catchUp(): void {
-    if (this.#isBehind) this.draw();
-  }
-
-  draw(): void {
-    const { canvas } = this;
-    const ratio = window.devicePixelRatio || 1;
-    const [wide, high] = [Math.round(this.width * ratio), Math.round(this.height * ratio)];
-    if (canvas.width !== wide || canvas.height !== high) {
-      canvas.width = wide;
-      canvas.height = high;
-    }
-    // An opaque canvas is faster, because it is not blended with the page.
-    const context = canvas.getContext('2d', { alpha: false });
-    if (!context || wide === 0 || high === 0) return;
-    this.#isBehind = false;
-    context.setTransform(ratio, 0, 0, ratio, 0, 0);
-    context.fillStyle = theme().surface;
-    context.fillRect(0, 0, this.width, this.height);
-    this.#draw(context, this);
-  }
+function refresh(slot: Slot): void {
+  if (!slot.isStale || slot.width === 0) return;
+  slot.isStale = false;
+  slot.panel.draw(slot.width);
 }

@@ -1,246 +1,210 @@
+// Charts how the results of campaigns with the same matrix changed over time, typically from one nightly run to the next.
+
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize } from '../../../src/base/format.js';
 import type { TrendEntry } from '../../../src/search/campaign/trend.js';
-import { html, type Markup } from '../base/markup.js';
-import { percent } from './tables.js';
+import { outOf, percent } from '../../model/phrases.js';
+import { toneOf } from '../../model/verdict.js';
+import { chart, formatPoints, horizontalLine, type Point, tooltip } from '../base/chart.js';
+import {
+  code,
+  collapsible,
+  definitions,
+  list,
+  omittedNote,
+  paragraph,
+  section,
+  table,
+} from '../base/components.js';
+import { type Content, Markup, tag } from '../base/markup.js';
 
-/** Maximum number of nights shown, the newest ones. */
-const MAX_NIGHTS = 60;
-/** Maximum number of kinds of failures with a picture of their own, the most frequent ones. */
+const MAX_CAMPAIGNS = 60;
+/** Maximum number of failure kinds that get a chart. The most frequent ones are chosen. */
 const MAX_KINDS = 12;
-const MAX_NAMED = 8;
-/** Minimum number of columns in a picture. With fewer nights there is room for those to come. */
-const FEWEST_PLACES = 12;
+const MAX_NAMED_FAILURES = 8;
+/** Minimum number of columns in a chart, which keeps the first few campaigns from filling it. */
+const MIN_COLUMNS = 12;
 const WIDTH = 240;
 const HEIGHT = 64;
 
-/** Renders how campaigns with the same matrix developed from night to night; nothing where this is the first. */
-export function trendSection(nights: readonly TrendEntry[]): Markup | false {
-  return (
-    nights.length > 1 &&
-    html`<section id="trend">
-      <h2>Trend</h2>
-      <p class="lead">
-        This campaign and ${pluralize(nights.length - 1, 'earlier one')} of the same cells and settings.
-      </p>
-      ${trendPanels(nights)}
-    </section>`
+type Trend = readonly TrendEntry[];
+
+/** Renders the trend section of a campaign's report, unless it is the first campaign. */
+export function trendSection(trend: Trend): Content {
+  if (trend.length < 2) return false;
+  const scope = `This campaign and ${pluralize(trend.length - 1, 'earlier one')} with the same cells and settings.`;
+  return section('trend', 'Trend', paragraph(scope, 'lead'), trendPanels(trend));
+}
+
+/** Renders a trend as small multiples with one column per campaign, unless there is only one campaign. */
+export function trendPanels(all: Trend): Content {
+  const trend = all.slice(-MAX_CAMPAIGNS);
+  const last = trend.at(-1);
+  if (trend.length < 2 || !last) return false;
+  const { appeared, vanished = [] } = last;
+  const panel = (title: string, current: string, drawing: Markup): Content => [
+    tag('h3', {}, title),
+    paragraph(current, 'current'),
+    drawing,
+  ];
+  const rateChart = barChart(
+    trend,
+    'rate',
+    ({ rate = 0 }) => rate,
+    (rate) => `${rate.toFixed(1)} per second`,
+  );
+  const panels = [
+    panel('Pass rate', formatPassRate(last), passRateChart(trend)),
+    panel('Seeds per second', last.rate?.toFixed(1) ?? '–', rateChart),
+    panel(
+      'New and resolved failures',
+      appeared ? `${appeared.length} new, ${vanished.length} resolved` : '–',
+      changesChart(trend),
+    ),
+    ...frequentKinds(trend).map((kind) => {
+      const fractionOf = (campaign: TrendEntry): number =>
+        seedsWith(kind, campaign) / Math.max(1, campaign.seeds);
+      const drawing = barChart(trend, 'kind', fractionOf, (fraction) => `${percent(fraction)} of seeds`);
+      return panel(showText(kind, 40), outOf(seedsWith(kind, last), last.seeds), drawing);
+    }),
+  ];
+  return tag('div', { class: 'trend' }, list('ul', 'panels', panels), changesList(last), trendTable(trend));
+}
+
+const seedsWith = (kind: string, { kinds }: TrendEntry): number =>
+  Object.hasOwn(kinds, kind) ? (kinds[kind] ?? 0) : 0;
+const formatPassRate = ({ valid, seeds }: TrendEntry): string => (seeds === 0 ? '–' : percent(valid / seeds));
+const dateOf = ({ startedAt }: TrendEntry): string => showText(startedAt.slice(0, 16).replace('T', ' '), 20);
+const columnWidth = (trend: Trend): number => WIDTH / Math.max(MIN_COLUMNS, trend.length);
+const baseline = (y: number): Markup => horizontalLine({ left: 0, right: WIDTH }, y, 'axis');
+
+function frequentKinds(trend: Trend): string[] {
+  const total = (kind: string): number => trend.reduce((sum, campaign) => sum + seedsWith(kind, campaign), 0);
+  const kinds = new Set(trend.flatMap((campaign) => Object.keys(campaign.kinds)));
+  return [...kinds].sort((a, b) => total(b) - total(a) || (a < b ? -1 : 1)).slice(0, MAX_KINDS);
+}
+
+function passRateChart(trend: Trend): Markup {
+  const measured = trend.filter(({ seeds }) => seeds > 0);
+  const worst = Math.min(1, ...measured.map(({ valid, seeds }) => valid / seeds));
+  // Differences near 100% matter, so the axis starts just below the worst rate.
+  const min = worst === 1 ? 0.9 : Math.max(0, worst - (1 - worst) * 0.15);
+  const pointOf = (campaign: TrendEntry): Point => ({
+    x: (trend.indexOf(campaign) + 0.5) * columnWidth(trend),
+    y: 6 + ((1 - campaign.valid / campaign.seeds) / (1 - min)) * (HEIGHT - 12),
+  });
+  const dots = measured.map((campaign) => {
+    const { x, y } = pointOf(campaign);
+    const attributes = {
+      class: toneOf(campaign.valid === campaign.seeds),
+      cx: x,
+      cy: y,
+      r: trend.length > 30 ? 2 : 3,
+    };
+    return tag('circle', attributes, tooltip(`${dateOf(campaign)}: ${formatPassRate(campaign)}`));
+  });
+  const rates = trend.map(formatPassRate);
+  const line = tag('polyline', { class: 'pass', points: formatPoints(...measured.map(pointOf)) });
+  return chart(
+    `Pass rate of ${trend.length} campaigns, from ${rates[0]} to ${rates.at(-1)}`,
+    WIDTH,
+    HEIGHT,
+    baseline(6),
+    line,
+    dots,
   );
 }
 
-/** Renders the trend as small pictures in which the same column is the same night; nothing for a single night. */
-export function trendPanels(all: readonly TrendEntry[]): Markup | false {
-  const nights = all.slice(-MAX_NIGHTS);
-  const last = nights.at(-1);
-  if (nights.length < 2 || !last) return false;
-  const kinds = kindsIn(nights);
-  const rates = nights.map(({ rate }) => rate ?? 0);
-  return html`<div class="trend">
-    <ul class="panels">
-      ${panel('Pass rate', percentOf(passRate(last)), passRateDiagram(nights))}
-      ${panel(
-        'Seeds per second',
-        last.rate === undefined ? '–' : last.rate.toFixed(1),
-        columns(nights, rates, 'rate', (rate) => `${rate.toFixed(1)} per second`),
-      )}
-      ${panel('New and gone failures', last.appeared ? `${last.appeared.length} new, ${last.vanished?.length ?? 0} gone` : '–', comings(nights))}
-      ${kinds.map((kind) =>
-        panel(
-          showText(kind, 40),
-          `${formatCount(ofKind(last, kind))} of ${formatCount(last.seeds)}`,
-          columns(
-            nights,
-            nights.map((night) => ofKind(night, kind) / Math.max(1, night.seeds)),
-            'kind',
-            (share) => `${percent(share)} of its seeds`,
-          ),
-        ),
-      )}
-    </ul>
-    ${changes(last)} ${table(nights)}
-  </div>`;
-}
-
-function kindsIn(nights: readonly TrendEntry[]): string[] {
-  const sums = new Map<string, number>();
-  for (const { kinds } of nights)
-    for (const [kind, seeds] of Object.entries(kinds)) sums.set(kind, (sums.get(kind) ?? 0) + seeds);
-  return [...sums]
-    .sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))
-    .slice(0, MAX_KINDS)
-    .map(([kind]) => kind);
-}
-
-const ofKind = ({ kinds }: TrendEntry, kind: string): number =>
-  Object.hasOwn(kinds, kind) ? (kinds[kind] as number) : 0;
-
-function passRate({ valid, seeds }: TrendEntry): number | undefined {
-  return seeds === 0 ? undefined : valid / seeds;
-}
-
-const percentOf = (share: number | undefined): string => (share === undefined ? '–' : percent(share));
-
-function panel(title: string, now: string, diagram: Markup): Markup {
-  return html`<li>
-    <h3>${title}</h3>
-    <p class="now">${now}</p>
-    ${diagram}
-  </li>`;
-}
-
-const day = ({ startedAt }: TrendEntry): string => showText(startedAt.slice(0, 16).replace('T', ' '), 20);
-const placeWidth = (nights: readonly TrendEntry[]): number => WIDTH / Math.max(FEWEST_PLACES, nights.length);
-
-function frame(label: string, content: Markup): Markup {
-  return html`<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${label}">${content}</svg>`;
-}
-
-/** Draws the pass rate of each night; nights without a failure have another colour. */
-function passRateDiagram(nights: readonly TrendEntry[]): Markup {
-  const shares = nights.map(passRate);
-  const known = shares.filter((share) => share !== undefined);
-  const least = Math.min(...known, 1);
-  // Differences near 100 % matter, so the scale begins just below the worst night.
-  const bottom = least === 1 ? 0.9 : Math.max(0, least - (1 - least) * 0.15);
-  const y = (share: number): number => 6 + (1 - (share - bottom) / (1 - bottom)) * (HEIGHT - 12);
-  const regions = shares.flatMap((share, index) =>
-    share === undefined ? [] : [{ at: index, x: (index + 0.5) * placeWidth(nights), y: y(share), share }],
-  );
-  return frame(
-    `Pass rate of ${nights.length} nights, from ${percentOf(shares[0])} to ${percentOf(shares.at(-1))}`,
-    html`<line class="axis" x1="0" x2="${WIDTH}" y1="6" y2="6" />
-      <polyline
-        class="pass"
-        points="${regions.map((place) => `${place.x.toFixed(1)},${place.y.toFixed(1)}`).join(' ')}"
-      />
-      ${regions.map(
-        ({ at, x, y: height, share }) =>
-          html`<circle
-            class="${share === 1 ? 'kept' : 'broken'}"
-            cx="${x.toFixed(1)}"
-            cy="${height.toFixed(1)}"
-            r="${nights.length > 30 ? 2 : 3}"
-          >
-            <title>${day(nights[at] as TrendEntry)}: ${percent(share)}</title>
-          </circle>`,
-      )}`,
-  );
-}
-
-function columns(
-  nights: readonly TrendEntry[],
-  figures: readonly number[],
-  name: string,
-  words: (figure: number) => string,
+/** Draws the bar of one campaign between two y coordinates. */
+function bar(
+  trend: Trend,
+  campaign: TrendEntry,
+  className: string,
+  [y, height]: readonly [number, number],
+  title: string,
 ): Markup {
-  const most = Math.max(...figures, 1e-9);
-  const width = placeWidth(nights);
-  return frame(
-    `${nights.length} nights, the last ${words(figures.at(-1) ?? 0)}, at most ${words(most < 1e-8 ? 0 : most)}`,
-    html`<line class="axis" x1="0" x2="${WIDTH}" y1="${HEIGHT - 0.5}" y2="${HEIGHT - 0.5}" /> ${figures.map(
-        (figure, index) => {
-          const height = (figure / most) * (HEIGHT - 6);
-          return html`<rect
-            class="${name}"
-            x="${(index * width + Math.min(2, width * 0.15)).toFixed(1)}"
-            y="${(HEIGHT - height).toFixed(1)}"
-            width="${Math.max(1, width - Math.min(4, width * 0.3)).toFixed(1)}"
-            height="${height.toFixed(1)}"
-          >
-            <title>${day(nights[index] as TrendEntry)}: ${words(figure)}</title>
-          </rect>`;
-        },
-      )}`,
-  );
+  const column = columnWidth(trend);
+  const gap = Math.min(2, column * 0.15);
+  const box = { x: trend.indexOf(campaign) * column + gap, y, width: Math.max(1, column - 2 * gap), height };
+  return tag('rect', { class: className, ...box }, tooltip(`${dateOf(campaign)}: ${title}`));
 }
 
-/** Draws the number of new failures upwards, and of those that are gone downwards. */
-function comings(nights: readonly TrendEntry[]): Markup {
-  const counts = nights.map(
-    ({ appeared = [], vanished = [] }) => [appeared.length, vanished.length] as const,
-  );
-  const most = Math.max(1, ...counts.flat());
-  const width = placeWidth(nights);
+function barChart(
+  trend: Trend,
+  className: string,
+  valueOf: (campaign: TrendEntry) => number,
+  format: (value: number) => string,
+): Markup {
+  const values = trend.map(valueOf);
+  const max = Math.max(...values);
+  const bars = trend.map((campaign) => {
+    const height = (valueOf(campaign) / (max || 1)) * (HEIGHT - 6);
+    return bar(trend, campaign, className, [HEIGHT - height, height], format(valueOf(campaign)));
+  });
+  const label = `${trend.length} campaigns, latest ${format(values.at(-1) ?? 0)}, highest ${format(max)}`;
+  return chart(label, WIDTH, HEIGHT, baseline(HEIGHT - 0.5), bars);
+}
+
+/** Draws the number of new failures upward and the number of resolved ones downward. */
+function changesChart(trend: Trend): Markup {
   const middle = HEIGHT / 2;
-  const bar = (index: number, count: number, name: string, up: boolean): Markup | false => {
-    const height = (count / most) * (middle - 3);
-    return (
-      count > 0 &&
-      html`<rect
-        class="${name}"
-        x="${(index * width + Math.min(2, width * 0.15)).toFixed(1)}"
-        y="${(up ? middle - height : middle).toFixed(1)}"
-        width="${Math.max(1, width - Math.min(4, width * 0.3)).toFixed(1)}"
-        height="${height.toFixed(1)}"
-      >
-        <title>${day(nights[index] as TrendEntry)}: ${formatCount(count)} ${name}</title>
-      </rect>`
-    );
-  };
-  return frame(
-    `New and gone failures of ${nights.length} nights`,
-    html`${counts.map(([fresh, gone], index) => [bar(index, fresh, 'new', true), bar(index, gone, 'gone', false)])}
-      <line class="axis" x1="0" x2="${WIDTH}" y1="${middle}" y2="${middle}" />`,
+  const max = Math.max(
+    1,
+    ...trend.flatMap(({ appeared = [], vanished = [] }) => [appeared.length, vanished.length]),
+  );
+  const unit = (middle - 3) / max;
+  const bars = trend.map((campaign) => {
+    const [added, resolved] = [campaign.appeared?.length ?? 0, campaign.vanished?.length ?? 0];
+    return [
+      added > 0 && bar(trend, campaign, 'new', [middle - added * unit, added * unit], `${added} new`),
+      resolved > 0 && bar(trend, campaign, 'resolved', [middle, resolved * unit], `${resolved} resolved`),
+    ];
+  });
+  return chart(
+    `New and resolved failures in ${trend.length} campaigns`,
+    WIDTH,
+    HEIGHT,
+    bars,
+    baseline(middle),
   );
 }
 
-/** Lists the failures that are new in the last night, and those that are gone. */
-function changes({ appeared = [], vanished = [] }: TrendEntry): Markup | false {
-  const list = (title: string, tone: string, names: readonly string[]): Markup | false =>
-    names.length > 0 &&
-    html`<div class="${tone}">
-      <dt>${title}</dt>
-      <dd>
-        ${names.slice(0, MAX_NAMED).map((name) => html`<span>${showText(name, 160)}</span> `)}
-        ${names.length > MAX_NAMED && html`<span>and ${formatCount(names.length - MAX_NAMED)} more</span>`}
-      </dd>
-    </div>`;
-  return (
-    appeared.length + vanished.length > 0 &&
-    html`<dl class="rests changes">
-      ${list('New in the last night', 'broken', appeared)}
-      ${list('Gone since the night before', 'kept', vanished)}
-    </dl>`
-  );
+function changesList({ appeared = [], vanished = [] }: TrendEntry): Content {
+  const rows = Object.entries({ 'New in the latest campaign': appeared, 'No longer occurring': vanished })
+    .filter(([, names]) => names.length > 0)
+    .map(([title, names]) => {
+      const shown = names
+        .slice(0, MAX_NAMED_FAILURES)
+        .map((name) => paragraph(showText(name, 160), names === appeared ? 'wrong' : undefined));
+      return [title, [shown, omittedNote(names.length - MAX_NAMED_FAILURES)]] as const;
+    });
+  return definitions('phrases', rows);
 }
 
-function table(nights: readonly TrendEntry[]): Markup {
-  return html`<details>
-    <summary>${pluralize(nights.length, 'night')} as a table</summary>
-    <div class="scroll" tabindex="0" role="group" aria-label="Nights">
-      <table>
-        <thead>
-          <tr>
-            <th>Begun</th>
-            <th>Commit</th>
-            <th>Seeds</th>
-            <th>Pass rate</th>
-            <th>Failed</th>
-            <th>Unknown</th>
-            <th>New</th>
-            <th>Gone</th>
-            <th>Seeds per second</th>
-          </tr>
-        </thead>
-        <tbody>
-          ${[...nights].reverse().map(
-            (night) =>
-              html`<tr>
-                <td>${day(night)}</td>
-                <td>
-                  ${night.commit === undefined ? '' : html`<code>${showText(night.commit.slice(0, 12), 20)}</code>`}
-                </td>
-                <td>${formatCount(night.seeds)}${!night.complete && ', cut off'}</td>
-                <td>${percentOf(passRate(night))}</td>
-                <td>${formatCount(night.invalid)}</td>
-                <td>${formatCount(night.unknown)}</td>
-                <td>${night.appeared?.length ?? ''}</td>
-                <td>${night.vanished?.length ?? ''}</td>
-                <td>${night.rate === undefined ? '' : night.rate.toFixed(1)}</td>
-              </tr>`,
-          )}
-        </tbody>
-      </table>
-    </div>
-  </details>`;
+function trendTable(trend: Trend): Markup {
+  const header = [
+    'Started',
+    'Commit',
+    'Seeds',
+    'Pass rate',
+    'Failed',
+    'Unknown',
+    'New',
+    'Resolved',
+    'Seeds per second',
+  ];
+  const rows = trend
+    .toReversed()
+    .map((campaign) => [
+      dateOf(campaign),
+      campaign.commit && code(showText(campaign.commit.slice(0, 12), 20)),
+      [formatCount(campaign.seeds), !campaign.complete && ', interrupted'],
+      formatPassRate(campaign),
+      formatCount(campaign.invalid),
+      formatCount(campaign.unknown),
+      campaign.appeared?.length,
+      campaign.vanished?.length,
+      campaign.rate?.toFixed(1),
+    ]);
+  return collapsible(`Table of ${pluralize(trend.length, 'campaign')}`, table('Campaigns', header, rows));
 }

@@ -1,150 +1,110 @@
-import type { Anomaly, Relation } from '../../../src/api/anomaly.js';
+// Draws the shortest dependency cycle of an anomaly as a graph, with each edge labeled by its kind (ww, wr, rw, …).
+
+import type { Anomaly, Reason } from '../../../src/api/anomaly.js';
 import { Explainer } from '../../../src/api/explainer.js';
 import { truncate } from '../../../src/base/escape.js';
 import { actorOf, formatOperationLines } from '../../../src/history/describe.js';
 import type { History } from '../../../src/history/operation.js';
-import { html, type Markup } from '../base/markup.js';
-import { reasonClass } from './arrows.js';
-import { CHARACTER } from './frame.js';
+import { dependencyMeanings, shortestCycle, transactionName } from '../../model/anomalies.js';
+import { present } from '../../model/phrases.js';
+import { fixedSvg, formatPoints, type Point, svgText } from '../base/chart.js';
+import { list, scrollable } from '../base/components.js';
+import { html, Markup, tag } from '../base/markup.js';
+import { arrowHead, reasonClass } from './arrows.js';
+import { labelWidth } from './frame.js';
 
 const MAX_NODES = 8;
-/** Maximum number of characters of a line in a box. */
+/** Maximum number of characters per line of a node. */
 const MAX_LINE = 44;
-/** Minimum width of a box, and height of a line, in pixels. */
-const LEAST_WIDTH = 190;
+const MIN_NODE_WIDTH = 190;
 const LINE_HEIGHT = 18;
-
-/**
- * Draws the cycle among an anomaly's relations, with the reason on each edge: every operation would have to come before
- * the next, and the last before the first. Returns false where the relations contain no cycle.
- */
-export function cycleDiagram(anomaly: Anomaly, history: History): Markup | false {
-  const circle = shortestCircle(anomaly.relations);
-  if (!circle || circle.length > MAX_NODES) return false;
-  const explainer = new Explainer(anomaly, history);
-  const labels = circle.map(({ from }) => labelOf(from, explainer));
-  const box = boxAround(labels);
-  const isPair = circle.length === 2;
-  const radius = 70 + circle.length * 32;
-  // The circle grows with its boxes, so that there is room for the reasons between them.
-  const [across, down] = isPair
-    ? [box.width / 2 + 80, 0]
-    : [Math.round((radius * box.width) / LEAST_WIDTH), radius + box.height - 2 * LINE_HEIGHT];
-  const [width, height] = [2 * across + box.width + 60, Math.max(120, 2 * down + box.height + 40)];
-  const places = circle.map((_, index) => {
-    const angle = (index / circle.length) * 2 * Math.PI - (isPair ? Math.PI : Math.PI / 2);
-    return { ...box, x: width / 2 + across * Math.cos(angle), y: height / 2 + down * Math.sin(angle) };
-  });
-  const nodes = circle.map(({ from }, index) => {
-    const { x, y } = places[index] as Place;
-    const [who, ...lines] = labels[index] ?? [];
-    const top = Math.round(y - box.height / 2);
-    return html`<a href="#timeline" data-operation="${from}"
-      ><rect
-        x="${Math.round(x - box.width / 2)}"
-        y="${top}"
-        width="${box.width}"
-        height="${box.height}"
-        rx="8"
-      /><text class="who" x="${Math.round(x)}" y="${top + LINE_HEIGHT}">${who}</text
-      >${lines.map((line, row) => html`<text x="${Math.round(x)}" y="${top + (row + 2) * LINE_HEIGHT}">${line}</text>`)}</a
-    >`;
-  });
-  const edges = circle.map(({ reason }, index) =>
-    edge(places[index] as Place, places[(index + 1) % circle.length] as Place, reason, isPair),
-  );
-  return html`<figure class="cycle">
-    <div class="scroll" tabindex="0" role="group" aria-label="The circle that the argument makes">
-      <svg viewBox="0 0 ${width} ${height}" width="${width}" height="${height}">${edges} ${nodes}</svg>
-    </div>
-    <figcaption>
-      Each of these would have to come before the next, all the way round: that cannot be.
-    </figcaption>
-  </figure>`;
-}
-
-/** Returns the lines of an operation's box: who invoked it, then what it did. */
-function labelOf(index: number, explainer: Explainer): string[] {
-  const operation = explainer.operation(index);
-  if (!operation) return [`operation ${index}`];
-  const lines = [
-    actorOf(operation),
-    ...formatOperationLines(operation, { length: 16, keys: explainer.keys }),
-  ];
-  return lines.map((line) => (line.length > MAX_LINE ? `${truncate(line, MAX_LINE - 1)}…` : line));
-}
-
-/** Returns the size of a box into which each of the labels fits. */
-function boxAround(labels: readonly (readonly string[])[]): Size {
-  const longest = Math.max(...labels.flat().map(({ length }) => length));
-  return {
-    width: Math.max(LEAST_WIDTH, Math.ceil(longest * CHARACTER) + 20),
-    height: Math.max(...labels.map(({ length }) => length)) * LINE_HEIGHT + 10,
-  };
-}
 
 interface Size {
   readonly width: number;
   readonly height: number;
 }
 
-/** A box and its centre. */
-interface Place extends Size {
-  readonly x: number;
-  readonly y: number;
+/** Draws the cycle among an anomaly's dependencies. Returns false if there is none, or if it is too long. */
+export function cycleDiagram(anomaly: Anomaly, history: History): Markup | false {
+  const cycle = shortestCycle(anomaly.relations);
+  if (!cycle || cycle.length > MAX_NODES) return false;
+  const explainer = new Explainer(anomaly, history);
+  const labels = cycle.map(({ from }) => nodeLabel(from, explainer));
+  const size = {
+    width: Math.max(MIN_NODE_WIDTH, Math.ceil(Math.max(...labels.flat().map(labelWidth))) + 20),
+    height: Math.max(...labels.map(({ length }) => length)) * LINE_HEIGHT + 10,
+  };
+  const isPair = cycle.length === 2;
+  // The ellipse grows with the nodes, which leaves room for the edge labels.
+  const radius = 70 + cycle.length * 32;
+  const radiusX = isPair ? size.width / 2 + 80 : Math.round((radius * size.width) / MIN_NODE_WIDTH);
+  const radiusY = isPair ? 0 : radius + size.height - 2 * LINE_HEIGHT;
+  const [width, height] = [2 * radiusX + size.width + 60, Math.max(120, 2 * radiusY + size.height + 40)];
+  const centerOf = (index: number): Point => {
+    const angle = (index / cycle.length) * 2 * Math.PI - (isPair ? Math.PI : Math.PI / 2);
+    return { x: width / 2 + radiusX * Math.cos(angle), y: height / 2 + radiusY * Math.sin(angle) };
+  };
+  const nodes = cycle.map(({ from }, index) => {
+    const { x, y } = centerOf(index);
+    const top = y - size.height / 2;
+    const lines = labels[index]?.map((line, row) =>
+      svgText(line, { x, y: top + (row + 1) * LINE_HEIGHT }, row === 0 ? 'actor' : undefined),
+    );
+    return tag(
+      'a',
+      { href: '#timeline', 'data-operation': from },
+      tag('rect', { x: x - size.width / 2, y: top, ...size, rx: 8 }),
+      lines,
+    );
+  });
+  const edges = cycle.map(({ reason }, index) =>
+    edge(centerOf(index), centerOf(index + 1), size, reason, isPair ? 44 : 0),
+  );
+  const legend = [...new Set(cycle.map(({ reason }) => reason))].map((reason) => [
+    tag('strong', { class: reasonClass(reason) }, `A –${reason}→ B`),
+    dependencyMeanings[reason],
+  ]);
+  return html`<figure class="cycle">
+    ${scrollable('Dependency cycle', fixedSvg(width, height, {}, edges, nodes))}
+    <figcaption>
+      These dependencies form a cycle, so no order of the operations satisfies all of them.
+      ${list('ul', 'symbols', legend)}
+    </figcaption>
+  </figure>`;
 }
 
-function edge(from: Place, to: Place, reason: Relation['reason'], bent: boolean): Markup {
+/** Returns the lines of a node: the transaction's name and client, followed by its steps. */
+function nodeLabel(index: number, explainer: Explainer): string[] {
+  const operation = explainer.operation(index);
+  if (!operation) return [`operation ${index}`];
+  const title = present([transactionName(explainer.anomaly, operation), actorOf(operation)]).join(' · ');
+  const lines = [title, ...formatOperationLines(operation, { length: 16, keys: explainer.keys })];
+  return lines.map((line) => (line.length > MAX_LINE ? `${truncate(line, MAX_LINE - 1)}…` : line));
+}
+
+/** Draws an edge between the borders of two nodes, as a quadratic curve whose control point is `bend` pixels aside. */
+function edge(from: Point, to: Point, { width, height }: Size, reason: Reason, bend: number): Markup {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const length = Math.hypot(dx, dy) || 1;
-  const leave = border(from, dx, dy);
-  const arrive = border(to, -dx, -dy);
-  const bend = bent ? 44 : 0;
-  const middle = {
-    x: (leave.x + arrive.x) / 2 - (dy / length) * -bend,
-    y: (leave.y + arrive.y) / 2 + (dx / length) * -bend,
-  };
-  const angle = Math.atan2(arrive.y - middle.y, arrive.x - middle.x);
-  const corner = (turn: number): string =>
-    `${Math.round(arrive.x - 9 * Math.cos(angle + turn))},${Math.round(arrive.y - 9 * Math.sin(angle + turn))}`;
-  const at = bent ? { x: middle.x, y: (middle.y + (leave.y + arrive.y) / 2) / 2 } : middle;
-  return html`<g class="${reasonClass(reason)}"
-    ><path
-      d="M${Math.round(leave.x)},${Math.round(leave.y)} Q${Math.round(middle.x)},${Math.round(middle.y)} ${Math.round(arrive.x)},${Math.round(arrive.y)}"
-    /><polygon points="${Math.round(arrive.x)},${Math.round(arrive.y)} ${corner(0.4)} ${corner(-0.4)}" /><text
-      x="${Math.round(at.x)}"
-      y="${Math.round(at.y + 4)}"
-      >${reason}</text
-    ></g
-  >`;
-}
-
-/** Returns the point where a line from the centre of a box leaves it. */
-function border({ x, y, width, height }: Place, dx: number, dy: number): Pick<Place, 'x' | 'y'> {
-  const share = Math.min(
+  const inset = Math.min(
     (width / 2 + 4) / Math.max(Math.abs(dx), 1e-9),
     (height / 2 + 4) / Math.max(Math.abs(dy), 1e-9),
   );
-  return { x: x + dx * share, y: y + dy * share };
-}
-
-/**
- * Returns the relations of the shortest cycle, each beginning where the one before it ends; undefined where there is
- * none.
- */
-export function shortestCircle(relations: readonly Relation[]): readonly Relation[] | undefined {
-  let best: readonly Relation[] | undefined;
-  for (const first of relations) {
-    const found = new Map<number, readonly Relation[]>([[first.to, [first]]]);
-    for (const [at, path] of found) {
-      if (at === first.from) {
-        if (!best || path.length < best.length) best = path;
-        break;
-      }
-      for (const next of relations) {
-        if (next.from === at && !found.has(next.to)) found.set(next.to, [...path, next]);
-      }
-    }
-  }
-  return best;
+  const pointAt = (along: number, aside: number): Point => ({
+    x: from.x + dx * along + (dy / length) * aside,
+    y: from.y + dy * along - (dx / length) * aside,
+  });
+  const [start, control, end, label] = [
+    pointAt(inset, 0),
+    pointAt(0.5, bend),
+    pointAt(1 - inset, 0),
+    pointAt(0.5, bend / 2),
+  ];
+  return tag(
+    'g',
+    { class: reasonClass(reason) },
+    tag('path', { d: `M${formatPoints(start)} Q${formatPoints(control, end)}` }),
+    arrowHead(control, end, 9),
+    svgText(reason, { x: label.x, y: label.y + 4 }),
+  );
 }

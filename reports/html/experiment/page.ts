@@ -1,102 +1,114 @@
+// The HTML summary of a batch of experiments. diagram.ts draws a single experiment for the documentation.
+
 import { showText } from '../../../src/base/escape.js';
 import { formatCount, pluralize } from '../../../src/base/format.js';
 import type { ExperimentOutcome, ExperimentTable } from '../../../src/search/store/experiment-outcomes.js';
-import { figuresList, icon, momentMarkup } from '../base/components.js';
-import { aboutManyRuns, encodePath } from '../base/document.js';
-import { html, type Markup } from '../base/markup.js';
+import { present } from '../../model/phrases.js';
+import { toneOf } from '../../model/verdict.js';
+import {
+  code,
+  encodePath,
+  link,
+  resultList,
+  type ResultRow,
+  stats,
+  timestamp,
+  verdictHeader,
+} from '../base/components.js';
+import { summaryPage } from '../base/document.js';
+import { type Content, html, tag } from '../base/markup.js';
 
 /**
- * Renders the outcomes of experiments as one HTML file that loads nothing else. Its links lead to the reports of the directed
- * schedules.
- * @param toStore the path from the page's folder to the store's
- * @throws Error when the pages' own code has not been built
+ * Renders the outcomes of experiments as a self-contained page that links to the reports of their scripted schedules.
+ * @param toStore relative path from the page's directory to the store
+ * @throws Error if the page's script has not been built
  */
-export function renderExperimentTable(table: ExperimentTable, toStore: string): string {
-  return aboutManyRuns(experimentTableAnswer(table), html`${experimentTable(table, `${toStore}/`)}`);
+export function renderExperimentTable(batch: ExperimentTable, toStore: string): string {
+  return summaryPage(experimentsSummary(batch), experimentsMarkup(batch, `${toStore}/`));
 }
 
-/** Says in a sentence whether all experiments gave the expected result. */
-export function experimentTableAnswer({ outcomes, asked }: ExperimentTable): string {
-  const wrong = outcomes.filter(({ asSaid }) => !asSaid).length;
+/** States whether all experiments had the expected result. */
+export function experimentsSummary({ outcomes, asked: planned }: ExperimentTable): string {
+  const unexpected = outcomes.filter(({ asSaid }) => !asSaid).length;
   const experiments = pluralize(outcomes.length, 'experiment');
-  if (wrong > 0) return `${formatCount(wrong)} of ${experiments} did not give the expected result.`;
-  if (outcomes.length < asked)
-    return `${formatCount(outcomes.length)} of ${pluralize(asked, 'experiment')} so far, all with the expected result.`;
-  return `All ${experiments} gave the expected result.`;
+  if (unexpected > 0) return `${formatCount(unexpected)} of ${experiments} did not give the expected result.`;
+  if (outcomes.length >= planned) return `All ${experiments} gave the expected result.`;
+  return `${formatCount(outcomes.length)} of ${pluralize(planned, 'experiment')} so far, all with the expected result.`;
 }
+
+/** Returns the tone and status of an outcome. */
+export const expectationStatus = (isExpected: boolean): Pick<ResultRow, 'tone' | 'status'> =>
+  isExpected ? { tone: 'passed', status: 'as expected' } : { tone: 'failed', status: 'unexpected' };
 
 /**
- * Lists experiments with what each design must show, what it must never break, and the results.
- * @param base prefix of links to paths of the store
+ * Lists experiments with their expected and actual results, unexpected ones first.
+ * @param base prefix for links to paths in the store
  */
-export function experimentTable(table: ExperimentTable, base: string): Markup {
-  const { outcomes, startedAt, seed, cluster, commit, asked } = table;
-  const isFine = outcomes.every(({ asSaid }) => asSaid);
-  const tone = !isFine ? 'broken' : outcomes.length < asked ? 'unknown' : 'kept';
+export function experimentsMarkup(batch: ExperimentTable, base: string): Content {
+  const { outcomes, startedAt, seed, cluster, commit, asked: planned } = batch;
+  const expected = outcomes.filter(({ asSaid }) => asSaid).length;
+  const isIncomplete = outcomes.length < planned;
   const plans = outcomes.reduce((sum, { random }) => sum + (random?.seeds ?? 0), 0);
-  const figures: readonly (readonly [string, string | Markup, string | Markup])[] = [
-    ['Experiments', formatCount(outcomes.length), outcomes.length < asked ? `of ${formatCount(asked)}` : ''],
-    ['As expected', formatCount(outcomes.filter(({ asSaid }) => asSaid).length), ''],
+  const numbers = stats([
+    ['Experiments', formatCount(outcomes.length), isIncomplete && `of ${formatCount(planned)}`],
+    ['As expected', formatCount(expected)],
     ['Random plans', formatCount(plans), `seeds ${showText(seed, 30)}-…`],
-    ['Cluster', showText(cluster, 20), momentMarkup(startedAt)],
-    ...(commit === undefined
-      ? []
-      : [
-          [
-            'Commit',
-            html`<code>${showText(commit.slice(0, 8), 12)}</code>`,
-            commit.endsWith('-dirty') ? 'with changes' : '',
-          ] as const,
-        ]),
+    ['Cluster', showText(cluster, 20), timestamp(startedAt)],
+    commit !== undefined && [
+      'Commit',
+      code(showText(commit.slice(0, 8), 12)),
+      commit.endsWith('-dirty') && 'with uncommitted changes',
+    ],
+  ]);
+  const tone = expected < outcomes.length ? 'failed' : toneOf(!isIncomplete || 'unknown');
+  const rows = outcomes
+    .toSorted((a, b) => Number(a.asSaid) - Number(b.asSaid))
+    .map((outcome) => outcomeRow(outcome, base));
+  return [
+    verdictHeader(tone, 'Experiments', experimentsSummary(batch), numbers),
+    tag('section', { id: 'rows', 'aria-label': 'Experiments' }, resultList(rows)),
   ];
-  return html`<header class="verdict ${tone}">
-      <p class="subject">Experiments</p>
-      <h1>${icon(tone)}<span>${experimentTableAnswer(table)}</span></h1>
-      ${figuresList(figures)}
-    </header>
-    <section id="rows" aria-label="Experiments">
-      <ul class="judgements truth">
-        ${[...outcomes].sort((a, b) => Number(a.asSaid) - Number(b.asSaid)).map((outcome) => row(outcome, base))}
-      </ul>
-    </section>`;
 }
 
-function row(outcome: ExperimentOutcome, base: string): Markup {
+function outcomeRow(outcome: ExperimentOutcome, base: string): ResultRow {
   const { id, design, explanation, asSaid, witness } = outcome;
-  const tone = asSaid ? 'kept' : 'broken';
-  return html`<li class="${tone}">
-    ${icon(tone)}
-    <div class="name">
-      <strong><span class="row-id">${showText(id, 20)}</span> ${showText(design, 200)}</strong
-      ><span>${showText(explanation, 600)}</span>
-      ${witness?.explanation.map((sentence) => html`<span>${showText(sentence, 800)}</span>`)}
-      ${witness && html`<span><a class="onto" href="${base}${encodePath(witness.report)}">Report of the directed schedule</a></span>`}
-    </div>
-    <div class="status"><span class="chip">${asSaid ? 'as expected' : 'not as expected'}</span></div>
-    <div class="evidence">${mustBeSeen(outcome)} ${mustNeverBe(outcome)}</div>
-  </li>`;
+  return {
+    ...expectationStatus(asSaid),
+    title: html`<span class="row-id">${showText(id, 20)}</span> ${showText(design, 200)}`,
+    description: [
+      showText(explanation, 600),
+      ...(witness?.explanation.map((sentence) => showText(sentence, 800)) ?? []),
+      witness && link(base + encodePath(witness.report), 'Report of the scripted schedule', 'link'),
+    ],
+    evidence: [...expectationLines(outcome), ...invariantLines(outcome)],
+  };
 }
 
-function mustBeSeen({ shows, witness, random }: ExperimentOutcome): Markup {
-  if (shows === undefined) return html`<span>Sound: there is no anomaly to show.</span>`;
-  const directed = witness && `${witness.shown ? 'shown' : 'not shown'} by the directed schedule`;
-  const drawn =
-    random &&
-    (random.first === undefined
-      ? `by none of ${pluralize(random.seeds, 'random plan')}`
-      : `by ${formatCount(random.shown)} of ${pluralize(random.seeds, 'random plan')}, first by number ${formatCount(random.first)}`);
-  return html`<span class="claim">Must show: ${showText(shows, 200)}</span
-    ><span>${[directed, drawn].filter((part) => part !== undefined).join('; ')}</span>`;
+function expectationLines({ shows, witness, random }: ExperimentOutcome): Content[] {
+  if (shows === undefined) return ['No anomaly is expected.'];
+  const results = present([
+    witness && `${witness.shown ? 'reproduced' : 'not reproduced'} by the scripted schedule`,
+    random && `reproduced by ${formatCount(random.shown)} of ${pluralize(random.seeds, 'random plan')}`,
+    random?.first !== undefined && `first by number ${formatCount(random.first)}`,
+  ]);
+  return [`Expected: ${showText(shows, 200)}`, results.join('; ')];
 }
 
-function mustNeverBe({ never, witness, random }: ExperimentOutcome): Markup | false {
-  if (never.length === 0) return false;
-  const broken = [...new Set([...(witness?.broken ?? []), ...(random?.broken?.what ?? [])])];
-  const plans = random ? ` by any of ${pluralize(random.seeds, 'random plan')}` : '';
-  const unproven = [...new Set([...(witness?.unproven ?? []), ...(random?.unproven ?? [])])];
-  return html`<span class="claim"
-      >Must never break: ${never.map((name) => showText(name, 80)).join(', ')}</span
-    ><span
-      >${broken.length === 0 ? `not broken${plans}` : html`<b class="wrong">broken: ${broken.map((name) => showText(name, 80)).join(', ')}</b>${random?.broken && ` (seed ${showText(random.broken.seed, 60)})`}`}</span
-    >${unproven.length > 0 && html`<span><b class="wrong">without evidence, because nothing could break it: ${unproven.map((name) => showText(name, 80)).join(', ')}</b></span>`}`;
+function invariantLines({ never, witness, random }: ExperimentOutcome): Content[] {
+  if (never.length === 0) return [];
+  const names = (...lists: (readonly string[] | undefined)[]): string =>
+    [...new Set(present(lists).flat())].map((name) => showText(name, 80)).join(', ');
+  const violated = names(witness?.broken, random?.broken?.what);
+  const untested = names(witness?.unproven, random?.unproven);
+  return [
+    tag('span', { class: 'requirement' }, `Must hold: ${names(never)}`),
+    violated
+      ? [
+          tag('b', { class: 'wrong' }, `violated: ${violated}`),
+          random?.broken && ` (seed ${showText(random.broken.seed, 60)})`,
+        ]
+      : ['not violated', random && ` by any of ${pluralize(random.seeds, 'random plan')}`],
+    untested &&
+      tag('b', { class: 'wrong' }, `no evidence, because no operation could have violated it: ${untested}`),
+  ];
 }

@@ -1,228 +1,216 @@
+// The section of a run's report that lists each guarantee with its result, and draws the hierarchy of guarantees.
+
 import type { Guarantee } from '../../../src/api/checker.js';
-import type { GuaranteeResult } from '../../../src/api/verdict.js';
+import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
 import { showText } from '../../../src/base/escape.js';
-import { formatCount } from '../../../src/base/format.js';
 import { directlyImplied, resultsToReport } from '../../../src/check/pipeline/hierarchy.js';
 import { checkers } from '../../../src/check/pipeline/registry.js';
-import type { RunRecord } from '../../../src/run/record.js';
-import { factsWords } from '../../model/activity.js';
-import { chancesWords, meaningOf, suspendedSentence, titleOf } from '../../model/guarantees.js';
-import { icon, toneOf } from '../base/components.js';
-import { html, type Markup } from '../base/markup.js';
+import { describeFacts } from '../../model/activity.js';
+import {
+  definitionOf,
+  describeEvidence,
+  describeInference,
+  describeSuspended,
+  statusOf,
+  titleOf,
+} from '../../model/guarantees.js';
+import { present } from '../../model/phrases.js';
+import { toneOfResult } from '../../model/verdict.js';
+import { fixedSvg, type Point, tooltip } from '../base/chart.js';
+import {
+  collapsible,
+  definitions,
+  list,
+  paragraph,
+  resultList,
+  type ResultRow,
+  scrollable,
+  section,
+} from '../base/components.js';
+import { type Content, html, Markup, tag } from '../base/markup.js';
 
-/** Maximum number of kept promises that are listed in full; more of them fold. */
-const MAX_OPEN = 3;
+/** Maximum number of satisfied claims that are listed without collapsing them. */
+const MAX_EXPANDED = 3;
 
-/** Renders the guarantees that were promised, and others that were checked, each with its result and evidence. */
-export function claimsSection({ verdict }: RunRecord): Markup {
-  const told = resultsToReport(verdict);
-  const claimed = told.filter(({ claim }) => claim);
-  const kept = claimed.filter(({ holds }) => holds === true);
-  const folded = kept.length > MAX_OPEN ? kept : [];
-  const lattice = latticeDiagram(verdict.results, verdict.asked);
-  const shown = claimed.filter((one) => !folded.includes(one));
-  const others = told.filter(({ claim }) => !claim);
-  return html`<section id="promises">
-    <h2>${verdict.asked ? 'Guarantees' : 'Promises'}</h2>
-    ${
-      claimed.length === 0 &&
-      !verdict.suspended?.length &&
-      html`<p class="empty">
-        ${verdict.asked ? 'Nothing could be judged.' : 'Nothing was promised under these options.'}
-      </p>`
-    }
-    ${shown.length > 0 && resultList(shown, verdict.asked)}
-    ${
-      folded.length > 0 &&
-      html`<details class="folded">
-        <summary>
-          <strong>${verdict.asked ? 'Guarantees that hold' : 'Promises that were kept'}</strong>
-          ${folded.length}
-        </summary>
-        ${resultList(folded, verdict.asked)}
-      </details>`
-    }
-    ${(verdict.suspended ?? []).map((one) => html`<p class="suspended">${suspendedSentence(one)}</p>`)}
-    ${lattice && html`<div class="wide">${lattice}</div>`}
-    ${
-      others.length > 0 &&
-      html`<details class="folded" ${claimed.length === 0 && html`open`}>
-        <summary><strong>Not promised, but looked for</strong> ${summaryOf(others)}</summary>
-        <ul class="judgements quiet">
-          ${others.map((one) => resultRow(one))}
-        </ul>
-      </details>`
-    }
-  </section>`;
-}
+/** Layout of the hierarchy, in pixels. */
+const COLUMN_WIDTH = 160;
+const ROW_HEIGHT = 68;
+const BOX = { width: 150, height: 36 };
+const PADDING = 8;
+const LINE_HEIGHT = 14;
+const MAX_LINE = 24;
 
-function resultList(results: readonly GuaranteeResult[], asked = false): Markup {
-  return html`<ul class="judgements">
-    ${results.map((result) => resultRow(result, asked))}
-  </ul>`;
-}
+/** The top left corner of each guarantee in the hierarchy, in reading order. */
+const corners: ReadonlyMap<Guarantee, Point> = new Map(
+  checkers
+    .flatMap(({ guarantee, position }) =>
+      position
+        ? [
+            [
+              guarantee,
+              { x: PADDING + position[0] * COLUMN_WIDTH, y: PADDING + position[1] * ROW_HEIGHT },
+            ] as const,
+          ]
+        : [],
+    )
+    .sort(([, a], [, b]) => a.y - b.y || a.x - b.x),
+);
 
-/** Counts results in words: `11 held, 3 violated`. */
-function summaryOf(results: readonly GuaranteeResult[]): string {
-  const count = (wanted: GuaranteeResult['holds'], word: string): string | false => {
-    const { length } = results.filter(({ holds }) => holds === wanted);
-    return length > 0 && `${length} ${word}`;
-  };
-  return [count(true, 'held'), count(false, 'violated'), count('unknown', 'unknown')]
-    .filter((part) => part !== false)
-    .join(', ');
-}
+/** A guarantee that is drawn only if it was checked, because most histories have no users. */
+const OPTIONAL: Guarantee = 'user-read-your-writes';
 
-function resultRow(result: GuaranteeResult, asked = false): Markup {
-  const { guarantee, holds, evidence, why, impliedBy, claim } = result;
-  const tone = claim || holds !== false ? toneOf(holds) : 'observed';
-  return html`<li id="guarantee-${guarantee}" class="${tone}">
-    ${icon(tone)}
-    <div class="name"><strong>${titleOf(guarantee)}</strong><span>${meaningOf(result)}</span></div>
-    <div class="status"><span class="chip">${statusOf(result, asked)}</span></div>
-    <div class="evidence">
-      <span>${chancesWords(result)}</span
-      >${why !== undefined && html`<span>${showText(why, 300)}</span>`}${impliedBy && html`<span>As ${titleOf(impliedBy)} ${holds === true ? 'holds' : 'is violated'}.</span>`}${claim && !asked && html`<span class="because">${claim.required ? 'Not promised, but required.' : `Promised because ${showText(claim.because, 400)}.`}</span>`}${factsList(result)}
-    </div>
-  </li>`;
-}
-
-function factsList(result: GuaranteeResult): Markup | false {
-  const facts = factsWords(result);
-  return (
-    facts.length > 0 &&
-    html`<dl class="facts">
-      ${facts.map(
-        ({ name, value }) =>
-          html`<div>
-            <dt>${name}</dt>
-            <dd>${value}</dd>
-          </div>`,
-      )}
-    </dl>`
+/** Renders the claims and the other checked guarantees, each with its result and evidence. */
+export function claimsSection(verdict: Verdict): Markup {
+  const { asked, suspended = [] } = verdict;
+  const results = resultsToReport(verdict);
+  const claimed = results.filter(({ claim }) => claim);
+  const others = results.filter(({ claim }) => !claim);
+  const satisfied = claimed.filter(({ holds }) => holds === true);
+  const collapsed = satisfied.length > MAX_EXPANDED ? satisfied : [];
+  const title = asked ? 'Guarantees' : 'Claims';
+  const listOf = (members: readonly GuaranteeResult[], className?: string): Content =>
+    resultList(
+      members.map((result) => resultRow(result, verdict)),
+      className,
+    );
+  const othersSummary = html`<strong>Checked but not ${asked ? 'required' : 'claimed'}</strong>
+    ${countResults(others)}`;
+  return section(
+    'claims',
+    title,
+    claimed.length + suspended.length === 0 &&
+      paragraph(
+        asked ? 'Nothing could be checked.' : 'The target makes no claims with these options.',
+        'empty',
+      ),
+    listOf(claimed.filter((result) => !collapsed.includes(result))),
+    collapsed.length > 0 &&
+      collapsible(html`<strong>${title} that hold</strong> ${collapsed.length}`, listOf(collapsed), {
+        className: 'folded',
+      }),
+    suspended.map((claims) => paragraph(describeSuspended(claims), 'suspended')),
+    latticeDiagram(verdict.results, asked),
+    others.length > 0 &&
+      collapsible(othersSummary, listOf(others, 'quiet'), {
+        className: 'folded',
+        open: claimed.length === 0,
+      }),
   );
 }
 
-function statusOf({ holds, claim, anomalyCount }: GuaranteeResult, asked: boolean): string {
-  if (holds === 'unknown') return 'unknown';
-  if (holds) return asked ? 'holds' : claim ? 'kept' : 'held';
-  return `${claim && !asked ? 'broken' : 'violated'} ${formatCount(anomalyCount)}×`;
+/** Counts results by outcome: `11 satisfied, 3 violated`. */
+function countResults(results: readonly GuaranteeResult[]): string {
+  const count = (outcome: GuaranteeResult['holds'], label: string): string | false => {
+    const { length } = results.filter(({ holds }) => holds === outcome);
+    return length > 0 && `${length} ${label}`;
+  };
+  return present([count(true, 'satisfied'), count(false, 'violated'), count('unknown', 'unknown')]).join(
+    ', ',
+  );
 }
 
-/** Places of the guarantees that are drawn, from the top left. */
-const regions: ReadonlyMap<Guarantee, readonly [column: number, row: number]> = new Map(
-  checkers
-    .flatMap(({ guarantee, position: place }) => (place ? [[guarantee, place] as const] : []))
-    .sort(([, [a, b]], [, [c, d]]) => b - d || a - c),
-);
+function resultRow(result: GuaranteeResult, verdict: Verdict): ResultRow {
+  const { guarantee, why } = result;
+  const inference = describeInference(result);
+  return {
+    id: `guarantee-${guarantee}`,
+    tone: toneOfResult(result),
+    title: result.title ? showText(result.title, 80) : titleOf(guarantee),
+    description: [definitionOf(result)],
+    status: statusOf(result),
+    evidence: [
+      describeEvidence(result),
+      why && showText(why, 300),
+      inference && `Inferred ${inference}.`,
+      describeClaim(result, verdict),
+      definitions('facts', describeFacts(result)),
+    ],
+  };
+}
 
-/** A guarantee that is left out where it was not checked, because it is about histories with users. */
-const OPTIONAL: Guarantee = 'user-read-your-writes';
+/** Explains why a guarantee is expected to hold. Returns undefined if no target is involved or it is not claimed. */
+export function describeClaim({ claim }: GuaranteeResult, { asked }: Verdict): string | undefined {
+  if (!claim || asked) return undefined;
+  return claim.required
+    ? 'Required for this run, but not claimed by the target.'
+    : `Claimed because ${showText(claim.because, 400)}.`;
+}
 
-const COLUMN = 160;
-const ROW = 68;
-const BOX = { width: 150, height: 36 };
-const PAD = 8;
-const LINE = 14;
-const MAX_LETTERS = 24;
-
-/** Class and label for the result of a guarantee. */
-const standings = {
-  kept: 'held, as promised',
-  held: 'held, not promised',
-  broken: 'broken',
-  allowed: 'violated, not promised',
-  unknown: 'unknown',
-  absent: 'not looked for',
-} as const;
-
-/** Labels where nothing was promised, because a history is judged by the guarantees that were asked for. */
-const standingsAsked: Readonly<Record<keyof typeof standings, string>> = {
-  ...standings,
-  kept: 'held',
-  held: 'held, not asked for',
-  allowed: 'violated, not asked for',
-};
+/** Returns the anchor of a result's first anomaly or, if it has none, of its evidence. */
+export const resultAnchor = ({ guarantee, anomalies: [first] }: GuaranteeResult): string =>
+  first ? `#anomaly-${first.kind}` : `#guarantee-${guarantee}`;
 
 /**
- * Draws the guarantees of registers. Lines lead from each to those that it implies, and a click leads to the operations
- * that violate it or to its evidence. Returns false where fewer than two of them were judged.
- * @param asked true if the guarantees were asked for, not promised
+ * Draws the guarantees of registers as a Hasse diagram, with a line from each guarantee down to those that it implies.
+ * Returns false if fewer than two of them were checked.
+ * @param requested whether the guarantees were required by the user instead of claimed by a target
  */
-export function latticeDiagram(results: readonly GuaranteeResult[], asked = false): Markup | false {
-  const checked = new Map(results.map((result) => [result.guarantee, result]));
-  const left = checked.has(OPTIONAL) ? undefined : OPTIONAL;
-  const names = [...regions.keys()].filter((name) => name !== left);
-  const below = (name: Guarantee): readonly Guarantee[] =>
-    directlyImplied(name).flatMap((weaker) => (weaker === left ? directlyImplied(weaker) : [weaker]));
-  if (names.filter((name) => checked.has(name)).length < 2) return false;
-  const shown = new Set<string>();
-  const labels = asked ? standingsAsked : standings;
-  const boxes = names.map((name) => {
-    const result = checked.get(name);
-    const standing = standingOf(result);
-    shown.add(standing);
-    return box(name, standing, labels[standing], result);
+export function latticeDiagram(results: readonly GuaranteeResult[], requested = false): Markup | false {
+  const byGuarantee = new Map(results.map((result) => [result.guarantee, result]));
+  const hidden = byGuarantee.has(OPTIONAL) ? undefined : OPTIONAL;
+  const shown = [...corners].filter(([name]) => name !== hidden);
+  if (shown.filter(([name]) => byGuarantee.has(name)).length < 2) return false;
+
+  const qualifier = requested ? 'required' : 'claimed';
+  const labels = {
+    passed: requested ? 'holds' : 'holds as claimed',
+    unclaimed: `holds, not ${qualifier}`,
+    failed: 'violated',
+    observed: `violated, not ${qualifier}`,
+    unknown: 'unknown',
+    unchecked: 'not checked',
+  };
+  const classOf = (name: Guarantee): keyof typeof labels => {
+    const result = byGuarantee.get(name);
+    if (!result) return 'unchecked';
+    return result.holds === true && !result.claim ? 'unclaimed' : toneOfResult(result);
+  };
+  const edges = shown.map(([name, from]) =>
+    directlyImplied(name)
+      .flatMap((weaker) => (weaker === hidden ? directlyImplied(weaker) : weaker))
+      .flatMap((weaker) => corners.get(weaker) ?? [])
+      .map((to) =>
+        tag('line', {
+          x1: from.x + BOX.width / 2,
+          y1: from.y + BOX.height,
+          x2: to.x + BOX.width / 2,
+          y2: to.y,
+        }),
+      ),
+  );
+  const boxes = shown.map(([name, corner]) => {
+    const result = byGuarantee.get(name);
+    const title = tooltip(`${titleOf(name)}: ${labels[classOf(name)]}. ${definitionOf({ guarantee: name })}`);
+    const attributes = { class: `guarantee ${classOf(name)}`, href: result && resultAnchor(result) };
+    return tag(
+      result ? 'a' : 'g',
+      attributes,
+      title,
+      tag('rect', { ...corner, ...BOX, rx: 8 }),
+      boxLabel(titleOf(name), corner),
+    );
   });
-  const [width, height] = [COLUMN * 5 + BOX.width + 2 * PAD, ROW * 4 + BOX.height + 2 * PAD];
-  return html`<h3>From strong to weak</h3>
-    <div class="scroll" tabindex="0" role="group" aria-label="Which guarantees follow from which">
-      <svg class="lattice" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}">
-        ${names.flatMap((name) => below(name).map((weaker) => edge(name, weaker)))} ${boxes}
-      </svg>
-    </div>
-    <ul class="legend standings">
-      ${Object.entries(labels)
-        .filter(([standing]) => shown.has(standing))
-        .map(([standing, words]) => html`<li><i class="${standing}"></i>${words}</li>`)}
-    </ul>`;
+  const legend = Object.entries(labels)
+    .filter(([className]) => shown.some(([name]) => classOf(name) === className))
+    .map(([className, label]) => [tag('i', { class: className }), label]);
+  const [width, height] = [
+    COLUMN_WIDTH * 5 + BOX.width + 2 * PADDING,
+    ROW_HEIGHT * 4 + BOX.height + 2 * PADDING,
+  ];
+  return html`<div class="wide">
+    <h3>Hierarchy, from strongest to weakest</h3>
+    ${scrollable('Implications between guarantees', fixedSvg(width, height, { class: 'lattice' }, edges, boxes))}
+    ${list('ul', 'legend statuses', legend)}
+  </div>`;
 }
 
-function standingOf(result: GuaranteeResult | undefined): keyof typeof standings {
-  if (!result) return 'absent';
-  const { holds, claim } = result;
-  if (holds === 'unknown') return 'unknown';
-  if (holds) return claim ? 'kept' : 'held';
-  return claim ? 'broken' : 'allowed';
-}
-
-function corner(name: Guarantee): { readonly x: number; readonly y: number } | undefined {
-  const place = regions.get(name);
-  return place && { x: PAD + place[0] * COLUMN, y: PAD + place[1] * ROW };
-}
-
-function edge(stronger: Guarantee, weaker: Guarantee): Markup | false {
-  const [from, to] = [corner(stronger), corner(weaker)];
-  if (!from || !to) return false;
-  const half = BOX.width / 2;
-  return html`<line x1="${from.x + half}" y1="${from.y + BOX.height}" x2="${to.x + half}" y2="${to.y}" />`;
-}
-
-function box(
-  name: Guarantee,
-  standing: keyof typeof standings,
-  label: string,
-  result: GuaranteeResult | undefined,
-): Markup {
-  const { x, y } = corner(name) ?? { x: 0, y: 0 };
-  const title = titleOf(name);
-  const lines = linesOf(title);
-  const top = y + BOX.height / 2 + 4 - ((lines.length - 1) * LINE) / 2;
-  const inside = html`<title>${`${title}: ${label}. ${meaningOf({ guarantee: name })}`}</title>
-    <rect x="${x}" y="${y}" width="${BOX.width}" height="${BOX.height}" rx="8" /><text y="${top}"
-      >${lines.map((line, number) => html`<tspan x="${x + BOX.width / 2}" dy="${number && LINE}">${line}</tspan>`)}</text
-    >`;
-  if (!result) return html`<g class="guarantee ${standing}">${inside}</g>`;
-  const witness = result.anomalies[0];
-  const target = witness ? `anomaly-${witness.kind}` : `guarantee-${name}`;
-  return html`<a class="guarantee ${standing}" href="#${target}">${inside}</a>`;
-}
-
-/** Splits a title that is too long for its box into two lines of about the same length. */
-function linesOf(title: string): readonly string[] {
-  if (title.length <= MAX_LETTERS) return [title];
+/** Centers a title in its box. A long title is split at the space closest to its middle. */
+function boxLabel(title: string, { x, y }: Point): Markup {
   const spaces = [...title.matchAll(/ /g)].map(({ index }) => index);
-  const middle = (at: number): number => Math.abs(at - title.length / 2);
-  const cut = spaces.sort((a, b) => middle(a) - middle(b))[0] ?? title.length;
-  return [title.slice(0, cut), title.slice(cut + 1)];
+  const [split] = spaces.sort((a, b) => Math.abs(a - title.length / 2) - Math.abs(b - title.length / 2));
+  const lines = title.length > MAX_LINE && split ? [title.slice(0, split), title.slice(split + 1)] : [title];
+  const spans = lines.map((line, row) =>
+    tag('tspan', { x: x + BOX.width / 2, dy: row && LINE_HEIGHT }, line),
+  );
+  return tag('text', { y: y + BOX.height / 2 + 4 - ((lines.length - 1) * LINE_HEIGHT) / 2 }, spans);
 }

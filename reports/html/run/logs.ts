@@ -1,93 +1,104 @@
-import { parseLogRecord, parseOmittedLines } from '../../../src/api/node-log.js';
+// The section of a run's report with the logs of its nodes. html/app/logs.ts links it to the timeline.
+
+import { parseOmittedLines } from '../../../src/api/node-log.js';
 import { showName, showText } from '../../../src/base/escape.js';
 import { pluralize } from '../../../src/base/format.js';
 import type { Operation } from '../../../src/history/operation.js';
 import type { NodeLog } from '../../../src/run/record.js';
-import { isForPrograms, type LogLine, logLines, takenBackByNode, takenBackIn } from '../../model/logs.js';
-import { html, type Markup } from '../base/markup.js';
+import { timeSpanOf } from '../../model/faults.js';
+import {
+  isInstrumentation,
+  isMetricsLine,
+  type LogLine,
+  logLines,
+  rollbacksIn,
+  summarizeRollbacks,
+} from '../../model/logs.js';
+import { paragraph, section, timeLink } from '../base/components.js';
+import { html, Markup, tag } from '../base/markup.js';
 
-/** Number of lines that the page contains of a log: the first, the last, and in between those around anomalies. */
-const FIRST = 400;
-const LAST = 400;
-const AROUND = 400;
-/** Nanoseconds before and after an operation of an anomaly for which log lines are kept. */
-const AROUND_NS = 200e6;
-const MAX_LINE = 300;
+/** Maximum number of lines included from each part of a log: its start, its end, and the times of anomalies. */
+const LINES_PER_PART = 400;
+/** Time before and after an anomaly's operation for which lines are included, in nanoseconds. */
+const CONTEXT_NS = 200e6;
+const MAX_LINE_LENGTH = 300;
 
 /**
- * Renders the logs of the nodes, each line with its time where it has one, so that the page's script can link it to the
- * timeline.
- * @param about operations of anomalies; lines from their time are kept even in long logs
+ * Renders the logs of all nodes, abridging long ones.
+ * @param operations operations of anomalies, around which lines are included even in a long log
  */
-export function logsSection(logs: readonly NodeLog[] = [], about: readonly Operation[] = []): Markup | false {
-  const told = logs.filter(({ text }) => text.trim() !== '');
-  if (told.length === 0) return false;
-  const spans = about.map(({ invokedAt, endedAt }): Span => {
-    const until = Number.isFinite(endedAt) ? endedAt : invokedAt;
-    return [invokedAt - AROUND_NS, until + AROUND_NS];
-  });
-  return html`<section id="logs">
-    <h2>Logs</h2>
-    <p class="search">
+export function logsSection(
+  logs: readonly NodeLog[] = [],
+  operations: readonly Operation[] = [],
+): Markup | false {
+  const nonempty = logs.filter(({ text }) => text.trim() !== '');
+  if (nonempty.length === 0) return false;
+  const spans = operations.map((operation) => timeSpanOf([operation]));
+  const isNearAnomaly = ({ time = NaN }: LogLine): boolean =>
+    spans.some(({ from, to }) => time >= from - CONTEXT_NS && time <= to + CONTEXT_NS);
+  return section(
+    'logs',
+    'Logs',
+    html`<p class="search">
       <label
         >Search the logs <input type="search" id="log-search" autocomplete="off" spellcheck="false"
       /></label>
       <span id="log-count" role="status"></span>
-    </p>
-    <p class="lead">Lines from the visible part of the timeline are marked. Click a time to show it there.</p>
-    ${takenBackByNode(takenBackIn(told)).map((sentence) => html`<p class="taken-back">${sentence}</p>`)}
-    ${told.map((log) => logMarkup(log, spans))}
-  </section>`;
+    </p>`,
+    paragraph(
+      'Lines in the visible part of the timeline are highlighted. Click a timestamp to show it there.',
+      'lead',
+    ),
+    summarizeRollbacks(rollbacksIn(nonempty)).map((sentence) => paragraph(sentence)),
+    nonempty.map((log) => logMarkup(log, isNearAnomaly)),
+  );
 }
 
-/** A range of time in nanoseconds. */
-type Span = readonly [from: number, to: number];
-
-function logMarkup(log: NodeLog, spans: readonly Span[]): Markup {
-  // Metrics are shown in the timeline instead.
-  const lines = logLines(log).filter(({ text }) => parseLogRecord(text)?.type !== 'metrics');
-  const node = showName(log.node, 40);
-  const count = lines.reduce((sum, { text }) => sum + (parseOmittedLines(text) || 1), 0);
-  return html`<details class="log" data-node="${node}">
-    <summary>${node}: ${pluralize(count, 'line')}</summary>
-    <ol tabindex="0" aria-label="Log of ${node}">
-      ${shownOf(lines, spans).map((line) =>
-        typeof line === 'number'
-          ? html`<li class="empty">… ${pluralize(line, 'line')} left out …</li>`
-          : lineMarkup(line),
-      )}
-    </ol>
-  </details>`;
-}
-
-/** Returns the lines to show, with the number of lines left out in each gap. */
-function shownOf(lines: readonly LogLine[], spans: readonly Span[]): (LogLine | number)[] {
-  const shown: (LogLine | number)[] = [];
-  let leftOut = 0;
-  let around = 0;
-  const isAround = ({ at = NaN }: LogLine): boolean =>
-    around < AROUND && spans.some(([from, to]) => at >= from && at <= to) && around++ < AROUND;
-  for (const [place, line] of lines.entries()) {
+function logMarkup(log: NodeLog, isNearAnomaly: (line: LogLine) => boolean): Markup {
+  // The timeline shows the metrics.
+  const lines = logLines(log).filter((line) => !isMetricsLine(line));
+  const items: Markup[] = [];
+  let total = 0;
+  let gap = 0;
+  let contextBudget = LINES_PER_PART;
+  const closeGap = (): void => {
+    if (gap > 0) items.push(tag('li', { class: 'empty' }, `… ${pluralize(gap, 'line')} omitted …`));
+    gap = 0;
+  };
+  for (const [index, line] of lines.entries()) {
+    // The log file may already have a gap here.
     const missing = parseOmittedLines(line.text);
-    const isShown = place < FIRST || place >= lines.length - LAST || isAround(line);
-    if (missing > 0 || !isShown) {
-      leftOut += missing || 1;
-      continue;
-    }
-    if (leftOut > 0) shown.push(leftOut);
-    leftOut = 0;
-    shown.push(line);
+    const isAtEdge = index < LINES_PER_PART || index >= lines.length - LINES_PER_PART;
+    const isContext = !isAtEdge && contextBudget > 0 && isNearAnomaly(line);
+    if (isContext) contextBudget--;
+    total += missing || 1;
+    if (missing === 0 && (isAtEdge || isContext)) {
+      closeGap();
+      items.push(lineMarkup(line));
+    } else gap += missing || 1;
   }
-  if (leftOut > 0) shown.push(leftOut);
-  return shown;
+  closeGap();
+  const node = showName(log.node, 40);
+  const summary = tag('summary', {}, `${node}: ${pluralize(total, 'line')}`);
+  return tag(
+    'details',
+    { class: 'log', 'data-node': node },
+    summary,
+    tag('ol', { tabindex: 0, 'aria-label': `Log of ${node}` }, items),
+  );
 }
 
 function lineMarkup(line: LogLine): Markup {
-  const { at, text } = line;
-  const words = html`<bdi ${isForPrograms(line) && html`class="program"`}>${showText(text, MAX_LINE)}</bdi>`;
-  if (at === undefined) return html`<li>${words}</li>`;
-  return html`<li>
-    <a class="when" href="#timeline" data-time="${at}">${(at / 1e9).toFixed(3)} s</a>
-    ${words}
-  </li>`;
+  const { time, text } = line;
+  const content = tag(
+    'bdi',
+    { class: isInstrumentation(line) && 'instrumentation' },
+    showText(text, MAX_LINE_LENGTH),
+  );
+  return tag(
+    'li',
+    {},
+    time !== undefined && [timeLink(time, `${(time / 1e9).toFixed(3)} s`, 'when'), ' '],
+    content,
+  );
 }

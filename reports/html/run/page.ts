@@ -1,81 +1,81 @@
+// The HTML report of a run: one self-contained file that starts with the verdict and ends with the raw material. It is
+// readable without scripts; html/app adds the timeline and other interactive parts. Each section has a file here, and
+// `renderReport` lists them in order.
+
 import { showText } from '../../../src/base/escape.js';
 import type { RunRecord } from '../../../src/run/record.js';
 import type { ScheduledStep } from '../../../src/run/schedule.js';
-import { picturedMoments } from '../../diagram/scene.js';
-import { anomalyGroups } from '../../model/anomalies.js';
+import { diagramEvents } from '../../diagram/scene.js';
+import { anomalyGroups, isClaimed } from '../../model/anomalies.js';
 import { scheduleLines } from '../../model/schedule.js';
-import { answer, verdictLabel } from '../../model/verdict.js';
+import { toneOfVerdict, verdictLabel, verdictSummary } from '../../model/verdict.js';
 import { encodePageData } from '../../timeline/encode.js';
-import { icon, toneOfVerdict } from '../base/components.js';
-import { pageAssets, standalonePage } from '../base/document.js';
-import { html, type Markup } from '../base/markup.js';
-import { brokenSection, observedSection } from './anomalies.js';
-import { explanationSection, stalenessSection } from './charts.js';
+import { icon, link, list, paragraph, section } from '../base/components.js';
+import { standalonePage } from '../base/document.js';
+import { html, Markup, tag } from '../base/markup.js';
+import { claimedAnomaliesSection, otherAnomaliesSection } from './anomalies.js';
+import { causalitySection, stalenessSection } from './charts.js';
 import { claimsSection } from './guarantees.js';
 import { logsSection } from './logs.js';
-import { runSection } from './settings.js';
+import { settingsSection } from './settings.js';
 import { evidenceSection, verdictSection } from './verdict.js';
 
 /**
- * Renders a run as one HTML file that loads nothing else. Everything from the system under test is escaped text.
- * @throws Error when the page's own code has not been built
+ * Renders the report of a run.
+ * @throws Error if the page's script has not been built
  */
 export function renderReport(run: RunRecord): string {
+  const { verdict, history, plan, schedule, explanation, logs = [] } = run;
+  const groups = anomalyGroups(verdict);
+  const claimed = groups.filter(isClaimed).length;
+  // An empty file has nothing to check and nothing to draw.
+  const isChecked = !verdict.asked || verdict.results.length > 0;
+  const hasTimeline = plan !== undefined || history.events > 0;
+  const counter = (count: number): Markup => html` <small>${count}</small>`;
+  const tone = toneOfVerdict(verdict);
+  const links = [
+    claimed > 0 && link('#anomalies', ['Anomalies', counter(claimed)]),
+    explanation && link('#explanation', 'Causality'),
+    isChecked && link('#claims', verdict.asked ? 'Guarantees' : 'Claims'),
+    groups.length > claimed && link('#observed', ['Other anomalies', counter(groups.length - claimed)]),
+    verdict.staleness && link('#staleness', 'Staleness'),
+    hasTimeline && link('#timeline', 'Timeline'),
+    logs.length > 0 && link('#logs', 'Logs'),
+    link('#run', plan ? 'Run' : 'History'),
+  ];
+  const sections = [
+    verdictSection(run),
+    claimedAnomaliesSection(run),
+    schedule && scheduleSection(schedule),
+    explanation && causalitySection(explanation, history),
+    evidenceSection(run),
+    isChecked && [claimsSection(verdict), otherAnomaliesSection(run)],
+    stalenessSection(verdict.staleness),
+    hasTimeline &&
+      section(
+        'timeline',
+        'Timeline',
+        tag('div', { id: 'explorer' }, paragraph('The timeline requires JavaScript.', 'empty')),
+      ),
+    logsSection(logs, diagramEvents(run).operations),
+    settingsSection(run),
+  ];
   return standalonePage({
-    title: `${answer(run.verdict)} · ${showText(run.title, 80)}`,
-    content: html`${navigation(run)}
-      <main>
-        ${verdictSection(run)} ${brokenSection(run)} ${run.schedule && scheduleSection(run.schedule)}
-        ${run.explanation && explanationSection(run.explanation, run.history)} ${evidenceSection(run)}
-        ${isChecked(run) && html`${claimsSection(run)} ${observedSection(run)}`}
-        ${stalenessSection(run.verdict.staleness)} ${hasTimeline(run) && timelineSection()}
-        ${logsSection(run.logs, picturedMoments(run).operations)} ${runSection(run)}
-      </main>`,
+    title: `${verdictSummary(verdict)} · ${showText(run.title, 80)}`,
+    content: html`<nav aria-label="Sections">
+        <div>
+          <a class="brand" href="#top"><b>split</b>brain</a>
+          ${link('#evidence', [icon(tone), verdictLabel(verdict.valid)], `pill ${tone}`)}
+          <span class="links">${links}</span>
+        </div>
+      </nav>
+      <main>${sections}</main>`,
+    bundle: 'app',
     data: encodePageData(run),
-    assets: pageAssets(),
   });
 }
 
-/** Returns whether there was anything to judge, which an empty file does not have. */
-const isChecked = ({ verdict }: RunRecord): boolean => !verdict.asked || verdict.results.length > 0;
-
-/** Returns whether anything happened that can be shown along time. */
-const hasTimeline = ({ plan, history }: RunRecord): boolean => plan !== undefined || history.events > 0;
-
-function navigation(run: RunRecord): Markup {
-  const { verdict, plan, logs = [] } = run;
-  const groups = anomalyGroups(verdict);
-  const broken = groups.filter(({ claimed }) => claimed).length;
-  const observed = groups.length - broken;
-  const tone = toneOfVerdict(verdict);
-  return html`<nav aria-label="Sections">
-    <div>
-      <a class="brand" href="#top"><b>split</b>brain</a
-      ><a class="pill ${tone}" href="#evidence">${icon(tone)}${verdictLabel(verdict.valid)}</a
-      ><span class="links"
-        >${broken > 0 && html`<a href="#anomalies">What happened <small>${broken}</small></a>`}${run.explanation && html`<a href="#explanation">Too late</a>`}${isChecked(run) && html`<a href="#promises">${verdict.asked ? 'Guarantees' : 'Promises'}</a>`}${observed > 0 && html`<a href="#observed">Other anomalies <small>${observed}</small></a>`}${verdict.staleness && html`<a href="#staleness">Staleness</a>`}${hasTimeline(run) && html`<a href="#timeline">Timeline</a>`}${logs.length > 0 && html`<a href="#logs">Logs</a>`}<a
-          href="#run"
-          >${plan ? 'Run' : 'History'}</a
-        ></span
-      >
-    </div>
-  </nav>`;
-}
-
-function timelineSection(): Markup {
-  return html`<section id="timeline">
-    <h2>Timeline</h2>
-    <div id="explorer"><p class="empty">The timeline is drawn by the page’s script.</p></div>
-  </section>`;
-}
-
-/** Lists the steps of the shortest schedule that breaks a promise. */
-export function scheduleSection(steps: readonly ScheduledStep[]): Markup {
-  return html`<section id="schedule">
-    <h2>Schedule</h2>
-    <p>No shorter one breaks a promise.</p>
-    <ol>
-      ${scheduleLines(steps).map((line) => html`<li>${line}</li>`)}
-    </ol>
-  </section>`;
+function scheduleSection(steps: readonly ScheduledStep[]): Markup {
+  const introduction = paragraph('This is the shortest schedule that violates a claim.');
+  return section('schedule', 'Counterexample', introduction, list('ol', undefined, scheduleLines(steps)));
 }

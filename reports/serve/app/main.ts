@@ -1,98 +1,71 @@
-import { addCopyButtons } from '../../html/app/dom.js';
+// The script of pages about many runs. They are fully usable without it.
 
-const PAUSE_MS = 180;
+import { enableCopyButtons } from '../../html/app/dom.js';
 
-/** Updates the list while the user types or chooses, and keeps the search in the address. */
-export function searchAsTyped(): void {
-  const form = document.getElementById('filter');
-  const results = document.getElementById('results');
-  if (!(form instanceof HTMLFormElement) || !results) return;
+const DEBOUNCE_MS = 180;
+
+const parseHtml = (text: string): Document => new DOMParser().parseFromString(text, 'text/html');
+
+/** Updates the list of runs as the user types, and keeps the filter in the URL. */
+function enableLiveFilter(form: HTMLFormElement): void {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let asked = 0;
-  const search = async (): Promise<void> => {
-    const number = ++asked;
-    const address = addressOf(form);
-    const response = await fetch(address);
-    const text = await response.text();
-    // The answer to a later request is on its way.
-    if (number !== asked || !response.ok) return;
-    const found = new DOMParser().parseFromString(text, 'text/html').getElementById('results');
-    if (!found) return;
-    results.replaceChildren(...found.childNodes);
-    history.replaceState(null, '', address);
+  let latestRequest = 0;
+  const update = async (): Promise<void> => {
+    const request = ++latestRequest;
+    const fields = [...new FormData(form)].filter((field): field is [string, string] => field[1] !== '');
+    const url = fields.length === 0 ? '/' : `/?${new URLSearchParams(fields).toString()}`;
+    const response = await fetch(url);
+    const results = parseHtml(await response.text()).getElementById('results');
+    if (request !== latestRequest || !response.ok || !results) return;
+    document.getElementById('results')?.replaceChildren(...results.childNodes);
+    history.replaceState(null, '', url);
   };
-  const soon = (pauseMs: number): void => {
+  const schedule = (delayMs: number): void => {
     clearTimeout(timer);
-    timer = setTimeout(() => {
-      search().catch(() => form.submit());
-    }, pauseMs);
+    timer = setTimeout(() => void update().catch(() => form.submit()), delayMs);
   };
-  form.addEventListener('input', () => soon(PAUSE_MS));
+  form.addEventListener('input', () => schedule(DEBOUNCE_MS));
   form.addEventListener('submit', (event) => {
     event.preventDefault();
-    soon(0);
+    schedule(0);
   });
 }
 
-function addressOf(form: HTMLFormElement): string {
-  const fields = new URLSearchParams();
-  for (const [name, value] of new FormData(form)) {
-    if (typeof value === 'string' && value !== '') fields.set(name, value);
-  }
-  return fields.size === 0 ? '/' : `/?${fields}`;
-}
-
-/** Keeps at most two runs ticked: a third replaces the one that was ticked first. */
-export function chooseTwo(): void {
-  const ticked: HTMLInputElement[] = [];
+/** Keeps at most two runs selected. A third replaces the one that was selected first. */
+function limitSelectionToTwo(): void {
+  let selected: HTMLInputElement[] = [];
   document.addEventListener('change', ({ target }) => {
     if (!(target instanceof HTMLInputElement) || target.name !== 'run') return;
-    const index = ticked.indexOf(target);
-    if (index >= 0) ticked.splice(index, 1);
-    if (target.checked) ticked.push(target);
-    // A new search may have removed ticked runs from the page.
-    const here = ticked.filter((box) => box.isConnected && box.checked);
-    for (const box of here.slice(0, -2)) box.checked = false;
-    ticked.splice(0, ticked.length, ...here.slice(-2));
+    // A new filter may have removed selected runs from the page.
+    selected = [...selected.filter((box) => box !== target), target].filter(
+      (box) => box.isConnected && box.checked,
+    );
+    for (const box of selected.slice(0, -2)) box.checked = false;
   });
 }
 
-/** Updates the page of a running campaign until it has ended. */
-export function followCampaign(): void {
-  const live = document.getElementById('live');
-  const address = live?.dataset['events'];
-  if (!live || address === undefined) return;
-  const events = new EventSource(address);
-  const show = ({ data }: MessageEvent): void => {
-    const { html } = JSON.parse(data as string) as { html: string };
-    if (html === '') return;
-    const fresh = new DOMParser().parseFromString(html, 'text/html').body;
-    replaceChanged(live, fresh);
+/** Updates the page of a running campaign until the campaign finishes. */
+function followCampaign(live: HTMLElement): void {
+  const events = new EventSource(live.dataset['events'] ?? '');
+  const update = ({ data }: MessageEvent<string>): void => {
+    const { html: text } = JSON.parse(data) as { html: string };
+    if (text === '') return;
+    const [current, next] = [[...live.children], [...parseHtml(text).body.children]];
+    if (current.length !== next.length) return live.replaceChildren(...next);
+    // Unchanged sections stay in place, which preserves any text selection in them.
+    for (const [index, section] of next.entries())
+      if (!section.isEqualNode(current[index] ?? null)) current[index]?.replaceWith(section);
   };
-  events.addEventListener('progress', show);
-  events.addEventListener('ended', (event) => {
-    show(event);
+  events.addEventListener('progress', update);
+  events.addEventListener('ended', (event: MessageEvent<string>) => {
+    update(event);
     events.close();
     live.dataset['ended'] = 'true';
   });
 }
 
-/** Replaces only the parts that have changed, so that text that the user reads or has selected elsewhere stays. */
-function replaceChanged(live: HTMLElement, fresh: HTMLElement): void {
-  const [before, after] = [[...live.children], [...fresh.children]];
-  if (before.length !== after.length) {
-    live.replaceChildren(...after);
-    return;
-  }
-  for (const [index, element] of after.entries()) {
-    const old = before[index];
-    if (old && !old.isEqualNode(element)) old.replaceWith(element);
-  }
-}
-
-// The pages can be read and used without this script.
-addCopyButtons();
-searchAsTyped();
-chooseTwo();
-followCampaign();
+enableCopyButtons();
+limitSelectionToTwo();
+document.querySelectorAll<HTMLFormElement>('#filter').forEach(enableLiveFilter);
+document.querySelectorAll<HTMLElement>('#live[data-events]').forEach(followCampaign);
 document.documentElement.dataset['ready'] = 'true';

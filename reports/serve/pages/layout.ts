@@ -1,145 +1,114 @@
+// The pages of `splitbrain report --serve`. Each is rendered on the server and works without scripts; serve/app only makes
+// them more convenient. This file has the shared layout and the simple pages; runs.ts, campaigns.ts and compare.ts have
+// the others.
+
 import { basename } from 'node:path';
 import { showText } from '../../../src/base/escape.js';
 import type { StoreListing } from '../../../src/search/store/store-index.js';
-import { icon, momentMarkup } from '../../html/base/components.js';
-import { encodePath } from '../../html/base/document.js';
-import { html, type Markup } from '../../html/base/markup.js';
-import { experimentTable, experimentTableAnswer } from '../../html/experiment/page.js';
+import {
+  code,
+  encodePath,
+  link,
+  list,
+  paragraph,
+  resultList,
+  type ResultRow,
+  section,
+  timestamp,
+} from '../../html/base/components.js';
+import { htmlDocument } from '../../html/base/document.js';
+import { type Content, html, Markup, tag } from '../../html/base/markup.js';
+import { expectationStatus, experimentsMarkup, experimentsSummary } from '../../html/experiment/page.js';
+import { present } from '../../model/phrases.js';
 
-/** Pages to which every page of a store links. */
-const regions = [
-  { name: 'Runs', address: '/' },
-  { name: 'Campaigns', address: '/campaigns' },
-  { name: 'Experiments', address: '/experiments' },
-] as const;
+const tabs = { Runs: '/', Campaigns: '/campaigns', Experiments: '/experiments' };
 
+/** A page of a served store. */
 export interface StorePage {
   readonly title: string;
-  /** The page in the navigation to which this one belongs. */
-  readonly place: (typeof regions)[number]['name'];
-  readonly content: Markup;
-  /** Path of the store's folder, shortened for people. */
-  readonly store: string;
+  /** The tab to which the page belongs. */
+  readonly tab: keyof typeof tabs;
+  readonly content: Content;
 }
 
-/** Renders a page of a served store. Its script and style are files of the same server. */
-export function storeDocument({ title, place, content, store }: StorePage): string {
-  return html`<!doctype html>
-    <html lang="en">
-      <head>
-        <meta charset="utf-8" />
-        <meta name="viewport" content="width=device-width, initial-scale=1" />
-        <meta name="color-scheme" content="light dark" />
-        <title>${title} · splitbrain</title>
-        <link rel="icon" href="/assets/icon.svg" type="image/svg+xml" />
-        <link rel="stylesheet" href="/assets/store.css" />
-        <script defer src="/assets/store.js"></script>
-      </head>
-      <body>
-        <nav aria-label="Store">
-          <div>
-            <a class="brand" href="/"><b>split</b>brain</a
-            ><span class="links"
-              >${regions.map(({ name, address }) => html`<a href="${address}" ${name === place && html`aria-current="page"`}>${name}</a>`)}</span
-            >
-          </div>
-        </nav>
-        <main id="top">${content}</main>
-        <footer>Served by splitbrain from ${store}, to this machine only.</footer>
-      </body>
-    </html> `.text;
+/** Returns the URL of a file or directory in the store. */
+export const fileUrl = (path: string): string => `/files/${encodePath(path)}`;
+
+/**
+ * Renders a page as a document that loads its script and style from the server.
+ * @param storeName display path of the store
+ */
+export function storeDocument({ title, tab, content }: StorePage, storeName: string): string {
+  const links = Object.entries(tabs).map(([name, href]) =>
+    tag('a', { href, 'aria-current': name === tab && 'page' }, name),
+  );
+  const head = html`<link rel="icon" href="/assets/icon.svg" type="image/svg+xml" />
+    <link rel="stylesheet" href="/assets/store.css" />
+    <script defer src="/assets/store.js"></script>`;
+  const body = html`<nav aria-label="Store">
+      <div>
+        <a class="brand" href="/"><b>split</b>brain</a> <span class="links">${links}</span>
+      </div>
+    </nav>
+    <main id="top">${content}</main>
+    <footer>Served by splitbrain from ${storeName}, to this machine only.</footer>`;
+  return htmlDocument(title, head, body);
 }
 
-/** Returns the address of a file or folder of the store. */
-export function fileAddress(path: string): string {
-  return `/files/${encodePath(path)}`;
-}
+/** Renders the header of a page without a verdict. */
+export const pageHeader = (title: string, ...content: Content[]): Markup =>
+  tag('header', { class: 'verdict' }, tag('h1', {}, title), content);
 
-/** Returns the address of the page that follows a campaign. */
-export function liveAddress(path: string): string {
-  return `/live/${encodePath(path)}`;
-}
+/** Renders a link that looks like a button. */
+export const buttonLink = (href: string, text: string): Markup => link(href, text, 'button');
 
-/** Renders a page with nothing but a message, such as that a page does not exist. */
-export function messagePage(title: string, text: string, store: string): string {
-  return storeDocument({
+/** Returns a page with nothing but a message, such as an error. */
+export function messagePage(title: string, text: string): StorePage {
+  const content = pageHeader(
     title,
-    place: 'Runs',
-    store,
-    content: html`<header class="verdict">
+    paragraph(showText(text, 1000), 'lead'),
+    paragraph(buttonLink('/', 'All runs'), 'actions'),
+  );
+  return { title, tab: 'Runs', content };
+}
+
+/** Returns the listing of a directory in the store. The names of subdirectories end with a slash. */
+export function filesPage(path: string, names: readonly string[]): StorePage {
+  const segments = present(path.split('/'));
+  const title = showText(segments.at(-1) ?? 'All files', 80);
+  const parents = segments.map((segment, index) => [
+    ' / ',
+    link(`${fileUrl(segments.slice(0, index + 1).join('/'))}/`, showText(segment, 80)),
+  ]);
+  const entries = names.map((name) => link(`./${encodePath(name)}`, code(showText(name, 120))));
+  const content = html`<header class="verdict">
+      <p class="context" role="navigation" aria-label="Directories">${link('/files/', 'store')}${parents}</p>
       <h1>${title}</h1>
-      <p class="lead">${showText(text, 1000)}</p>
-      <p class="onward"><a class="button" href="/">All runs</a></p>
-    </header>`,
-  });
+    </header>
+    <section aria-label="Files">
+      ${list('ul', 'results files', entries) || paragraph('This directory is empty.', 'empty')}
+    </section>`;
+  return { title, tab: 'Runs', content };
 }
 
-/** Renders the list of files in a folder of the store. */
-export function filesPage(path: string, names: readonly string[], store: string): string {
-  const parts = path === '' ? [] : path.split('/');
-  const title = parts.at(-1) ?? 'All files';
-  return storeDocument({
-    title: showText(title, 80),
-    place: 'Runs',
-    store,
-    content: html`<header class="verdict">
-        <p class="subject" role="navigation" aria-label="Folders">
-          <a href="/files/">store</a
-          >${parts.map((part, index) => html` / <a href="${fileAddress(parts.slice(0, index + 1).join('/'))}/">${showText(part, 80)}</a>`)}
-        </p>
-        <h1>${showText(title, 80)}</h1>
-      </header>
-      <section aria-label="Files">
-        <ul class="judgements files">
-          ${names.map((name) => {
-            const folder = name.endsWith('/');
-            const address = encodePath(folder ? name.slice(0, -1) : name);
-            return html`<li>
-              <a href="./${address}${folder && '/'}"><code>${showText(name, 120)}</code></a>
-            </li>`;
-          })}
-        </ul>
-        ${names.length === 0 && html`<p class="empty">This folder is empty.</p>`}
-      </section>`,
-  });
-}
-
-/** Renders the page with the newest outcomes of experiments, and links to earlier ones. */
-export function experimentsPage({ experiments }: StoreListing, store: string): string {
-  const [newest, ...earlier] = experiments;
-  return storeDocument({
-    title: 'Experiments',
-    place: 'Experiments',
-    store,
-    content: newest
-      ? html`${experimentTable(newest.table, '/files/')}
-        ${
-          earlier.length > 0 &&
-          html`<section id="earlier">
-            <h2>Earlier</h2>
-            <ul class="judgements">
-              ${earlier.map(({ path, table }) => {
-                const tone = table.outcomes.every(({ asSaid }) => asSaid) ? 'kept' : 'broken';
-                return html`<li class="campaign ${tone}">
-                  ${icon(tone)}
-                  <div class="name">
-                    <strong
-                      ><a href="${fileAddress(path)}/index.html">${experimentTableAnswer(table)}</a></strong
-                    ><span>${showText(basename(path), 80)}</span>
-                  </div>
-                  <div class="status">
-                    <span class="chip">${tone === 'kept' ? 'as expected' : 'not as expected'}</span>
-                  </div>
-                  <div class="evidence">${showText(table.cluster, 20)}</div>
-                  <div class="moment">${momentMarkup(table.startedAt)}</div>
-                </li>`;
-              })}
-            </ul>
-          </section>`
-        }`
-      : html`<header class="verdict">
-          <h1>Experiments</h1>
-          <p class="lead">No experiments have run here yet. Run them all with: splitbrain experiment --all</p>
-        </header>`,
-  });
+/** Returns the page with the latest batch of experiments and links to earlier ones. */
+export function experimentsPage({ experiments: [latest, ...earlier] }: StoreListing): StorePage {
+  const rows = earlier.map(({ path, table: batch }): ResultRow => ({
+    ...expectationStatus(batch.outcomes.every(({ asSaid }) => asSaid)),
+    className: 'campaign',
+    title: link(`${fileUrl(path)}/index.html`, experimentsSummary(batch)),
+    description: [showText(basename(path), 80)],
+    evidence: [showText(batch.cluster, 20)],
+    timestamp: timestamp(batch.startedAt),
+  }));
+  const content = latest
+    ? [
+        experimentsMarkup(latest.table, '/files/'),
+        rows.length > 0 && section('earlier', 'Earlier', resultList(rows)),
+      ]
+    : pageHeader(
+        'Experiments',
+        paragraph('No experiments yet. To run all of them: splitbrain experiment --all', 'lead'),
+      );
+  return { title: 'Experiments', tab: 'Experiments', content };
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
-import { leftOutWords } from '../../../reports/model/campaign.js';
+import { describeSkippedSeeds } from '../../../reports/model/campaign.js';
 import { SettingsError } from '../../run/settings.js';
 import { untrustedReason } from '../../run/trust.js';
 import { CampaignFolder } from '../../search/campaign/campaign-folder.js';
@@ -85,7 +85,7 @@ Exit codes: the same as torture. A campaign with missing or unfinished shards is
         });
         if (blob.incompleteShards) {
           process.stderr.write(
-            `${leftOutWords(blob) ?? ''} Run the remaining shards with --shard, then merge again.\n`,
+            `${describeSkippedSeeds(blob) ?? ''} Run the remaining shards with --shard, then merge again.\n`,
           );
         }
         process.exitCode = exitCodeOf(valid);

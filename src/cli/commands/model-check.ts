@@ -1,8 +1,8 @@
 import pc from 'picocolors';
 import {
-  answerOf,
-  detailsOf,
-  operationsInWords,
+  formatOperations,
+  modelCheckDetails,
+  modelCheckSummary,
   roughCount,
   scheduleLines,
 } from '../../../reports/model/schedule.js';
@@ -122,7 +122,7 @@ async function searchWithProgress(
 ): Promise<ModelCheckResult> {
   const log = (text: string): void => void process.stderr.write(pc.dim(`${text}\n`));
   const bound = crashes > 0 ? `, at most ${pluralize(crashes, 'crash', 'crashes')}` : '';
-  log(`${plan.target} on ${pluralize(plan.nodes.length, 'node')}: ${operationsInWords(plan)}${bound}`);
+  log(`${plan.target} on ${pluralize(plan.nodes.length, 'node')}: ${formatOperations(plan)}${bound}`);
   const line = new StatusLine();
   try {
     return await withPartialResult((signal) =>
@@ -149,8 +149,10 @@ function printResult(found: ModelCheckResult, { quiet, json }: Detail): void {
     return;
   }
   const mark = valid === true ? pc.green('✓') : pc.yellow('?');
-  const details = quiet ? [] : detailsOf(found).flatMap((text) => wrap(text, (printing.width ?? 100) - 4));
-  const lines = [`${mark} ${pc.bold(answerOf(found))}`, ...details.map((text) => `  ${text}`)];
+  const details = quiet
+    ? []
+    : modelCheckDetails(found).flatMap((text) => wrap(text, (printing.width ?? 100) - 4));
+  const lines = [`${mark} ${pc.bold(modelCheckSummary(found))}`, ...details.map((text) => `  ${text}`)];
   process.stdout.write(`${lines.join('\n')}\n`);
 }
 

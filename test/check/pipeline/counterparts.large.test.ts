@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { coverageWords } from '../../../reports/model/guarantees.js';
+import { coverageNotes } from '../../../reports/model/guarantees.js';
 import { dataTypes } from '../../../src/check/data-types/data-types.js';
 import { checkObject } from '../../../src/check/pipeline/check-object.js';
 import { counterparts } from '../../../src/check/pipeline/hierarchy.js';
@@ -169,7 +169,7 @@ describe('a mapped name', () => {
     expect(verdict.causes).toContainEqual(
       expect.objectContaining({ kind: 'violation', guarantee: counterpart }),
     );
-    expect(coverageWords(verdict)[0]).toContain(`${name} as ${counterpart}`);
+    expect(coverageNotes(verdict)[0]).toContain(`${name} as ${counterpart}`);
     expect(toSatisfy(history, name, { nullReads: 'value' }).pass).toBe(false);
   });
 
@@ -202,7 +202,7 @@ describe('a name without a counterpart', () => {
   const history = fromLines(...(samples['register'] ?? []));
 
   test('is reported, and fails a matcher with and without .not', () => {
-    expect(coverageWords(check(history, { guarantees: ['linearizability', 'serializability'] }))).toEqual([
+    expect(coverageNotes(check(history, { guarantees: ['linearizability', 'serializability'] }))).toEqual([
       'Not checked: serializability.',
     ]);
     expect(() => toSatisfy(history, 'linearizability', 'serializability')).toThrow(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { evidenceRows, faultRows, faultWords } from '../../../reports/model/campaign-evidence.js';
+import { describeCampaignFaults, evidenceRows, faultRows } from '../../../reports/model/campaign-evidence.js';
 import { emptyTally, type Tally } from '../../../src/search/campaign/tally.js';
 
 const cell = (durability: number, pram: number, underKill: number) => ({
@@ -20,21 +20,26 @@ const tally: Tally = {
 
 test('evidenceRows adds up the evidence of all cells, and names the cell with the least', () => {
   expect(evidenceRows(tally)).toEqual([
-    { name: 'pram', all: 16, least: { cell: 'a', observed: 7, required: 10 }, isThin: true },
-    { name: 'durability', all: 60, least: { cell: 'b', observed: 20, required: 10 }, isThin: false },
+    { name: 'pram', total: 16, least: { cell: 'a', observed: 7, required: 10 }, isInsufficient: true },
+    {
+      name: 'durability',
+      total: 60,
+      least: { cell: 'b', observed: 20, required: 10 },
+      isInsufficient: false,
+    },
   ]);
 });
 
 test('a promise that is implied by one with enough evidence is not thin, names that one, and comes after it', () => {
   const evidence = { pram: { observed: 1, required: 10 }, linearizability: { observed: 30, required: 10 } };
   const [, pram] = evidenceRows({ ...tally, cells: { a: { ...cell(0, 0, 0), evidence } } });
-  expect(pram).toMatchObject({ name: 'pram', isThin: false, impliedBy: 'linearizability' });
+  expect(pram).toMatchObject({ name: 'pram', isInsufficient: false, impliedBy: 'linearizability' });
 });
 
 test('faults that never struck come first', () => {
   expect(faultRows(tally)).toEqual([
-    { kind: 'partition', struck: 0, operations: 0 },
-    { kind: 'kill', struck: 12, operations: 7 },
+    { kind: 'partition', injected: 0, operations: 0 },
+    { kind: 'kill', injected: 12, operations: 7 },
   ]);
-  expect(faultWords(tally)).toBe('partition 0×, kill 12×');
+  expect(describeCampaignFaults(tally)).toBe('Faults: partition 0×, kill 12×.');
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { readRunData } from '../../../reports/html/app/run-data.js';
-import { explanationSection } from '../../../reports/html/run/charts.js';
+import { causalitySection } from '../../../reports/html/run/charts.js';
 import { renderReport } from '../../../reports/html/run/page.js';
-import { explanationWords } from '../../../reports/model/causality.js';
+import { describeCausality } from '../../../reports/model/causality.js';
 import { renderExplanation } from '../../../reports/terminal/causality.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { type Decision, type Explanation, explanationSchema } from '../../../src/run/explanation.js';
@@ -46,8 +46,8 @@ test.each<[Decision, string]>([
 ])('a moment is told by what happened then: %o', (decision, words) => {
   const explanation = explained(decision);
   expect(explanationSchema.parse(explanation)).toEqual(explanation);
-  const { answer, details } = explanationWords(explanation, history);
-  expect(plainText(answer)).toBe(`It became likely at 1.000 s, when ${words}.`);
+  const { conclusion, details } = describeCausality(explanation, history);
+  expect(plainText(conclusion)).toBe(`It became likely at 1.000 s, when ${words}.`);
   expect(plainText(details[0] ?? [])).toBe(
     'Until then 2 of 100 forks failed in this way, from then on 71 of 100.',
   );
@@ -65,12 +65,12 @@ test('the page marks the moment on its timeline', async () => {
   const page = renderReport({ ...sampleRun(), explanation: explained(message) });
   expect(page).toContain('id="explanation"');
   const [, base64 = ''] = /id="run-data">([^<]*)</.exec(page) ?? [];
-  expect((await readRunData(base64)).turns).toEqual([1e9]);
+  expect((await readRunData(base64)).turningPoints).toEqual([1e9]);
 });
 
 test('names from elsewhere are text on the page', () => {
   const tagsOf = (from: string): readonly string[] =>
-    explanationSection(explained({ ...message, from, type: from }), history).text.match(/<[a-z!/][^>]*>/gi) ??
+    causalitySection(explained({ ...message, from, type: from }), history).text.match(/<[a-z!/][^>]*>/gi) ??
     [];
   for (const name of hostileStrings) expect(tagsOf(name)).toEqual(tagsOf('n1'));
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { heldSentence, heldValues } from '../../../reports/model/experiment.js';
+import { describeFinalState, finalState } from '../../../reports/model/experiment.js';
 import { plainText } from '../../../src/base/sentence.js';
 import type { Value } from '../../../src/history/event.js';
 import type { History, Operation } from '../../../src/history/operation.js';
@@ -25,7 +25,7 @@ const historyOf = (...looks: readonly Readonly<Record<string, Value>>[]): Histor
 });
 
 const told = (...looks: readonly Readonly<Record<string, Value>>[]): string | undefined => {
-  const sentence = heldSentence(heldValues(historyOf(...looks)));
+  const sentence = describeFinalState(finalState(historyOf(...looks)));
   return sentence && plainText(sentence);
 };
 
@@ -40,7 +40,7 @@ describe('heldValues and heldSentence', () => {
     const many = Object.fromEntries(
       Array.from({ length: 500 }, (_, index) => [`k${index}`, 'v'.repeat(10_000)]),
     );
-    const { keys, more } = heldValues(historyOf(many, {}));
+    const { keys, more } = finalState(historyOf(many, {}));
     expect(keys.length + more).toBe(500);
     expect(JSON.stringify(keys).length).toBeLessThan(1_000);
     expect(told(many, {})?.length).toBeLessThan(1_000);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { describeFault, meanwhile } from '../../../reports/model/faults.js';
+import { describeFault, describeFaultsDuring } from '../../../reports/model/faults.js';
 import type { FaultWindow } from '../../../src/history/operation.js';
 import { partition } from '../../../src/nemesis/partition.js';
 import { faults } from '../../../src/nemesis/registry.js';
@@ -112,7 +112,7 @@ const pause = (node: string, from: number, to: number): FaultWindow => ({
 describe('meanwhile', () => {
   const { operations, ...rest } = makeHistory(w(1, 'x', 1, 100, 110), r(2, 'x', null, 200, 210));
   const during = (...faults: FaultWindow[]): string | undefined =>
-    meanwhile(operations, { ...rest, operations, faults });
+    describeFaultsDuring(operations, { ...rest, operations, faults });
 
   it('names the faults that were active between the first invocation and the last completion', () => {
     expect(during(pause('n1', 0, 99), pause('n2', 150, 160), pause('n3', 211, 300))).toBe(

@@ -3,13 +3,13 @@ import { describe, expect, it, test } from 'vitest';
 import type { Markup } from '../../../reports/html/base/markup.js';
 import { logsSection } from '../../../reports/html/run/logs.js';
 import {
+  describeConcurrentLeaders,
+  describeRollbacks,
   logsDuring,
-  type ReplicaMetric,
-  rivalLeaders,
-  takenBackAmong,
-  takenBackByNode,
-  takenBackIn,
+  rollbacksIn,
+  summarizeRollbacks,
 } from '../../../reports/model/logs.js';
+import type { ReplicaMetric } from '../../../reports/model/metrics.js';
 import type { FaultWindow } from '../../../src/history/operation.js';
 import { makeHistory, r, w } from '../../check/make-history.js';
 
@@ -25,14 +25,14 @@ describe('logsDuring', () => {
       },
       { node: 'n2', text: '310.000 ends\n310.001 after\n' },
     ];
-    expect(logsDuring(operations, logs, { most: 9 })).toEqual({
+    expect(logsDuring(operations, logs, { limit: 9 })).toEqual({
       lines: [
-        { node: 'n1', at: 100 * MS, text: 'begins' },
-        { node: 'n2', at: 310 * MS, text: 'ends' },
+        { node: 'n1', time: 100 * MS, text: 'begins' },
+        { node: 'n2', time: 310 * MS, text: 'ends' },
       ],
-      left: 0,
+      omitted: 0,
     });
-    expect(logsDuring(operations, logs, { most: 9, until: 311 * MS }).lines.at(-1)?.text).toBe('after');
+    expect(logsDuring(operations, logs, { limit: 9, until: 311 * MS }).lines.at(-1)?.text).toBe('after');
   });
 
   it('ends before the reads of the final phase, unless there are no other operations', () => {
@@ -41,7 +41,7 @@ describe('logsDuring', () => {
     if (!write || !read) throw new Error('The history has lost its operations.');
     const look = { ...read, invokedAt: 8_000 * MS, endedAt: 9_500 * MS, final: true as const };
     const words = (those: readonly (typeof read)[]): string[] =>
-      logsDuring(those, logs, { most: 9 }).lines.map(({ text }) => text);
+      logsDuring(those, logs, { limit: 9 }).lines.map(({ text }) => text);
     expect(words([write, look])).toEqual(['early']);
     expect(words([look])).toEqual(['late']);
   });
@@ -49,18 +49,18 @@ describe('logsDuring', () => {
   it('keeps the first and the last of many lines, in order, and counts the others', () => {
     const times = fc.array(fc.integer({ min: 50, max: 350 }), { maxLength: 30 });
     fc.assert(
-      fc.property(times, times, fc.integer({ min: 2, max: 12 }), (one, two, most) => {
+      fc.property(times, times, fc.integer({ min: 2, max: 12 }), (one, two, limit) => {
         const log = (node: string, ms: readonly number[]) => ({
           node,
           text: ms.map((at) => `${at}.000 at ${at}\n`).join(''),
         });
-        const all = [...one, ...two].filter((at) => at >= 100 && at <= 310).sort((a, b) => a - b);
-        const { lines, left } = logsDuring(operations, [log('n1', one), log('n2', two)], { most });
-        expect(lines.length + left).toBe(all.length);
-        expect(lines.length).toBe(Math.min(most, all.length));
+        const all = [...one, ...two].filter((time) => time >= 100 && time <= 310).sort((a, b) => a - b);
+        const { lines, omitted } = logsDuring(operations, [log('n1', one), log('n2', two)], { limit });
+        expect(lines.length + omitted).toBe(all.length);
+        expect(lines.length).toBe(Math.min(limit, all.length));
         const first = Math.ceil(lines.length / 2);
         const rest = lines.length - first;
-        expect(lines.map(({ at }) => at / MS)).toEqual([
+        expect(lines.map(({ time }) => time / MS)).toEqual([
           ...all.slice(0, first),
           ...all.slice(all.length - rest),
         ]);
@@ -69,8 +69,8 @@ describe('logsDuring', () => {
   });
 });
 
-const leads = (at: number, node: string, value: number | null): ReplicaMetric => ({
-  at,
+const leads = (time: number, node: string, value: number | null): ReplicaMetric => ({
+  time,
   node,
   name: 'leads',
   value,
@@ -85,7 +85,7 @@ const kill = (from: number, node: string): FaultWindow => ({
 const { operations: overlapping } = makeHistory(w(1, 'x', 1, 101, 150), r(2, 'x', 1, 301, 310));
 const moment = (ns: number): string => `${ns} ns`;
 const rivals = (metrics: readonly ReplicaMetric[], faults: readonly FaultWindow[] = []) =>
-  rivalLeaders(overlapping, metrics, faults, moment);
+  describeConcurrentLeaders(overlapping, metrics, faults, moment);
 
 describe('rivalLeaders', () => {
   it('names nodes that believed to lead at the same time, since when and for how long', () => {
@@ -107,20 +107,20 @@ describe('rivalLeaders', () => {
   it('returns a sentence exactly when two nodes lead at the same time', () => {
     // Changes have even times, and the period has odd ends, so nothing happens exactly at an end.
     const turn = fc.record({
-      at: fc.nat(200).map((half) => half * 2),
+      time: fc.nat(200).map((half) => half * 2),
       node: fc.constantFrom('n1', 'n2', 'n3'),
       value: fc.option(fc.nat(9)),
       dies: fc.boolean(),
     });
     fc.assert(
-      fc.property(fc.uniqueArray(turn, { selector: ({ at }) => at, maxLength: 10 }), (drawn) => {
-        const turns = drawn.sort((a, b) => a.at - b.at);
+      fc.property(fc.uniqueArray(turn, { selector: ({ time }) => time, maxLength: 10 }), (drawn) => {
+        const turns = drawn.sort((a, b) => a.time - b.time);
         const metrics = turns
           .filter(({ dies }) => !dies)
-          .map(({ at, node, value }) => leads(at, node, value));
-        const faults = turns.filter(({ dies }) => dies).map(({ at, node }) => kill(at, node));
+          .map(({ time, node, value }) => leads(time, node, value));
+        const faults = turns.filter(({ dies }) => dies).map(({ time, node }) => kill(time, node));
         const isLeading = (node: string, ns: number): boolean => {
-          const last = turns.findLast((turn) => turn.node === node && turn.at < ns);
+          const last = turns.findLast((turn) => turn.node === node && turn.time < ns);
           return last !== undefined && !last.dies && last.value !== null;
         };
         let everTwo = false;
@@ -132,8 +132,8 @@ describe('rivalLeaders', () => {
   });
 });
 
-const line = (ms: number, key: string, value: number, at: number): string =>
-  `${ms} @rollback {"key":"${key}","value":${value},"term":1,"index":${at}}`;
+const line = (ms: number, key: string, value: number, time: number): string =>
+  `${ms} @rollback {"key":"${key}","value":${value},"term":1,"index":${time}}`;
 const logs = [
   {
     node: 'n1',
@@ -149,22 +149,22 @@ const inSeconds = (ns: number): string => `${ns / 1e9} s`;
 
 test('takenBackAmong names only writes of the anomaly that a node took back', () => {
   const { operations } = makeHistory(w(1, 'x', 2, 0, 5), w(1, 'y', 2, 10, 15), r(2, 'x', null, 20, 25));
-  expect(takenBackAmong(operations, takenBackIn(logs), inSeconds)).toBe(
+  expect(describeRollbacks(operations, rollbacksIn(logs), inSeconds)).toBe(
     'n1 took x=2 back at 3.0105 s: place 5 of term 1 of its log now has something else.',
   );
-  expect(takenBackAmong(operations.slice(1), takenBackIn(logs), inSeconds)).toBeUndefined();
+  expect(describeRollbacks(operations.slice(1), rollbacksIn(logs), inSeconds)).toBeUndefined();
 });
 
 test('a write that a node took back repeatedly is named once', () => {
   const { operations } = makeHistory(w(1, 'x', 2, 0, 5));
   const text = Array.from({ length: 1200 }, (_, index) => line(3010 + index, 'x', 2, 5)).join('\n');
-  expect(takenBackAmong(operations, takenBackIn([{ node: 'n1', text }]), inSeconds)).toBe(
+  expect(describeRollbacks(operations, rollbacksIn([{ node: 'n1', text }]), inSeconds)).toBe(
     'n1 took x=2 back 1,200 times, first at 3.01 s: place 5 of term 1 of its log then had something else.',
   );
 });
 
 test('takenBackByNode lists the writes that each node took back', () => {
-  expect(takenBackByNode(takenBackIn(logs))).toEqual([
+  expect(summarizeRollbacks(rollbacksIn(logs))).toEqual([
     'n1 took back 2 writes: x=2 (place 5 of term 1), y=3 (place 6 of term 1).',
   ]);
   expect((logsSection(logs) as Markup).text).toContain('n1 took back 2 writes: x=2');
@@ -172,7 +172,7 @@ test('takenBackByNode lists the writes that each node took back', () => {
 
 test('only the first ten of many writes are named', () => {
   const text = Array.from({ length: 12 }, (_, index) => line(index, 'x', index, index + 1)).join('\n');
-  expect(takenBackByNode(takenBackIn([{ node: 'n1', text }]))[0]).toMatch(
+  expect(summarizeRollbacks(rollbacksIn([{ node: 'n1', text }]))[0]).toMatch(
     /x=9 \(place 10 of term 1\) and 2 more\.$/,
   );
 });

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { percent } from '../../../reports/model/phrases.js';
 import {
-  feltStaleness,
+  describePrediction,
+  describeStaleReads,
   freshFrom,
   isFresh,
-  percent,
-  predictionWords,
-  stalenessFigures,
-  staleShares,
+  stalenessBuckets,
+  stalenessMeasures,
 } from '../../../reports/model/staleness.js';
 import type { Staleness } from '../../../src/api/staleness.js';
 import { measureStaleness, type StalenessOptions } from '../../../src/check/staleness/measure.js';
@@ -34,30 +34,30 @@ const twoBehind = [
 
 describe('the description of staleness', () => {
   test('gives numbers for the stalest key', () => {
-    expect(stalenessFigures(measured(twoBehind)).map(({ name, value }) => [name, value])).toEqual([
+    expect(stalenessMeasures(measured(twoBehind)).map(([name, value]) => [name, value])).toEqual([
       ['k', '3'],
       ['Δ', '15 ms'],
       ['Γ', '5 ms'],
     ]);
-    expect(stalenessFigures(measured(twoBehind))[0]?.meaning).toBe(
+    expect(stalenessMeasures(measured(twoBehind))[0]?.[2]).toBe(
       'every read returned one of the 3 latest values, and not always one of fewer (worst on x)',
     );
   });
 
   test('gives a range where k is not known exactly', () => {
     const staleness = { ...measured(twoBehind), k: { atLeast: 3, atMost: 5 } };
-    const [k] = stalenessFigures(staleness);
-    expect(k?.value).toBe('3 to 5');
-    expect(k?.meaning).toContain('at least 3');
-    expect(k?.meaning).toContain('would take too long');
+    const [k] = stalenessMeasures(staleness);
+    expect(k?.[1]).toBe('3 to 5');
+    expect(k?.[2]).toContain('at least 3');
+    expect(k?.[2]).toContain('would take too long');
   });
 
   test('describes the effect on clients', () => {
-    expect(feltStaleness(measured(twoBehind))).toEqual([
+    expect(describeStaleReads(measured(twoBehind))).toEqual([
       '1 of 2 reads (50 %) missed newer writes that had been acknowledged before they began: 1 missed 2.',
       'What it missed had been acknowledged for 15 ms.',
     ]);
-    expect(staleShares(measured(twoBehind))).toEqual([
+    expect(stalenessBuckets(measured(twoBehind))).toEqual([
       { after: '5–10 ms', reads: 1, stale: 1, observed: 1 },
       { after: '10–20 ms', reads: 1, stale: 0, observed: 0 },
     ]);
@@ -66,7 +66,7 @@ describe('the description of staleness', () => {
   test('mentions impossible reads, but does not count them', () => {
     const staleness = measured([w(1, 'x', 1, 0, 5), r(2, 'x', 1, 10, 15), r(2, 'x', 7, 20, 25)]);
     expect(isFresh(staleness)).toBe(true);
-    expect(feltStaleness(staleness)).toEqual([
+    expect(describeStaleReads(staleness)).toEqual([
       '0 of 1 read missed a newer write that had been acknowledged before it began.',
       'Left out: 1 read of values that no write can have given.',
     ]);
@@ -74,12 +74,12 @@ describe('the description of staleness', () => {
 
   test('compares observed and predicted shares', () => {
     const random = (): number => 0;
-    expect(predictionWords(measured(twoBehind))).toBeUndefined();
-    expect(predictionWords(measured(twoBehind, { n: 3, w: 2, r: 2, random }))).toContain('no stale reads');
-    expect(predictionWords(measured(twoBehind, { n: 3, w: 1, r: 1, random }))).toMatch(
+    expect(describePrediction(measured(twoBehind))).toBeUndefined();
+    expect(describePrediction(measured(twoBehind, { n: 3, w: 2, r: 2, random }))).toContain('no stale reads');
+    expect(describePrediction(measured(twoBehind, { n: 3, w: 1, r: 1, random }))).toMatch(
       /n = 3, w = 1, r = 1: at most 67 % .* 44 % the 2 latest.* observed 50 % stale/,
     );
-    const shares = staleShares(measured(twoBehind, { n: 3, w: 1, r: 1, random }));
+    const shares = stalenessBuckets(measured(twoBehind, { n: 3, w: 1, r: 1, random }));
     expect(shares.map(({ predicted }) => predicted)).toEqual([0, 0]);
   });
 

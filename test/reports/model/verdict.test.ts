@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { renderReport } from '../../../reports/html/run/page.js';
 import { renderRunJunit } from '../../../reports/junit.js';
 import { renderRunMarkdown } from '../../../reports/markdown.js';
-import { answer, headline } from '../../../reports/model/verdict.js';
+import { headline, verdictSummary } from '../../../reports/model/verdict.js';
 import { renderVerdict } from '../../../reports/terminal/run.js';
 import type { GuaranteeResult, Verdict } from '../../../src/api/verdict.js';
 import { unclaimedViolations } from '../../../src/check/pipeline/hierarchy.js';
@@ -22,7 +22,7 @@ test('answer speaks of a required level of isolation although a weaker one is vi
     lattice: { strongestHeld: [], weakestBroken: ['strong-session-read-atomic'] },
     faults: [],
   } as unknown as Verdict;
-  expect(answer(verdict)).toBe('A required guarantee is violated');
+  expect(verdictSummary(verdict)).toBe('A required guarantee is violated');
 });
 
 const plain = (text: string): string => text.replace(/\s+/g, ' ');
@@ -47,7 +47,7 @@ describe('where nothing promised was broken, but other guarantees were violated'
 
   test('the headline names a few guarantees and counts the others', () => {
     const beside = unclaimedViolations(run.verdict).length;
-    const named = /violated: (.*) and (\d+) others\.$/.exec(headline(run, { most: 2 }));
+    const named = /violated: (.*) and (\d+) others\.$/.exec(headline(run, { maxNames: 2 }));
     expect(named?.[1]?.split(', ')).toHaveLength(2);
     expect(Number(named?.[2])).toBe(beside - 2);
   });

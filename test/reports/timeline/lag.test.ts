@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
-import type { ReplicaMetric } from '../../../reports/model/logs.js';
+import type { ReplicaMetric } from '../../../reports/model/metrics.js';
 import {
-  type Behind,
-  behindByPositions,
-  behindByTruth,
-  lagOfPositions,
-  replicationLag,
+  type Backlog,
+  backlogByKey,
+  backlogByPosition,
+  lagByKey,
+  lagByPosition,
   staleReads,
 } from '../../../reports/timeline/lag.js';
 import { compareVersions, type GroundTruthEvent } from '../../../src/history/ground-truth.js';
@@ -14,13 +14,13 @@ import type { Operation } from '../../../src/history/operation.js';
 import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
 const nodes = ['n1', 'n2', 'n3'];
-const reveal = (at: number, node: string, key: string, version: number): GroundTruthEvent => ({
+const applied = (at: number, node: string, key: string, version: number): GroundTruthEvent => ({
   ...{ at, node, key, version: [version], life: 1, value: version, holds: version },
 });
-const position = (at: number, node: string, value: number) => ({ at, node, name: 'position', value });
+const position = (at: number, node: string, value: number) => ({ time: at, node, name: 'position', value });
 
 /** Returns the last state of each node. */
-const last = (all: readonly Behind[]) =>
+const last = (all: readonly Backlog[]) =>
   Object.fromEntries(
     all.map(({ node, count, since }) => [node, count === 0 ? 0 : `${count} since ${since}`]),
   );
@@ -33,8 +33,8 @@ describe('behindByPositions and behindByTruth', () => {
       position(10, 'n1', 1),
       position(20, 'n1', 2),
     ];
-    expect(last(behindByPositions(metrics))).toEqual({ n1: 0, n2: '2 since 10' });
-    expect(last(behindByPositions([...metrics, position(25, 'n2', 1)]))).toEqual({ n1: 0, n2: '1 since 20' });
+    expect(last(backlogByPosition(metrics))).toEqual({ n1: 0, n2: '2 since 10' });
+    expect(last(backlogByPosition([...metrics, position(25, 'n2', 1)]))).toEqual({ n1: 0, n2: '1 since 20' });
   });
 
   test('an entry that its only holder took back is ignored', () => {
@@ -44,7 +44,7 @@ describe('behindByPositions and behindByTruth', () => {
       position(10, 'n1', 1),
       position(20, 'n2', 2),
     ];
-    expect(last(behindByPositions(metrics))).toEqual({ n1: '1 since 20', n2: 0 });
+    expect(last(backlogByPosition(metrics))).toEqual({ n1: '1 since 20', n2: 0 });
   });
 
   test('revealed versions give the same result as a slow search', () => {
@@ -54,17 +54,19 @@ describe('behindByPositions and behindByTruth', () => {
     );
     fc.assert(
       fc.property(arrivals, (drawn) => {
-        const groundTruth = drawn.map(([node, key, version], index) => reveal(index, node, key, version));
-        const found = last(behindByTruth(groundTruth));
+        const groundTruth = drawn.map(([node, key, version], index) => applied(index, node, key, version));
+        const found = last(backlogByKey(groundTruth));
         for (const node of new Set(groundTruth.map((one) => one.node))) {
-          expect(found[node] ?? 0, `${node} of ${JSON.stringify(drawn)}`).toBe(slowly(groundTruth, node));
+          expect(found[node] ?? 0, `${node} of ${JSON.stringify(drawn)}`).toBe(
+            backlogByBruteForce(groundTruth, node),
+          );
         }
       }),
     );
   });
 });
 
-function slowly(groundTruth: readonly GroundTruthEvent[], node: string): string | 0 {
+function backlogByBruteForce(groundTruth: readonly GroundTruthEvent[], node: string): string | 0 {
   const lacks = ['x', 'y'].flatMap((key) => {
     const ofKey = groundTruth.filter((one) => one.key === key);
     const own = ofKey.filter((one) => one.node === node).map(({ version }) => version);
@@ -76,27 +78,27 @@ function slowly(groundTruth: readonly GroundTruthEvent[], node: string): string 
 
 test('differences in several logs are added up, and the earliest time counts', () => {
   const inLog = (log: string, at: number, node: string, value: number) => ({
-    ...{ at, node, value, name: `${log}.position` },
+    ...{ time: at, node, value, name: `${log}.position` },
   });
   const metrics = [
     ...[inLog('p0', 0, 'n1', 0), inLog('p0', 0, 'n2', 0), inLog('p1', 0, 'n1', 0), inLog('p1', 0, 'n2', 0)],
     ...[inLog('p0', 10, 'n1', 2), inLog('p1', 20, 'n1', 1)],
   ];
-  expect(last(behindByPositions(metrics))).toEqual({ n1: 0, n2: '3 since 10' });
-  expect(last(behindByPositions([...metrics, inLog('p0', 30, 'n2', 2)]))).toEqual({
+  expect(last(backlogByPosition(metrics))).toEqual({ n1: 0, n2: '3 since 10' });
+  expect(last(backlogByPosition([...metrics, inLog('p0', 30, 'n2', 2)]))).toEqual({
     n1: 0,
     n2: '1 since 20',
   });
-  expect(last(behindByPositions([...metrics, inLog('p0', 30, 'n2', 2), inLog('p1', 40, 'n2', 1)]))).toEqual({
+  expect(last(backlogByPosition([...metrics, inLog('p0', 30, 'n2', 2), inLog('p1', 40, 'n2', 1)]))).toEqual({
     n1: 0,
     n2: 0,
   });
-  const { at, of } = lagOfPositions([...metrics, inLog('p0', 30, 'n2', 2)], (name) => nodes.indexOf(name));
-  expect([at, of]).toEqual([[30], [1]]);
+  const { times, owners } = lagByPosition([...metrics, inLog('p0', 30, 'n2', 2)], nodes);
+  expect([times, owners]).toEqual([[30], [1]]);
 });
 
 it('replicationLag measures the time from the first replica that received a write to each other one', () => {
-  const reveal = (at: number, node: string, version: number, life = 1): GroundTruthEvent => ({
+  const applied = (at: number, node: string, version: number, life = 1): GroundTruthEvent => ({
     at,
     node,
     life,
@@ -106,22 +108,21 @@ it('replicationLag measures the time from the first replica that received a writ
     holds: version,
   });
   const groundTruth = [
-    reveal(10, 'n1', 1),
-    reveal(15, 'n2', 1),
-    reveal(30, 'n2', 2),
-    reveal(40, 'n1', 1, 2),
-    reveal(70, 'n3', 1),
-    reveal(75, 'stranger', 1),
-    reveal(80, 'n1', 2),
+    applied(10, 'n1', 1),
+    applied(15, 'n2', 1),
+    applied(30, 'n2', 2),
+    applied(40, 'n1', 1, 2),
+    applied(70, 'n3', 1),
+    applied(75, 'stranger', 1),
+    applied(80, 'n1', 2),
   ];
   const names = ['n1', 'n2', 'n3'];
-  const lag = replicationLag(groundTruth, (name) => (names.includes(name) ? names.indexOf(name) : undefined));
-  expect(lag).toEqual({ at: [15, 70, 80], ns: [5, 60, 50], of: [1, 2, 0], every: 1 });
+  const lag = lagByKey(groundTruth, names);
+  expect(lag).toEqual({ times: [15, 70, 80], durations: [5, 60, 50], owners: [1, 2, 0], every: 1 });
 });
-const numberOf = (name: string): number | undefined =>
-  nodes.includes(name) ? nodes.indexOf(name) : undefined;
+
 const reported = (at: number, node: string, value: number | null): ReplicaMetric => ({
-  at,
+  time: at,
   node,
   name: 'position',
   value,
@@ -136,7 +137,12 @@ it('lagOfPositions measures how much later than the first node others reach a po
     { ...reported(30, 'n3', 2), name: 'leads' },
     reported(40, 'n2', 2),
   ];
-  expect(lagOfPositions(metrics, numberOf)).toEqual({ at: [15, 40], ns: [5, 30], of: [1, 1], every: 1 });
+  expect(lagByPosition(metrics, nodes)).toEqual({
+    times: [15, 40],
+    durations: [5, 30],
+    owners: [1, 1],
+    every: 1,
+  });
 });
 
 it('lagOfPositions ignores an entry that its only holder took back', () => {
@@ -146,7 +152,7 @@ it('lagOfPositions ignores an entry that its only holder took back', () => {
     reported(30, 'n2', 2),
     reported(50, 'n1', 2),
   ];
-  expect(lagOfPositions(metrics, numberOf)).toEqual({ at: [50], ns: [20], of: [0], every: 1 });
+  expect(lagByPosition(metrics, nodes)).toEqual({ times: [50], durations: [20], owners: [0], every: 1 });
 });
 
 it('lagOfPositions agrees with a slow search for logs that only grow', () => {
@@ -160,12 +166,12 @@ it('lagOfPositions agrees with a slow search for logs that only grow', () => {
         reached.set(node, value);
         return { ...reported((now += gap), node, value), value, more };
       });
-      const expected = metrics.flatMap(({ at, node, value, more }) => {
+      const expected = metrics.flatMap(({ time: at, node, value, more }) => {
         const first = metrics.find((metric) => metric.value >= value) as (typeof metrics)[number];
-        return more > 0 && first.at < at ? [[at, at - first.at, nodes.indexOf(node)]] : [];
+        return more > 0 && first.time < at ? [[at, at - first.time, nodes.indexOf(node)]] : [];
       });
-      const { at, ns, of } = lagOfPositions(metrics, numberOf);
-      expect(at.map((_, place) => [at[place], ns[place], of[place]])).toEqual(expected);
+      const { times, durations, owners } = lagByPosition(metrics, nodes);
+      expect(times.map((time, index) => [time, durations[index], owners[index]])).toEqual(expected);
     }),
   );
 });
@@ -197,10 +203,10 @@ describe('staleReads', () => {
       r(2, 'x', 3, 800, 900),
       r(3, 'x', null, 150, 160),
     );
-    const { at, ns, of } = staleReads(operations);
-    expect(at).toEqual([150, 350, 600]);
-    expect(ns).toEqual([50, 50, 300]);
-    expect(of.map((position) => operations[position]?.invokedAt)).toEqual(at);
+    const { times, durations, owners } = staleReads(operations);
+    expect(times).toEqual([150, 350, 600]);
+    expect(durations).toEqual([50, 50, 300]);
+    expect(owners.map((position) => operations[position]?.invokedAt)).toEqual(times);
   });
 
   it('leaves out keys to which a value was written twice', () => {
@@ -209,7 +215,7 @@ describe('staleReads', () => {
       w(1, 'x', 1, 200, 300),
       r(2, 'x', null, 400, 500),
     );
-    expect(staleReads(operations).at).toEqual([]);
+    expect(staleReads(operations).times).toEqual([]);
   });
 
   it('agrees with a slow search', () => {
@@ -234,7 +240,7 @@ describe('staleReads', () => {
           ),
         ];
         const { operations } = makeHistory(...drafts);
-        expect([...staleReads(operations).ns].sort()).toEqual(staleByBruteForce(operations).sort());
+        expect([...staleReads(operations).durations].sort()).toEqual(staleByBruteForce(operations).sort());
       }),
     );
   });

@@ -53,7 +53,7 @@ describe('Packer', () => {
     packer.column([255, 2]);
     const unpacker = new Unpacker(packer.bytes);
     expect(unpacker.column(new Uint16Array(2))).toEqual(new Uint16Array([1, 65_535]));
-    const text = unpacker.laterText();
+    const text = unpacker.lazyText();
     expect(unpacker.column(new Uint8Array(2))).toEqual(new Uint8Array([255, 2]));
     expect(text()).toBe('über');
   });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { explanationWords } from '../../../reports/model/causality.js';
+import { describeCausality } from '../../../reports/model/causality.js';
 import type { Plan } from '../../../src/api/plan.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { builtIn } from '../../../src/cli/builtins.js';
@@ -81,8 +81,8 @@ async function explainFirst(
       { runner, catalog, forks: 50, budgetMs: 60_000, ...options },
     );
     if (!explanation) throw new Error('The search was stopped too early.');
-    const { answer, details } = explanationWords(explanation, history);
-    return { explanation, words: [answer, ...details].map(plainText).join(' ') };
+    const { conclusion, details } = describeCausality(explanation, history);
+    return { explanation, words: [conclusion, ...details].map(plainText).join(' ') };
   }
   throw new Error('No seed fails.');
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explanationWords } from '../../../reports/model/causality.js';
+import { describeCausality } from '../../../reports/model/causality.js';
 import { plainText } from '../../../src/base/sentence.js';
 import { builtIn } from '../../../src/cli/builtins.js';
 import { checkSimulated } from '../../../src/run/check-run.js';
@@ -53,7 +53,7 @@ test.each([
     { runner, catalog: builtIn, forks: 50, budgetMs: 600_000 },
   );
   if (!explanation) throw new Error('The search was stopped too early.');
-  expect(plainText(explanationWords(explanation, history).answer)).toMatch(event);
+  expect(plainText(describeCausality(explanation, history).conclusion)).toMatch(event);
   const [step] = explanation.steps;
   expect(step?.before.failed).toBeLessThan(15);
   expect(step?.after.failed).toBeGreaterThan(35);

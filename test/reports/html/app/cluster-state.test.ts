@@ -1,19 +1,19 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ClusterOverTime } from '../../../../reports/html/app/cluster-state.js';
+import { clusterAt } from '../../../../reports/html/app/cluster-state.js';
 import type { PageCluster } from '../../../../reports/timeline/data.js';
 
 const nodes = ['n1', 'n2', 'n3'];
 const metricNames = ['leads', 'position', 'p2.leads', 'hints'];
 
-/** Few different times, so that many events fall together. */
-const moment = fc.nat({ max: 20 });
-const byTime = <T extends { at: number }>(entries: T[]): T[] => entries.sort((a, b) => a.at - b.at);
+/** Few different times, so that many events coincide. */
+const instant = fc.nat({ max: 20 });
+const byTime = <T extends { time: number }>(entries: T[]): T[] => entries.sort((a, b) => a.time - b.time);
 const node = fc.nat({ max: nodes.length - 1 });
 const metricEntries = fc
   .array(
     fc.record({
-      at: moment,
+      time: instant,
       node,
       name: fc.nat({ max: metricNames.length - 1 }),
       value: fc.option(fc.nat({ max: 9 })),
@@ -21,48 +21,52 @@ const metricEntries = fc
   )
   .map(byTime);
 const behindEntries = fc
-  .array(fc.record({ at: moment, node, count: fc.nat({ max: 3 }), lateness: fc.nat({ max: 5 }) }))
+  .array(fc.record({ time: instant, node, count: fc.nat({ max: 3 }), lateness: fc.nat({ max: 5 }) }))
   .map(byTime);
 
-describe('ClusterOverTime', () => {
-  it('gives the same state at every time as replaying the run from the beginning', () => {
+describe('clusterAt', () => {
+  it('matches a replay of the run at every point in time', () => {
     fc.assert(
-      fc.property(metricEntries, behindEntries, moment, (metrics, behind, ns) => {
+      fc.property(metricEntries, behindEntries, instant, (metrics, behind, ns) => {
         const cluster: PageCluster = {
           names: [...nodes, 'clients'],
-          metrics: {
-            names: metricNames,
-            at: metrics.map(({ at }) => at),
-            node: metrics.map((metric) => metric.node),
-            name: metrics.map(({ name }) => name),
-            value: metrics.map(({ value }) => value),
-          },
-          behind: {
-            unit: 'entry',
-            at: behind.map(({ at }) => at),
-            node: behind.map((one) => one.node),
-            count: behind.map(({ count }) => count),
-            since: behind.map(({ at, lateness }) => at - lateness),
-          },
+          metrics: nodes.map((_, index) =>
+            metricNames.map((name, number) => {
+              const series = metrics.filter((entry) => entry.node === index && entry.name === number);
+              return {
+                name,
+                times: series.map(({ time }) => time),
+                values: series.map(({ value }) => value),
+              };
+            }),
+          ),
+          backlogs: nodes.map((_, index) => {
+            const series = behind.filter((entry) => entry.node === index);
+            return {
+              times: series.map(({ time }) => time),
+              values: series.map(({ time, count, lateness }) => [count, time - lateness] as const),
+            };
+          }),
+          backlogUnit: 'entry',
           clocks: [],
         };
-        const state = new ClusterOverTime(cluster, { faults: [] }).at(ns);
+        const state = clusterAt(cluster, [], ns);
         expect(state.nodes.map(({ name }) => name)).toEqual(nodes);
-        for (const [number, { leads, metrics: others, behind: lack }] of state.nodes.entries()) {
+        for (const [number, { leads, metrics: others, backlog }] of state.nodes.entries()) {
           const known = new Map<string, number>();
-          for (const { at, node, name, value } of metrics) {
-            if (at > ns || node !== number) continue;
+          for (const { time, node, name, value } of metrics) {
+            if (time > ns || node !== number) continue;
             if (value === null) known.delete(metricNames[name] as string);
             else known.set(metricNames[name] as string, value);
           }
-          const said = [
+          const reported = [
             ...leads.map(([part, term]) => [part ? `${part}.leads` : 'leads', term] as const),
             ...others,
           ];
-          expect(new Map(said)).toEqual(known);
-          const last = behind.filter(({ at, node }) => at <= ns && node === number).at(-1);
-          expect(lack).toEqual(
-            last && last.count > 0 ? { count: last.count, ns: ns - (last.at - last.lateness) } : undefined,
+          expect(new Map(reported)).toEqual(known);
+          const last = behind.filter(({ time, node }) => time <= ns && node === number).at(-1);
+          expect(backlog).toEqual(
+            last && last.count > 0 ? { count: last.count, ns: ns - (last.time - last.lateness) } : undefined,
           );
         }
       }),

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readFragment, type Shown, writeFragment } from '../../../../reports/html/app/explorer.js';
 import { readRunData } from '../../../../reports/html/app/run-data.js';
-import { nearbyOperations, rowKinds, rowsBy, search } from '../../../../reports/html/app/selection.js';
+import { nearbyOperations, rowsBy, search } from '../../../../reports/html/app/selection.js';
+import { type Permalink, readFragment, rowKinds, writeFragment } from '../../../../reports/html/app/view.js';
 import { encodePageData } from '../../../../reports/timeline/encode.js';
 import { sampleRun } from '../../sample-run.js';
 
@@ -71,7 +71,7 @@ describe('nearbyOperations', () => {
 describe('the address fragment', () => {
   it('restores the view that was written', () => {
     const natural = fc.nat({ max: 1e12 });
-    const shown: fc.Arbitrary<Shown> = fc
+    const shown: fc.Arbitrary<Permalink> = fc
       .record({
         window: fc.option(fc.tuple(natural, fc.integer({ min: 1, max: 1e9 }))),
         rows: fc.constantFrom(...rowKinds),

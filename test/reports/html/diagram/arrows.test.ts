@@ -1,6 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Box, drawArrow, placeBadges } from '../../../../reports/html/diagram/arrows.js';
+import {
+  arrowBetween,
+  arrowMarkup,
+  badgeMarkup,
+  type Box,
+  placeBadges,
+} from '../../../../reports/html/diagram/arrows.js';
 
 const row = (left: number, number: number): Box => ({
   left,
@@ -12,7 +18,7 @@ const row = (left: number, number: number): Box => ({
 describe('placeBadges', () => {
   it('moves a number off the bar that its arrow passes behind', () => {
     const boxes = [row(0, 0), row(110, 1), row(220, 2)] as const;
-    const [arrow] = placeBadges([drawArrow(1, boxes[0], boxes[2], 'wr')], boxes);
+    const [arrow] = placeBadges([arrowBetween(1, boxes[0], boxes[2], 'wr')], boxes);
     const { x, y } = arrow?.badge ?? { x: 0, y: 0 };
     for (const { left, right, top, bottom } of boxes) {
       expect(x > left && x < right && y > top && y < bottom).toBe(false);
@@ -22,7 +28,7 @@ describe('placeBadges', () => {
   it('keeps numbers of arrows between the same two bars apart', () => {
     const [a, b] = [row(0, 0), row(300, 1)];
     const arrows = (['wr', 'real time', 'rw'] as const).map((reason, index) =>
-      drawArrow(index, reason === 'rw' ? b : a, reason === 'rw' ? a : b, reason),
+      arrowBetween(index, reason === 'rw' ? b : a, reason === 'rw' ? a : b, reason),
     );
     const badges = placeBadges(arrows, [a, b]).map(({ badge }) => badge);
     for (const [index, one] of badges.entries()) {
@@ -39,8 +45,8 @@ describe('placeBadges', () => {
     const reasons = ['session order', 'wr', 'real time', 'rw', 'same read'] as const;
     fc.assert(
       fc.property(box, box, fc.constantFrom(...reasons), (a, b, reason) => {
-        const { path, head, badge } = drawArrow(1, a, b, reason);
-        expect(`${path} ${head} ${badge.x} ${badge.y}`).not.toMatch(/NaN|Infinity|undefined/);
+        const arrow = arrowBetween(1, a, b, reason);
+        expect(arrowMarkup(arrow, 0).text + badgeMarkup(arrow, 0).text).not.toMatch(/NaN|Infinity|undefined/);
       }),
     );
   });

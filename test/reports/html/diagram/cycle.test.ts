@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cycleDiagram, shortestCircle } from '../../../../reports/html/diagram/cycle.js';
+import { cycleDiagram } from '../../../../reports/html/diagram/cycle.js';
+import { shortestCycle } from '../../../../reports/model/anomalies.js';
 import type { Anomaly, Relation } from '../../../../src/api/anomaly.js';
 import { makeHistory, r, w } from '../../../check/make-history.js';
 
@@ -26,7 +27,7 @@ describe('shortestCircle', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(end, end), { maxLength: 9 }), (pairs) => {
         const relations = pairs.filter(([a, b]) => a !== b).map(([a, b]) => relation(a, b));
-        const circle = shortestCircle(relations);
+        const circle = shortestCycle(relations);
         expect(circle?.length).toBe(slowLength(relations));
         circle?.forEach(({ to }, index) => expect(circle[(index + 1) % circle.length]?.from).toBe(to));
       }),

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { longestOrder } from '../../../../reports/diagram/longest-order.js';
+import { longestLinearization } from '../../../../reports/diagram/linearization.js';
 import { linearizationDiagram } from '../../../../reports/html/diagram/linearization.js';
 import { timeFormat } from '../../../../src/base/format.js';
 import { type Draft, makeHistory, r, w } from '../../../check/make-history.js';
@@ -42,7 +42,7 @@ describe('linearizationPicture', () => {
             write ? w(index, 'x', value, from, from + length) : r(index, 'x', value, from, from + length),
           ),
         );
-        const longest = longestOrder(history.operations);
+        const longest = longestLinearization(history.operations);
         if (!longest) return;
         const { bars, points, crosses } = read(linearizationDiagram(longest, timeFormat([40])).text);
         expect(bars.size).toBe(longest.order.length + longest.stuck.length);
@@ -64,7 +64,7 @@ describe('linearizationPicture', () => {
 
   test('begins with a cross where no operation can come first', () => {
     const { operations } = makeHistory(r(1, 'x', 7, 0, 10));
-    const longest = longestOrder(operations);
+    const longest = longestLinearization(operations);
     if (!longest) throw new Error('It fits.');
     const { text } = linearizationDiagram(longest, timeFormat([40]));
     expect(text).toContain('class="cross"');

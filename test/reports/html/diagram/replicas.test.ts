@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { truthByKey } from '../../../../reports/diagram/scene.js';
-import { shownMessages } from '../../../../reports/html/diagram/replicas.js';
+import { changesByKey, selectMessages } from '../../../../reports/diagram/scene.js';
+import { html } from '../../../../reports/html/base/markup.js';
 import { drawAnomaly } from '../../../../reports/html/diagram/space-time.js';
 import type { Anomaly } from '../../../../src/api/anomaly.js';
 import type { TracedMessage } from '../../../../src/cluster/simulation/message-trace.js';
@@ -38,11 +38,11 @@ const request = message({
   arrivedAt: 110,
 });
 const reply = message({ kind: 'reply', from: 'n1', to: 'c1', type: 'write_ok', sentAt: 180, arrivedAt: 200 });
-const step = { node: 'n3', at: 350, text: 'x=9', back: false };
+const step = { node: 'n3', time: 350, text: 'x=9', reverts: false };
 
 describe('shownMessages', () => {
   test('connects the rows of clients and replicas', () => {
-    const rows = shownMessages(operations, [], [request, message(), reply]).sent.map(({ from, to }) => [
+    const rows = selectMessages(operations, [], [request, message(), reply]).shown.map(({ from, to }) => [
       from,
       to,
     ]);
@@ -55,7 +55,7 @@ describe('shownMessages', () => {
 
   test('includes messages of the operations, and those that brought the writes in the picture', () => {
     const { operation: _, ...nobodys } = message({ to: 'n3', brought: [350] });
-    const { sent: shown } = shownMessages(
+    const { shown } = selectMessages(
       operations,
       [step],
       [message({ operation: 77 }), nobodys, { ...nobodys, brought: [351] }, { ...nobodys, to: 'n2' }],
@@ -65,22 +65,22 @@ describe('shownMessages', () => {
 
   test('leaves out messages about other keys', () => {
     const about = ['x', 'y'].map((key) => message({ key }));
-    const { sent } = shownMessages(operations, [], [...about, message()], new Set(['x']));
+    const { shown: sent } = selectMessages(operations, [], [...about, message()], new Set(['x']));
     expect(sent.map((one) => one.message)).toEqual([about[0], message()]);
-    expect(shownMessages(operations, [], about).sent).toHaveLength(2);
+    expect(selectMessages(operations, [], about).shown).toHaveLength(2);
   });
 
   test('prefers requests, replies and messages that brought writes, then lost ones, where there are too many', () => {
     const many = (count: number, over: Partial<TracedMessage>) =>
       Array.from({ length: count }, (_, index) => message({ sentAt: 120 + index / 10, ...over }));
     const bringing = message({ to: 'n3', brought: [350], sentAt: 190 });
-    const { sent, unsaid } = shownMessages(
+    const { shown: sent, omitted } = selectMessages(
       operations,
       [step],
       [request, ...many(100, {}), ...many(50, { lost: 'cut' }), reply, bringing],
     );
     expect(sent).toHaveLength(60);
-    expect(unsaid).toBe(93);
+    expect(omitted).toBe(93);
     const shown = sent.map((one) => one.message);
     for (const one of [request, reply, bringing]) expect(shown).toContain(one);
     expect(shown.filter(({ lost }) => lost === 'cut')).toHaveLength(50);
@@ -91,7 +91,7 @@ describe('shownMessages', () => {
 });
 
 const drawn = (messages: readonly TracedMessage[]) => {
-  const groundTruth = truthByKey([
+  const groundTruth = changesByKey([
     { at: 350, node: 'n3', life: 1, key: 'x', version: [1], value: 9, holds: 9 },
   ]);
   return drawAnomaly(anomaly, history, { groundTruth, messages });
@@ -111,7 +111,7 @@ describe('a picture', () => {
     expect(svg?.text).toContain('class="cross"');
     expect(svg?.text).not.toContain('<polygon points=');
     expect(svg?.text).toMatch(/n1 → n2: store, sent at [\d.]+ .?s, not heard: the receiver was down/);
-    expect(legend && legend.text).toContain('a message that was lost');
+    expect(html`${legend}`.text).toContain('a message that was lost');
   });
 
   test('connects a message with a write that took effect later by a single line along the row', () => {
@@ -126,11 +126,11 @@ describe('a picture', () => {
     const { arrivedAt: _, ...waiting } = message();
     const { svg, legend } = drawn([waiting, ...Array.from({ length: 70 }, () => message())]) ?? {};
     expect(svg?.text).toMatch(/class="message message waits"/);
-    expect(legend && legend.text).toContain('11 more messages left out');
+    expect(html`${legend}`.text).toContain('11 more messages left out');
   });
 
   test('ends arrows at their dots, also when two replicas receive writes at the same time', () => {
-    const groundTruth = truthByKey(
+    const groundTruth = changesByKey(
       ['n2', 'n3'].map((node) => ({ at: 350, node, life: 1, key: 'x', version: [1], value: 9, holds: 9 })),
     );
     const messages = ['n2', 'n3'].map((to) => message({ to, sentAt: 320, arrivedAt: 350, brought: [350] }));
@@ -161,7 +161,7 @@ describe('a picture', () => {
     );
     const { svg, legend } = drawAnomaly(crowd, many, { messages: lost }) ?? {};
     expect(svg?.text).not.toContain('class="message');
-    expect(legend && legend.text).toBe(false);
+    expect(html`${legend}`.text).toBe('');
   });
 
   test.each(hostileStrings)('escapes the text of a message: %j', (text) => {

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { experiments } from '../../../../experiments/registry.js';
-import { picturedMoments } from '../../../../reports/diagram/scene.js';
+import { diagramEvents } from '../../../../reports/diagram/scene.js';
 import { type Experiment, partition, read, write } from '../../../../src/api/experiment.js';
 import type { Plan } from '../../../../src/api/plan.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
@@ -150,5 +150,5 @@ async function run(
     runPath,
     replay: `npx splitbrain replay ${runPath}`,
   };
-  return detailsLoader(folder, record, builtIn)(picturedMoments);
+  return detailsLoader(folder, record, builtIn)(diagramEvents);
 }

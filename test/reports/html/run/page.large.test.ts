@@ -94,7 +94,7 @@ describe('renderReport', () => {
       type: ['ok', 'fail', 'info'][data.type[index] as number],
       invokedAt: data.start[index],
       endedAt: data.open[index] ? Infinity : data.end[index],
-      what: data.what(index),
+      what: data.summary(index),
       keys: [data.keys(index)].flat().map((key) => data.keyNames[key]),
       error: data.errors[data.error[index] as number],
     }));

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { leaderTurns } from '../../../../reports/diagram/scene.js';
-import { metricsByPart, metricsIn, rivalLeaders } from '../../../../reports/model/logs.js';
-import { behindByPositions } from '../../../../reports/timeline/lag.js';
+import { leaderChanges } from '../../../../reports/diagram/scene.js';
+import { describeConcurrentLeaders, metricsIn } from '../../../../reports/model/logs.js';
+import { metricsByShard } from '../../../../reports/model/metrics.js';
+import { backlogByPosition } from '../../../../reports/timeline/lag.js';
 import { partition, read, readAll, write } from '../../../../src/api/experiment.js';
 import { builtIn } from '../../../../src/cli/builtins.js';
 import { pair } from '../../../../src/history/pair.js';
@@ -70,20 +71,20 @@ test('reports show the metrics of each partition separately: its leader, and its
     onLog: (node, atMs, text) => lines.set(node, [...(lines.get(node) ?? []), `${atMs.toFixed(6)} ${text}`]),
   });
   const metrics = metricsIn([...lines].map(([node, text]) => ({ node, text: text.join('\n') })));
-  expect([...metricsByPart(metrics, 'leads').keys()].sort()).toEqual(['p0', 'p1']);
+  expect([...metricsByShard(metrics, 'leads').keys()].sort()).toEqual(['p0', 'p1']);
   const first = (part: string) =>
-    metricsByPart(metrics, 'leads')
+    metricsByShard(metrics, 'leads')
       .get(part)
       ?.find(({ value }) => value === 1);
   expect([first('p0')?.node, first('p1')?.node]).toEqual(['n1', 'n2']);
   const { operations, faults } = pair(events);
-  expect(rivalLeaders(operations, metrics, faults, (ns) => `${ns / 1e9} s`)).toMatch(
+  expect(describeConcurrentLeaders(operations, metrics, faults, (ns) => `${ns / 1e9} s`)).toMatch(
     /^From .* on 2 nodes believed to lead p0 at once: n1 \(term 1\) and n[23] \(term \d\)/,
   );
-  expect(leaderTurns(operations, [{ at: 4e9 }], metrics).map(({ text }) => text)).toContain(
+  expect(leaderChanges(operations, [{ time: 4e9 }], metrics).map(({ text }) => text)).toContain(
     'leads p0 no more',
   );
-  const behind = behindByPositions(metrics);
+  const behind = backlogByPosition(metrics);
   for (const node of ['n1', 'n2', 'n3']) {
     expect(behind.findLast((sample) => sample.node === node)).toMatchObject({ count: 0 });
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { takenBackIn } from '../../../../reports/model/logs.js';
+import { rollbacksIn } from '../../../../reports/model/logs.js';
 import { partition, type Script, write } from '../../../../src/api/experiment.js';
 import type { Host } from '../../../../src/api/host.js';
 import { SimulatedDisk } from '../../../../src/cluster/simulation/disk.js';
@@ -96,7 +96,7 @@ async function logOf(script: Script, more: object = {}): Promise<NodeLog> {
 }
 
 test('a former leader logs the writes that it rolls back when it rejoins', async () => {
-  const found = takenBackIn([await logOf(partitioned)]);
+  const found = rollbacksIn([await logOf(partitioned)]);
   expect(found.map(({ node, key, value, term }) => [node, key, value, term])).toEqual([
     ['n1', 'x', 2, 1],
     ['n1', 'y', 3, 1],
@@ -107,12 +107,12 @@ test('a former leader logs the writes that it rolls back when it rejoins', async
 test('a former leader also logs them if a snapshot replaces its log', async () => {
   const log = await logOf(partitioned, { snapshotEvery: 2, retain: 2 });
   expect(log.text).toContain('installing a snapshot');
-  expect(takenBackIn([log]).map(({ key, value }) => [key, value])).toEqual([
+  expect(rollbacksIn([log]).map(({ key, value }) => [key, value])).toEqual([
     ['x', 2],
     ['y', 3],
   ]);
 });
 
 test('a node that stays the leader rolls nothing back', async () => {
-  expect(takenBackIn([await logOf({ ...partitioned, faults: [] })])).toEqual([]);
+  expect(rollbacksIn([await logOf({ ...partitioned, faults: [] })])).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { longestOrder } from '../../../reports/diagram/longest-order.js';
+import { longestLinearization } from '../../../reports/diagram/linearization.js';
 import type { Operation } from '../../../src/history/operation.js';
 import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
@@ -8,7 +8,7 @@ const words = (operations: readonly Operation[]): string[] =>
   operations.map(({ f, input, output }) => `${f[0]}${JSON.stringify(f === 'write' ? input : output)}`);
 
 /** Returns the greatest number of acknowledged operations in any valid order, found by trying every order. */
-function slowly(operations: readonly Operation[]): number {
+function bruteForce(operations: readonly Operation[]): number {
   const of = (left: readonly Operation[], holds: unknown, done: number): number =>
     Math.max(
       done,
@@ -29,18 +29,18 @@ function slowly(operations: readonly Operation[]): number {
 describe('longestOrder', () => {
   it('returns the stale read that cannot come next', () => {
     const { operations } = makeHistory(w(1, 'x', 9, 0, 10), w(2, 'x', 17, 20, 24), r(3, 'x', 9, 174, 180));
-    const longest = longestOrder(operations);
+    const longest = longestLinearization(operations);
     expect(words(longest?.order ?? [])).toEqual(['w9', 'w17']);
-    expect(longest?.holds).toBe(17);
+    expect(longest?.value).toBe(17);
     expect(words(longest?.stuck ?? [])).toEqual(['r9']);
   });
 
   it('returns undefined when all operations fit, or act on more than one register', () => {
     const fits = makeHistory(w(1, 'x', 9, 0, 100), r(2, 'x', null, 10, 20), r(2, 'x', 9, 30, 40));
-    expect(longestOrder(fits.operations)).toBeUndefined();
+    expect(longestLinearization(fits.operations)).toBeUndefined();
     const two = makeHistory(w(1, 'x', 9, 0, 1), r(2, 'y', 9, 10, 20));
-    expect(longestOrder(two.operations)).toBeUndefined();
-    expect(longestOrder([])).toBeUndefined();
+    expect(longestLinearization(two.operations)).toBeUndefined();
+    expect(longestLinearization([])).toBeUndefined();
   });
 
   it('finds one of the longest orders', () => {
@@ -59,8 +59,8 @@ describe('longestOrder', () => {
         });
         const { operations } = makeHistory(...drafts);
         const needed = operations.filter(({ type }) => type === 'ok').length;
-        const best = slowly(operations);
-        const longest = longestOrder(operations);
+        const best = bruteForce(operations);
+        const longest = longestLinearization(operations);
         expect(longest === undefined).toBe(best === needed);
         if (!longest) return;
         expect(longest.order.filter(({ type }) => type === 'ok')).toHaveLength(best);

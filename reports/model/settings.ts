@@ -1,0 +1,92 @@
+// Describes the configuration of a run, for its report and for comparisons of two runs.
+
+import type { Plan } from '../../src/api/plan.js';
+import { groupBy } from '../../src/base/collections.js';
+import { showName, showText } from '../../src/base/escape.js';
+import { formatCount, pluralize } from '../../src/base/format.js';
+import { showValue } from '../../src/history/describe.js';
+import type { Value } from '../../src/history/event.js';
+import { formatHistoryDuration } from '../../src/history/operation.js';
+import type { RunRecord } from '../../src/run/record.js';
+import type { Statistic } from './activity.js';
+import { formatMs, present } from './phrases.js';
+
+/** Returns the one-line description of a run: its title, cluster, seed and length. */
+export function describeRun({ title, plan, clusterKind, history }: RunRecord): string[] {
+  return present([
+    showText(title, 160),
+    clusterKind && showText(clusterKind, 30),
+    plan?.image !== undefined && showText(plan.image, 60),
+    plan?.targetVersion !== undefined && `version ${showText(plan.targetVersion, 30)}`,
+    plan && pluralize(plan.nodes.length, 'node'),
+    plan && clusterKind === 'simulation' && `${showText(plan.network.latency, 30)} latency`,
+    plan && `seed ${showName(plan.seed, 40)}`,
+    formatHistoryDuration(history),
+  ]);
+}
+
+/** Formats the values of options, skipping those that are undefined. */
+export function optionRows(values: { readonly [name: string]: Value | undefined }, prefix = ''): Statistic[] {
+  return Object.entries(values).flatMap(([name, value]): Statistic[] => {
+    if (value === undefined) return [];
+    return [
+      [prefix + showName(name), typeof value === 'string' ? showText(value, 120) : showValue(value, 120)],
+    ];
+  });
+}
+
+/** Lists the settings of a plan's workload. */
+export function workloadRows(plan: Plan): Statistic[] {
+  const { settings, bugs, clients, required, containerMemoryMb } = plan;
+  return present<Statistic>([
+    ['clients', String(clients.length)],
+    ['operations per second', formatCount(settings.rate)],
+    ['operation timeout', formatMs(plan.operationTimeoutMs)],
+    ['quiescence period', formatMs(plan.quiescenceMs)],
+    ['minimum evidence', String(plan.minEvidence)],
+    containerMemoryMb !== undefined && ['container memory', `${containerMemoryMb} MB`],
+    required && ['required guarantees', required.map((name) => showText(name, 40)).join(', ')],
+    ['planted bugs', bugs.map((bug) => showName(bug)).join(', ') || 'none'],
+  ]);
+}
+
+/** Lists the nodes of each region and the latency between each pair of regions. */
+export function regionRows({ regions }: Plan): Statistic[] {
+  if (!regions) return [];
+  const byRegion = [...groupBy(Object.keys(regions.nodes), (node) => regions.nodes[node] as string)];
+  const latencies = byRegion.flatMap(([from], index) =>
+    byRegion
+      .slice(index + 1)
+      .map(([to]): Statistic => [
+        `${showName(from)} ↔ ${showName(to)}`,
+        formatMs(regions.distancesMs[from]?.[to] ?? 0),
+      ]),
+  );
+  return [
+    ...byRegion.map(([region, nodes]): Statistic => [
+      showName(region),
+      nodes.map((node) => showName(node)).join(', '),
+    ]),
+    ...latencies,
+  ];
+}
+
+/** Lists the settings of the simulated network, disks and clocks. */
+export function simulationRows({ network, disk, clocks, capacity }: Plan): Statistic[] {
+  const probability = (fraction: number): string => `${Number((fraction * 100).toPrecision(3))}%`;
+  const skewed = Object.entries(clocks)
+    .filter(([, { offsetMs, driftPpm }]) => offsetMs !== 0 || driftPpm !== 0)
+    .map(([node, { offsetMs }]) => `${showName(node)} by ${formatMs(offsetMs)}`);
+  return present<Statistic>([
+    [
+      'latency',
+      `${showText(network.latency, 30)}, ${formatMs(network.minLatencyMs)} plus ${formatMs(network.meanLatencyMs)} on average`,
+    ],
+    ['loss', probability(network.loss)],
+    ['duplication', probability(network.duplication)],
+    ['reordering', network.reordering ? 'yes' : 'no'],
+    capacity !== undefined && ['node capacity', `${formatCount(capacity)} messages per second`],
+    ['fsync latency', `${formatMs(disk.minSyncMs)} to ${formatMs(disk.maxSyncMs)}`],
+    ['initial clock skew', skewed.join(', ') || 'none'],
+  ]);
+}
