@@ -17,7 +17,7 @@ import type { RoutedMessage } from '../cluster/maelstrom/node-message.js';
 import { findProgram } from '../cluster/maelstrom/program.js';
 import { topologyOf } from '../cluster/maelstrom/topologies.js';
 import { withRegionLatency } from '../cluster/real/latency.js';
-import { type Revealed, Simulation } from '../cluster/simulation/simulation.js';
+import { type RecordedWrite, Simulation } from '../cluster/simulation/simulation.js';
 import { ModuleError, type Source } from './catalog.js';
 
 /** The run that a cluster is created for. */
@@ -34,7 +34,7 @@ export interface ClusterRequest {
   /** Called for each line that a node logs, unless the cluster writes the logs itself. */
   readonly onLog: (node: string, atMs: number, quote: string) => void;
   /** Called for each write that a simulated replica records. */
-  readonly onGroundTruth: (event: Revealed) => void;
+  readonly onGroundTruth: (event: RecordedWrite) => void;
   /** Called for each message that passes through the harness in real time, with its outcome. */
   readonly onMessage: (carried: RoutedMessage) => void;
   /** Called with a description of each slow startup step, such as building an image. */

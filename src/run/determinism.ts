@@ -12,8 +12,8 @@ import { withAllOptions } from './draw-plan.js';
 export interface Divergence {
   /** The index of the first event that differs. */
   readonly number: number;
-  readonly one: TracedEvent | undefined;
-  readonly other: TracedEvent | undefined;
+  readonly first: TracedEvent | undefined;
+  readonly second: TracedEvent | undefined;
 }
 
 /** Simulates a plan twice and compares every event. Returns undefined if the runs are identical. */
@@ -31,8 +31,8 @@ export async function verifyDeterminism(
 }
 
 /** Describes a divergence in a sentence. */
-export function describeDivergence({ number, one, other }: Divergence): string {
-  return `The two runs diverge at event ${number}: the first had ${describeEvent(one)}; the second had ${describeEvent(other)}.`;
+export function describeDivergence({ number, first, second }: Divergence): string {
+  return `The two runs diverge at event ${number}: the first had ${describeEvent(first)}; the second had ${describeEvent(second)}.`;
 }
 
 function describeEvent(event: TracedEvent | undefined): string {

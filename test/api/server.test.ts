@@ -13,7 +13,7 @@ test('faults that need an unsupported capability are not injected', () => {
   expect(defaultFaults('docker', builtIn, program)).toContain('partition');
   expect(defaultFaults('docker', builtIn, program)).not.toContain('clock');
   expect(() => requireFaults(['clock'], 'docker', program, builtIn)).toThrow(
-    'cannot do the fault "clock": it uses an external time source',
+    'does not support fault "clock": it uses an external time source',
   );
 });
 
@@ -27,11 +27,11 @@ test('promote and members are available only to servers that define the hooks', 
   const operated = defineTarget({ name: 'operated', nodes });
   expect(() => requireFaults(['promote', 'members'], 'docker', operated, builtIn)).not.toThrow();
   expect(() => requireFaults(['promote'], 'docker', program, builtIn)).toThrow(
-    'The target program cannot do the fault "promote". Add "promote" to its server({ … })',
+    'Target program does not support fault "promote". Add "promote" to its server({ … })',
   );
   expect(() => requireFaults(['members'], 'docker', program, builtIn)).toThrow('Add "members" to its server');
   expect(() => requireFaults(['members'], 'docker', builtIn.target('git'), builtIn)).toThrow(
-    /"members". These can: .*etcd/,
+    /"members". Targets that support it: .*etcd/,
   );
 });
 

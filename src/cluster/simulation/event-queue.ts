@@ -165,3 +165,9 @@ export class EventQueue<E extends Scheduled<E>> {
     else earlier.next = event;
   }
 }
+
+/** Nanoseconds per millisecond. Virtual time is an integer number of nanoseconds. */
+export const NS_PER_MS = 1_000_000;
+
+/** Converts a delay to virtual nanoseconds. */
+export const toDelayNs = (delayMs: number): number => Math.max(0, Math.round(delayMs * NS_PER_MS));

@@ -5,12 +5,6 @@ import { hexDigits } from '../replica/record-log.js';
 import type { Scheduled } from './event-queue.js';
 import type { NetworkLink } from './network.js';
 
-/** Nanoseconds per millisecond. Virtual time is an integer number of nanoseconds. */
-export const NS_PER_MS = 1_000_000;
-
-/** Converts a delay to virtual nanoseconds. */
-export const toDelayNs = (delayMs: number): number => Math.max(0, Math.round(delayMs * NS_PER_MS));
-
 type EventKind =
   | 'message'
   | 'request'
@@ -191,13 +185,13 @@ export class Trace {
 
   /** Returns the first event at which two traces differ, or undefined if they are equal. */
   static firstDifference(
-    one: Trace,
-    other: Trace,
-  ): { number: number; one: TracedEvent | undefined; other: TracedEvent | undefined } | undefined {
-    const length = Math.max(one.length, other.length);
+    first: Trace,
+    second: Trace,
+  ): { number: number; first: TracedEvent | undefined; second: TracedEvent | undefined } | undefined {
+    const length = Math.max(first.length, second.length);
     for (let number = 0; number < length; number++) {
-      if (one.#words[number] !== other.#words[number]) {
-        return { number, one: one.#events[number], other: other.#events[number] };
+      if (first.#words[number] !== second.#words[number]) {
+        return { number, first: first.#events[number], second: second.#events[number] };
       }
     }
     return undefined;

@@ -90,7 +90,7 @@ function watchDeferrals(): () => ReplicaError | undefined {
     hook.disable();
     if (first === undefined) return undefined;
     return new ReplicaError(
-      `Simulated code used ${first}. The simulator does not support promises or other deferred code yet, so what follows would never run. Use callbacks and host.after(), or test with --cluster processes.`,
+      `Simulated code used ${first}. The simulator does not support promises or other deferred code yet, so the deferred callback would never run. Use callbacks and host.after(), or test with --cluster processes.`,
     );
   };
 }

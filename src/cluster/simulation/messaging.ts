@@ -3,7 +3,8 @@
 import type { RequestResult } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
 import { SequenceMap } from '../../base/sequence-map.js';
-import { EventGroup, type EventNode, NS_PER_MS, type SimulatedEvent } from './events.js';
+import { NS_PER_MS } from './event-queue.js';
+import { EventGroup, type EventNode, type SimulatedEvent } from './events.js';
 import type { MessageTrace } from './message-trace.js';
 import type { Network, NetworkLink } from './network.js';
 import type { RequestGroups, SimulatedNode } from './node.js';

@@ -4,7 +4,7 @@
 import { CLIENTS, type Link, type LinkImpairment } from '../../api/cluster.js';
 import type { NetworkPlan } from '../../api/plan.js';
 import type { Draws, DrawsOf } from '../../base/random.js';
-import { NS_PER_MS } from './events.js';
+import { NS_PER_MS } from './event-queue.js';
 
 /** A change to the faults of a link. */
 export interface LinkChange extends LinkImpairment {

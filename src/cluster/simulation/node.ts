@@ -5,7 +5,8 @@ import { metricsLog, probeLog } from '../../api/node-log.js';
 import type { ClockPlan } from '../../api/plan.js';
 import type { Draws, DrawsOf } from '../../base/random.js';
 import { freezeDeep, SimulatedDisk } from './disk.js';
-import { EventGroup, type EventNode, NS_PER_MS, toDelayNs } from './events.js';
+import { NS_PER_MS, toDelayNs } from './event-queue.js';
+import { EventGroup, type EventNode } from './events.js';
 import type { Timeline } from './timeline.js';
 
 /** The wall time at which every simulation starts: 2026-01-01T00:00:00Z. */

@@ -27,15 +27,8 @@ import { type DrawsOf, stream } from '../../base/random.js';
 import { checkedStart } from '../replica/checked-start.js';
 import { DiskError } from '../replica/record-log.js';
 import { freezeDeep } from './disk.js';
-import {
-  type Action,
-  EventGroup,
-  type EventNode,
-  NS_PER_MS,
-  type SimulatedEvent,
-  toDelayNs,
-  type Trace,
-} from './events.js';
+import { NS_PER_MS, toDelayNs } from './event-queue.js';
+import { type Action, EventGroup, type EventNode, type SimulatedEvent, type Trace } from './events.js';
 import { realNowMs, realPause, withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
 import type { MessageTrace } from './message-trace.js';
 import { ClientRequests, NodeMessages, numbered } from './messaging.js';
@@ -48,7 +41,7 @@ const EVENTS_PER_CLOCK_CHECK = 1_000;
 const SLICE_MS = 40;
 
 /** A write that a replica has recorded as ground truth. */
-export interface Revealed extends AppliedWrite {
+export interface RecordedWrite extends AppliedWrite {
   /** Virtual time in nanoseconds. */
   readonly at: number;
   readonly node: string;
@@ -68,7 +61,7 @@ export interface SimulationOptions {
   /** Called with each line that a node logs. */
   readonly onLog?: (node: string, atMs: number, text: string) => void;
   /** Called with each write that a replica records. */
-  readonly onGroundTruth?: (write: Revealed) => void;
+  readonly onGroundTruth?: (write: RecordedWrite) => void;
   /** Called whenever a replica hits a probe. */
   readonly onProbe?: (name: string) => void;
   /** Freezes all messages and disk records, so that a replica that mutates one fails immediately. For tests. */

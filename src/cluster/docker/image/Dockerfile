@@ -1,6 +1,6 @@
-# What a replica's container needs: Node for the replica and its agent, nft for partitions, and what makes clocks wrong, disks lose data and
-# packets late (iptables hands them over: nft cannot on every kernel).
-# The replica's code is not in the image: it is copied into each container, so a change of code needs no build.
+# The image of a node's container: Node for the replica and its agent, nftables for partitions, and the tools that skew
+# clocks, break disks and delay packets. iptables feeds the packet queue, because nft cannot do that on every kernel.
+# The replica's code is copied into each container instead, so changing it needs no rebuild.
 FROM debian:trixie-slim AS tools
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev libfuse3-dev
 COPY wrong-clock.c faulty-disk.c late-packets.c /

@@ -1,20 +1,20 @@
-// A folder with the faults of a disk.
+// A FUSE file system that injects disk faults, in the manner of LazyFS.
 //
 //     faulty-disk FOLDER MOUNTPOINT
 //
-// What is written at MOUNTPOINT goes to FOLDER at once. Until a file is synced, this program remembers what each write has replaced.
-// Standard input has a command in each line, and each is answered by a line with the number of writes that it concerned:
+// Writes to MOUNTPOINT pass through to FOLDER immediately. Until a file is fsynced, an undo log keeps the bytes that each
+// write replaced. Standard input takes one command per line, and each response is the number of writes affected:
 //
-//     lose      takes all writes back that were not synced, latest first, as when the power fails
-//     settle    makes them durable
-//     reopen    takes back what was written to files whose last sync failed: whoever opens them again must not see it
-//     full      from now on no file can grow
-//     error     syncs fail, and lose what they should have synced, although the writes seemed to succeed
-//     lying     syncs do nothing, and seem to succeed
-//     sound     ends these three
-//     slow MS   each sync takes so many milliseconds
+//     lose      rolls back all unsynced writes, latest first, as in a power failure
+//     settle    makes all writes durable
+//     reopen    rolls back the writes to files whose last fsync failed, which a new process must not see
+//     full      keeps files from growing
+//     error     makes fsync fail and discard the writes that it should have flushed
+//     lying     makes fsync succeed without doing anything
+//     sound     ends full, error and lying
+//     slow MS   adds this latency to every fsync
 //
-// New, renamed and removed files stay so, as on a file system with a journal.
+// Creating, renaming and removing files is always durable, as on a journaling file system.
 
 #define FUSE_USE_VERSION 31
 #define _GNU_SOURCE
@@ -30,21 +30,21 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-// A write that may still be lost: what was there before, and how long the file was.
+// An undo record: the bytes that an unsynced write replaced, and the previous size of the file.
 struct change {
-  struct change *before;
-  off_t at;
+  struct change *previous;
+  off_t offset;
   off_t file_size;
   size_t length;
   char old[];
 };
 
-// A file with such writes.
+// A file with unsynced writes.
 struct unsynced {
   struct unsynced *next;
   ino_t inode;
   int file;
-  int has_failed; // whether the last sync did
+  int has_failed; // whether the last fsync failed
   struct change *last;
 };
 
@@ -52,99 +52,99 @@ static struct unsynced *all_unsynced;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static int root;
 
-static enum { SOUND, FULL, ERROR, LYING } failure;
+static enum { HEALTHY, FULL, ERROR, LYING } failure;
 static long sync_ms;
 
 static struct unsynced *unsynced_of(int file, ino_t inode) {
-  struct unsynced *one = all_unsynced;
-  while (one != NULL && one->inode != inode) one = one->next;
-  if (one != NULL) return one;
-  // The file may be closed or removed before the power fails.
+  struct unsynced *entry = all_unsynced;
+  while (entry != NULL && entry->inode != inode) entry = entry->next;
+  if (entry != NULL) return entry;
+  // The file is reopened, because it may be closed or unlinked before the power fails.
   char path[32];
   snprintf(path, sizeof path, "/proc/self/fd/%d", file);
-  one = malloc(sizeof *one);
-  *one = (struct unsynced){.next = all_unsynced, .inode = inode, .file = open(path, O_RDWR | O_CLOEXEC)};
-  return all_unsynced = one;
+  entry = malloc(sizeof *entry);
+  *entry = (struct unsynced){.next = all_unsynced, .inode = inode, .file = open(path, O_RDWR | O_CLOEXEC)};
+  return all_unsynced = entry;
 }
 
-// Remembers what a file holds from a position on, before that changes.
-static void remember(int file, off_t at, size_t length) {
+// Appends an undo record for a range that is about to be overwritten.
+static void remember(int file, off_t offset, size_t length) {
   struct stat state;
   if (fstat(file, &state) < 0) return;
-  size_t left = at < state.st_size ? (size_t)(state.st_size - at) : 0;
+  size_t left = offset < state.st_size ? (size_t)(state.st_size - offset) : 0;
   size_t kept = left < length ? left : length;
-  struct unsynced *one = unsynced_of(file, state.st_ino);
+  struct unsynced *entry = unsynced_of(file, state.st_ino);
   struct change *change = malloc(sizeof *change + kept);
-  ssize_t was_read = kept > 0 ? pread(one->file, change->old, kept, at) : 0;
-  change->before = one->last;
-  change->at = at;
+  ssize_t was_read = kept > 0 ? pread(entry->file, change->old, kept, offset) : 0;
+  change->previous = entry->last;
+  change->offset = offset;
   change->file_size = state.st_size;
   change->length = was_read > 0 ? (size_t)was_read : 0;
-  one->last = change;
+  entry->last = change;
 }
 
-enum fate { DURABLE, LOST };
+enum outcome { DURABLE, LOST };
 
-// Forgets the writes of the first file in a list, and takes them back before if they are lost. Returns their number.
-static long settle(struct unsynced **place, enum fate fate) {
-  struct unsynced *one = *place;
+// Removes a file from the list, rolling back its writes if they are lost. Returns their number.
+static long settle(struct unsynced **slot, enum outcome outcome) {
+  struct unsynced *entry = *slot;
   long count = 0;
-  for (struct change *change = one->last; change != NULL; count++) {
-    if (fate == LOST) {
-      if (pwrite(one->file, change->old, change->length, change->at) < 0) perror("faulty-disk: pwrite");
-      if (ftruncate(one->file, change->file_size) < 0) perror("faulty-disk: ftruncate");
+  for (struct change *change = entry->last; change != NULL; count++) {
+    if (outcome == LOST) {
+      if (pwrite(entry->file, change->old, change->length, change->offset) < 0) perror("faulty-disk: pwrite");
+      if (ftruncate(entry->file, change->file_size) < 0) perror("faulty-disk: ftruncate");
     }
-    struct change *before = change->before;
+    struct change *previous = change->previous;
     free(change);
-    change = before;
+    change = previous;
   }
-  *place = one->next;
-  close(one->file);
-  free(one);
+  *slot = entry->next;
+  close(entry->file);
+  free(entry);
   return count;
 }
 
-static long settle_all(enum fate fate) {
+static long settle_all(enum outcome outcome) {
   long count = 0;
-  while (all_unsynced != NULL) count += settle(&all_unsynced, fate);
+  while (all_unsynced != NULL) count += settle(&all_unsynced, outcome);
   return count;
 }
 
 static long take_back_failed(void) {
   long count = 0;
-  for (struct unsynced **place = &all_unsynced; *place != NULL;) {
-    if ((*place)->has_failed) count += settle(place, LOST);
-    else place = &(*place)->next;
+  for (struct unsynced **slot = &all_unsynced; *slot != NULL;) {
+    if ((*slot)->has_failed) count += settle(slot, LOST);
+    else slot = &(*slot)->next;
   }
   return count;
 }
 
-// Loses what was written to a file since its last sync. Whoever wrote it still sees the file as long as it was, with zeros at the end.
-static void fail_to_sync(struct unsynced **place, off_t size) {
-  int file = dup((*place)->file);
-  settle(place, LOST);
+// Discards the writes since the last fsync. The writer still sees the same file size, padded with zeros.
+static void fail_to_sync(struct unsynced **slot, off_t size) {
+  int file = dup((*slot)->file);
+  settle(slot, LOST);
   remember(file, size, 0);
   if (ftruncate(file, size) < 0) perror("faulty-disk: ftruncate");
   all_unsynced->has_failed = 1;
   close(file);
 }
 
-// Syncs a file, as far as the disk does that now. Returns what fsync returns.
+// Performs an fsync under the current faults. Returns 0 or a negative errno.
 static int sync_file(int file) {
   struct stat state;
   usleep(sync_ms * 1000);
   if (fstat(file, &state) < 0) return -errno;
   pthread_mutex_lock(&lock);
   int fails = failure == ERROR;
-  struct unsynced **place = &all_unsynced;
-  while (*place != NULL && (*place)->inode != state.st_ino) place = &(*place)->next;
-  if (*place != NULL && fails) fail_to_sync(place, state.st_size);
-  else if (*place != NULL && failure != LYING) settle(place, DURABLE);
+  struct unsynced **slot = &all_unsynced;
+  while (*slot != NULL && (*slot)->inode != state.st_ino) slot = &(*slot)->next;
+  if (*slot != NULL && fails) fail_to_sync(slot, state.st_size);
+  else if (*slot != NULL && failure != LYING) settle(slot, DURABLE);
   pthread_mutex_unlock(&lock);
   return fails ? -EIO : 0;
 }
 
-static void *obey(void *nothing) {
+static void *obey(void *unused) {
   char line[32];
   while (fgets(line, sizeof line, stdin) != NULL) {
     long count = 0;
@@ -156,21 +156,21 @@ static void *obey(void *nothing) {
     if (strcmp(line, "full") == 0) failure = FULL;
     if (strcmp(line, "error") == 0) failure = ERROR;
     if (strcmp(line, "lying") == 0) failure = LYING;
-    if (strcmp(line, "sound") == 0) failure = SOUND;
+    if (strcmp(line, "sound") == 0) failure = HEALTHY;
     if (strncmp(line, "slow ", 5) == 0) sync_ms = atol(line + 5);
     pthread_mutex_unlock(&lock);
     printf("%ld\n", count);
     fflush(stdout);
   }
-  return nothing;
+  return unused;
 }
 
-// Operations of the file system: all but those that change a file's content are passed on as they are.
+// The FUSE operations. Those that do not change the contents of a file are passed through.
 
 static const char *below(const char *path) { return path[1] == '\0' ? "." : path + 1; }
 static int result(int returned) { return returned < 0 ? -errno : 0; }
 
-// What a client creates is its own, although this program does it.
+// Makes the calling process the owner of a file that this program created for it.
 static void give_to_caller(const char *path) {
   struct fuse_context *caller = fuse_get_context();
   if (fchownat(root, below(path), caller->uid, caller->gid, AT_SYMLINK_NOFOLLOW) < 0) perror("faulty-disk: chown");
@@ -181,9 +181,9 @@ static int on_getattr(const char *path, struct stat *state, struct fuse_file_inf
 }
 
 static int on_open(const char *path, struct fuse_file_info *info) {
-  // It is always read as well, and the kernel knows where to append.
-  int how = (info->flags & O_ACCMODE) == O_RDONLY ? O_RDONLY : O_RDWR;
-  int file = openat(root, below(path), how | O_CLOEXEC);
+  // The undo log needs read access, and the kernel computes the offset of appends.
+  int access_mode = (info->flags & O_ACCMODE) == O_RDONLY ? O_RDONLY : O_RDWR;
+  int file = openat(root, below(path), access_mode | O_CLOEXEC);
   info->fh = file;
   return result(file);
 }
@@ -196,27 +196,27 @@ static int on_create(const char *path, mode_t mode, struct fuse_file_info *info)
   return 0;
 }
 
-static int on_read(const char *path, char *buffer, size_t length, off_t at, struct fuse_file_info *info) {
+static int on_read(const char *path, char *buffer, size_t length, off_t offset, struct fuse_file_info *info) {
   (void)path;
-  ssize_t count = pread(info->fh, buffer, length, at);
+  ssize_t count = pread(info->fh, buffer, length, offset);
   return count < 0 ? -errno : (int)count;
 }
 
-// Returns true if a file would need space that a full disk does not have.
+// Returns whether the disk is full and the file would have to grow.
 static int lacks_space(int file, off_t size) {
   struct stat state;
   return failure == FULL && fstat(file, &state) == 0 && size > state.st_size;
 }
 
-static int on_write(const char *path, const char *buffer, size_t length, off_t at, struct fuse_file_info *info) {
+static int on_write(const char *path, const char *buffer, size_t length, off_t offset, struct fuse_file_info *info) {
   (void)path;
-  if (lacks_space(info->fh, at + length)) return -ENOSPC;
+  if (lacks_space(info->fh, offset + length)) return -ENOSPC;
   pthread_mutex_lock(&lock);
-  remember(info->fh, at, length);
-  int answer = result(pwrite(info->fh, buffer, length, at));
+  remember(info->fh, offset, length);
+  int status = result(pwrite(info->fh, buffer, length, offset));
   pthread_mutex_unlock(&lock);
-  if (answer == 0 && info->flags & (O_SYNC | O_DSYNC)) answer = sync_file(info->fh);
-  return answer < 0 ? answer : (int)length;
+  if (status == 0 && info->flags & (O_SYNC | O_DSYNC)) status = sync_file(info->fh);
+  return status < 0 ? status : (int)length;
 }
 
 static int on_fsync(const char *path, int only_data, struct fuse_file_info *info) {
@@ -230,20 +230,20 @@ static int on_truncate(const char *path, off_t size, struct fuse_file_info *info
   if (file < 0 || fstat(file, &state) < 0) return -errno;
   pthread_mutex_lock(&lock);
   remember(file, size, state.st_size > size ? state.st_size - size : 0);
-  int answer = result(ftruncate(file, size));
+  int status = result(ftruncate(file, size));
   pthread_mutex_unlock(&lock);
   if (!info) close(file);
-  return answer;
+  return status;
 }
 
-static int on_fallocate(const char *path, int mode, off_t at, off_t length, struct fuse_file_info *info) {
+static int on_fallocate(const char *path, int mode, off_t offset, off_t length, struct fuse_file_info *info) {
   (void)path;
-  if (lacks_space(info->fh, at + length)) return -ENOSPC;
+  if (lacks_space(info->fh, offset + length)) return -ENOSPC;
   pthread_mutex_lock(&lock);
-  remember(info->fh, at, length);
-  int answer = result(fallocate(info->fh, mode, at, length));
+  remember(info->fh, offset, length);
+  int status = result(fallocate(info->fh, mode, offset, length));
   pthread_mutex_unlock(&lock);
-  return answer;
+  return status;
 }
 
 static int on_release(const char *path, struct fuse_file_info *info) {
@@ -256,24 +256,24 @@ static int on_readdir(const char *path, void *list, fuse_fill_dir_t add, off_t f
                       enum fuse_readdir_flags flags) {
   (void)from, (void)info, (void)flags;
   int file = openat(root, below(path), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  DIR *folder = file < 0 ? NULL : fdopendir(file);
-  if (folder == NULL) return -errno;
-  for (struct dirent *entry; (entry = readdir(folder)) != NULL;) add(list, entry->d_name, NULL, 0, 0);
-  closedir(folder);
+  DIR *directory = file < 0 ? NULL : fdopendir(file);
+  if (directory == NULL) return -errno;
+  for (struct dirent *entry; (entry = readdir(directory)) != NULL;) add(list, entry->d_name, NULL, 0, 0);
+  closedir(directory);
   return 0;
 }
 
 static int on_mkdir(const char *path, mode_t mode) {
-  int answer = result(mkdirat(root, below(path), mode));
-  if (answer == 0) give_to_caller(path);
-  return answer;
+  int status = result(mkdirat(root, below(path), mode));
+  if (status == 0) give_to_caller(path);
+  return status;
 }
 
-// Servers keep their sockets beside their data.
+// Some servers create Unix sockets in their data directory.
 static int on_mknod(const char *path, mode_t mode, dev_t device) {
-  int answer = result(mknodat(root, below(path), mode, device));
-  if (answer == 0) give_to_caller(path);
-  return answer;
+  int status = result(mknodat(root, below(path), mode, device));
+  if (status == 0) give_to_caller(path);
+  return status;
 }
 
 static int on_unlink(const char *path) { return result(unlinkat(root, below(path), 0)); }
@@ -303,20 +303,20 @@ static int on_utimens(const char *path, const struct timespec times[2], struct f
 }
 static int on_statfs(const char *path, struct statvfs *state) {
   (void)path;
-  int answer = result(fstatvfs(root, state));
+  int status = result(fstatvfs(root, state));
   if (failure == FULL) state->f_bfree = state->f_bavail = 0;
-  return answer;
+  return status;
 }
 
 static void *on_init(struct fuse_conn_info *connection, struct fuse_config *config) {
   (void)connection;
   config->use_ino = 1;
-  // The kernel asks for the size of a file each time it is opened, because the power may have failed since. It may remember names.
+  // The kernel may cache names but not attributes, because a power failure changes file sizes.
   config->attr_timeout = 0;
   config->entry_timeout = config->negative_timeout = 1e6;
   pthread_t thread;
   pthread_create(&thread, NULL, obey, NULL);
-  // The folder is mounted now.
+  // The file system is now mounted.
   printf("ready\n");
   fflush(stdout);
   return NULL;
@@ -331,12 +331,12 @@ static const struct fuse_operations operations = {
     .statfs = on_statfs,     .fallocate = on_fallocate, .mknod = on_mknod,
 };
 
-int main(int count, char **words) {
-  if (count != 3 || (root = open(words[1], O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0) {
+int main(int count, char **argv) {
+  if (count != 3 || (root = open(argv[1], O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0) {
     fprintf(stderr, "usage: faulty-disk FOLDER MOUNTPOINT\n");
     return 2;
   }
   umask(0);
-  char *options[] = {words[0], "-f", "-o", "allow_other,default_permissions", words[2], NULL};
+  char *options[] = {argv[0], "-f", "-o", "allow_other,default_permissions", argv[2], NULL};
   return fuse_main(5, options, &operations, NULL);
 }

@@ -1,11 +1,11 @@
-// Delivers packets late, as slow links do.
+// Delays incoming packets to emulate slow links.
 //
 //     late-packets
 //
-// It decides when a packet that the kernel has put into queue 0 (NFQUEUE) arrives. A line on standard input has all senders whose
-// packets are late, each with the least and the most milliseconds that they take: `172.18.0.2 50 150 172.18.0.3 7 7`. The line replaces
-// the one before, and is answered by an empty one. No packet overtakes another one from the same sender. Those under way arrive at once
-// when the time of their sender changes.
+// It accepts each packet in NFQUEUE 0 after a random delay. A line on standard input lists all delayed senders, each with
+// its minimum and maximum delay in milliseconds: `172.18.0.2 50 150 172.18.0.3 7 7`. The line replaces the previous one
+// and is acknowledged with an empty line. Packets from one sender stay in order, and are released immediately when that
+// sender's delay changes.
 
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -21,19 +21,19 @@
 #include <time.h>
 #include <unistd.h>
 
-#define SOURCE_AT 12
+#define SOURCE_OFFSET 12
 #define HEADER_SIZE 20
 
 struct packet {
   struct packet *next;
-  unsigned id; // in the order of the network
+  unsigned id; // in network byte order
   double due_ms;
 };
 
 struct sender {
   struct sender *next;
   in_addr_t address;
-  double least_ms, most_ms;
+  double min_ms, max_ms;
   int is_listed;
   struct packet *first, *last;
 };
@@ -47,7 +47,7 @@ static double now_ms(void) {
   return now.tv_sec * 1e3 + now.tv_nsec / 1e6;
 }
 
-// A message to the kernel, to which attributes are added.
+// A netlink message with room for attributes.
 struct message {
   struct nlmsghdr header;
   struct nfgenmsg queue;
@@ -78,34 +78,34 @@ static void deliver(unsigned id) {
   if (send(kernel, &message, message.header.nlmsg_len, 0) < 0) perror("late-packets: send");
 }
 
-// Opens the queue. Returns false if the kernel has none.
+// Binds to the queue. Returns false if the kernel does not support NFQUEUE.
 static int open_queue(void) {
   kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER);
-  // Its answers are not needed when it has more packets than can be read: they are late anyway.
+  // Suppress ENOBUFS when packets arrive faster than they can be read.
   setsockopt(kernel, SOL_NETLINK, NETLINK_NO_ENOBUFS, &(int){1}, sizeof(int));
   setsockopt(kernel, SOL_SOCKET, SO_RCVBUFFORCE, &(int){8 << 20}, sizeof(int));
   struct message message = message_of(NFQNL_MSG_CONFIG, NLM_F_ACK);
   struct nfqnl_msg_config_cmd command = {.command = NFQNL_CFG_CMD_BIND, .pf = htons(AF_INET)};
   struct nfqnl_msg_config_params parameters = {.copy_range = htonl(HEADER_SIZE), .copy_mode = NFQNL_COPY_PACKET};
-  // Large packets need not be cut up, and those for which there is no room arrive at once.
+  // Do not segment large packets, and accept packets immediately if the queue is full.
   unsigned flags = htonl(NFQA_CFG_F_GSO | NFQA_CFG_F_FAIL_OPEN);
   add(&message, NFQA_CFG_CMD, &command, sizeof command);
   add(&message, NFQA_CFG_PARAMS, &parameters, sizeof parameters);
   add(&message, NFQA_CFG_QUEUE_MAXLEN, &(unsigned){htonl(1 << 16)}, sizeof(unsigned));
   add(&message, NFQA_CFG_FLAGS, &flags, sizeof flags);
   add(&message, NFQA_CFG_MASK, &flags, sizeof flags);
-  struct { struct nlmsghdr header; struct nlmsgerr error; } answer = {0};
-  return send(kernel, &message, message.header.nlmsg_len, 0) >= 0 && recv(kernel, &answer, sizeof answer, MSG_TRUNC) >= 0 &&
-         answer.header.nlmsg_type == NLMSG_ERROR && answer.error.error == 0;
+  struct { struct nlmsghdr header; struct nlmsgerr error; } response = {0};
+  return send(kernel, &message, message.header.nlmsg_len, 0) >= 0 && recv(kernel, &response, sizeof response, MSG_TRUNC) >= 0 &&
+         response.header.nlmsg_type == NLMSG_ERROR && response.error.error == 0;
 }
 
 static struct sender *sender_of(in_addr_t address) {
-  struct sender *one = senders;
-  while (one != NULL && one->address != address) one = one->next;
-  return one;
+  struct sender *sender = senders;
+  while (sender != NULL && sender->address != address) sender = sender->next;
+  return sender;
 }
 
-// Delivers a sender's packets that are due at a time.
+// Delivers a sender's packets that are due by this time.
 static void deliver_until(struct sender *from, double time_ms) {
   for (struct packet *packet; (packet = from->first) != NULL && packet->due_ms <= time_ms; free(packet)) {
     deliver(packet->id);
@@ -115,12 +115,12 @@ static void deliver_until(struct sender *from, double time_ms) {
 
 static void take(unsigned id, in_addr_t address) {
   struct sender *from = sender_of(address);
-  if (from == NULL || from->most_ms == 0) {
+  if (from == NULL || from->max_ms == 0) {
     deliver(id);
     return;
   }
   struct packet *packet = malloc(sizeof *packet);
-  double due_ms = now_ms() + from->least_ms + drand48() * (from->most_ms - from->least_ms);
+  double due_ms = now_ms() + from->min_ms + drand48() * (from->max_ms - from->min_ms);
   if (from->first != NULL && due_ms < from->last->due_ms) due_ms = from->last->due_ms;
   *packet = (struct packet){.id = id, .due_ms = due_ms};
   if (from->first == NULL) from->first = packet;
@@ -137,47 +137,47 @@ static void take_packets(void) {
     unsigned id = 0;
     in_addr_t source = 0;
     char *end = (char *)header + header->nlmsg_len;
-    char *at = (char *)NLMSG_DATA(header) + NLMSG_ALIGN(sizeof(struct nfgenmsg));
-    while (at + NLA_HDRLEN <= end) {
-      struct nlattr *attribute = (struct nlattr *)at;
-      char *value = at + NLA_HDRLEN;
+    char *cursor = (char *)NLMSG_DATA(header) + NLMSG_ALIGN(sizeof(struct nfgenmsg));
+    while (cursor + NLA_HDRLEN <= end) {
+      struct nlattr *attribute = (struct nlattr *)cursor;
+      char *value = cursor + NLA_HDRLEN;
       int type = attribute->nla_type & NLA_TYPE_MASK;
       if (type == NFQA_PACKET_HDR) id = ((struct nfqnl_msg_packet_hdr *)value)->packet_id;
-      if (type == NFQA_PAYLOAD && attribute->nla_len >= NLA_HDRLEN + HEADER_SIZE) memcpy(&source, value + SOURCE_AT, sizeof source);
-      at += NLA_ALIGN(attribute->nla_len);
+      if (type == NFQA_PAYLOAD && attribute->nla_len >= NLA_HDRLEN + HEADER_SIZE) memcpy(&source, value + SOURCE_OFFSET, sizeof source);
+      cursor += NLA_ALIGN(attribute->nla_len);
     }
     take(id, source);
   }
 }
 
-static void set_times(struct sender *of, double least_ms, double most_ms) {
-  if (of->least_ms != least_ms || of->most_ms != most_ms) deliver_until(of, 1e300);
-  of->least_ms = least_ms;
-  of->most_ms = most_ms;
+static void set_times(struct sender *sender, double min_ms, double max_ms) {
+  if (sender->min_ms != min_ms || sender->max_ms != max_ms) deliver_until(sender, 1e300);
+  sender->min_ms = min_ms;
+  sender->max_ms = max_ms;
 }
 
-// Reads which senders are late. Returns false if nobody will say so any more.
+// Reads a new list of delayed senders. Returns false at end of input.
 static int obey(void) {
   static char *line;
   static size_t room;
   if (getline(&line, &room, stdin) < 0) return 0;
-  for (struct sender *one = senders; one != NULL; one = one->next) one->is_listed = 0;
+  for (struct sender *sender = senders; sender != NULL; sender = sender->next) sender->is_listed = 0;
   char *rest = line;
   for (char *word; (word = strtok_r(NULL, " \n", &rest)) != NULL;) {
     in_addr_t address = inet_addr(word);
-    struct sender *one = sender_of(address);
-    if (one == NULL) {
-      one = calloc(1, sizeof *one);
-      one->next = senders;
-      one->address = address;
-      senders = one;
+    struct sender *sender = sender_of(address);
+    if (sender == NULL) {
+      sender = calloc(1, sizeof *sender);
+      sender->next = senders;
+      sender->address = address;
+      senders = sender;
     }
-    double least_ms = strtod(rest, &rest);
-    set_times(one, least_ms, strtod(rest, &rest));
-    one->is_listed = 1;
+    double min_ms = strtod(rest, &rest);
+    set_times(sender, min_ms, strtod(rest, &rest));
+    sender->is_listed = 1;
   }
-  for (struct sender *one = senders; one != NULL; one = one->next)
-    if (!one->is_listed) set_times(one, 0, 0);
+  for (struct sender *sender = senders; sender != NULL; sender = sender->next)
+    if (!sender->is_listed) set_times(sender, 0, 0);
   return puts("") >= 0 && fflush(stdout) == 0;
 }
 
@@ -186,16 +186,16 @@ int main(void) {
     fprintf(stderr, "late-packets: the kernel has no queue for packets\n");
     return 1;
   }
-  // Lines are read one at a time, so that none waits in a buffer that poll does not see.
+  // Unbuffered, so that no line waits in a buffer that poll cannot see.
   setvbuf(stdin, NULL, _IONBF, 0);
   puts("ready");
   fflush(stdout);
   struct pollfd inputs[] = {{.fd = kernel, .events = POLLIN}, {.fd = STDIN_FILENO, .events = POLLIN}};
   for (;;) {
     double time_ms = now_ms(), next_ms = time_ms + 1e3;
-    for (struct sender *one = senders; one != NULL; one = one->next) {
-      deliver_until(one, time_ms);
-      if (one->first != NULL && one->first->due_ms < next_ms) next_ms = one->first->due_ms;
+    for (struct sender *sender = senders; sender != NULL; sender = sender->next) {
+      deliver_until(sender, time_ms);
+      if (sender->first != NULL && sender->first->due_ms < next_ms) next_ms = sender->first->due_ms;
     }
     long wait_ns = (next_ms - time_ms) * 1e6;
     struct timespec wait = {.tv_sec = wait_ns / 1000000000, .tv_nsec = wait_ns % 1000000000};

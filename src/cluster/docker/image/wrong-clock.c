@@ -1,8 +1,8 @@
-// Makes the wall clock of a server wrong, whatever language it is written in. The agent preloads this library into the server, and
-// says in a file how wrong the clock is.
+// Skews the wall clock of a server in any language. The agent preloads this library and sets the skew in a shared file.
 //
-// Programs read the clock through the vDSO: functions that the kernel maps into each process. Some, like those in Go, call them without
-// libc. So the functions themselves are replaced, in this process's own copy. Monotonic clocks stay right.
+// Programs read the clock through the vDSO, a set of functions that the kernel maps into each process. Some, such as Go
+// programs, bypass libc to call them, so this library patches the process's own copy of those functions. Monotonic clocks
+// are unaffected.
 
 #define _GNU_SOURCE
 #include <elf.h>
@@ -19,18 +19,18 @@
 
 #define SECOND 1000000000LL
 
-// The file: two settings, and which one of them holds. The agent overwrites the other one before it changes that.
+// The shared file. The agent writes the inactive setting first and then switches `current`.
 static const volatile struct {
   int64_t current;
   struct {
     int64_t offset_ns;
-    // Monotonic time from which on the clock drifts.
+    // The monotonic time at which the drift starts.
     int64_t since_ns;
     int64_t drift_ppm;
   } settings[2];
 } *fault;
 
-// The functions below may run on the small stack of a thread that libc does not know, so they call the kernel themselves.
+// The functions below may run on the small stack of a thread unknown to libc, so they make raw system calls.
 static long call_kernel(long number, long first, long second) {
 #if defined(__x86_64__)
   long result;
@@ -43,7 +43,7 @@ static long call_kernel(long number, long first, long second) {
   __asm__ volatile("svc #0" : "+r"(x0) : "r"(x8), "r"(x1) : "memory");
   return x0;
 #else
-#error "Clocks can be wrong on x86-64 and on arm64."
+#error "Clock skew is supported only on x86-64 and arm64."
 #endif
 }
 
@@ -58,7 +58,7 @@ static int64_t wrong_time(clockid_t clock) {
   int64_t error = setting->offset_ns;
   if (setting->drift_ppm != 0) {
     int64_t elapsed = read_clock(CLOCK_MONOTONIC) - setting->since_ns;
-    // In two parts, because the product of all could be too large.
+    // The product is split to avoid overflow.
     error += elapsed / 1000000 * setting->drift_ppm + elapsed % 1000000 * setting->drift_ppm / 1000000;
   }
   return read_clock(clock) + error;
@@ -88,14 +88,14 @@ static time_t wrong_seconds(time_t *time) {
   return now;
 }
 
-// Returns the function that replaces one of the vDSO, or NULL.
+// Returns the replacement for a vDSO function, or NULL.
 static void *replacement_of(const char *name) {
   if (strcmp(name, "__vdso_clock_gettime") == 0 || strcmp(name, "__kernel_clock_gettime") == 0) return wrong_clock_gettime;
   if (strcmp(name, "__vdso_gettimeofday") == 0 || strcmp(name, "__kernel_gettimeofday") == 0) return wrong_gettimeofday;
   return strcmp(name, "__vdso_time") == 0 ? wrong_seconds : NULL;
 }
 
-// Writes a jump over the beginning of a function. The vDSO is read-only, but a process may write to all of its own memory in this way.
+// Overwrites the start of a function with a jump. The vDSO is read-only, but /proc/self/mem ignores that.
 static void replace(int memory, char *function, void *replacement) {
 #if defined(__x86_64__)
   // movabs rax, replacement; jmp rax
@@ -125,13 +125,13 @@ __attribute__((constructor)) static void replace_clocks(void) {
   if (memory < 0) return;
   const Elf64_Ehdr *header = (void *)vdso;
   const Elf64_Shdr *sections = (void *)(vdso + header->e_shoff);
-  for (int at = 0; at < header->e_shnum; at++) {
-    if (sections[at].sh_type != SHT_DYNSYM) continue;
-    const Elf64_Sym *symbols = (void *)(vdso + sections[at].sh_offset);
-    const char *names = vdso + sections[sections[at].sh_link].sh_offset;
-    for (size_t one = 0; one < sections[at].sh_size / sizeof *symbols; one++) {
-      void *replacement = replacement_of(names + symbols[one].st_name);
-      if (replacement != NULL) replace(memory, vdso + symbols[one].st_value, replacement);
+  for (int section = 0; section < header->e_shnum; section++) {
+    if (sections[section].sh_type != SHT_DYNSYM) continue;
+    const Elf64_Sym *symbols = (void *)(vdso + sections[section].sh_offset);
+    const char *names = vdso + sections[sections[section].sh_link].sh_offset;
+    for (size_t symbol = 0; symbol < sections[section].sh_size / sizeof *symbols; symbol++) {
+      void *replacement = replacement_of(names + symbols[symbol].st_name);
+      if (replacement != NULL) replace(memory, vdso + symbols[symbol].st_value, replacement);
     }
   }
   close(memory);
