@@ -22,7 +22,7 @@ import { singleLeader } from './reference/single-leader/target.js';
 import { textServer } from './reference/text-server/target.js';
 import { transactional } from './reference/transactional/target.js';
 
-/** The targets that come with splitbrain. */
+/** The built-in targets. */
 export const targets: readonly Target[] = [
   leaderless,
   singleLeader,

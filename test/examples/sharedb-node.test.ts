@@ -10,7 +10,7 @@ import { WebSocketServer } from 'ws';
 
 const script = join(import.meta.dirname, '../../examples/collaborative-editing/sharedb-node.mjs');
 const host = '127.0.0.1';
-const patience = { timeout: 30_000 };
+const waitOptions = { timeout: 30_000 };
 
 async function freePort(): Promise<number> {
   const probe = createServer().listen(0, host);
@@ -58,17 +58,17 @@ test('a ShareDB node keeps its edit when the rejection of an earlier create arri
   const port = await freePort();
   const node = execa('node', [script, host, `${port}`, '0', address], { reject: false });
   onTestFinished(() => void node.kill());
-  const ask = async (type: string, value?: unknown): Promise<unknown> => {
+  const request = async (type: string, value?: unknown): Promise<unknown> => {
     const body = JSON.stringify({ type, key: 'x', value });
     return (await fetch(`http://${host}:${port}`, { method: 'POST', body })).json();
   };
-  await vi.waitFor(() => ask('read'), patience);
+  await vi.waitFor(() => request('read'), waitOptions);
   await promisify(rival.subscribe.bind(rival))();
 
-  await ask('type', { text: 'milk ', at: 1 });
-  await vi.waitFor(() => expect(rival.data).toEqual({ text: 'milk ' }), patience);
+  await request('type', { text: 'milk ', at: 1 });
+  await vi.waitFor(() => expect(rival.data).toEqual({ text: 'milk ' }), waitOptions);
   // The node learns of this edit after all responses to its own edits.
   rival.submitOp([{ p: ['text', 0], si: 'eggs ' }]);
-  await vi.waitFor(async () => expect(await ask('read')).toContain('eggs'), patience);
-  expect(await ask('read')).toBe('eggs milk ');
+  await vi.waitFor(async () => expect(await request('read')).toContain('eggs'), waitOptions);
+  expect(await request('read')).toBe('eggs milk ');
 });

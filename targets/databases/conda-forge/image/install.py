@@ -1,7 +1,7 @@
-"""Installs packages of conda-forge.
+"""Installs conda-forge packages.
 
 Usage: install.py LIST FOLDER
-The list has the checksum and the name of each package. All are checked, so it does not matter by which certificate a proxy answers.
+The list contains the checksum and name of each package. All are verified, so a proxy's TLS certificate does not matter.
 """
 
 import asyncio

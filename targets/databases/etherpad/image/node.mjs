@@ -69,7 +69,7 @@ async function edit(pad, { text, at }) {
   return { done: text ?? erased };
 }
 
-async function answer({ method, url }, content) {
+async function handle({ method, url }, content) {
   const pad = decodeURIComponent(url.slice(1));
   if (pad !== '') return method === 'GET' ? textOf(pad) : edit(pad, content);
   if (method === 'GET') return Object.fromEntries(pads.map((pad) => [pad, { value: textOf(pad) }]));
@@ -81,7 +81,7 @@ async function answer({ method, url }, content) {
 
 createServer((request, response) => {
   (request.method === 'GET' ? Promise.resolve() : json(request))
-    .then((content) => answer(request, content))
+    .then((content) => handle(request, content))
     .then(
       (value) => response.end(JSON.stringify(value)),
       (error) => response.writeHead(500).end(JSON.stringify(error.message)),

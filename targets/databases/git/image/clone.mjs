@@ -106,7 +106,7 @@ async function exchangeForever() {
   }
 }
 
-async function answer({ method, url }, content) {
+async function handle({ method, url }, content) {
   if (url === '/') return { tree: await git('rev-parse', 'main^{tree}'), logs: await read() };
   const key = decodeURIComponent(url.slice(1));
   // Prevent path traversal.
@@ -133,7 +133,7 @@ spawn('git', [...daemon, `--base-path=${folder}`], { env, stdio: 'inherit' }).on
 );
 createServer((request, response) => {
   text(request)
-    .then((content) => answer(request, content))
+    .then((content) => handle(request, content))
     .then(
       (value) => response.end(JSON.stringify(value)),
       (error) => response.writeHead(500).end(JSON.stringify(String(error.stderr || error.message))),
