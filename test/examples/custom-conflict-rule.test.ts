@@ -31,7 +31,7 @@ test('leaders converge under the commutative rule in the README', async () => {
 
 test('a rule that returns nothing is reported as an error', async () => {
   expect((await run('test --target ./silent.ts --seed 1')).err).toMatch(
-    /error: merge\(.*\) of longer-title must return a value that can be written as JSON/,
+    /error: merge\(.*\) of longer-title must synchronously return a JSON value/,
   );
 });
 

@@ -240,7 +240,7 @@ function fullRecord(): CampaignRecord {
     const { name } = cells[number % cells.length] as (typeof cells)[number];
     const fails = name.includes('amnesia') && number % 3 === 0;
     const probes = {
-      'leaderless: two writes have the same counter': number,
+      'leaderless: version counters tied': number,
       'leaderless: torn record truncated during recovery': 0,
     };
     const evidence = {

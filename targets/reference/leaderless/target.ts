@@ -7,6 +7,9 @@
 // - Replicas merge cells and never overwrite them, so messages can be duplicated and reordered.
 // - A quorum consists of responses from a single membership epoch.
 //
+// The simulator corrupts messages and tears records at random byte offsets, so renaming a field of either changes the
+// histories of existing seeds.
+//
 // Reading order: options.ts, cell.ts (the data model), ring.ts (preference lists and quorums), coordinator.ts (reads and
 // writes), storage.ts, replica.ts, client.ts. Then hinted-handoff.ts, anti-entropy.ts and membership.ts, which are
 // independent of each other, and claims.ts and bugs.ts.

@@ -50,8 +50,9 @@ describe('the same seed gives the same history', () => {
       import { drawPlan } from './dist/src/run/draw-plan.js';
       import { simulate } from './dist/src/run/controller/simulate.js';
       import { hashEvents } from './dist/src/history/hash.js';
-      import { leaderless } from './dist/targets/leaderless/target.js';
-      const run = await simulate(drawPlan(${JSON.stringify(settings)}), leaderless);
+      import { builtIn } from './dist/src/cli/builtins.js';
+      import { leaderless } from './dist/targets/reference/leaderless/target.js';
+      const run = await simulate(drawPlan(${JSON.stringify(settings)}, builtIn), leaderless);
       console.log(run.hash + ' ' + hashEvents(run.events));`;
     const output = execFileSync(process.execPath, ['--input-type=module', '-e', script], {
       cwd: root,
