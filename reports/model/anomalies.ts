@@ -82,7 +82,9 @@ function keysInHeadline({ anomaly, operations, object }: Explainer): string {
 
 /** Explains an anomaly that lacks the operations expected for its kind, as in a verdict from another version. */
 function genericExplanation(explainer: Explainer): Sentence {
-  const operations = explainer.operations.slice(0, 6).map((operation) => explainer.whose(operation));
+  const operations = explainer.operations
+    .slice(0, 6)
+    .map((operation) => explainer.describeWithActor(operation));
   const title = inlineTitle(explainer.anomaly.guarantee);
   if (operations.length === 0) return say`${strong(`The history violates ${title}.`)}`;
   return say`Together, ${enumerate(operations)} ${strong(`violate ${title}.`)}`;
@@ -101,16 +103,16 @@ function justify({ from, to, reason }: Relation, explainer: Explainer): Sentence
   const nameOf = (operation: Operation): Sentence => {
     const text = transactionName(explainer.anomaly, operation);
     return text === undefined
-      ? explainer.whose(operation)
+      ? explainer.describeWithActor(operation)
       : [{ text, operation: operation.index, tone: 'value' }];
   };
   const [a, b] = [nameOf(source), nameOf(target)];
   const isTransaction = transactionName(explainer.anomaly, source) !== undefined;
   switch (reason) {
     case 'session order':
-      return say`${a} preceded ${isTransaction ? b : say`its ${explainer.what(target)}`} in the same session.`;
+      return say`${a} preceded ${isTransaction ? b : say`its ${explainer.describe(target)}`} in the same session.`;
     case 'real time':
-      return say`${a} completed (${explainer.at(source.completedAt)}) before ${b} was invoked (${explainer.at(target.invokedAt)}).`;
+      return say`${a} completed (${explainer.time(source.completedAt)}) before ${b} was invoked (${explainer.time(target.invokedAt)}).`;
     case 'wr':
       return say`${b} observed ${isTransaction ? say`a write of ${a}` : a}.`;
     case 'rw':
@@ -122,7 +124,7 @@ function justify({ from, to, reason }: Relation, explainer: Explainer): Sentence
         ? say`${b} overwrote a write of ${a}.`
         : say`${a} is ordered before ${b}, because a client that depended on the former read the latter.`;
     case 'same read':
-      return say`One read observed both ${explainer.what(source)} and ${explainer.what(target)}.`;
+      return say`One read observed both ${explainer.describe(source)} and ${explainer.describe(target)}.`;
   }
 }
 
@@ -181,9 +183,9 @@ const bySize = (a: Anomaly, b: Anomaly): number => a.operations.length - b.opera
 export const isClaimed = ({ claims }: AnomalyGroup): boolean => claims.length > 0;
 
 /** Describes how a group of anomalies affects the verdict. */
-export function severityOf({ claims }: AnomalyGroup, { asked }: Verdict): string {
-  if (claims.length === 0) return asked ? 'not required' : 'allowed by the claims';
-  if (asked) return 'violation';
+export function severityOf({ claims }: AnomalyGroup, { requested }: Verdict): string {
+  if (claims.length === 0) return requested ? 'not required' : 'allowed by the claims';
+  if (requested) return 'violation';
   return claims.every(({ required }) => required) ? 'required but not claimed' : 'claim violated';
 }
 

@@ -61,16 +61,16 @@ export function headline(run: RunRecord, { detailed = false, maxNames = 3 } = {}
 
 /** Returns the verdict as a short sentence without a period. */
 export function verdictSummary(verdict: Verdict): string {
-  const { valid, results, asked } = verdict;
+  const { valid, results, requested } = verdict;
   if (valid === false) return failureSummary(verdict);
   if (valid === true) {
-    if (asked) return 'All checked guarantees hold';
+    if (requested) return 'All checked guarantees hold';
     if (unclaimedViolations(verdict).length > 0) return 'No claim is violated';
     return results.some(({ claim }) => claim && !claim.required)
       ? 'All claims hold'
       : 'All required guarantees hold';
   }
-  if (!asked && !results.some(({ claim }) => claim)) {
+  if (!requested && !results.some(({ claim }) => claim)) {
     return verdict.suspended?.length
       ? 'No claim applies to this run'
       : 'The target makes no claims with these options';
@@ -79,9 +79,9 @@ export function verdictSummary(verdict: Verdict): string {
 }
 
 function detailedSummary(verdict: Verdict): string {
-  const { valid, asked, results } = verdict;
+  const { valid, requested, results } = verdict;
   const summary = verdictSummary(verdict);
-  if (valid === true && (asked || unclaimedViolations(verdict).length === 0))
+  if (valid === true && (requested || unclaimedViolations(verdict).length === 0))
     return `${summary}, with sufficient evidence.`;
   if (valid !== 'unknown' || !results.some(({ claim }) => claim)) return `${summary}.`;
   const unsupported = showText(unsupportedIn(verdict).join(', '), 200);
@@ -89,7 +89,7 @@ function detailedSummary(verdict: Verdict): string {
   if (verdict.evidence && results.every(({ claim, holds }) => !claim || holds === true)) {
     return 'No violation was found, but there is too little evidence for a pass.';
   }
-  return `No violation was found, but not every ${asked ? 'guarantee' : 'claim'} could be checked.`;
+  return `No violation was found, but not every ${requested ? 'guarantee' : 'claim'} could be checked.`;
 }
 
 function failureSummary(verdict: Verdict): string {
@@ -104,7 +104,7 @@ function failureSummary(verdict: Verdict): string {
   const clause = (count: number, noun: string): string | false =>
     count > 0 && (count === 1 ? `a ${noun} is violated` : `${count} ${noun}s are violated`);
   const required = violated.filter(({ claim }) => claim?.required).length;
-  const clauses = verdict.asked
+  const clauses = verdict.requested
     ? [clause(violated.length, 'guarantee')]
     : [clause(violated.length - required, 'claim'), clause(required, 'required guarantee')];
   return capitalize(present(clauses).join(', and '));
@@ -113,7 +113,7 @@ function failureSummary(verdict: Verdict): string {
 /** Names the violated guarantees of a run that were not claimed. Returns undefined if there are none. */
 export function describeUnclaimed(verdict: Verdict, maxNames = Infinity): string | undefined {
   const names = unclaimedViolations(verdict).map(({ guarantee }) => guarantee);
-  return listViolations(names, verdict.asked ? 'required' : 'claimed', maxNames);
+  return listViolations(names, verdict.requested ? 'required' : 'claimed', maxNames);
 }
 
 /**

@@ -79,17 +79,20 @@ export function summarizeVerdict(run: RunRecord, options: TerminalOptions, detai
 export function renderVerdict(run: RunRecord, options: TerminalOptions): string {
   const terminal = new Terminal(options);
   const { verdict } = run;
-  const { asked, suspended = [], lattice, staleness } = verdict;
+  const { requested, suspended = [], lattice, staleness } = verdict;
   const results = resultsToReport(verdict);
-  const claimed = results.filter(({ claim }) => claim && (asked || !claim.required));
-  const required = results.filter(({ claim }) => claim?.required && !asked);
+  const claimed = results.filter(({ claim }) => claim && (requested || !claim.required));
+  const required = results.filter(({ claim }) => claim?.required && !requested);
   const unclaimed = results.filter(({ claim }) => !claim);
   return joinBlocks([
     headerLines(run, terminal, Infinity, MAX_REASONS),
     terminal.section('Required but not claimed', resultTable(required, terminal)),
-    terminal.section(asked ? 'Guarantees' : 'Claimed', resultTable(claimed, terminal)),
+    terminal.section(requested ? 'Guarantees' : 'Claimed', resultTable(claimed, terminal)),
     terminal.paragraphs(suspended.map(describeSuspended), terminal.palette.yellow),
-    terminal.section(`Checked but not ${asked ? 'required' : 'claimed'}`, resultTable(unclaimed, terminal)),
+    terminal.section(
+      `Checked but not ${requested ? 'required' : 'claimed'}`,
+      resultTable(unclaimed, terminal),
+    ),
     terminal.section('Statistics', terminal.table(statisticRows(run))),
     [
       ...terminal.paragraphs([describeIsolation(verdict), describeStrongest(lattice?.strongestHeld ?? [])]),

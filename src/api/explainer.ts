@@ -105,11 +105,6 @@ export class Explainer<Payload = Facts> {
     return new Set(key === undefined ? this.operations.flatMap((operation) => operation.key ?? []) : [key]);
   }
 
-  /** Returns an untyped fact, or null if it is missing. */
-  fact(name: string): Value {
-    return this.anomaly.facts[name] ?? null;
-  }
-
   /** Formats a value, such as `17`. */
   value(value: Value): Part {
     return valuePart(showValue(value, 32));
@@ -131,26 +126,26 @@ export class Explainer<Payload = Facts> {
   }
 
   /** Formats an operation as a noun phrase, such as `write x=17`. */
-  what(operation: Operation): Part {
+  describe(operation: Operation): Part {
     const text = formatOperation(operation, { length: 32, keys: this.keys });
     const noun = operation.f === INSPECT ? text.replace(/^holds /, 'state ') : text;
     return { text: noun, tone: 'value', operation: operation.index };
   }
 
   /** Formats an operation with its client, such as `client 3's write x=17`. */
-  whose(operation: Operation): Sentence {
-    return say`${actorName(operation)}'s ${this.what(operation)}`;
+  describeWithActor(operation: Operation): Sentence {
+    return say`${actorName(operation)}'s ${this.describe(operation)}`;
   }
 
   /** Formats a time, given in nanoseconds. */
-  at(ns: number): string {
+  time(ns: number): string {
     return this.times.instant(ns);
   }
 
   /** Formats the outcome of a write, such as `acknowledged at 1.204 s`. */
   acknowledged(write: Operation): string {
-    if (write.type === 'ok') return `acknowledged at ${this.at(write.completedAt)}`;
-    return `invoked at ${this.at(write.invokedAt)}, outcome unknown`;
+    if (write.type === 'ok') return `acknowledged at ${this.time(write.completedAt)}`;
+    return `invoked at ${this.time(write.invokedAt)}, outcome unknown`;
   }
 }
 
@@ -192,10 +187,10 @@ export function olderByRealTime(
   if (!older) {
     return say`This assumes only that every write is newer than the initial value, ${explainer.value(null)}.`;
   }
-  const began = explainer.at(newer.invokedAt);
+  const began = explainer.time(newer.invokedAt);
   const order = say`Real time orders the versions: ${explainer.written(older)} is older than ${explainer.written(newer)} because`;
   if (older.completedIndex < newer.index && older.type === 'ok') {
-    const acknowledged = explainer.at(older.completedAt);
+    const acknowledged = explainer.time(older.completedAt);
     return began === acknowledged
       ? say`${order} its write was acknowledged at ${acknowledged}, just before the other write began.`
       : say`${order} its write was acknowledged at ${acknowledged}, before the other write began at ${began}.`;
@@ -204,7 +199,7 @@ export function olderByRealTime(
     .edges('wr')
     .find(({ from, to }) => from === older && to.completedIndex < newer.index)?.to;
   if (!reader) return say`${order} it had taken effect before the other write began at ${began}.`;
-  return say`${order} ${actorName(reader)} had ${explainer.what(reader)} by ${explainer.at(reader.completedAt)}, before the other write began at ${began}.`;
+  return say`${order} ${actorName(reader)} had ${explainer.describe(reader)} by ${explainer.time(reader.completedAt)}, before the other write began at ${began}.`;
 }
 
 /** Explains the version order behind an anomaly's last anti-dependency. */
@@ -240,9 +235,4 @@ export function describeOutdatedRead(explainer: Explainer, read: Operation): Sen
   if (!source) return say`${result}, the initial value`;
   const writer = source.process === read.process ? 'the same client' : actorName(source);
   return say`${result}, an older version (written by ${writer}, ${explainer.acknowledged(source)})`;
-}
-
-/** Returns an object with the field `order`, or an empty one. */
-export function withOrder(order: Sentence | undefined): { order?: Sentence } {
-  return order ? { order } : {};
 }

@@ -101,7 +101,7 @@ export interface Verdict {
   /** The file positions of the operations that anomalies cite, by `index`. Present if a file was checked. */
   readonly sourcePositions?: { readonly [index: string]: SourcePosition };
   /** True if the user requested the guarantees, rather than a target claiming them. */
-  readonly asked?: boolean;
+  readonly requested?: boolean;
   /** The claims that this run's faults suspend. */
   readonly suspended?: readonly SuspendedClaims[];
   /** Claims that the run could not check and did not have to: those for other workloads, and `--allow-unchecked`. */

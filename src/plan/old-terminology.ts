@@ -29,6 +29,7 @@ export const renamedFields = {
     'results.*.anomalies.*.facts.looks': 'finalReads',
     'results.*.anomalies.*.facts.asked': 'inspected',
     subject: 'dataType',
+    asked: 'requested',
     places: 'sourcePositions',
   },
   environment: { truthHash: 'groundTruthHash', figures: 'statistics' },

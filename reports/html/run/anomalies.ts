@@ -86,7 +86,7 @@ export function otherAnomaliesSection(run: RunRecord): Content {
     'observed',
     'Other anomalies',
     paragraph(
-      `These anomalies violate guarantees that were not ${run.verdict.asked ? 'required' : 'claimed'}.`,
+      `These anomalies violate guarantees that were not ${run.verdict.requested ? 'required' : 'claimed'}.`,
       'lead',
     ),
     unclaimed.map((group) => collapsedGroup(group, context, group === first)),

@@ -61,26 +61,26 @@ const OPTIONAL: Guarantee = 'user-read-your-writes';
 
 /** Renders the claims and the other checked guarantees, each with its result and evidence. */
 export function claimsSection(verdict: Verdict): Markup {
-  const { asked, suspended = [] } = verdict;
+  const { requested, suspended = [] } = verdict;
   const results = resultsToReport(verdict);
   const claimed = results.filter(({ claim }) => claim);
   const others = results.filter(({ claim }) => !claim);
   const satisfied = claimed.filter(({ holds }) => holds === true);
   const collapsed = satisfied.length > MAX_EXPANDED ? satisfied : [];
-  const title = asked ? 'Guarantees' : 'Claims';
+  const title = requested ? 'Guarantees' : 'Claims';
   const listOf = (members: readonly GuaranteeResult[], className?: string): Content =>
     resultList(
       members.map((result) => resultRow(result, verdict)),
       className,
     );
-  const othersSummary = html`<strong>Checked but not ${asked ? 'required' : 'claimed'}</strong>
+  const othersSummary = html`<strong>Checked but not ${requested ? 'required' : 'claimed'}</strong>
     ${countResults(others)}`;
   return section(
     'claims',
     title,
     claimed.length + suspended.length === 0 &&
       paragraph(
-        asked ? 'Nothing could be checked.' : 'The target makes no claims with these options.',
+        requested ? 'Nothing could be checked.' : 'The target makes no claims with these options.',
         'empty',
       ),
     listOf(claimed.filter((result) => !collapsed.includes(result))),
@@ -89,7 +89,7 @@ export function claimsSection(verdict: Verdict): Markup {
         className: 'folded',
       }),
     suspended.map((claims) => paragraph(describeSuspended(claims), 'suspended')),
-    latticeDiagram(verdict.results, asked),
+    latticeDiagram(verdict.results, requested),
     others.length > 0 &&
       collapsible(othersSummary, listOf(others, 'quiet'), {
         className: 'folded',
@@ -129,8 +129,8 @@ function resultRow(result: GuaranteeResult, verdict: Verdict): ResultRow {
 }
 
 /** Explains why a guarantee is expected to hold. Returns undefined if no target is involved or it is not claimed. */
-export function describeClaim({ claim }: GuaranteeResult, { asked }: Verdict): string | undefined {
-  if (!claim || asked) return undefined;
+export function describeClaim({ claim }: GuaranteeResult, { requested }: Verdict): string | undefined {
+  if (!claim || requested) return undefined;
   return claim.required
     ? 'Required for this run, but not claimed by the target.'
     : `Claimed because ${showText(claim.because, 400)}.`;

@@ -29,14 +29,14 @@ export function renderReport(run: RunRecord): string {
   const groups = anomalyGroups(verdict);
   const claimed = groups.filter(isClaimed).length;
   // An empty file has nothing to check and nothing to draw.
-  const isChecked = !verdict.asked || verdict.results.length > 0;
+  const isChecked = !verdict.requested || verdict.results.length > 0;
   const hasTimeline = plan !== undefined || history.events > 0;
   const counter = (count: number): Markup => html` <small>${count}</small>`;
   const tone = toneOfVerdict(verdict);
   const links = [
     claimed > 0 && link('#anomalies', ['Anomalies', counter(claimed)]),
     explanation && link('#explanation', 'Causality'),
-    isChecked && link('#claims', verdict.asked ? 'Guarantees' : 'Claims'),
+    isChecked && link('#claims', verdict.requested ? 'Guarantees' : 'Claims'),
     groups.length > claimed && link('#observed', ['Other anomalies', counter(groups.length - claimed)]),
     verdict.staleness && link('#staleness', 'Staleness'),
     hasTimeline && link('#timeline', 'Timeline'),

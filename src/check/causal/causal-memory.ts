@@ -68,7 +68,7 @@ export const causalMemory = defineCausalChecker({
         if (conflicts.length === 0 || !reader) return undefined;
         const { conclusion } = explainer;
         const consequence = conclusion
-          ? say` Therefore, ${explainer.whose(conclusion.newer)} precedes ${explainer.whose(conclusion.read)}.`
+          ? say` Therefore, ${explainer.describeWithActor(conclusion.newer)} precedes ${explainer.describeWithActor(conclusion.read)}.`
           : '';
         return {
           sentence: say`The reads of ${actorName(reader)} imply that ${enumerate(conflicts)}.${consequence} ${strong('No single write order explains all of its reads.')}`,

@@ -268,7 +268,7 @@ export function explainMissedCause(explainer: Explainer): Narrative | undefined 
   const { read, newer } = conclusion;
   const { key } = explainer.anomaly;
   return {
-    sentence: say`${capitalizedActor(newer)} wrote ${explainer.pair(newer.input, newer)} at ${explainer.at(newer.invokedAt)}. ${describeChain(explainer, newer.index, read.index)}Yet at ${explainer.at(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and got ${explainer.pair(returnedBy(read, key), read)}. ${strong('It saw the effect, but not its cause.')}`,
+    sentence: say`${capitalizedActor(newer)} wrote ${explainer.pair(newer.input, newer)} at ${explainer.time(newer.invokedAt)}. ${describeChain(explainer, newer.index, read.index)}Yet at ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and got ${explainer.pair(returnedBy(read, key), read)}. ${strong('It saw the effect, but not its cause.')}`,
     order: say`The version order follows from what clients had seen when they wrote, not from clocks.`,
   };
 }
@@ -288,7 +288,7 @@ function describeChain(explainer: Explainer, from: number, to: number): Sentence
       sentences.push(
         candidate.reason === 'wr'
           ? say`${capitalizedActor(second)} read it. `
-          : say`Its next step was ${explainer.what(second)}. `,
+          : say`Its next step was ${explainer.describe(second)}. `,
       );
     }
     current = candidate.to;
@@ -301,7 +301,7 @@ export function conflictsIn(explainer: Explainer): Sentence[] {
   return explainer.relations('ww').flatMap(({ from, to }) => {
     const [earlier, later] = [explainer.operation(from), explainer.operation(to)];
     return earlier && later
-      ? [say`${explainer.whose(later)} must come after ${explainer.whose(earlier)}`]
+      ? [say`${explainer.describeWithActor(later)} must come after ${explainer.describeWithActor(earlier)}`]
       : [];
   });
 }

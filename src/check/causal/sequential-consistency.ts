@@ -41,7 +41,9 @@ export const sequentialConsistency = defineCausalChecker({
     'non-sequential': {
       headline: () => 'Sequential consistency violation',
       explain(explainer) {
-        const operations = explainer.operations.slice(0, 8).map((operation) => explainer.whose(operation));
+        const operations = explainer.operations
+          .slice(0, 8)
+          .map((operation) => explainer.describeWithActor(operation));
         if (operations.length === 0) return undefined;
         return {
           sentence: say`Consider ${enumerate(operations)}. ${strong('In every possible order of these operations, some read returns the wrong value.')}`,

@@ -70,7 +70,7 @@ export const traceOf = memoize(({ byKey, versions, reads }: Registers): Trace =>
     } else {
       const { register, version } = reads[entry] as Read;
       key[event] = register.number;
-      source[event] = version?.place ?? INITIAL;
+      source[event] = version?.position ?? INITIAL;
     }
   }
   for (let event = 0; event < events; event++) {

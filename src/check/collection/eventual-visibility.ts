@@ -65,7 +65,7 @@ export const eventualVisibility = defineChecker({
         const via = add.node === undefined ? [] : say` via ${nodeNames([add.node])}`;
         const outcome =
           add.type === 'ok'
-            ? `acknowledged at ${explainer.at(add.completedAt)}`
+            ? `acknowledged at ${explainer.time(add.completedAt)}`
             : 'unacknowledged, but later read';
         const conclusion =
           presentOn.length > 0

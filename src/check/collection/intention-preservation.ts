@@ -62,7 +62,7 @@ export const intentionPreservation = defineChecker({
             ? ''
             : ` In total, ${missing} words are missing, and erasures with an unknown outcome explain at most ${indeterminate}.`;
         return {
-          sentence: say`${capitalizedActor(typing)} typed ${explainer.value(word)} into ${explainer.key} (acknowledged at ${explainer.at(typing.completedAt)}), and no client erased it. At ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The word is not intact.')}${bound}`,
+          sentence: say`${capitalizedActor(typing)} typed ${explainer.value(word)} into ${explainer.key} (acknowledged at ${explainer.time(typing.completedAt)}), and no client erased it. At ${explainer.time(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The word is not intact.')}${bound}`,
         };
       },
     },
@@ -87,7 +87,7 @@ export const intentionPreservation = defineChecker({
         const [erasure, read] = explainer.operations;
         if (!erasure || !read) return undefined;
         return {
-          sentence: say`${capitalizedActor(erasure)} erased ${explainer.value(explainer.facts.word)} from ${explainer.key} (acknowledged at ${explainer.at(erasure.completedAt)}). At ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The erased word reappeared.')}`,
+          sentence: say`${capitalizedActor(erasure)} erased ${explainer.value(explainer.facts.word)} from ${explainer.key} (acknowledged at ${explainer.time(erasure.completedAt)}). At ${explainer.time(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The erased word reappeared.')}`,
         };
       },
     },

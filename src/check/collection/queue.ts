@@ -132,7 +132,7 @@ export const totalQueue = defineChecker({
         const [first] = enqueues;
         if (!empty || !first) return undefined;
         const { item, taken, missing, unknown } = explainer.facts;
-        const emptied = say`At ${explainer.at(empty.invokedAt)}, ${actorName(empty)} ${empty.f === 'drain' ? 'drained the queue' : 'found the queue empty'} (${explainer.what(empty)}).`;
+        const emptied = say`At ${explainer.time(empty.invokedAt)}, ${actorName(empty)} ${empty.f === 'drain' ? 'drained the queue' : 'found the queue empty'} (${explainer.describe(empty)}).`;
         if (unknown > 0) {
           const shown = enumerate(
             enqueues
@@ -152,7 +152,7 @@ export const totalQueue = defineChecker({
             ? 'was never dequeued'
             : `was enqueued ${formatTimes(enqueues.length)} but dequeued only ${formatTimes(taken)}`;
         return {
-          sentence: say`${capitalizedActor(first)} enqueued ${explainer.pair(item, first)} in ${explainer.key} (acknowledged at ${explainer.at(first.completedAt)}). ${emptied} The item ${deliveries}. ${strong('It was lost.')}`,
+          sentence: say`${capitalizedActor(first)} enqueued ${explainer.pair(item, first)} in ${explainer.key} (acknowledged at ${explainer.time(first.completedAt)}). ${emptied} The item ${deliveries}. ${strong('It was lost.')}`,
         };
       },
     },
@@ -165,14 +165,16 @@ export const totalQueue = defineChecker({
         const takers = explainer.operations.slice(enqueued);
         const last = takers.at(-1);
         if (!enqueue || !last) return undefined;
-        const names = enumerate(takers.slice(0, MAX_NAMED).map((taker) => explainer.whose(taker)));
+        const names = enumerate(
+          takers.slice(0, MAX_NAMED).map((taker) => explainer.describeWithActor(taker)),
+        );
         const rest = takers.length > MAX_NAMED ? say` and ${takers.length - MAX_NAMED} more` : [];
         const hint =
           explainer.anomaly.guarantee === 'total-queue'
             ? ' To allow redelivery, check at-least-once instead.'
             : '';
         return {
-          sentence: say`By ${explainer.at(last.completedAt)}, ${explainer.pair(item, enqueue)} had been enqueued in ${explainer.key} ${formatTimes(enqueued)}, ${enqueued > 1 ? 'first ' : ''}by ${actorName(enqueue)}, but dequeued ${formatTimes(taken)}, by ${names}${rest}. ${strong('It was delivered too many times.')}${hint}`,
+          sentence: say`By ${explainer.time(last.completedAt)}, ${explainer.pair(item, enqueue)} had been enqueued in ${explainer.key} ${formatTimes(enqueued)}, ${enqueued > 1 ? 'first ' : ''}by ${actorName(enqueue)}, but dequeued ${formatTimes(taken)}, by ${names}${rest}. ${strong('It was delivered too many times.')}${hint}`,
         };
       },
     },
@@ -184,7 +186,7 @@ export const totalQueue = defineChecker({
         if (!taker) return undefined;
         const { item, enqueuedNs, failedNs } = explainer.facts;
         return {
-          sentence: say`At ${explainer.at(taker.completedAt)}, ${actorName(taker)} dequeued ${explainer.pair(item, taker)} from ${explainer.key}. ${unexpectedReason(explainer, 'enqueue', enqueuedNs, failedNs)}`,
+          sentence: say`At ${explainer.time(taker.completedAt)}, ${actorName(taker)} dequeued ${explainer.pair(item, taker)} from ${explainer.key}. ${unexpectedReason(explainer, 'enqueue', enqueuedNs, failedNs)}`,
         };
       },
     },

@@ -52,7 +52,7 @@ export const recordTotal = defineChecker({
         const [deletion, read] = explainer.operations;
         if (!deletion || !read) return undefined;
         return {
-          sentence: say`${capitalizedActor(deletion)} deleted ${explainer.key} (acknowledged at ${explainer.at(deletion.completedAt)}), and there was no concurrent or later write. At ${explainer.at(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The deleted record reappeared.')}`,
+          sentence: say`${capitalizedActor(deletion)} deleted ${explainer.key} (acknowledged at ${explainer.time(deletion.completedAt)}), and there was no concurrent or later write. At ${explainer.time(read.completedAt)}, ${actorName(read)} read ${explainer.value(read.output)}. ${strong('The deleted record reappeared.')}`,
         };
       },
     },
@@ -66,7 +66,7 @@ export const recordTotal = defineChecker({
           ? 'found no record'
           : say`read the older value ${explainer.value(read.output)}`;
         return {
-          sentence: say`${capitalizedActor(write)} wrote ${explainer.value(write.input)} to ${explainer.key} (acknowledged at ${explainer.at(write.completedAt)}), and there was no concurrent or later delete. At ${explainer.at(read.completedAt)}, ${actorName(read)} ${result}. ${strong('The write was lost.')}`,
+          sentence: say`${capitalizedActor(write)} wrote ${explainer.value(write.input)} to ${explainer.key} (acknowledged at ${explainer.time(write.completedAt)}), and there was no concurrent or later delete. At ${explainer.time(read.completedAt)}, ${actorName(read)} ${result}. ${strong('The write was lost.')}`,
         };
       },
     },

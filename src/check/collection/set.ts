@@ -86,9 +86,9 @@ export const setFull = defineChecker({
         const seen =
           lastSeenNs === null
             ? 'no read ever returned it'
-            : `it was last seen by a read at ${explainer.at(lastSeenNs)}`;
+            : `it was last seen by a read at ${explainer.time(lastSeenNs)}`;
         return {
-          sentence: say`${becameKnown(explainer)} At ${explainer.at(missed.invokedAt)}, ${actorName(missed)} read ${explainer.key} and did not see ${explainer.value(element)}, nor did any later read (${seen}). ${strong('The element was lost.')}`,
+          sentence: say`${becameKnown(explainer)} At ${explainer.time(missed.invokedAt)}, ${actorName(missed)} read ${explainer.key} and did not see ${explainer.value(element)}, nor did any later read (${seen}). ${strong('The element was lost.')}`,
         };
       },
     },
@@ -100,7 +100,7 @@ export const setFull = defineChecker({
         const { element, copies } = explainer.facts;
         return (
           read && {
-            sentence: say`At ${explainer.at(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and saw ${explainer.value(element)} ${formatTimes(copies)}. ${strong('A set contains each element only once.')}`,
+            sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and saw ${explainer.value(element)} ${formatTimes(copies)}. ${strong('A set contains each element only once.')}`,
           }
         );
       },
@@ -113,7 +113,7 @@ export const setFull = defineChecker({
         const { element, addedNs, failedNs } = explainer.facts;
         return (
           read && {
-            sentence: say`At ${explainer.at(read.completedAt)}, ${actorName(read)}'s read of ${explainer.key} returned ${explainer.value(element)}. ${unexpectedReason(explainer, 'add', addedNs, failedNs)}`,
+            sentence: say`At ${explainer.time(read.completedAt)}, ${actorName(read)}'s read of ${explainer.key} returned ${explainer.value(element)}. ${unexpectedReason(explainer, 'add', addedNs, failedNs)}`,
           }
         );
       },
@@ -123,14 +123,15 @@ export const setFull = defineChecker({
 
 /** Explains why no operation `f` accounts for a value: it was invoked too late, it failed, or there is none. */
 export function unexpectedReason(
-  explainer: Pick<Explainer, 'at'>,
+  explainer: Pick<Explainer, 'time'>,
   f: string,
   invokedNs: number | null,
   failedNs: number | null,
 ): Sentence {
-  if (invokedNs !== null) return say`${strong(`Its ${f} was not invoked until ${explainer.at(invokedNs)}.`)}`;
+  if (invokedNs !== null)
+    return say`${strong(`Its ${f} was not invoked until ${explainer.time(invokedNs)}.`)}`;
   if (failedNs === null) return say`${strong(`No client ever invoked an ${f} of it.`)}`;
-  return say`Every ${f} of it failed, the first at ${explainer.at(failedNs)}. ${strong('A failed operation took effect.')}`;
+  return say`Every ${f} of it failed, the first at ${explainer.time(failedNs)}. ${strong('A failed operation took effect.')}`;
 }
 
 /** Checks every element. `check` adds its anomalies to a list, and returns whether the element counts as evidence. */
@@ -149,8 +150,8 @@ function becameKnown(explainer: Explainer<{ element: Value }>): Sentence {
   if (!add) return [];
   const added = say`${capitalizedActor(add)} added ${{ ...explainer.value(explainer.facts.element), operation: add.index }} to ${explainer.key}`;
   if (explainer.operations.length === 2 || !read)
-    return say`${added} (acknowledged at ${explainer.at(add.completedAt)}).`;
-  return say`${added}. The add had not been acknowledged yet, but ${actorName(read)} observed it by ${explainer.at(read.completedAt)}.`;
+    return say`${added} (acknowledged at ${explainer.time(add.completedAt)}).`;
+  return say`${added}. The add had not been acknowledged yet, but ${actorName(read)} observed it by ${explainer.time(read.completedAt)}.`;
 }
 
 /** Returns the anomalies of a duplicated or unexpected element. */
@@ -221,7 +222,7 @@ export const setRecency = defineChecker({
         if (!missed || explainer.operations.length < 2) return undefined;
         const { element, knownForMs } = explainer.facts;
         return {
-          sentence: say`${becameKnown(explainer)} At ${explainer.at(missed.invokedAt)}, ${formatDuration(knownForMs * 1e6)} later, ${actorName(missed)} read ${explainer.key} and did not see ${explainer.value(element)}. ${strong('The read was stale.')}`,
+          sentence: say`${becameKnown(explainer)} At ${explainer.time(missed.invokedAt)}, ${formatDuration(knownForMs * 1e6)} later, ${actorName(missed)} read ${explainer.key} and did not see ${explainer.value(element)}. ${strong('The read was stale.')}`,
         };
       },
     },
@@ -327,9 +328,9 @@ export const noResurrection = defineChecker({
         const absence =
           missed === seen
             ? ''
-            : ` ${capitalizedActor(missed)}'s read at ${explainer.at(missed.invokedAt)} did not contain it.`;
+            : ` ${capitalizedActor(missed)}'s read at ${explainer.time(missed.invokedAt)} did not contain it.`;
         return {
-          sentence: say`${capitalizedActor(remove)} removed ${{ ...element, operation: remove.index }} from ${explainer.key} (acknowledged at ${explainer.at(remove.completedAt)}), and there was no concurrent or later add.${absence} At ${explainer.at(seen.invokedAt)}, ${actorName(seen)} read ${explainer.key} and saw ${element}. ${strong('The removed element reappeared.')}`,
+          sentence: say`${capitalizedActor(remove)} removed ${{ ...element, operation: remove.index }} from ${explainer.key} (acknowledged at ${explainer.time(remove.completedAt)}), and there was no concurrent or later add.${absence} At ${explainer.time(seen.invokedAt)}, ${actorName(seen)} read ${explainer.key} and saw ${element}. ${strong('The removed element reappeared.')}`,
         };
       },
     },

@@ -83,13 +83,13 @@ export const bankTotals = defineChecker({
         const baseline =
           source.f === 'initial'
             ? say`The initial balances of ${explainer.key} total ${explainer.value(expected)}`
-            : say`${capitalizedActor(source)}'s read of ${explainer.key}, the first to complete (${explainer.at(source.completedAt)}), found a total of ${explainer.value(expected)}`;
+            : say`${capitalizedActor(source)}'s read of ${explainer.key}, the first to complete (${explainer.time(source.completedAt)}), found a total of ${explainer.value(expected)}`;
         const difference =
           total < expected
             ? `${addExact(expected, -total)} disappeared`
             : `${addExact(total, -expected)} appeared`;
         return {
-          sentence: say`${baseline}. At ${explainer.at(read.invokedAt)}, ${actorName(read)} read all balances and found a total of ${explainer.value(total)}. ${strong(`An amount of ${difference}, which no transfer can explain.`)}`,
+          sentence: say`${baseline}. At ${explainer.time(read.invokedAt)}, ${actorName(read)} read all balances and found a total of ${explainer.value(total)}. ${strong(`An amount of ${difference}, which no transfer can explain.`)}`,
         };
       },
     },
@@ -101,7 +101,7 @@ export const bankTotals = defineChecker({
         if (!read) return undefined;
         const { account, balance } = explainer.facts;
         return {
-          sentence: say`At ${explainer.at(read.invokedAt)}, ${actorName(read)} read all balances, and account ${valuePart(showName(account))} had ${explainer.value(balance)}. ${strong('The account is overdrawn.')}`,
+          sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read all balances, and account ${valuePart(showName(account))} had ${explainer.value(balance)}. ${strong('The account is overdrawn.')}`,
         };
       },
     },

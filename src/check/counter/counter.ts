@@ -65,9 +65,9 @@ export const counterBounds = defineChecker({
         const conclusion =
           value < min
             ? say`Regardless of concurrent updates, the value was at least ${explainer.value(min)}. ${strong('An acknowledged update is missing.')}`
-            : say`The updates invoked by ${explainer.at(read.completedAt)} add up to at most ${explainer.value(max)}. ${strong(OVERCOUNTED)}`;
+            : say`The updates invoked by ${explainer.time(read.completedAt)} add up to at most ${explainer.value(max)}. ${strong(OVERCOUNTED)}`;
         return {
-          sentence: say`At ${explainer.at(read.invokedAt)}, ${actorName(read)} read ${explainer.pair(value, read)} from ${explainer.key}. ${acknowledgedBefore(explainer, updates)}${conclusion}`,
+          sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.pair(value, read)} from ${explainer.key}. ${acknowledgedBefore(explainer, updates)}${conclusion}`,
         };
       },
     },
@@ -89,8 +89,8 @@ function readsOutOfBounds(operations: readonly Operation[], limit: number): Find
     return counter;
   };
   inEventOrder(operations, {
-    began: (operation) => operation.type !== 'fail' && counterOf(operation).began(operation),
-    ended: (operation) => operation.type === 'ok' && counterOf(operation).ended(operation),
+    onInvoke: (operation) => operation.type !== 'fail' && counterOf(operation).began(operation),
+    onComplete: (operation) => operation.type === 'ok' && counterOf(operation).ended(operation),
   });
   const all = [...counters.values()];
   return {
@@ -225,8 +225,8 @@ function requireInteger(value: unknown, what: string, position: SourcePosition):
 function acknowledgedBefore(explainer: Explainer<CounterFacts>, updates: readonly Operation[]): Sentence {
   if (updates.length === 0) return [];
   if (updates.length <= 4)
-    return say`By then, ${enumerate(updates.map((update) => explainer.whose(update)))} had been acknowledged. `;
-  return say`By then, ${updates.length} updates had been acknowledged, including ${enumerate(updates.slice(0, 2).map((update) => explainer.what(update)))}. `;
+    return say`By then, ${enumerate(updates.map((update) => explainer.describeWithActor(update)))} had been acknowledged. `;
+  return say`By then, ${updates.length} updates had been acknowledged, including ${enumerate(updates.slice(0, 2).map((update) => explainer.describe(update)))}. `;
 }
 
 /**
@@ -312,13 +312,13 @@ function explainTotal(explainer: Explainer<CounterFacts>): Narrative | undefined
   const read = explainer.operations.at(-1);
   if (!read) return undefined;
   const { value, min, max } = explainer.facts;
-  const updates = explainer.operations.slice(0, -1).map((update) => explainer.whose(update));
+  const updates = explainer.operations.slice(0, -1).map((update) => explainer.describeWithActor(update));
   const last = updates.length > 0 ? say` (the last were ${enumerate(updates)})` : [];
   const conclusion =
     value < min
       ? say`The acknowledged updates add up to at least ${explainer.value(min)}${last}. ${strong(`An amount of ${addExact(min, -value)} was lost.`)}`
       : say`All attempted updates add up to at most ${explainer.value(max)}. ${strong(`The value is too high by ${addExact(value, -max)}.`)}`;
   return {
-    sentence: say`At ${explainer.at(read.invokedAt)}, ${actorName(read)} read ${explainer.pair(value, read)} from ${explainer.key}, and no final read returned more. ${conclusion}`,
+    sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.pair(value, read)} from ${explainer.key}, and no final read returned more. ${conclusion}`,
   };
 }

@@ -148,7 +148,7 @@ export const terryMonotonicWrites = defineRegisterChecker({
         const dependency = explainer.pair(missing, first);
         const outcome = misplaced
           ? say`the replicas consider ${dependency} the newer of the two. ${strong('Their version order contradicts session order.')}`
-          : say`at ${explainer.at(atMs * 1e6)}, replica ${node} had applied that write and still stored a version older than ${dependency}. ${strong('It applied a write without its dependency.')}`;
+          : say`at ${explainer.time(atMs * 1e6)}, replica ${node} had applied that write and still stored a version older than ${dependency}. ${strong('It applied a write without its dependency.')}`;
         return {
           sentence: say`${capitalizedActor(by)} ${by === first ? 'wrote' : 'read'} ${dependency}, and then wrote ${explainer.pair(write.input, write, write.key)}. But ${outcome}`,
         };

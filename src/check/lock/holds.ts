@@ -99,10 +99,10 @@ export function locksOf(operations: readonly Operation[]): readonly Lock[] {
     return lock;
   };
   inEventOrder(operations, {
-    began(operation) {
+    onInvoke(operation) {
       if (operation.type !== 'fail' && releasing.includes(operation.f)) lockOf(operation).released(operation);
     },
-    ended(operation) {
+    onComplete(operation) {
       if (operation.type === 'ok' && acquiring.includes(operation.f)) lockOf(operation).acquired(operation);
     },
   });

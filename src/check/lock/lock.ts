@@ -65,9 +65,9 @@ export const mutualExclusion = defineChecker({
         const release =
           heldUntilNs === null
             ? 'never released it'
-            : `did not release it until ${explainer.at(heldUntilNs)}`;
+            : `did not release it until ${explainer.time(heldUntilNs)}`;
         return {
-          sentence: say`${capitalizedActor(first)} acquired ${explainer.key} at ${explainer.at(first.completedAt)} and ${release}. At ${explainer.at(second.completedAt)}, ${actorName(second)} acquired it too. ${strong('Two clients held the lock at the same time.')}`,
+          sentence: say`${capitalizedActor(first)} acquired ${explainer.key} at ${explainer.time(first.completedAt)} and ${release}. At ${explainer.time(second.completedAt)}, ${actorName(second)} acquired it too. ${strong('Two clients held the lock at the same time.')}`,
         };
       },
     },
@@ -116,10 +116,10 @@ export const fencing = defineChecker({
         const second = explainer.operations.at(-1);
         if (!first || !second || first === second) return undefined;
         const release = explainer.operations.length > 2 ? explainer.operations[1] : undefined;
-        const released = release ? ` and released it at ${explainer.at(release.invokedAt)}` : '';
+        const released = release ? ` and released it at ${explainer.time(release.invokedAt)}` : '';
         const { before, token } = explainer.facts;
         return {
-          sentence: say`${capitalizedActor(first)} acquired ${explainer.key} with token ${explainer.value(before)} at ${explainer.at(first.completedAt)}${released}. At ${explainer.at(second.completedAt)}, ${actorName(second)} acquired it with token ${explainer.value(token)}, which is not higher. ${strong('The tokens do not identify the later holder.')}`,
+          sentence: say`${capitalizedActor(first)} acquired ${explainer.key} with token ${explainer.value(before)} at ${explainer.time(first.completedAt)}${released}. At ${explainer.time(second.completedAt)}, ${actorName(second)} acquired it with token ${explainer.value(token)}, which is not higher. ${strong('The tokens do not identify the later holder.')}`,
         };
       },
     },
@@ -131,7 +131,7 @@ export const fencing = defineChecker({
         if (!newer || !stale) return undefined;
         const { before, token } = explainer.facts;
         return {
-          sentence: say`${capitalizedActor(newer)} wrote to ${explainer.key} with token ${explainer.value(before)} (acknowledged at ${explainer.at(newer.completedAt)}). At ${explainer.at(stale.invokedAt)}, ${actorName(stale)} wrote with token ${explainer.value(token)}, and that write was accepted too. ${strong('A former holder could still write.')}`,
+          sentence: say`${capitalizedActor(newer)} wrote to ${explainer.key} with token ${explainer.value(before)} (acknowledged at ${explainer.time(newer.completedAt)}). At ${explainer.time(stale.invokedAt)}, ${actorName(stale)} wrote with token ${explainer.value(token)}, and that write was accepted too. ${strong('A former holder could still write.')}`,
         };
       },
     },
@@ -157,7 +157,7 @@ function checkFencedWrites(operations: readonly Operation[]): Findings {
   for (const [key, writes] of groupBy(accepted, (write) => write.key)) {
     let highest: Operation | undefined;
     inEventOrder(writes, {
-      began(write) {
+      onInvoke(write) {
         if (!highest) return;
         checked++;
         const facts = { before: tokenWritten(highest), token: tokenWritten(write) };
@@ -165,7 +165,7 @@ function checkFencedWrites(operations: readonly Operation[]): Findings {
         const witness = new Witness().add(highest, write).inRealTime(highest, write);
         anomalies.push(witness.anomaly({ kind: 'stale-token-accepted', key, facts }));
       },
-      ended(write) {
+      onComplete(write) {
         if (tokenWritten(write) > (highest ? tokenWritten(highest) : -Infinity)) highest = write;
       },
     });

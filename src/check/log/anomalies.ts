@@ -63,7 +63,7 @@ class Phrases {
   /** `at 1.204 s`: the time at which the operation completed or timed out. */
   time(role: Role): string {
     const { endedAt, invokedAt } = this.op(role);
-    return `at ${this.explainer.at(Number.isFinite(endedAt) ? endedAt : invokedAt)}`;
+    return `at ${this.explainer.time(Number.isFinite(endedAt) ? endedAt : invokedAt)}`;
   }
 
   /** `message 7 at offset 2`. */
@@ -193,7 +193,7 @@ export const logAnomalies = {
     'Message polled before it was sent',
     ['poll', 'send'],
     (facts) =>
-      say`${facts.source('poll')}. ${facts.actor('send', capitalizedActor)} did not start sending it until ${facts.explainer.at(facts.op('send').invokedAt)}: ${strong('it was polled before it was sent.')}`,
+      say`${facts.source('poll')}. ${facts.actor('send', capitalizedActor)} did not start sending it until ${facts.explainer.time(facts.op('send').invokedAt)}: ${strong('it was polled before it was sent.')}`,
   ),
   'aborted-message': explain(
     'Aborted read (G1a)',

@@ -125,7 +125,7 @@ export const verdictSchema = z
     results: z.array(result),
     dataType: dataType.optional().describe('The detected data type of an imported history.'),
     sourcePositions: sourcePositions.optional().describe('The file position of each cited operation.'),
-    asked: z.boolean().optional().describe('The user requested the guarantees; no target claimed them.'),
+    requested: z.boolean().optional().describe('The user requested the guarantees; no target claimed them.'),
     suspended: z.array(suspension).optional().describe('Claims that the faults of this run suspend.'),
     unchecked: z.array(guarantee).optional().describe('Claims that this run was allowed to leave unchecked.'),
     lattice: lattice.optional().describe('The strongest guarantees that hold and the weakest violated.'),

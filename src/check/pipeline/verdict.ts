@@ -49,7 +49,7 @@ export function verdictOf(evaluation: Evaluation): Verdict {
   return {
     version: 1,
     ...outcomeOf(causesOf(evaluation, unmetFaults(faults, faultKinds))),
-    ...(requested && { asked: true }),
+    ...(requested && { requested }),
     ...(suspended.length > 0 && { suspended }),
     results,
     ...(requested && { sourcePositions: sourcePositionsOf(history, results) }),

@@ -62,7 +62,7 @@ export const informedOverwrites = defineChecker({
           ? say` Instead it contains ${explainer.value(winner.input)}, which ${actorName(winner)} saved without having seen it.`
           : [];
         return {
-          sentence: say`${capitalizedActor(lost)} saved ${explainer.value(lost.input)} in ${explainer.key}, acknowledged at ${explainer.at(lost.completedAt)}. No client that had seen it saved another version, but the final state does not contain it.${instead} ${strong('The update was lost.')}`,
+          sentence: say`${capitalizedActor(lost)} saved ${explainer.value(lost.input)} in ${explainer.key}, acknowledged at ${explainer.time(lost.completedAt)}. No client that had seen it saved another version, but the final state does not contain it.${instead} ${strong('The update was lost.')}`,
         };
       },
     },

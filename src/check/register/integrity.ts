@@ -32,7 +32,7 @@ export const integrity = defineRegisterChecker({
         if (!read) return undefined;
         const { returned } = explainer.facts;
         return {
-          sentence: say`At ${explainer.at(read.invokedAt)}, ${actorName(read)} ${verbOf(read)} ${explainer.pair(returned, read)}${otherKeysOf(read, explainer.anomaly.key)}. ${strong('No client ever wrote')} ${explainer.value(returned)} ${strong('to')} ${explainer.key}.`,
+          sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} ${verbOf(read)} ${explainer.pair(returned, read)}${otherKeysOf(read, explainer.anomaly.key)}. ${strong('No client ever wrote')} ${explainer.value(returned)} ${strong('to')} ${explainer.key}.`,
         };
       },
     },
@@ -43,7 +43,7 @@ export const integrity = defineRegisterChecker({
         if (!write || !read) return undefined;
         const error = write.error ? say` with the error ${valuePart(showText(write.error.kind, 40))}` : '';
         return {
-          sentence: say`${capitalizedActor(write)}'s ${explainer.what(write)} definitely failed at ${explainer.at(write.completedAt)}${error}. At ${explainer.at(read.invokedAt)}, ${actorName(read)} ${verbOf(read)} ${explainer.pair(write.input, read)}. ${strong('A failed write took effect.')}`,
+          sentence: say`${capitalizedActor(write)}'s ${explainer.describe(write)} definitely failed at ${explainer.time(write.completedAt)}${error}. At ${explainer.time(read.invokedAt)}, ${actorName(read)} ${verbOf(read)} ${explainer.pair(write.input, read)}. ${strong('A failed write took effect.')}`,
         };
       },
     },
@@ -53,7 +53,7 @@ export const integrity = defineRegisterChecker({
         const [read, write] = explainer.operations;
         if (!write || !read) return undefined;
         return {
-          sentence: say`${capitalizedActor(read)} ${verbOf(read)} ${explainer.pair(write.input, read)} at ${explainer.at(read.completedAt)}, but ${actorName(write)} did not begin to write that value until ${explainer.at(write.invokedAt)}. ${strong('The value was read before it was written.')}`,
+          sentence: say`${capitalizedActor(read)} ${verbOf(read)} ${explainer.pair(write.input, read)} at ${explainer.time(read.completedAt)}, but ${actorName(write)} did not begin to write that value until ${explainer.time(write.invokedAt)}. ${strong('The value was read before it was written.')}`,
         };
       },
     },

@@ -76,7 +76,7 @@ export const linearizability = defineRegisterChecker({
           const note = isInFlight
             ? ' (the write was not yet acknowledged, but the read proves that it had taken effect)'
             : '';
-          return say`${capitalizedActor(first)} had read ${explainer.returned(first)} by ${explainer.at(first.completedAt)}${note}. At ${explainer.at(stale.invokedAt)}, ${actorName(stale)} began a read that returned ${explainer.returned(stale)}. ${strong('The older value was read after the newer one.')}`;
+          return say`${capitalizedActor(first)} had read ${explainer.returned(first)} by ${explainer.time(first.completedAt)}${note}. At ${explainer.time(stale.invokedAt)}, ${actorName(stale)} began a read that returned ${explainer.returned(stale)}. ${strong('The older value was read after the newer one.')}`;
         }),
     },
     'non-linearizable': {
@@ -99,9 +99,10 @@ function zoneConflicts(register: Register): (Anomaly | MissedVersion)[] {
   const conflicts: (Anomaly | MissedVersion)[] = [];
   // A monotonic stack of the zones visited so far, ascending in both start and end.
   const stack: Version[] = [];
-  for (const version of [register.initial, ...register.versions].sort((a, b) => a.lastAsked - b.lastAsked)) {
+  const zones = [register.initial, ...register.versions].sort((a, b) => a.lastInvoked - b.lastInvoked);
+  for (const version of zones) {
     const { firstSeen } = version;
-    const rival = stack[firstIndex(stack, (earlier) => earlier.lastAsked > firstSeen)];
+    const rival = stack[firstIndex(stack, (earlier) => earlier.lastInvoked > firstSeen)];
     const conflict = conflictOf(version, rival);
     if (conflict) conflicts.push(conflict);
     while ((stack.at(-1)?.firstSeen ?? NaN) >= firstSeen) stack.pop();
@@ -112,18 +113,18 @@ function zoneConflicts(register: Register): (Anomaly | MissedVersion)[] {
 
 /** @param rival of the versions whose zones end inside this one's, the one whose zone begins first */
 function conflictOf(version: Version, rival: Version | undefined): Anomaly | MissedVersion | undefined {
-  const { register, firstSeen, lastAsked, lastReader: read } = version;
+  const { register, firstSeen, lastInvoked, lastReader: read } = version;
   // A backward zone needs only one point in time, not an interval.
-  if (!read || firstSeen > lastAsked) return undefined;
+  if (!read || firstSeen > lastInvoked) return undefined;
   const overwrite = register.firstAcknowledgedAfter(firstSeen);
-  if (overwrite && overwrite.acknowledged < lastAsked) return { read, returned: version, newer: overwrite };
+  if (overwrite && overwrite.acknowledged < lastInvoked) return { read, returned: version, newer: overwrite };
   const newer = register.firstSeenAfter(firstSeen);
-  if (newer?.firstReader && newer.firstSeen < lastAsked) {
+  if (newer?.firstReader && newer.firstSeen < lastInvoked) {
     const miss = { read, returned: version, newer, observer: newer.firstReader };
     return missedVersion('new-old-inversion', miss, 'real time', valuesOf(miss));
   }
   // If the rival took effect first, its own last read is the stale one, and is reported separately.
-  if (!rival || rival.firstSeen > lastAsked || tookEffectBefore(rival, version)) return undefined;
+  if (!rival || rival.firstSeen > lastInvoked || tookEffectBefore(rival, version)) return undefined;
   return overlappingZones(version, rival);
 }
 
@@ -168,7 +169,7 @@ function explainZones(explainer: NonLinearizable): Narrative | undefined {
     .edges('real time')
     .map(
       ({ from, to }) =>
-        say`${explainer.whose(from)} completed (${explainer.at(from.completedAt)}) before ${explainer.whose(to)} began (${explainer.at(to.invokedAt)})`,
+        say`${explainer.describeWithActor(from)} completed (${explainer.time(from.completedAt)}) before ${explainer.describeWithActor(to)} began (${explainer.time(to.invokedAt)})`,
     );
   if (!a || !b || !first || !second) return undefined;
   return {
@@ -184,9 +185,11 @@ function explainSearch(explainer: NonLinearizable): Narrative | undefined {
   const { longestOrder = [], cannotFollow = [], state } = explainer.facts;
   const list = (indexes: readonly number[]): Sentence => {
     const found = indexes.flatMap((index) => explainer.operation(index) ?? []);
-    return enumerate(found.slice(-MAX_LISTED_OPERATIONS).map((operation) => explainer.what(operation)));
+    return enumerate(found.slice(-MAX_LISTED_OPERATIONS).map((operation) => explainer.describe(operation)));
   };
-  const operations = explainer.operations.slice(0, MAX_LISTED_OPERATIONS).map((op) => explainer.whose(op));
+  const operations = explainer.operations
+    .slice(0, MAX_LISTED_OPERATIONS)
+    .map((op) => explainer.describeWithActor(op));
   const summary = say`${strong('No linearization explains')} ${enumerate(operations)}.`;
   const [order, blocked] = [list(longestOrder), list(cannotFollow)];
   if (blocked.length === 0 || state === undefined) return { sentence: summary };

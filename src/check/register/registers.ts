@@ -55,7 +55,7 @@ export interface Version {
   readonly write: Operation | undefined;
   readonly value: Value;
   /** The index in `Registers.versions`, or -1 for the initial value and failed writes. */
-  place: number;
+  position: number;
   /** When the write was invoked; -Infinity for the initial value. */
   readonly invoked: number;
   /** When the write was acknowledged; -Infinity for the initial value, Infinity if it never was. */
@@ -65,7 +65,7 @@ export interface Version {
   /** The read that completed at `firstSeen`, unless the write did. */
   firstReader: Operation | undefined;
   /** The last invocation among the write and its reads. */
-  lastAsked: number;
+  lastInvoked: number;
   /** The read that was invoked last, unless the write was. */
   lastReader: Operation | undefined;
 }
@@ -79,15 +79,15 @@ function newVersion(register: Register, write: Operation | undefined): Version {
     register,
     write,
     value: write ? write.input : null,
-    place: -1,
+    position: -1,
     invoked: UNSET,
     acknowledged: UNSET,
     firstSeen: UNSET,
     firstReader: undefined,
-    lastAsked: UNSET,
+    lastInvoked: UNSET,
     lastReader: undefined,
   };
-  version.invoked = version.lastAsked = write ? write.index : -Infinity;
+  version.invoked = version.lastInvoked = write ? write.index : -Infinity;
   version.acknowledged = version.firstSeen = write ? write.completedIndex : -Infinity;
   return version;
 }
@@ -97,8 +97,8 @@ function recordRead(version: Version, read: Operation): void {
     version.firstSeen = read.completedIndex;
     version.firstReader = read;
   }
-  if (read.index > version.lastAsked) {
-    version.lastAsked = read.index;
+  if (read.index > version.lastInvoked) {
+    version.lastInvoked = read.index;
     version.lastReader = read;
   }
 }
@@ -265,7 +265,7 @@ export function buildRegisters(operations: readonly Operation[]): Registers {
     if (operation.node !== undefined) nodes.add(operation.node);
     if (operation.f !== 'write') continue;
     const version = registerOf(operation.key).write(operation);
-    if (operation.type !== 'fail') version.place = versions.push(version) - 1;
+    if (operation.type !== 'fail') version.position = versions.push(version) - 1;
   }
 
   const reads: Read[] = [];

@@ -48,7 +48,7 @@ export const regularRegister = defineReadChecker({
           const conclusion = explainer.sourceOf(read)
             ? 'The value had already been overwritten.'
             : 'The read returned the initial value.';
-          return say`At ${explainer.at(read.invokedAt)}, ${actorName(read)} began a read of ${explainer.key}${otherKeysOf(read, explainer.anomaly.key)} that returned ${explainer.returned(read)}, but ${explainer.whose(write)} had been ${explainer.acknowledged(write)}${delay}. ${strong(conclusion)}`;
+          return say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} began a read of ${explainer.key}${otherKeysOf(read, explainer.anomaly.key)} that returned ${explainer.returned(read)}, but ${explainer.describeWithActor(write)} had been ${explainer.acknowledged(write)}${delay}. ${strong(conclusion)}`;
         }),
     },
   },

@@ -58,8 +58,8 @@ export const durability = defineRegisterChecker({
           const result =
             count > 1
               ? say`all ${count} final reads of ${explainer.key} returned older values. The newest, from ${actorName(read)}, was`
-              : say`at ${explainer.at(read.invokedAt)}, ${actorName(read)} returned`;
-          return say`${capitalizedActor(write)}'s ${explainer.what(write)} was ${explainer.acknowledged(write)}, and no later acknowledged write overwrote it. After all faults had healed, ${result} ${explainer.pair(remains, read)}. ${strong('The acknowledged write was lost.')}`;
+              : say`at ${explainer.time(read.invokedAt)}, ${actorName(read)} returned`;
+          return say`${capitalizedActor(write)}'s ${explainer.describe(write)} was ${explainer.acknowledged(write)}, and no later acknowledged write overwrote it. After all faults had healed, ${result} ${explainer.pair(remains, read)}. ${strong('The acknowledged write was lost.')}`;
         }),
     },
   },
@@ -123,10 +123,10 @@ export const writeQuorum = defineRegisterChecker({
         if (lacking.length > 5) states.push(say`${lacking.length - 5} more had older values`);
         const sources = [...new Set(lacking.map((replica) => explainer.sourceOf(replica)))];
         return {
-          sentence: say`${capitalizedActor(write)}'s ${explainer.what(write)} was ${explainer.acknowledged(write)}, so ${copies} of ${inspected} replicas should store it or a newer version. At the end, ${strong(`only ${held} did`)}: ${enumerate(states)}.`,
+          sentence: say`${capitalizedActor(write)}'s ${explainer.describe(write)} was ${explainer.acknowledged(write)}, so ${copies} of ${inspected} replicas should store it or a newer version. At the end, ${strong(`only ${held} did`)}: ${enumerate(states)}.`,
           order:
             sources.length > 1
-              ? say`Real time orders the versions: each write that these replicas store was acknowledged before ${explainer.whose(write)} began.`
+              ? say`Real time orders the versions: each write that these replicas store was acknowledged before ${explainer.describeWithActor(write)} began.`
               : olderByRealTime(explainer, sources[0], write),
         };
       },

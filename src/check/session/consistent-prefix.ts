@@ -247,7 +247,7 @@ function explain(explainer: Explainer): Narrative | undefined {
         ? links
         : contained.filter(({ key }) => !missed.some((gap) => gap.key === key)).slice(-1);
     const verb = saw.length > 0 ? say`saw ${list(saw)} but not` : say`did not see`;
-    return say`${capitalizedActor(read)} ${verb} ${list(missed)} in one read at ${explainer.at(read.invokedAt)}. `;
+    return say`${capitalizedActor(read)} ${verb} ${list(missed)} in one read at ${explainer.time(read.invokedAt)}. `;
   });
   const conclusion =
     reads.length === 1
@@ -261,8 +261,8 @@ function explainWriteOrder(explainer: Explainer): Sentence {
     const event =
       from.f === 'write'
         ? say`${explainer.written(from)} was acknowledged at`
-        : say`${actorName(from)} had ${explainer.what(from)} by`;
-    return say`${index > 0 ? '; ' : ''}${event} ${explainer.at(from.completedAt)}, before the write of ${explainer.written(to)} began at ${explainer.at(to.invokedAt)}`;
+        : say`${actorName(from)} had ${explainer.describe(from)} by`;
+    return say`${index > 0 ? '; ' : ''}${event} ${explainer.time(from.completedAt)}, before the write of ${explainer.written(to)} began at ${explainer.time(to.invokedAt)}`;
   });
   return clauses.length === 0
     ? say`This assumes only that every write is newer than the initial value.`

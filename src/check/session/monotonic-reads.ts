@@ -83,7 +83,7 @@ export const monotonicReads = defineReadChecker({
         return explainMissedVersion(
           explainer,
           (read, before) =>
-            say`${capitalizedActor(read)} had read ${explainer.returned(before)} by ${explainer.at(before.completedAt)}. At ${explainer.at(read.invokedAt)}, it ${describeOutdatedRead(explainer, read)}. ${strong('Its reads went back in time.')}`,
+            say`${capitalizedActor(read)} had read ${explainer.returned(before)} by ${explainer.time(before.completedAt)}. At ${explainer.time(read.invokedAt)}, it ${describeOutdatedRead(explainer, read)}. ${strong('Its reads went back in time.')}`,
         );
       },
     },
@@ -134,7 +134,7 @@ function flipFlop(
 function explainFlipFlop(explainer: Explainer): Narrative | undefined {
   const reads = explainer.operations.filter(({ f }) => f !== 'write');
   const [first, between, again] = reads.map(
-    (read) => say`${explainer.returned(read)} at ${explainer.at(read.invokedAt)}`,
+    (read) => say`${explainer.returned(read)} at ${explainer.time(read.invokedAt)}`,
   );
   if (!reads[0] || !first || !between || !again) return undefined;
   return {

@@ -123,6 +123,6 @@ function explainMissedWrite(explainer: Explainer, user: Value = null): Narrative
     const reader = isSameClient
       ? say`it`
       : say`${actorName(read)}, another device of ${explainer.value(user)},`;
-    return say`${capitalizedActor(write)} wrote ${explainer.written(write)} (${explainer.acknowledged(write)}). At ${explainer.at(read.invokedAt)}, ${reader} ${describeOutdatedRead(explainer, read)}. ${strong(isSameClient ? 'The client did not see its own write.' : 'The user did not see their own write.')}`;
+    return say`${capitalizedActor(write)} wrote ${explainer.written(write)} (${explainer.acknowledged(write)}). At ${explainer.time(read.invokedAt)}, ${reader} ${describeOutdatedRead(explainer, read)}. ${strong(isSameClient ? 'The client did not see its own write.' : 'The user did not see their own write.')}`;
   });
 }

@@ -72,7 +72,7 @@ export const availability = defineChecker({
         if (!first || !(executed > 0)) return undefined;
         const conclusion = `${formatPercent(served / executed)}, but ${formatPercent(minAvailability)} is required.`;
         return {
-          sentence: say`The system served ${formatCount(served)} of ${formatCount(executed)} operations: ${strong(conclusion)} The first unserved operation was ${explainer.whose(first)}.`,
+          sentence: say`The system served ${formatCount(served)} of ${formatCount(executed)} operations: ${strong(conclusion)} The first unserved operation was ${explainer.describeWithActor(first)}.`,
         };
       },
     },
@@ -128,7 +128,7 @@ export const liveness = defineChecker({
             ? `After ${attempts} attempts and ${seconds}, the node had still not served it`
             : `It took ${seconds}`;
         return {
-          sentence: say`At ${explainer.at(operation.invokedAt)}, well after all faults had healed, ${actorName(operation)} invoked ${explainer.what(operation)}. ${outcome}. ${strong('The system did not recover.')}`,
+          sentence: say`At ${explainer.time(operation.invokedAt)}, well after all faults had healed, ${actorName(operation)} invoked ${explainer.describe(operation)}. ${outcome}. ${strong('The system did not recover.')}`,
         };
       },
     },

@@ -37,7 +37,7 @@ export const echo = defineChecker({
         if (!operation) return undefined;
         const { sent, returned } = explainer.facts;
         return {
-          sentence: say`At ${explainer.at(operation.invokedAt)}, ${actorName(operation)} sent ${explainer.value(sent)}, ${strong('but the echo was')} ${explainer.value(returned)}.`,
+          sentence: say`At ${explainer.time(operation.invokedAt)}, ${actorName(operation)} sent ${explainer.value(sent)}, ${strong('but the echo was')} ${explainer.value(returned)}.`,
         };
       },
     },

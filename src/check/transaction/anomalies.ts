@@ -120,7 +120,7 @@ export function edgeLabel(explainer: Explainer, { from, to, type }: CycleStep): 
 
 /** Describes a real-time dependency. */
 export function describeRealTime(explainer: Explainer, from: Operation, to: Operation): Sentence {
-  return say`${txnName(explainer, from.index)} completed at ${explainer.at(from.completedAt)}, before ${txnName(explainer, to.index)} started at ${explainer.at(to.invokedAt)}`;
+  return say`${txnName(explainer, from.index)} completed at ${explainer.time(from.completedAt)}, before ${txnName(explainer, to.index)} started at ${explainer.time(to.invokedAt)}`;
 }
 
 /** Joins the sentences that describe the edges of a cycle, and concludes that the cycle is forbidden. */

@@ -68,7 +68,7 @@ describe('checkClaims', () => {
   });
 
   it('does not mention claims if guarantees were only requested', () => {
-    const { asked, reasons } = checkClaims(
+    const { requested: asked, reasons } = checkClaims(
       makeHistory(...stale),
       options({
         claims: [claim('regular-register'), claim('monotonic-reads')],
