@@ -89,7 +89,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
 
   // The regression is there: nobody has mended the bug.
   'corpus run': violated('✗ FAIL lost-on-restart'),
-  'torture --confirm corpus/lost-on-restart.json --seeds 2000': violated('It is still there:'),
+  'torture --confirm corpus/lost-on-restart.json --seeds 2000': violated('Reproduced:'),
   'replay store/campaigns/…/failures/seed-7-durability-lost-write': violated('promises were broken'),
   'replay …/failures/seed-1-safe-register-stale-read': violated('promises were broken'),
   'replay corpus/lost-on-restart.json --bisect': { exit: [1] },

@@ -67,7 +67,7 @@ describe('splitbrain experiment', () => {
   test.each([
     [['SL99'], 'Unknown experiment "SL99". Closest matches among'],
     [['SL5', '--cluster', 'docker'], 'SL5 runs only in simulation because the operating system'],
-    [['SL10c', '--cluster', 'processes'], 'The processes cluster cannot do the fault "clock"'],
+    [['SL10c', '--cluster', 'processes'], 'The processes cluster does not support fault "clock"'],
     [['SL3d', '--nodes', '3'], 'SL3d needs 5 nodes, but --nodes is 3'],
     [['CR1', '--nodes', '5'], 'CR1 needs exactly 3 nodes'],
     [['SL1', '--cluster', 'docker', '--seeds', '5'], 'random plans of an experiment run only in simulation'],

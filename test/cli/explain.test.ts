@@ -95,7 +95,7 @@ describe('splitbrain explain', () => {
     [[], 'Expected a run to explain, such as store/latest'],
     [['store/latest', ...own, '--failure', 'lost'], 'Unknown failure of this run "lost". Available'],
     [['--seed', '1', '--faults', 'none', ...small], 'This run violates no claim in simulation'],
-    [['nowhere'], 'There is no run at nowhere'],
+    [['nowhere'], 'No run found at nowhere'],
   ])('refuses what has nothing to explain: %s', async (words, why) => {
     const { err, code } = await run('explain', ...words);
     expect(err).toContain(why);

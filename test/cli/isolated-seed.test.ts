@@ -29,16 +29,16 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const lone = (seed: string) => ({
+const isolated = (seed: string) => ({
   task: { number: 3, cell: 'one', settings: { ...defaultSettings, faults: [], seed } },
   folder,
   pool: { workers: 1, timeoutMs: 30_000, memoryMb: 200, worker },
 });
 
 test.each(['SIGSEGV', 'SIGKILL', 'SIGABRT'])(
-  'a seed that ends its process each time by %s',
+  'a seed that always kills its process with %s is reported as a crash',
   async (signal) => {
-    expect(await runIsolated(isolatedSeedProgram, lone(signal))).toMatchObject({
+    expect(await runIsolated(isolatedSeedProgram, isolated(signal))).toMatchObject({
       number: 3,
       valid: false,
       crash: `This seed crashes the process that runs it: 2 separate processes exited with ${signal}.`,
@@ -46,17 +46,17 @@ test.each(['SIGSEGV', 'SIGKILL', 'SIGABRT'])(
   },
 );
 
-test('a seed whose process was ended once, perhaps from outside, is not accused', async () => {
-  expect(await runIsolated(isolatedSeedProgram, lone('once'))).toEqual({ number: 3, valid: true });
+test('a seed whose process was killed once, perhaps from outside, is not blamed', async () => {
+  expect(await runIsolated(isolatedSeedProgram, isolated('once'))).toEqual({ number: 3, valid: true });
 });
 
-it('ends with the campaign', async () => {
+it('stops when the campaign is interrupted', async () => {
   const ctrlC = new AbortController();
   setTimeout(() => ctrlC.abort(), 1_500);
   const began = performance.now();
   await runIsolated(
     isolatedSeedProgram,
-    { ...lone('SIGCONT'), pool: { ...lone('').pool, timeoutMs: 100_000 } },
+    { ...isolated('SIGCONT'), pool: { ...isolated('').pool, timeoutMs: 100_000 } },
     ctrlC.signal,
   );
   expect(performance.now() - began).toBeLessThan(30_000);

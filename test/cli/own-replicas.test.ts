@@ -47,7 +47,7 @@ test('a wrong call of the host ends a run with the name of the target and a righ
 
 test.each([
   ['async-inject', 'inject returned a promise'],
-  ['async-heal', 'the function that undoes it returned a promise'],
+  ['async-heal', 'the heal function returned a promise'],
 ])('a fault that must be waited for is refused in simulation: %s', async (name, why) => {
   const { err, code } = await splitbrain([...underTest, './right.ts', '--faults', `./${name}.ts`], { cwd });
   expect(err).toContain(`Fault "own" cannot be simulated: ${why}`);

@@ -48,7 +48,7 @@ async function isFoundAgain(cluster: string): Promise<void> {
   expect(out.replace(/\s+/g, ' ')).toMatch(
     /Run on the cluster again, \d of 2 runs failed in the same way\. Seen again in simulation: schedule \d+ of the same plan/,
   );
-  expect(existsSync(`${kept}-again`)).toBe(false);
+  expect(existsSync(`${kept}-rerun`)).toBe(false);
   const [, path = ''] = /npx splitbrain replay (\S+)/.exec(out) ?? [];
   const replayed = await splitbrain(['replay', path], { cwd });
   expect(replayed.code, replayed.err).toBe(1);

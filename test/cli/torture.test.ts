@@ -227,12 +227,12 @@ describe('torture', () => {
   test('a seed that hangs, or needs too much memory, is a failure with its seed', async () => {
     const hung = await splitbrain(torture('--seeds', '3', '--seed-timeout', '1ms', '--store', 'hung'));
     expect(hung.code).toBe(1);
-    expect(hung.out).toMatch(/crash: The run did not end within 0\.001 s/);
+    expect(hung.out).toMatch(/crash: The run timed out after 0\.001 s/);
     expect(hung.out).toContain('--seed a-0');
     const large = ['--rate', '30000', '--concurrency', '60'];
     const greedy = await splitbrain(torture('--seeds', '2', '--max-memory', '20', ...large));
     expect(greedy.code).toBe(1);
-    expect(greedy.out).toMatch(/crash: The thread ended: .*memory/);
+    expect(greedy.out).toMatch(/crash: The worker thread failed: .*memory/);
   });
 
   test('two that begin in the same second have folders of their own', async () => {
@@ -324,7 +324,7 @@ describe('corpus', () => {
       out: expect.stringContaining('identical to the recorded run') as string,
     });
     const still = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '20']);
-    expect(still).toMatchObject({ code: 1, out: expect.stringContaining('It is still there') as string });
+    expect(still).toMatchObject({ code: 1, out: expect.stringContaining('Reproduced') as string });
 
     // The bug is mended: here, it is not planted any more.
     const file = join(cwd, 'corpus', 'lost.json');
@@ -338,7 +338,7 @@ describe('corpus', () => {
       err: expect.stringContaining('--min-availability would have no effect') as string,
     });
     const few = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '1']);
-    expect(few).toMatchObject({ code: 2, out: expect.stringContaining('That may be luck') as string });
+    expect(few).toMatchObject({ code: 2, out: expect.stringContaining('Inconclusive') as string });
     expect(gone.out).toMatch(
       /is fixed \(p[^)]*\)\.\s+0 of [\d,]+ perturbed plans[^]*0 of [\d,]+ fresh plans/,
     );
@@ -348,7 +348,7 @@ describe('corpus', () => {
     expect(await splitbrain([...rare, '7/1000'])).toMatchObject({
       code: 2,
       out: expect.stringMatching(
-        /--seeds \d+[^]*0 of 25 fresh plans showed it \(before: 7 of 1,000\)/,
+        /--seeds \d+[^]*0 of 25 fresh plans reproduced it \(before: 7 of 1,000\)/,
       ) as string,
     });
     expect((await splitbrain([...rare, '7'])).code).toBe(254);

@@ -53,6 +53,6 @@ test('a plan whose module is missing reports an error', async () => {
   const { code, err } = await splitbrain(['replay', '--no-check', file, '--load', './store.ts'], {
     cwd: elsewhere,
   });
-  expect(err).toContain('There is no module ./store.ts in');
+  expect(err).toContain('Module ./store.ts not found in');
   expect(code).toBe(254);
 });

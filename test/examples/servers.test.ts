@@ -40,7 +40,7 @@ test.runIf(hasPython)(
     expect(simulated).toMatchObject({ code: 254 });
     expect(simulated.err).toContain('Use --cluster processes');
     const session = await run('test --target ./notes.ts --workload session');
-    expect(session.err).toContain('its clients do not know multi-read');
+    expect(session.err).toContain('its client does not implement multi-read');
     expect(processTable().filter(({ command }) => command.includes(cwd))).toEqual([]);
   },
 );

@@ -22,9 +22,9 @@ const planOf = (seed: number): Plan =>
 
 test('withoutNode returns a valid plan for the remaining nodes', () => {
   fc.assert(
-    fc.property(fc.nat(), fc.nat({ max: 4 }), (seed, at) => {
+    fc.property(fc.nat(), fc.nat({ max: 4 }), (seed, index) => {
       const plan = planOf(seed);
-      const fewer = withoutNode(plan, `n${at + 1}`, builtIn);
+      const fewer = withoutNode(plan, `n${index + 1}`, builtIn);
       expect(parsePlan(JSON.stringify(fewer), builtIn)).toEqual(fewer);
       expect(fewer.nodes).toEqual(['n1', 'n2', 'n3', 'n4']);
       expect(Object.keys(fewer.clocks)).toEqual(fewer.nodes);
@@ -66,8 +66,8 @@ test('withoutNode removes the node from faults, and removes faults that affected
 
 test('withoutWindow removes everything in the window, and keeps order and duration of the rest', () => {
   fc.assert(
-    fc.property(fc.nat(), fc.nat({ max: 3_000 }), fc.nat({ max: 3_000 }), (seed, one, other) => {
-      const [fromMs, toMs] = [Math.min(one, other), Math.max(one, other)];
+    fc.property(fc.nat(), fc.nat({ max: 3_000 }), fc.nat({ max: 3_000 }), (seed, a, b) => {
+      const [fromMs, toMs] = [Math.min(a, b), Math.max(a, b)];
       const plan = planOf(seed);
       const shorter = withoutWindow(plan, fromMs, toMs);
       expect(shorter.timeLimitMs).toBe(plan.timeLimitMs - (toMs - fromMs));

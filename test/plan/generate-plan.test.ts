@@ -16,7 +16,7 @@ const settings: RunSettings = {
 
 const operations = (plan: Plan) => plan.clients.flatMap((client) => client.operations);
 
-test('the same seed always gives the same plan, whatever was drawn before', () => {
+test('the same seed always generates the same plan, regardless of earlier plans', () => {
   const first = JSON.stringify(drawPlan(settings, builtIn));
   drawPlan({ ...settings, seed: 'another' }, builtIn);
   expect(JSON.stringify(drawPlan(settings, builtIn))).toBe(first);
@@ -29,7 +29,7 @@ test('a plan stays the same when it is written and read back', () => {
   expect(JSON.stringify(parsePlan(text, builtIn))).toBe(text);
 });
 
-test('two clients each belong to one user in workloads about users, and to none in others', () => {
+test('each user has two clients in workloads with users, and other workloads have no users', () => {
   const plan = drawPlan({ ...settings, workload: 'devices' }, builtIn);
   expect(plan.clients.slice(0, 4).map(({ user }) => user)).toEqual(['user-1', 'user-1', 'user-2', 'user-2']);
   expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(plan);
@@ -112,7 +112,7 @@ test('operations of one step stay together and in order, and do not raise the ra
   expect(new Set(values).size).toBe(values.length);
 });
 
-describe('drawPlan and parsePlan refuse', () => {
+describe('drawPlan and parsePlan reject', () => {
   const refused = (over: Partial<RunSettings>): string => {
     try {
       drawPlan({ ...settings, ...over }, builtIn);
@@ -127,13 +127,13 @@ describe('drawPlan and parsePlan refuse', () => {
     expect(refused({ workload: 'regster' })).toContain('register, session');
     expect(refused({ faults: ['meteor'] })).toContain('Available faults: partition, ');
     expect(refused({ bugs: ['typo'] })).toContain('ack-before-quorum');
-    expect(refused({ options: { ww: 3 } })).toContain('There are: replicationFactor, w, r, quorums');
-    expect(refused({ workloadOptions: { color: 1 } })).toContain('There are: keys, reads');
+    expect(refused({ options: { ww: 3 } })).toContain('Available options: replicationFactor, w, r, quorums');
+    expect(refused({ workloadOptions: { color: 1 } })).toContain('Available options: keys, reads');
   });
 
   test('a workload that the target does not support, and list those that it does', () => {
     expect(refused({ target: 'leaderless', workload: 'append-log' })).toMatch(
-      /^The target leaderless cannot serve the workload append-log: its clients do not know append\. Workloads that it serves: register, session.*\. Targets that serve append-log: single-leader.*\.$/,
+      /^Target leaderless does not support workload append-log: its client does not implement append\. Supported workloads: register, session.*\. Targets that support append-log: single-leader.*\.$/,
     );
   });
 
@@ -145,7 +145,7 @@ describe('drawPlan and parsePlan refuse', () => {
     const clocks = { cluster: 'processes', faults: ['clock'] } as const;
     expect(() => drawPlan({ ...settings, ...clocks }, builtIn)).toThrow(SettingsError);
     expect(refused(clocks)).toMatch(
-      /cannot do the fault "clock".*It can do: partition, outage, clog, slow-link, loss, kill, rolling-restart, pause/,
+      /does not support fault "clock".*Supported faults: partition, outage, clog, slow-link, loss, kill, rolling-restart, pause/,
     );
   });
 

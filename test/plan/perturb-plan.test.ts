@@ -6,13 +6,13 @@ import { defaultSettings } from '../../src/run/settings.js';
 
 const plan = drawPlan({ ...defaultSettings, faults: ['kill'], seed: 'root', timeLimitMs: 2_000 }, builtIn);
 
-test('varyPlan returns the plan itself for number 0, and plans with other seeds for all others', () => {
+test('perturbPlan returns the plan itself for number 0, and reseeded plans for all others', () => {
   expect(perturbPlan(plan, 0)).toBe(plan);
   expect(perturbPlan(plan, 7)).toEqual({ ...plan, seed: 'root~7' });
   expect(perturbPlan(perturbPlan(plan, 7), 3).seed).toBe('root~3');
 });
 
-test('every second neighbour shifts times slightly and keeps the order of each client', () => {
+test('even numbers jitter the times, and preserve the order of each client', () => {
   for (let number = 2; number < 60; number += 2) {
     const other = perturbPlan(plan, number);
     expect(perturbPlan(plan, number)).toEqual(other);

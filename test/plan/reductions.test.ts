@@ -24,7 +24,7 @@ const users = ({ clients }: Plan): ReadonlyMap<number, string | undefined> =>
 const operationsOf = ({ clients }: Plan): readonly PlannedOperation[] =>
   clients.flatMap(({ operations }) => operations);
 
-test('no cut moves an operation from one user to another', () => {
+test('no reduction moves an operation from one user to another', () => {
   const before = users(plan);
   let merged = 0;
   for (const cuts of allReductions({ optionsFor: () => [], simplerOptions: () => [], known: builtIn })) {
@@ -33,11 +33,11 @@ test('no cut moves an operation from one user to another', () => {
       if (!cut) continue;
       if (cut.clients.length < plan.clients.length && operationsOf(cut).length === operationsOf(plan).length)
         merged++;
-      // Cutting out a window of time changes the times of later operations.
+      // Removing a time window shifts later operations.
       if (cut.timeLimitMs < plan.timeLimitMs) continue;
       for (const [atMs, user] of users(cut)) expect(user).toBe(before.get(atMs));
     }
   }
-  // The two devices of one user may be merged, those of different users may not.
+  // The two devices of one user may be merged, but those of different users may not.
   expect(merged).toBe(Math.floor(plan.clients.length / 2));
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { alignLog } from '../../src/run/node-logs.js';
 
-test('the log of a real node gets the times of the run', () => {
+test('the log of a real node is converted to the time of the run', () => {
   const log = [
     '--- started at 7.500 ms',
     '398.000 recovered',
@@ -26,7 +26,7 @@ test('the log of a real node gets the times of the run', () => {
   ]);
 });
 
-test('the log of a simulated node has them already', () => {
+test('the log of a simulated node is unchanged', () => {
   const log = '5.000 leads in term 1\n--- said by the replica\n';
   expect(alignLog(log)).toBe(log);
 });

@@ -15,29 +15,29 @@ const folder = projectFolder({
   'nothing.js': 'export const answer = 42;',
   'broken.js': `throw new Error('no luck');`,
 });
-const at = (name: string): string => join(folder, name);
+const pathOf = (name: string): string => join(folder, name);
 
-test('finds what modules export, whatever it is called, once', async () => {
-  const catalog = await loadCatalog(['one.js', 'several.js', 'listed.js', 'one.js'].map(at), builtIn);
+test('finds each exported plug-in once, regardless of its export name', async () => {
+  const catalog = await loadCatalog(['one.js', 'several.js', 'listed.js', 'one.js'].map(pathOf), builtIn);
   const added = catalog.targets.slice(builtIn.targets.length).map(({ name }) => name);
   expect(added).toEqual(['one', 'a', 'b', 'listed']);
   expect(modulesOf(catalog, [catalog.target('a'), catalog.target('leaderless')])).toEqual([
-    relative(process.cwd(), at('several.js')),
+    relative(process.cwd(), pathOf('several.js')),
   ]);
   expect(modulesOf(builtIn)).toEqual([]);
 });
 
 test.each([
-  [at('absent.js'), /There is no module .*absent\.js in /],
-  ['no-such-package-here', 'There is no package "no-such-package-here": install it, or name a file'],
-  ['data:text/javascript,export default 1', 'There is no package'],
-  ['https://example.org/store.js', /There is no (package|module)/],
-  [at('nothing.js'), 'exports no target, workload, fault or checker'],
-  [at('broken.js'), 'does not load: no luck'],
-  [at('again.js'), 'There is a target "leaderless" already'],
-  [at('no-name.js'), 'The name of a target in'],
-])('%s is refused with a sentence', async (module, why) => {
+  [pathOf('absent.js'), /Module .*absent\.js not found in /],
+  ['no-such-package-here', 'Package "no-such-package-here" not found. Install it, or pass a file path'],
+  ['data:text/javascript,export default 1', /^Package .* not found/],
+  ['https://example.org/store.js', /^(Package|Module) .* not found/],
+  [pathOf('nothing.js'), 'exports no target, workload, fault, checker or reporter'],
+  [pathOf('broken.js'), /^Failed to load .*: no luck/],
+  [pathOf('again.js'), 'Duplicate target "leaderless"'],
+  [pathOf('no-name.js'), 'The name of a target in'],
+])('%s is rejected with an explanation', async (module, message) => {
   const refused = expect(loadCatalog([module], builtIn)).rejects;
   await refused.toThrow(ModuleError);
-  await expect(loadCatalog([module], builtIn)).rejects.toThrow(why);
+  await expect(loadCatalog([module], builtIn)).rejects.toThrow(message);
 });

@@ -4,10 +4,7 @@ import { type CheckedSimulation, checkSimulated } from '../../src/run/check-run.
 import { drawPlan } from '../../src/run/draw-plan.js';
 import type { RunSettings } from '../../src/run/settings.js';
 
-/**
- * Simulates and judges many seeds, one after the other: the settings' seed with a number behind it. What was not promised need
- * not be judged.
- */
+/** Simulates and checks several seeds in sequence. Each is the seed of the settings with a numeric suffix. */
 export async function* checkedSeeds(
   settings: RunSettings,
   seeds: number,

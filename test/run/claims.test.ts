@@ -5,12 +5,12 @@ import { suspendClaims } from '../../src/run/claims.js';
 const claims = (...guarantees: Guarantee[]) =>
   guarantees.map((guarantee) => ({ guarantee, because: 'the test says so' }));
 
-it('leaves promises alone under faults that break none', () => {
+it('keeps all claims under faults that may violate none', () => {
   const given = claims('linearizability', 'durability');
   expect(suspendClaims(given, [{ kind: 'pause' }])).toEqual({ claims: given, suspended: [] });
 });
 
-it('suspends what a fault may break and whatever that follows from, and keeps the rest', () => {
+it('suspends the claims that a fault may violate and all stronger ones, and keeps the rest', () => {
   const wipe = {
     kind: 'wipe',
     mayBreak: { guarantees: ['regular-register', 'durability'] as const, because: 'disks are lost' },

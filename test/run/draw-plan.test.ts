@@ -7,7 +7,7 @@ import { catalogOf } from '../../src/run/catalog.js';
 import { drawPlan, runnablePlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 
-test('a run of PostgreSQL has one container and no faults where nothing else is said', () => {
+test('a run of PostgreSQL has one container and no faults by default', () => {
   const given = resolveSettings({ target: 'postgres' }, {}, builtIn);
   expect(given).toMatchObject({ cluster: 'docker', nodes: 1, faults: [], workload: 'txn-list-append' });
   expect(drawPlan(given, builtIn).nodes).toEqual(['n1']);
@@ -19,10 +19,10 @@ test('an image can be chosen for servers in containers, and for no others', () =
   const plan = drawPlan(given, builtIn);
   expect(parsePlan(JSON.stringify(plan), builtIn).image).toBe('postgres:16');
   const own = resolveSettings({ target: 'leaderless', image: 'postgres:16' }, {}, builtIn);
-  expect(() => drawPlan(own, builtIn)).toThrow('splitbrain’s own, which need no image. Leave out --image');
+  expect(() => drawPlan(own, builtIn)).toThrow('does not run a database image. Remove --image');
 });
 
-test('nodes are not inspected in the end by clients that cannot do it', () => {
+test('the final phase does not inspect nodes if the client does not support it', () => {
   const store = defineTarget({ name: 'store', operations: ['txn'], start: () => ({ receive() {} }) });
   const catalog = catalogOf({ ...builtIn, targets: [...builtIn.targets, store] });
   const settings = { ...defaultSettings, seed: '1', workload: 'write-skew', faults: [] };
@@ -36,7 +36,7 @@ test('a version stays in the plan, and must be one that the target offers', () =
   const plan = drawPlan(resolveSettings({ target: 'kafka', targetVersion: '3.9.1' }, {}, builtIn), builtIn);
   expect(parsePlan(JSON.stringify(plan), builtIn).targetVersion).toBe('3.9.1');
   expect(() => runnablePlan({ ...plan, targetVersion: '1' }, 'docker', builtIn)).toThrow(
-    'There are: 4.4.0, 3.9.1.',
+    'Available versions: 4.4.0, 3.9.1.',
   );
 });
 
@@ -48,6 +48,6 @@ test.each<[Parameters<typeof resolveSettings>[0], string]>([
   [{ target: 'rabbitmq', workload: 'append-log' }, '-o queues=stream'],
   [{ target: 'mariadb', options: { binlog: 'statement', isolation: 'read-committed' } }, 'binlog=row'],
   [{ target: 'mariadb', workload: 'statements', options: { failover: 'fenced' } }, 'failover=none'],
-])('settings that a database cannot run are refused: %j', (given, advice) => {
+])('settings that a database cannot run are rejected: %j', (given, advice) => {
   expect(() => drawPlan(resolveSettings(given, {}, builtIn), builtIn)).toThrow(advice);
 });

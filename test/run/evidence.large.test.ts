@@ -113,7 +113,7 @@ describe('evidence', () => {
     expect(mergeTallies(late, early).cells).toEqual((await campaign('never-writes', {}, 0, 4)).cells);
   });
 
-  test('a run that falls far behind its plan says so, and is unknown below the threshold', async () => {
+  test('a run that falls far behind its plan reports it, and is unknown below the threshold', async () => {
     const hurried = { faults: [], timeLimitMs: 500, rate: 30_000, concurrency: 1 };
     const record = await run('none', hurried);
     expect(record.verdict.causes).toMatchObject([{ kind: 'too-little-activity' }]);
@@ -133,7 +133,7 @@ describe('evidence', () => {
     ]);
   });
 
-  test('a plan keeps its requirements, and is refused if a pattern is no regular expression', () => {
+  test('a plan keeps its requirements, and is rejected if a pattern is not a regular expression', () => {
     const requirements = { minSuccess: 0.5, maxOutageMs: 1_000, minAvailability: 0.9, failOnLog: ['panic'] };
     const plan = drawPlan(settingsFor('none', requirements), catalog);
     expect(parsePlan(JSON.stringify(plan), builtIn)).toMatchObject(requirements);

@@ -101,7 +101,7 @@ const flawedStore = defineTarget({
   },
 });
 
-/** A catalogue whose only target is the store. */
+/** A catalog whose only target is the store. */
 export const catalog = catalogOf({ ...builtIn, faults, targets: [flawedStore] });
 
 /** Returns settings for a short run of the store. */

@@ -21,10 +21,10 @@ function logOf(lines: readonly string[], spans: readonly (readonly [number, numb
   return (log?.text ?? '').split('\n');
 }
 
-describe('of a long log', () => {
+describe('a shortened log', () => {
   const many = body(200_000);
 
-  test('the beginning and the end stay, and a line says how many were left out', () => {
+  test('keeps its head and tail, and states the number of omitted lines', () => {
     const read = logOf([...head, ...many]);
     expect(read.slice(0, 4)).toEqual([
       '0.000 --- started',
@@ -39,13 +39,13 @@ describe('of a long log', () => {
     expect(read.join('\n').length).toBeLessThan(2_100_000);
   });
 
-  test('what was said in the spans that are asked for stays', () => {
+  test('keeps the lines in the requested spans', () => {
     const read = logOf([...head, ...many], [[100_000, 100_010]]);
     expect(read.filter((line) => /^1000(0\d|10)\.000 /.test(line))).toHaveLength(11);
     expect(read.map(parseOmittedLines).filter((count) => count > 0)).toHaveLength(2);
   });
 
-  test('what programs read stays: probes, figures, writes taken back, the controller’s notes', () => {
+  test('keeps structured records (probes, metrics, rollbacks) and the controller’s notes', () => {
     const told = [
       '100100.000 @probe {"name":"a leader steps down","count":1}',
       '100100.000 @metrics {"leads":3}',
@@ -65,7 +65,7 @@ describe('of a long log', () => {
   });
 });
 
-test('a line without an end is cut', () => {
+test('truncates a very long line', () => {
   const file = openSync(join(dir, 'n1.log'), 'w');
   const piece = Buffer.alloc(1 << 20, 'x');
   writeSync(file, `${head.join('\n')}\n`);

@@ -18,10 +18,10 @@ test.each<[string, Partial<RunSettings>]>([
   ['a long election timeout', { options: { electionTimeoutMs: 4_000 } }],
   ['one that a leader outlasts', { options: { electionTimeoutMs: 4_000, demoteMs: 0 } }],
   ['one that no run waits for', { options: { electionTimeoutMs: 1e6, demoteMs: 0 } }],
-  ['nobody who promotes', { options: { failover: 'manual' }, faults: ['kill', 'promote'] }],
-  ['a leader that steps down at once', { options: { demoteMs: 1 } }],
+  ['manual failover', { options: { failover: 'manual' }, faults: ['kill', 'promote'] }],
+  ['a leader that steps down immediately', { options: { demoteMs: 1 } }],
   ['no quiet', { quiescenceMs: 0 }],
-])('nobody is accused of what replicas had no time for: %s', async (_, given) => {
+])('replication lag is not reported as a violation: %s', async (_, given) => {
   const { verdict } = await checkSimulated(drawPlan({ ...settings, ...given }, builtIn), {
     catalog: builtIn,
     claimedOnly: true,
@@ -29,7 +29,7 @@ test.each<[string, Partial<RunSettings>]>([
   expect(verdict.valid, verdict.reasons.join(' ')).not.toBe(false);
 });
 
-test('a run waits as long as its options need, and as before where they need no more', () => {
+test('the quiescence period grows only if the target’s options need it', () => {
   const quiet = (options: RunSettings['options']): number =>
     drawPlan({ ...settings, options }, builtIn).quiescenceMs;
   expect(quiet({})).toBe(defaultSettings.quiescenceMs);

@@ -9,52 +9,52 @@ import { defaultSettings } from '../../src/run/settings.js';
 import { Corpus } from '../../src/search/campaign/regression.js';
 
 let folder: string;
-const at = (name: string): string => join(folder, name);
+const pathOf = (name: string): string => join(folder, name);
 const planOf = (seed: string): string =>
   JSON.stringify(drawPlan({ ...defaultSettings, faults: [], seed, timeLimitMs: 50 }, builtIn));
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'splitbrain-plan-at-'));
-  writeFileSync(at('plan.json'), planOf('of the run'));
-  writeFileSync(at('x.json'), planOf('x'));
-  writeFileSync(at('other.json'), '{}');
-  writeFileSync(at('history.jsonl'), '');
-  symlinkSync(at('x.json'), at('link.json'));
+  writeFileSync(pathOf('plan.json'), planOf('of the run'));
+  writeFileSync(pathOf('x.json'), planOf('x'));
+  writeFileSync(pathOf('other.json'), '{}');
+  writeFileSync(pathOf('history.jsonl'), '');
+  symlinkSync(pathOf('x.json'), pathOf('link.json'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('a file that is named is the one that is taken, not what lies beside it', () => {
+test('a named file is read, and not the plan.json next to it', () => {
   for (const name of ['x.json', 'link.json']) {
-    expect(readPlanAt(at(name), undefined, builtIn)).toMatchObject({ plan: { seed: 'x' } });
-    expect(readPlanAt(at(name), undefined, builtIn).run).toBeUndefined();
+    expect(readPlanAt(pathOf(name), undefined, builtIn)).toMatchObject({ plan: { seed: 'x' } });
+    expect(readPlanAt(pathOf(name), undefined, builtIn).run).toBeUndefined();
   }
-  expect(() => readPlanAt(at('other.json'), undefined, builtIn)).toThrow('not a plan');
+  expect(() => readPlanAt(pathOf('other.json'), undefined, builtIn)).toThrow('Invalid plan');
 });
 
-test("a run's folder and its own files mean the run", () => {
-  for (const path of [folder, at('plan.json'), at('history.jsonl')]) {
+test('a run directory and each of its files refer to the run', () => {
+  for (const path of [folder, pathOf('plan.json'), pathOf('history.jsonl')]) {
     expect(readPlanAt(path, undefined, builtIn)).toMatchObject({
       plan: { seed: 'of the run' },
       run: { path: folder },
     });
   }
-  expect(() => readPlanAt(at('nothing'), undefined, builtIn)).toThrow('There is no run at');
-  expect(() => RunFolder.open(at('x.json'))).toThrow('is neither the folder of a run');
+  expect(() => readPlanAt(pathOf('nothing'), undefined, builtIn)).toThrow('No run found at');
+  expect(() => RunFolder.open(pathOf('x.json'))).toThrow('is neither a run directory');
 });
 
-test('a regression is the one that a path names, or one of the corpus', () => {
-  mkdirSync(at('corpus/lost'), { recursive: true });
-  writeFileSync(at('corpus/x.json'), '{}');
-  const corpus = new Corpus(at('corpus'));
-  expect(corpus.fileNamed(at('x.json'))).toBe(at('x.json'));
+test('a regression is found by its path or by its name in the corpus', () => {
+  mkdirSync(pathOf('corpus/lost'), { recursive: true });
+  writeFileSync(pathOf('corpus/x.json'), '{}');
+  const corpus = new Corpus(pathOf('corpus'));
+  expect(corpus.fileNamed(pathOf('x.json'))).toBe(pathOf('x.json'));
   expect([corpus.fileNamed('x'), corpus.fileNamed('x.json')]).toEqual([
-    at('corpus/x.json'),
-    at('corpus/x.json'),
+    pathOf('corpus/x.json'),
+    pathOf('corpus/x.json'),
   ]);
-  // There are a folder and a file of these names where the tests run.
-  expect(corpus.fileNamed('src')).toBe(at('corpus/src.json'));
+  // A directory and a file with these names exist in the working directory of the tests.
+  expect(corpus.fileNamed('src')).toBe(pathOf('corpus/src.json'));
   expect(corpus.fileNamed('package.json')).toBe('package.json');
-  expect(() => corpus.remove(at('x.json'))).toThrow('Available regressions: x.');
+  expect(() => corpus.remove(pathOf('x.json'))).toThrow('Available regressions: x.');
   expect(corpus.files()).toHaveLength(1);
   corpus.remove('x');
   expect(corpus.files()).toEqual([]);

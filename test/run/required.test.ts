@@ -22,7 +22,7 @@ const settings: RunSettings = {
 const drawn = (over: Partial<RunSettings>) => drawPlan({ ...settings, ...over }, builtIn);
 
 describe('a guarantee that a run requires', () => {
-  test('is a failure where it is violated, though nobody promised it', async () => {
+  test('fails the run if it is violated, although the target does not claim it', async () => {
     const without = await checkSimulated(drawn({}), { catalog: builtIn });
     expect(without.verdict.valid).toBe(true);
     const { verdict } = await checkSimulated(drawn({ require: ['regular-register'] }), { catalog: builtIn });
@@ -34,7 +34,7 @@ describe('a guarantee that a run requires', () => {
     });
   });
 
-  test('stays a promise where the target makes it', async () => {
+  test('remains a claim if the target makes it', async () => {
     const options = { w: 2, r: 2 };
     const { verdict } = await checkSimulated(drawn({ options, require: ['read-your-writes'] }), {
       catalog: builtIn,
@@ -43,7 +43,7 @@ describe('a guarantee that a run requires', () => {
     expect(verdict.results[0]?.claim).not.toHaveProperty('required');
   });
 
-  test('fails a seed of a campaign, and is looked for when the seed is shrunk', async () => {
+  test('fails a seed of a campaign, and is checked while the seed is shrunk', async () => {
     const required = { ...settings, require: ['regular-register'] };
     const report = await runSeed({ number: 1, cell: '', settings: required }, builtIn);
     expect(report).toMatchObject({ valid: false, failures: [{ guarantee: 'regular-register' }] });
@@ -57,7 +57,7 @@ describe('a guarantee that a run requires', () => {
     expect(await reproduce({ plan: drawn({}), failure, perturbations: [0] }, builtIn)).toBeUndefined();
   });
 
-  test('stands in the plan, whose operations and faults are the same without it', () => {
+  test('is recorded in the plan, and does not affect operations and faults', () => {
     const plan = drawn({ require: ['monotonic-reads', 'read-your-writes'] });
     expect(plan.required).toEqual(['read-your-writes', 'monotonic-reads']);
     expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(plan);
@@ -70,11 +70,11 @@ describe('a guarantee that a run requires', () => {
     ]);
   });
 
-  test('is refused if there is no guarantee of that name', () => {
+  test('is rejected if no such guarantee exists', () => {
     expect(() => drawn({ require: ['consistency'] })).toThrow(/"consistency".*read-your-writes/);
   });
 
-  test('is unknown, and so is the run, where there is nothing to judge it by', async () => {
+  test('makes the run unknown if it cannot be checked', async () => {
     const copies = await checkSimulated(drawn({ require: ['write-quorum'] }), { catalog: builtIn });
     expect(copies.verdict).toMatchObject({
       valid: 'unknown',

@@ -7,7 +7,7 @@ import { RunFolder } from '../../src/run/run-folder.js';
 const store = mkdtempSync(join(tmpdir(), 'splitbrain-run-folder-'));
 afterEach(() => rmSync(store, { recursive: true }));
 
-it('a link to the latest run is followed, because it leads to another run later', () => {
+it('the link to the latest run is resolved, because it later points to another run', () => {
   const run = join(store, 'leaderless', 'register', 'run');
   mkdirSync(run, { recursive: true });
   symlinkSync('leaderless/register/run', join(store, 'latest'));

@@ -4,7 +4,7 @@ import { leaderless } from '../../targets/reference/leaderless/target.js';
 
 const plan = { target: 'a', workload: 'b', seed: 's', nodes: ['n1', 'n2'], options: { w: 2 }, bugs: ['bug'] };
 
-test('summarizeRun tells anomalies that broke promises from those that were allowed', () => {
+test('summarizeRun separates anomalies that violate claims from allowed ones', () => {
   const results = [
     { claim: { because: 'x' }, anomalies: [{ kind: 'stale-read' }, { kind: 'stale-read' }] },
     { anomalies: [{ kind: 'stale-read' }, { kind: 'lost-write' }] },
@@ -26,14 +26,14 @@ test('summarizeRun tells anomalies that broke promises from those that were allo
   });
 });
 
-test('summarizeRun tells options that were nonDefaultOptions from defaults', () => {
+test('summarizeRun lists the options that differ from their defaults', () => {
   const given = { ...plan, target: 'leaderless', options: { w: 1, r: 2 } };
   expect(
     summarizeRun({ plan: { ...given, nodes: ['n1', 'n2', 'n3'] } }, [leaderless]).nonDefaultOptions,
   ).toEqual(['w']);
 });
 
-test('summarizeRun leaves out what is damaged', () => {
+test('summarizeRun omits damaged fields', () => {
   const unknown = {
     target: '?',
     workload: '?',

@@ -32,7 +32,7 @@ describe('a report', () => {
 
   afterAll(() => rmSync(run.path, { recursive: true }));
 
-  /** Writes the report again, and tells whether it has messages. */
+  /** Writes the report again, and returns whether it has messages. */
   async function hasMessages(signal?: AbortSignal): Promise<boolean> {
     const history = await readHistory(run.historyFile);
     const verdict = run.readVerdict() as Verdict;
@@ -71,7 +71,7 @@ describe('a report', () => {
       '"checkpoints": {}, "old": [',
     ],
     ['it has no hashes, as on a real cluster', 'environment.json', '"checkpoints"', '"nothing"'],
-  ])('is made without them where %s', async (_, file, old, changed) => {
+  ])('is written without them if %s', async (_, file, old, changed) => {
     const path = join(run.path, file);
     const before = readFileSync(path, 'utf8');
     expect(before).toContain(old);
@@ -83,7 +83,7 @@ describe('a report', () => {
     }
   });
 
-  test('is made without them when that is called off', async () => {
+  test('is written without them if tracing is canceled', async () => {
     expect(await hasMessages(AbortSignal.abort())).toBe(false);
   });
 });

@@ -9,16 +9,16 @@ import { defaultSettings } from '../../src/run/settings.js';
 import { stallInLog, stallsOf } from '../../src/run/stalls.js';
 import { scaleClientTimeout, scaleReplicaTimeouts } from '../../src/run/timeouts.js';
 
-describe('a node stood still by its log', () => {
-  test('for as long as it says, and not before the operations', () => {
+describe('the stalls in a node’s log', () => {
+  test('are summed, excluding the time before the workload', () => {
     const log = '0.000 @stall {"ms":900}\n500.000 @stall {"ms":800}\n4000.000 @stall {"ms":2000}';
     expect(stallInLog(log)).toEqual({ longestMs: 2_000, totalMs: 2_500 });
   });
 
-  test('but not for what the nemesis did', () => {
+  test('exclude pause faults', () => {
     const paused = ['1000.000 --- paused', '3000.000 --- resumed', '3050.000 @stall {"ms":2050}'];
     expect(stallInLog(paused.join('\n'))).toBeUndefined();
-    // Its own line may come before the controller's.
+    // The node's line may precede the controller's.
     expect(stallInLog([paused[0], paused[2], paused[1]].join('\n'))).toBeUndefined();
     expect(stallInLog([...paused, '9000.000 @stall {"ms":1500}'].join('\n'))).toEqual({
       longestMs: 1_500,
@@ -26,7 +26,7 @@ describe('a node stood still by its log', () => {
     });
   });
 
-  test('who kept up is not named', () => {
+  test('omit nodes that did not stall', () => {
     expect(stallsOf(undefined, [{ node: 'n1', text: '1.000 recovered' }])).toEqual({});
     const text = '900.000 @stall {"ms":400}';
     expect(stallsOf({ longestMs: 1, totalMs: 1 }, [{ node: 'n1', text }])).toEqual({
@@ -36,7 +36,7 @@ describe('a node stood still by its log', () => {
   });
 });
 
-test('a controller that is stopped for a second says so afterwards', async () => {
+test('a controller that is suspended for a second reports the stall', async () => {
   const module = pathToFileURL(join(dist, 'src', 'run', 'stalls.js')).href;
   const script = `const { watchController } = await import(${JSON.stringify(module)});
     const end = watchController();
@@ -55,7 +55,7 @@ test('a controller that is stopped for a second says so afterwards', async () =>
   await controller;
 });
 
-test('clients wait in proportion to how slowly nodes answer, never less than planned, and as planned in simulation', async () => {
+test('the client timeout scales with the round-trip time, never drops below the plan’s, and is unchanged in simulation', async () => {
   const plan = { operationTimeoutMs: 1_000 };
   const on = (ms: number) => scaleClientTimeout({ roundTripMs: () => Promise.resolve(ms) }, plan);
   expect(await on(0.3)).toEqual({ roundTripMs: 0.3, operationTimeoutMs: 1_000 });
@@ -64,7 +64,7 @@ test('clients wait in proportion to how slowly nodes answer, never less than pla
   expect(await scaleClientTimeout({}, plan)).toEqual(plan);
 });
 
-test('replicaPatience lengthens timeouts between replicas in proportion, unless one of them was set', () => {
+test('scaleReplicaTimeouts scales the timeouts of replicas, unless one of them was set', () => {
   const target = builtIn.target('single-leader');
   const drawn = (options = {}) =>
     drawPlan({ ...defaultSettings, target: target.name, faults: [], seed: 'a1', options }, builtIn);

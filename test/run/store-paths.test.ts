@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createUniqueFolder } from '../../src/run/store-paths.js';
 
-test('each gets a folder of its own, whatever is there', () => {
+test('createUniqueFolder never reuses an existing path', () => {
   const root = mkdtempSync(join(tmpdir(), 'splitbrain-folders-'));
   const base = join(root, 'deep', 'run');
   expect([createUniqueFolder(base), createUniqueFolder(base), createUniqueFolder(base)]).toEqual([
@@ -16,7 +16,7 @@ test('each gets a folder of its own, whatever is there', () => {
   rmSync(root, { recursive: true });
 });
 
-test('a working directory that has been removed is an error, and not waited for', () => {
+test('a working directory that has been removed is an error, not an endless loop', () => {
   const before = process.cwd();
   const gone = mkdtempSync(join(tmpdir(), 'splitbrain-gone-'));
   process.chdir(gone);

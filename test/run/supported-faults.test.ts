@@ -28,30 +28,30 @@ const program = defineTarget({
 const catalog = catalogOf({ ...builtIn, targets: [...builtIn.targets, program] });
 const settings = { ...defaultSettings, seed: '1', faults: [] };
 
-test('a target of programs runs where its nodes can', () => {
+test('a target with external nodes runs on the clusters that they support', () => {
   expect(clustersFor(program)).toEqual(['processes']);
   expect(drawPlan({ ...settings, target: 'program', cluster: 'processes' }, catalog).target).toBe('program');
   expect(() => drawPlan({ ...settings, target: 'program' }, catalog)).toThrow(
-    'The target program cannot run on the simulation cluster. It is a program, whose time cannot be simulated. Use --cluster processes.',
+    'Target program cannot run on the simulation cluster. It is a program, whose time cannot be simulated. Use --cluster processes.',
   );
 });
 
-test('replicas cannot run on a cluster that is there already', () => {
+test('replicas cannot run on an existing cluster', () => {
   expect(clustersFor(leaderless)[0]).toBe('simulation');
   expect(() => drawPlan({ ...settings, cluster: 'existing' }, builtIn)).toThrow(
-    'It is made of replicas, which are started for each run. Use --cluster simulation or --cluster processes or --cluster docker.',
+    'Its replicas are started for each run. Use --cluster simulation or --cluster processes or --cluster docker.',
   );
 });
 
-test('nodes of a target may allow other faults than replicas on the same cluster', () => {
+test('external nodes may support different faults than replicas on the same cluster', () => {
   expect(defaultFaults('processes', builtIn)).not.toContain('corrupt');
   expect(defaultFaults('processes', catalog, program)).toContain('corrupt');
   expect(() =>
     drawPlan({ ...settings, target: 'program', cluster: 'processes', faults: ['clock'] }, catalog),
-  ).toThrow('The processes cluster cannot do the fault "clock": it has the clock of this machine.');
+  ).toThrow('The processes cluster does not support fault "clock": it has the clock of this machine.');
 });
 
-test('a cluster that is there already has all of its nodes where nothing else is said, and the faults of its commands', () => {
+test('an existing cluster uses all of its nodes by default, and supports the faults of its commands', () => {
   const command = (): string => 'true';
   const staging = defineTarget({
     name: 'staging',
@@ -66,14 +66,14 @@ test('a cluster that is there already has all of its nodes where nothing else is
   expect(drawPlan(given, known).nodes).toEqual(['left', 'right']);
   expect(commandLine('test', given, known)).not.toContain('--nodes');
   expect(() => drawPlan({ ...given, nodes: 3 }, known)).toThrow(
-    'The target staging has no 3 nodes, but 2: left, right. Use --nodes 2 or fewer.',
+    'Target staging has only 2 nodes (left, right), not 3. Use --nodes 2 or fewer.',
   );
   expect(() => drawPlan({ ...given, faults: ['pause'] }, known)).toThrow(
-    'cannot do the fault "pause": existing({ commands }) has no pause and resume. It can do: kill, rolling-restart.',
+    'does not support fault "pause": existing({ commands }) has no pause and resume. Supported faults: kill, rolling-restart.',
   );
 });
 
-test('faults of disks must be named where containers need more rights for them, and later faults everywhere', () => {
+test('disk faults are opt-in where containers need extra privileges, and newer faults are opt-in everywhere', () => {
   const servers = defineTarget({ name: 'servers', nodes: server({ command: () => ['true'] }) });
   expect(defaultFaults('simulation', builtIn)).toEqual(expect.arrayContaining(['disk-full', 'disk-error']));
   expect(defaultFaults('simulation', builtIn)).not.toContain('slow-disk');

@@ -28,7 +28,7 @@ const plans = ['leaderless', 'single-leader'].map(
 const hashesOf = ({ checkpoints, hash }: CheckedSimulation['run']) => ({ checkpoints, eventHash: hash });
 
 describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
-  test('have a request for each operation, sent while it was under way', async () => {
+  test('include a request for each operation, sent while it was in progress', async () => {
     const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const messages = await traceMessages(
       plan,
@@ -38,32 +38,32 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
       builtIn,
     );
     const processes = new Set(history.operations.map(({ process }) => process));
-    // Otherwise the case says nothing about processes that took the place of others.
+    // Otherwise this case does not cover processes that replaced retired ones.
     expect(processes.size).toBeGreaterThan(plan.clients.length + 2 * plan.nodes.length);
     expect(processes).not.toContain(NEMESIS);
     for (const { index, invokedAt, endedAt, node } of history.operations) {
       const requests = messages.filter(({ operation, kind }) => operation === index && kind === 'request');
       expect(requests.length, `operation ${index}`).toBeGreaterThan(0);
       expect(requests[0]?.sentAt).toBe(invokedAt);
-      // Clients of the single-leader store ask whom they take for the leader.
+      // Clients of the single-leader store send requests to the node that they believe is the leader.
       if (plan.target === 'leaderless') expect(requests[0]?.to).toBe(node);
       for (const { sentAt } of requests) expect(sentAt).toBeLessThan(endedAt);
     }
     expect(messages.some(({ lost }) => lost === 'cut')).toBe(true);
   });
 
-  test('tell what brought replicas to take in what they did', async () => {
+  test('show which message delivered each write to a replica', async () => {
     const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const arrivals = run.groundTruth.filter(({ life }) => life === 1).slice(20, 40);
     const operations = history.operations.slice(0, 1);
     const messages = await traceMessages(plan, { operations, arrivals }, hashesOf(run), undefined, builtIn);
-    const brought = messages.flatMap(({ to, brought: moments }) => moments.map((at) => `${to} ${at}`));
+    const brought = messages.flatMap(({ to, brought: moments }) => moments.map((time) => `${to} ${time}`));
     const known = new Set(arrivals.map(({ node, at }) => `${node} ${at}`));
     for (const moment of brought) expect(known).toContain(moment);
     expect(new Set(brought).size).toBeGreaterThan(arrivals.length * 0.7);
   });
 
-  test('have for each answered operation its reply, to the client that asked', async () => {
+  test('include the response of each completed operation, addressed to its client', async () => {
     const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const { operations } = history;
     const messages = await traceMessages(
@@ -87,7 +87,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
     const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const moments = { operations: history.operations.slice(100, 140), arrivals: [] };
     const fast = await traceMessages(plan, moments, hashesOf(run), undefined, builtIn);
-    // Each look at the clock finds that much time has gone by: slices are as short as can be.
+    // Every clock reading appears much later than the previous one, which makes time slices as short as possible.
     pace.step = 30;
     const slow = await traceMessages(plan, moments, hashesOf(run), undefined, builtIn);
     pace.step = 0;
@@ -96,7 +96,7 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
     expect(fast.length).toBeGreaterThan(100);
   });
 
-  test('are not told where the run would now be another', async () => {
+  test('are omitted if the repeated run differs', async () => {
     const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const hashes = hashesOf(run);
     const early = { operations: history.operations.slice(0, 3), arrivals: [] };
@@ -134,14 +134,14 @@ describe.each(plans)('the messages of a run of the %s store', (_, plan) => {
     ).toEqual([]);
   });
 
-  test('are none when that is called off', async () => {
+  test('are omitted if tracing is canceled', async () => {
     const { run, history } = await checkSimulated(plan, { catalog: builtIn });
     const moments = { operations: history.operations, arrivals: [] };
     expect(await traceMessages(plan, moments, hashesOf(run), AbortSignal.abort(), builtIn)).toEqual([]);
   });
 });
 
-test('nobody asks, or nobody knows its hashes: nothing is run', async () => {
+test('are not traced without moments or without recorded hashes', async () => {
   const nowhere = { ...(plans[0]?.[1] as Plan), target: 'nobody' };
   expect(
     await traceMessages(nowhere, { operations: [], arrivals: [] }, { checkpoints: [] }, undefined, builtIn),

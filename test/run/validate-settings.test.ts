@@ -16,24 +16,27 @@ const schema = z
   .refine(({ sync, w }) => sync || w > 1, { message: 'sync=false needs w of 2 or more', path: ['w'] });
 
 test.each([
-  [{ w: 'banana' }, 'w: expected a whole number from 1 to 5, but got "banana".'],
-  [{ w: 9 }, 'w: expected a whole number from 1 to 5, but got 9.'],
+  [{ w: 'banana' }, 'w: expected an integer from 1 to 5, but got "banana".'],
+  [{ w: 9 }, 'w: expected an integer from 1 to 5, but got 9.'],
   [{ leaseMs: 0 }, 'leaseMs: expected a number above 0, but got 0.'],
-  [{ retries: 1.5 }, 'retries: expected a whole number of at least 0, but got 1.5.'],
+  [{ retries: 1.5 }, 'retries: expected an integer of at least 0, but got 1.5.'],
   [{ concern: 2 }, 'concern: expected 1 or majority, but got 2.'],
   [{ latency: 'x' }, 'latency: expected a number of at least 0 or null, but got "x".'],
   [{ sync: 'yes' }, 'sync: expected true or false, but got "yes".'],
-  [{ name: 1 }, 'name: expected a text, but got 1.'],
-  [{ ww: 1 }, 'There is no "ww". There are: w, leaseMs, retries, concern, latency, sync, name, even.'],
+  [{ name: 1 }, 'name: expected a string, but got 1.'],
+  [
+    { ww: 1 },
+    'Unknown option "ww". Available options: w, leaseMs, retries, concern, latency, sync, name, even.',
+  ],
   [{ even: 10 }, 'even: there are only 8 disks'],
   [{ even: 3 }, 'even: Invalid number: must be a multiple of 2'],
   [{ sync: false, w: 1 }, 'w: sync=false needs w of 2 or more'],
-])('optionProblems says what is wrong with %j', (given, problem) => {
+])('optionProblems describes the problem with %j', (given, problem) => {
   expect(optionProblems(schema, given)).toEqual([problem]);
 });
 
 test('optionProblems names an option that is missing', () => {
   expect(optionProblems(z.strictObject({ bin: z.string() }), {})).toEqual([
-    'bin: expected a text, but got nothing.',
+    'bin: expected a string, but got nothing.',
   ]);
 });

@@ -61,7 +61,7 @@ describe('the same seed gives the same history', () => {
     expect(output.trim()).toBe(await fingerprint());
   });
 
-  test('pinned, so that a change of what a seed means is noticed', async () => {
+  test('as the pinned one, so that any change to the meaning of a seed is noticed', async () => {
     expect(await fingerprint()).toMatchInlineSnapshot(
       `"35bd2f7837b3fe27 0b665d7c12f21902f35a77b65974ccb041ac8160b442060b856d34d9f63e0628"`,
     );
@@ -93,27 +93,27 @@ describe('a run', () => {
     });
     expect(divergence).toBeDefined();
     expect(divergence && describeDivergence(divergence)).toMatch(
-      /^The two runs differ from event \d+ on: the first had .* ms; the second had .* ms\.$/,
+      /^The two runs diverge at event \d+: the first had .* ms; the second had .* ms\.$/,
     );
   });
 
   test('has a hash every thousand events, so that runs of different code can be compared', async () => {
     const plan = drawPlan(settings, builtIn);
-    const one = await simulate(plan, leaderless);
-    expect(one.checkpoints.length).toBe(Math.ceil(one.eventCount / 1_000));
+    const run = await simulate(plan, leaderless);
+    expect(run.checkpoints.length).toBe(Math.ceil(run.eventCount / 1_000));
     expect(
-      describeCheckpointMismatch(one.checkpoints, (await simulate(plan, leaderless)).checkpoints),
+      describeCheckpointMismatch(run.checkpoints, (await simulate(plan, leaderless)).checkpoints),
     ).toBeUndefined();
-    const changed = one.checkpoints.map((checkpoint, index) =>
+    const changed = run.checkpoints.map((checkpoint, index) =>
       index < 3 ? checkpoint : { ...checkpoint, hash: 'x' },
     );
-    expect(describeCheckpointMismatch(one.checkpoints, changed)).toMatch(
-      /^They begin to differ between events 2000 and 3000, from \d+\.\d+ ms to \d+\.\d+ ms\.$/,
+    expect(describeCheckpointMismatch(run.checkpoints, changed)).toMatch(
+      /^They diverge between events 2000 and 3000, from \d+\.\d+ ms to \d+\.\d+ ms\.$/,
     );
   });
 });
 
-test('a probe that the target does not name ends the replica that marks it', async () => {
+test('an undeclared probe crashes the replica that reaches it', async () => {
   const plan = drawPlan(settings, builtIn);
   const marked = await simulate(plan, leaderless);
   expect(Object.keys(marked.probes)).toEqual(leaderless.probes);
@@ -125,6 +125,6 @@ test('a probe that the target does not name ends the replica that marks it', asy
   };
   const { events } = await simulate(plan, { ...leaderless, start: careless });
   expect(nodeFailures(pair(events))[0]?.text).toMatch(
-    /crashed unexpectedly at 0\.010 s: There is no probe "no such thing"/,
+    /crashed unexpectedly at 0\.010 s: Unknown probe "no such thing"/,
   );
 });

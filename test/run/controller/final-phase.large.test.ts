@@ -77,7 +77,7 @@ const followersLag = (ms: number) => (node: string) => (node === 'n1' ? 0 : ms);
 const bound = (withinMs: number) => () => ({ withinMs, because: 'it is slow' });
 
 describe('polling for convergence', () => {
-  test('inspects replicas once if they agree at once', async () => {
+  test('inspects replicas once if they agree immediately', async () => {
     const { verdict, inspections } = await run({ lagMs: followersLag(10) });
     expect(verdict.valid).toBe(true);
     expect(inspections.map(({ final }) => final)).toEqual([true, true, true]);
@@ -142,7 +142,7 @@ describe('polling for convergence', () => {
   });
 
   test('polls with ordinary reads if replicas cannot be inspected', async () => {
-    // Early writes reach n1 at once, so the reads disagree, and the later ones are nowhere yet.
+    // Early writes reach n1 immediately, so the reads disagree. Later writes have not reached any node yet.
     const lagMs = (node: string, write: number): number => (node === 'n1' && write < 10 ? 0 : 8_000);
     const { verdict, lastedMs } = await run({ lagMs, claim: 'durability', operations: ['read', 'write'] });
     expect(verdict.valid).toBe(true);

@@ -4,7 +4,7 @@ import { simulate } from '../../../src/run/controller/simulate.js';
 import { planOf } from '../../../src/search/experiment/script.js';
 import { singleLeader } from '../../../targets/reference/single-leader/target.js';
 
-test('an operation that needs a found value is left out if the one before it found nothing', async () => {
+test('a conditional operation is skipped if its predecessor found nothing', async () => {
   const options = singleLeader.options(3).parse({});
   const answer = (atMs: number, value: number) => ({
     ...write(atMs, 'n1', 'answer', value),

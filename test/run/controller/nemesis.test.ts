@@ -14,7 +14,7 @@ test.each([
   ['was refused each time', new FaultNotAppliedError('', { cause: refused }), 0, 'inject'],
   ['had nothing to do', new FaultNotAppliedError(''), 0, undefined],
   ['cannot be undone', refused, 1, 'heal'],
-])('a change of members that %s counts only if it happened', async (_, error, count, attempt) => {
+])('a membership change that %s counts only if it took effect', async (_, error, count, attempt) => {
   const cluster = {
     now: () => 0,
     after: (_ms: number, action: () => void) => setImmediate(action),

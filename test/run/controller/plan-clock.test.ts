@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { PlanClock } from '../../../src/run/controller/plan-clock.js';
 
-/** A clock whose time passes only when the test says so. */
+/** A clock that the test advances manually. */
 class HandTurned {
   #nowNs = 0;
   #timers: { readonly at: number; readonly action: () => void }[] = [];
@@ -25,8 +25,8 @@ class HandTurned {
   }
 }
 
-describe('the time of a plan', () => {
-  test('stands still while the nemesis is at work, and everything later is delayed by as much', () => {
+describe('PlanClock', () => {
+  test('stops while the nemesis is working, and delays everything later by the same amount', () => {
     const time = new HandTurned();
     const clock = new PlanClock(time, true);
     const heard: [string, number][] = [];

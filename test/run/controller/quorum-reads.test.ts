@@ -10,7 +10,7 @@ import { defaultSettings, type RunSettings } from '../../../src/run/settings.js'
 
 const MS = 1e6;
 
-/** Returns the questions to the nodes of a quorum while the others are broken. */
+/** Returns the reads from the nodes of a quorum while the other nodes are down. */
 async function askedUnderMinority(over: Partial<RunSettings>, change = (plan: Plan): Plan => plan) {
   const settings: RunSettings = {
     ...defaultSettings,
@@ -24,8 +24,8 @@ async function askedUnderMinority(over: Partial<RunSettings>, change = (plan: Pl
   const { operations, faults } = pair(events);
   const window = faults.find(({ kind }) => kind === 'minority') as FaultWindow;
   const { nodes: broken } = window.value as { readonly nodes: readonly string[] };
-  // The clients of the main phase have ended long before a quorum had time to recover, and higher processes ask the
-  // quorum.
+  // The workload clients finish long before a quorum has had time to recover. Quorum reads use higher process
+  // numbers.
   const clients = plan.clients.length * Math.max(...plan.clients.map(({ operations: { length } }) => length));
   const asked = operations.filter(({ process, invokedAt }) => process > clients && invokedAt < window.to);
   const sound = plan.nodes.filter((node) => !broken.includes(node));
@@ -36,7 +36,7 @@ const placesOf = (operations: readonly Operation[]): string[] =>
   [...new Set(operations.map(({ node, key }) => `${node} ${key}`))].sort();
 
 test.each(['leaderless', 'single-leader'])(
-  '%s: each node of the quorum answers for each key, at once and after recovery, and then all heal',
+  '%s: each node of the quorum serves each key, immediately and after recovery, and then the fault heals',
   async (target) => {
     const { plan, window, asked, sound } = await askedUnderMinority({ target });
     const everywhere = sound.flatMap((node) => plan.keys.map((key) => `${node} ${key}`)).sort();
@@ -49,7 +49,7 @@ test.each(['leaderless', 'single-leader'])(
   },
 );
 
-test('nodes that cannot answer are asked until the fault is over, and no longer', async () => {
+test('nodes that cannot respond are retried until the fault ends, and no longer', async () => {
   const allButTwo = (plan: Plan): Plan => ({
     ...plan,
     faults: plan.faults.map((fault) => ({ ...fault, nodes: plan.nodes.slice(0, 3) })),

@@ -19,13 +19,13 @@ describe('a process belongs to the client of its first process', () => {
       firstFinalProcess(plan) + 5,
       `c${firstFinalProcess(plan) + 2}`,
     ],
-    ['who asks a quorum', QUORUM_READERS + 1, `c${QUORUM_READERS + 1}`],
-    ['who asked a quorum and was retired', QUORUM_READERS + 7, `c${QUORUM_READERS + 1}`],
+    ['a quorum reader', QUORUM_READERS + 1, `c${QUORUM_READERS + 1}`],
+    ['a quorum reader whose process was retired', QUORUM_READERS + 7, `c${QUORUM_READERS + 1}`],
   ])('%s', (_, process, name) => {
     expect(clientOf(process, plan)).toBe(name);
   });
 });
 
-test('no client of the main phase can reach the processes of the final one by retiring', () => {
+test('no workload client can reach the process numbers of the final phase by retiring', () => {
   expect(firstFinalProcess(plan)).toBe(8);
 });

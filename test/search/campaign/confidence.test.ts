@@ -16,7 +16,8 @@ function slowly(before: Counts, now: Counts): number {
   };
   const failed = before.failed + now.failed;
   let few = 0n;
-  for (let one = 0; one <= now.failed; one++) few += choose(now.of, one) * choose(before.of, failed - one);
+  for (let count = 0; count <= now.failed; count++)
+    few += choose(now.of, count) * choose(before.of, failed - count);
   return Number((few * 10n ** 15n) / choose(before.of + now.of, failed)) / 1e15;
 }
 
@@ -25,7 +26,7 @@ const frequency = (most: number) =>
     .nat({ max: most })
     .chain((of) => fc.record({ of: fc.constant(of + 1), failed: fc.nat({ max: of + 1 }) }));
 
-describe('chanceOfLuck', () => {
+describe('fisherPValue', () => {
   test('equals Fisher’s exact test for one kind of run', () => {
     fc.assert(
       fc.property(frequency(60), frequency(60), (before, now) => {
@@ -52,9 +53,9 @@ describe('chanceOfLuck', () => {
           return upTo(few) - upTo(few - 1);
         };
         let chance = 0;
-        for (let one = 0; one <= n1.failed + n2.failed; one++) {
-          for (let other = 0; one + other <= n1.failed + n2.failed; other++)
-            chance += exactly(b1, n1, one) * exactly(b2, n2, other);
+        for (let first = 0; first <= n1.failed + n2.failed; first++) {
+          for (let second = 0; first + second <= n1.failed + n2.failed; second++)
+            chance += exactly(b1, n1, first) * exactly(b2, n2, second);
         }
         const both = [
           { before: b1, now: n1 },
@@ -72,7 +73,7 @@ describe('chanceOfLuck', () => {
   });
 });
 
-describe('runsToConvince', () => {
+describe('runsForSignificance', () => {
   test('returns the smallest number of runs that is significant', () => {
     fc.assert(
       fc.property(frequency(200), (before) => {

@@ -15,7 +15,7 @@ type StartReplica = NonNullable<Target['start']>;
 const store = builtIn.target('leaderless');
 const startReplica = store.start as StartReplica;
 
-/** Returns a catalogue in which the store's replicas start differently, as after a commit. */
+/** Returns a catalog with a different implementation of the store's replicas, as after a commit. */
 function after(start: StartReplica): Catalog {
   return catalogOf({ ...builtIn, targets: [{ ...store, start }] });
 }

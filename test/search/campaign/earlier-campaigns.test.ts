@@ -12,7 +12,7 @@ import { cellsOf } from '../../../src/search/campaign/campaign.js';
 import { emptyTally } from '../../../src/search/campaign/tally.js';
 import { earlierCampaigns } from '../../../src/search/campaign/trend.js';
 
-describe('earlierNights', () => {
+describe('earlierCampaigns', () => {
   let root: string;
   beforeAll(() => (root = mkdtempSync(join(tmpdir(), 'splitbrain-nights-'))));
   afterAll(() => rmSync(root, { recursive: true }));
@@ -36,7 +36,7 @@ describe('earlierNights', () => {
     return folder;
   }
 
-  test('finds campaigns of the same matrix in the store and in the given places, and no others', () => {
+  test('finds the campaigns with the same matrix in the store and in the given directories, and no others', () => {
     make('store/campaigns/one', '1');
     make('store/campaigns/another', '2', {}, 200);
     make('store/campaigns/shard', '3', { shard: { index: 1, count: 2 } });
@@ -48,12 +48,12 @@ describe('earlierNights', () => {
     const folder = make('store/campaigns/own', '6');
     const about = { campaign: folder.outcome().campaign, folder, store: join(root, 'store') };
     const seeds = (directories: readonly string[]): number[] =>
-      earlierCampaigns({ ...about, directories: directories.map((place) => join(root, place)) })
+      earlierCampaigns({ ...about, directories: directories.map((directory) => join(root, directory)) })
         .map((night) => night.seeds)
         .sort();
     expect(seeds([])).toEqual([1]);
     expect(seeds(['elsewhere', 'alone'])).toEqual([1, 4, 5]);
     expect(() => seeds(['nowhere'])).toThrow(CampaignFolderError);
-    expect(() => seeds(['store'])).toThrow('holds no blob.json');
+    expect(() => seeds(['store'])).toThrow('No blob.json found');
   });
 });

@@ -22,22 +22,22 @@ const verdict = (valid: Verdict['valid'], ...results: readonly GuaranteeResult[]
   faults: [{ kind: 'kill', injected: 1, operations: 0 }],
 });
 
-test('thin evidence alone does not make a seed unknown, but is reported', () => {
+test('insufficient evidence alone does not make a seed unknown, but is reported', () => {
   const { valid, evidence } = seedOutcome(verdict('unknown', result(3)), 10);
   expect(valid).toBe(true);
   expect(evidence).toEqual({
     durability: { observed: 3, required: 10 },
-    'operations under kill': { observed: 0, required: 1 },
+    'operations under kill': { observed: 0, required: 1, kind: 'fault' },
   });
   expect(insufficientEvidence(evidence)).toEqual(['durability', 'operations under kill']);
 });
 
-test('a seed is unknown if a promise with enough evidence could not be judged, and false if one was broken', () => {
+test('a seed is unknown if a claim with enough evidence is undecided, and fails if one is violated', () => {
   expect(seedOutcome(verdict('unknown', result(30)), 10).valid).toBe('unknown');
   expect(seedOutcome(verdict(false, result(30, { holds: false })), 10).valid).toBe(false);
 });
 
-test('guarantees that the workload cannot test, or that were not promised, give no evidence', () => {
+test('guarantees that are unsupported or unclaimed contribute no evidence', () => {
   const blind = result(0, { reason: { kind: 'unsupported' } });
   const { claim: _, ...unpromised } = result(3, { guarantee: 'integrity' });
   const { evidence, valid } = seedOutcome(verdict('unknown', blind, unpromised), 10);
@@ -45,7 +45,7 @@ test('guarantees that the workload cannot test, or that were not promised, give 
   expect(valid).toBe('unknown');
 });
 
-test('evidence that two promises share is counted once', () => {
+test('evidence that two claims share is counted once', () => {
   const safe = result(40, {
     guarantee: 'safe-register',
     holds: true,
@@ -58,7 +58,7 @@ test('evidence that two promises share is counted once', () => {
   expect(seedOutcome(verdict(true, safe), 10).evidence).toMatchObject({ 'safe-register': { observed: 40 } });
 });
 
-test('a guarantee needs no evidence of its own if a promise with enough evidence implies it', () => {
+test('a guarantee needs no direct evidence if a claim with enough evidence implies it', () => {
   const evidence = {
     'regular-register': { observed: 40, required: 10 },
     'safe-register': { observed: 0, required: 10 },

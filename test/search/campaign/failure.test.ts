@@ -12,7 +12,7 @@ describe('failuresOf', () => {
     minEvidence: 1,
   } as const;
 
-  it('lists each kind of anomaly that broke a promise once', () => {
+  it('lists each kind of anomaly that violated a claim once', () => {
     const claims = (['regular-register', 'linearizability', 'integrity'] as const).map((guarantee) => ({
       guarantee,
       because,
@@ -29,7 +29,7 @@ describe('failuresOf', () => {
     ]);
   });
 
-  it('is empty when nothing was promised', () => {
+  it('is empty if nothing was claimed', () => {
     const verdict = checkClaims(history, { ...options, claims: [], maxAnomalies: 5 });
     expect(failuresOf(verdict, history)).toEqual([]);
   });

@@ -45,15 +45,15 @@ test.each<[string, Partial<KnownFailure>, string[]]>([
   ['another guarantee', { kind: 'lost-write', guarantee: 'linearizability' }, ['lost-write', 'crash']],
   ['its cell', { kind: 'lost-write', cell: 'a' }, ['crash']],
   ['another cell', { kind: 'lost-write', cell: 'b' }, ['lost-write', 'crash']],
-  ['words of a crash', { crash: 'disk of n3' }, ['lost-write']],
+  ['part of a crash message', { crash: 'disk of n3' }, ['lost-write']],
   ['other words', { crash: 'memory' }, ['lost-write', 'crash']],
-])('an entry with %s describes the right failures', (_, about, fresh) => {
+])('an entry with %s matches the right failures', (_, about, fresh) => {
   expect(kindsIn(tallyOf(reports, { knownFailures: [{ ...about, issue, until }], startedAt }))).toEqual(
     fresh,
   );
 });
 
-test('known failures do not fail a campaign until their last day is over', () => {
+test('known failures do not fail a campaign until they expire', () => {
   const knownFailures = [
     { kind: 'lost-write', issue, until },
     { crash: 'disk', issue, until },
@@ -134,11 +134,11 @@ test('a new lost write fails a campaign in which every seed also has a known sta
 });
 
 test.each([
-  [{ issue, until }, 'expected either the kind of an anomaly (kind), or words of a crash (crash)'],
+  [{ issue, until }, 'expected either the kind of an anomaly (kind) or part of a crash message (crash)'],
   [{ kind: 'lost-write', crash: 'disk', issue, until }, 'expected either the kind'],
-  [{ kind: 'lost-write', issue: 'javascript:alert(1)', until }, 'expected the address of an issue'],
-  [{ kind: 'lost-write', issue, until: 'next week' }, 'expected a day, such as 2027-01-31'],
-  [{ kind: 'lost-write', until }, 'expected the address of an issue'],
+  [{ kind: 'lost-write', issue: 'javascript:alert(1)', until }, 'expected the URL of an issue'],
+  [{ kind: 'lost-write', issue, until: 'next week' }, 'expected a date, such as 2027-01-31'],
+  [{ kind: 'lost-write', until }, 'expected the URL of an issue'],
 ])('knownFailureSchema refuses %j', (entry, why) => {
   expect(knownFailureSchema.safeParse(entry).error?.message).toContain(why);
 });

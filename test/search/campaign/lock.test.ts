@@ -26,7 +26,7 @@ async function processThatHasEnded(): Promise<number> {
   return child.pid as number;
 }
 
-test('whoRuns returns the process that works on a campaign until it releases it', () => {
+test('lockHolder returns the lock until it is released', () => {
   expect(lockHolder(folder)).toBeUndefined();
   updateLock(folder, { ...session, seeds: 10 });
   expect(lockHolder(folder)).toMatchObject({ ...session, seeds: 10, pid: process.pid });
@@ -35,7 +35,7 @@ test('whoRuns returns the process that works on a campaign until it releases it'
   releaseLock(folder);
 });
 
-test('whoRuns returns undefined when the process is gone or on another machine, or running.json is damaged', async () => {
+test('lockHolder returns undefined if the process is dead or on another machine, or running.json is damaged', async () => {
   updateLock(folder, session);
   change({ pid: await processThatHasEnded() });
   expect(lockHolder(folder)).toBeUndefined();
@@ -48,7 +48,7 @@ test('whoRuns returns undefined when the process is gone or on another machine, 
   expect(lockHolder(folder)).toBeUndefined();
 });
 
-test('a campaign can be taken once its process is gone or has released it', async () => {
+test('the lock can be acquired once its holder has died or released it', async () => {
   expect(acquireLock(folder, session)).toBe(true);
   expect(acquireLock(folder, session)).toBe(false);
   change({ pid: await processThatHasEnded() });
@@ -58,7 +58,7 @@ test('a campaign can be taken once its process is gone or has released it', asyn
   expect(readdirSync(folder)).toEqual(['running.json']);
 });
 
-test('a campaign belongs to a process on another machine while that updates the file’s time', () => {
+test('a process on another machine holds the lock while it renews its lease', () => {
   expect(acquireLock(folder, session)).toBe(true);
   change({ host: 'another' });
   expect(acquireLock(folder, session)).toBe(false);
@@ -67,7 +67,7 @@ test('a campaign belongs to a process on another machine while that updates the 
   expect(acquireLock(folder, session)).toBe(true);
 });
 
-test('exactly one of several processes takes a campaign', async () => {
+test('exactly one of several processes acquires the lock', async () => {
   acquireLock(folder, session);
   change({ pid: await processThatHasEnded() });
   const module = pathToFileURL(

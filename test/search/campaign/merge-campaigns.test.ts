@@ -72,7 +72,7 @@ test('a killed shard counts with the seeds that it finished', () => {
   expect(blob.tally).toEqual(tallyOf([0, 1, 2, 3].map(report)));
 });
 
-test('a shard that was interrupted, continued and killed counts with all seeds in its journal', () => {
+test('a shard that was interrupted, resumed and killed counts with all seeds in its journal', () => {
   const folder = shard(1, 1, { numbers: [0, 1] });
   folder.writeBlob({ ...folder.outcome(), complete: false });
   folder.appendReport(report(2));
@@ -82,20 +82,22 @@ test('a shard that was interrupted, continued and killed counts with all seeds i
 test.each([
   ['belong to different campaigns', { of: { ...campaign, seed: 'other' } }],
   ['ran different code: commits c1 and c2', { commit: 'c2' }],
-])('mergeCampaigns refuses shards that do not belong together: one %s', (why, more) => {
-  const one = shard(1, 2, { numbers: [0] });
-  expect(() => mergeCampaigns([one, shard(2, 2, { numbers: [1], ...more })])).toThrow(why);
+])('mergeCampaigns rejects shards that %s', (message, more) => {
+  const first = shard(1, 2, { numbers: [0] });
+  expect(() => mergeCampaigns([first, shard(2, 2, { numbers: [1], ...more })])).toThrow(message);
 });
 
-test('mergeCampaigns refuses the same shard twice, a folder that is no shard, and shards of another version', () => {
-  const one = shard(1, 2, { numbers: [0] });
-  expect(() => mergeCampaigns([one, one])).toThrow('are both shard 1 of 2');
-  expect(() => mergeCampaigns([new CampaignFolder(root)])).toThrow('is not the folder of a campaign');
-  expect(() => mergeCampaigns([])).toThrow('nothing to merge');
-  expect(() => mergeCampaigns([new CampaignFolder(join(root, 'shard-*'))])).toThrow('There is no folder');
-  const blob = join(one.path, 'blob.json');
+test('mergeCampaigns rejects a duplicate shard, a directory that is not a shard, and shards of another version', () => {
+  const first = shard(1, 2, { numbers: [0] });
+  expect(() => mergeCampaigns([first, first])).toThrow('are both shard 1 of 2');
+  expect(() => mergeCampaigns([new CampaignFolder(root)])).toThrow(
+    'contains neither blob.json nor campaign.json',
+  );
+  expect(() => mergeCampaigns([])).toThrow('Nothing to merge');
+  expect(() => mergeCampaigns([new CampaignFolder(join(root, 'shard-*'))])).toThrow('does not exist');
+  const blob = join(first.path, 'blob.json');
   writeFileSync(blob, readFileSync(blob, 'utf8').replace('"version": 1', '"version": 2'));
-  expect(() => mergeCampaigns([one])).toThrow(
-    /blob\.json is not a campaign's blob\.json of version 1[^]*version/,
+  expect(() => mergeCampaigns([first])).toThrow(
+    /blob\.json is not a valid blob\.json of version 1[^]*version/,
   );
 });

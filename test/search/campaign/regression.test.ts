@@ -16,7 +16,7 @@ const settings = {
   timeLimitMs: 1_000,
 };
 
-test('originOf recovers the settings from an unchanged plan, also when a swarm drew them', () => {
+test('originOf recovers the settings of an unedited plan, including those of swarm testing', () => {
   for (const own of [
     settings,
     drawSwarm(settings, builtIn),
@@ -41,7 +41,7 @@ test('originOf gives a plan that was shrunk the default length', () => {
   });
 });
 
-test('freshPlan draws new faults and rates for a swarm, and always plans a simulation', () => {
+test('freshPlan applies swarm testing, and always generates a plan for simulation', () => {
   const { seed: _, ...origin } = { ...settings, cluster: 'docker' as const };
   const plans = ['a', 'b', 'c', 'd'].map((seed) =>
     freshPlan({ settings: origin, swarm: true }, seed, builtIn),

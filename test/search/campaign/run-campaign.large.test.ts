@@ -60,15 +60,15 @@ describe('a campaign', () => {
   });
 
   it('gives the same results as a whole and in four shards', async () => {
-    const one = await runCampaign({
+    const single = await runCampaign({
       catalog: builtIn,
       campaign,
       shard: whole,
       folder: folderOf(),
       runner: inline,
     });
-    expect(one.complete).toBe(true);
-    expect(one.tally.seeds).toBe(16);
+    expect(single.complete).toBe(true);
+    expect(single.tally.seeds).toBe(16);
     let sum = emptyTally;
     for (const index of [3, 1, 4, 2]) {
       const shard = { index, count: 4 };
@@ -81,10 +81,10 @@ describe('a campaign', () => {
       });
       sum = mergeTallies(sum, tally);
     }
-    expect(sum).toEqual(one.tally);
+    expect(sum).toEqual(single.tally);
   });
 
-  it('continues after an interruption without losing a seed', async () => {
+  it('resumes after an interruption without losing a seed', async () => {
     const folder = folderOf();
     const seen: number[] = [];
     const ends = new AbortController();
@@ -102,7 +102,7 @@ describe('a campaign', () => {
     });
     expect(begun.complete).toBe(false);
     expect(folder.reports().map(({ number }) => number)).toEqual(seen);
-    // An incomplete line, as a machine leaves it that crashes while writing.
+    // A torn line, as left by a machine that crashes while writing.
     appendFileSync(folder.journal, '{"number":23,"ce');
     expect(folder.reports()).toHaveLength(7);
   });
@@ -140,7 +140,7 @@ describe('a campaign', () => {
   });
 });
 
-describe('a pool of threads', () => {
+describe('WorkerPool', () => {
   const task = (more: Partial<SeedTask['settings']> = {}): SeedTask => ({
     number: 0,
     cell: 'one',
@@ -183,7 +183,7 @@ describe('a pool of threads', () => {
     }
   });
 
-  it('reports a seed whose thread ends in any way, and continues', async () => {
+  it('reports a seed whose thread fails in any way, and continues', async () => {
     const file = join(store, 'worker.mjs');
     const ends = {
       exits: 'process.exit(3)',
@@ -192,7 +192,7 @@ describe('a pool of threads', () => {
       'rejects unheard': 'Promise.reject(new Error("unheard")); return new Promise(() => {})',
       'needs a stack': 'const deeper = () => deeper() + 1; return deeper()',
     };
-    const cases = Object.entries(ends).map(([seed, deed]) => `case '${seed}': ${deed};`);
+    const cases = Object.entries(ends).map(([seed, code]) => `case '${seed}': ${code};`);
     writeFileSync(
       file,
       `export const runSeed = async ({ settings: { seed } }) => { switch (seed) { ${cases.join(' ')} } return { seed }; };`,
@@ -223,7 +223,7 @@ describe('a pool of threads', () => {
     ]);
   });
 
-  it('fails at once when no thread can start with so little memory', async () => {
+  it('fails immediately if no thread can start with so little memory', async () => {
     const pool = new WorkerPool({ worker: workerModule, workers: 2, timeoutMs: 60_000, memoryMb: 2 });
     try {
       const reports = await Promise.all(['a', 'b', 'c', 'd'].map((seed) => pool.run(task({ seed }))));
@@ -242,7 +242,7 @@ describe('a pool of threads', () => {
   it('reports a seed that throws', async () => {
     const report = await runSeed(task({ options: { w: 99 } }), builtIn);
     expect(report).toMatchObject({ valid: false, failures: [] });
-    expect(report.crash).toContain('Options of leaderless');
+    expect(report.crash).toContain('Invalid options for leaderless');
     expect(verdictOf({ ...emptyTally, failures: { x: {} as never } })).toBe(false);
   });
 });

@@ -20,7 +20,7 @@ test.each([
   { bugs: ['skip-write-back'], options: { w: 3, r: 3 } },
   { bugs: ['local-counter'], options: { w: 5, r: 1 } },
 ])(
-  'judging a seed by its promises alone finds the same failures as judging it by every guarantee, with %j',
+  'checking only the claims of a seed finds the same failures as checking every guarantee, with %j',
   async ({ bugs, options }) => {
     for (const workload of ['register', 'session']) {
       const more = { workload, bugs, options, timeLimitMs: 1_500, rate: 400 };

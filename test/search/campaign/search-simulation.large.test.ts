@@ -7,7 +7,7 @@ import { reproduce, type ReproduceTask, searchSimulation } from '../../../src/se
 
 const settings = { ...defaultSettings, workload: 'session', timeLimitMs: 2_000, faults: ['partition'] };
 const failure: FailureKind = { guarantee: 'monotonic-reads', kind: 'non-monotonic-read' };
-/** Draws a plan of which only some neighbours show the failure. */
+/** Generates a plan that fails under only some perturbations. */
 const rare = (seed: string) => drawPlan({ ...settings, seed, bugs: ['skip-write-back'], rate: 400 }, builtIn);
 
 const search = (plan: ReturnType<typeof drawPlan>, workers: number, maxRuns: number) =>
@@ -21,11 +21,11 @@ const search = (plan: ReturnType<typeof drawPlan>, workers: number, maxRuns: num
 
 describe('searchSimulation', () => {
   test('finds the same failing plan with one thread and with three', async () => {
-    const one = await search(rare('search'), 1, 200);
-    expect(one.plan).toBeDefined();
-    const found = one.plan as NonNullable<typeof one.plan>;
+    const result = await search(rare('search'), 1, 200);
+    expect(result.plan).toBeDefined();
+    const found = result.plan as NonNullable<typeof result.plan>;
     expect(await reproduce({ plan: found, failure, perturbations: [0] }, builtIn)).toBeDefined();
-    expect(await search(rare('search'), 3, 200)).toEqual(one);
+    expect(await search(rare('search'), 3, 200)).toEqual(result);
   });
 
   test('returns only the number of runs when the store does not have the bug', async () => {

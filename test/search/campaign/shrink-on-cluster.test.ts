@@ -11,11 +11,11 @@ import { defaultSettings } from '../../../src/run/settings.js';
 import { tryRun, shrinkOnCluster } from '../../../src/search/campaign/cluster-runs.js';
 import { failuresOf, hasFailure } from '../../../src/search/campaign/failure.js';
 
-test('a failure of local processes is made smaller there, and what is left says how often it fails', async () => {
+test('a failure of local processes is shrunk on that cluster, and its failure rate is measured', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'splitbrain-shrink-'));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const { signal } = new AbortController();
-  // Coordinators that number versions by themselves overwrite each other's writes even in a calm network.
+  // Coordinators with local version counters overwrite each other's writes even without faults.
   const plan = drawPlan(
     {
       ...defaultSettings,

@@ -23,7 +23,7 @@ const settings = {
 };
 const inline: CandidateRunner = { workers: 1, reproduce: (task: ReproduceTask) => reproduce(task, builtIn) };
 
-/** Four workers whose runs end in a different order than they began. */
+/** Four workers whose runs finish in a different order than they started. */
 const four: CandidateRunner = {
   workers: 4,
   reproduce: async (task) => {
@@ -75,9 +75,9 @@ describe('shrink', () => {
         shrink({ catalog: builtIn, plan, failure: amnesia, runner, maxRuns: 300 }),
       ),
     );
-    const [one, other] = results.map((result) => ({ ...result, wallMs: 0 }));
-    expect(other).toEqual(one);
-    expect(one?.stoppedBy).toBe('runs');
+    const [serial, parallel] = results.map((result) => ({ ...result, wallMs: 0 }));
+    expect(parallel).toEqual(serial);
+    expect(serial?.stoppedBy).toBe('runs');
   });
 
   test('returns the best plan so far when it runs out of runs or is aborted', async () => {

@@ -17,7 +17,7 @@ afterEach(() => {
   rmSync(store, { recursive: true });
 });
 
-it('BegunSeeds lists the seeds that have begun, and skips damaged lines', () => {
+it('StartedSeeds lists the seeds that have started, and skips damaged lines', () => {
   const begun = new StartedSeeds(store);
   expect(begun.numbers()).toEqual([]);
   for (const number of [12, 3, 12]) begun.add(number);
@@ -34,7 +34,7 @@ const settings = { ...defaultSettings, seed: '', faults: [], timeLimitMs: 200, q
 const campaign = { seed: 'begun', cells: cellsOf(settings, {}), seeds: 6, swarm: false };
 const shard = { index: 1, count: 1 };
 
-it('seeds that were running when a process ended run alone, before all others', async () => {
+it('seeds that were in progress when a process died run in isolation, before all others', async () => {
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
   const begun = new StartedSeeds(folder.path);
   for (const number of [0, 4, 2, 99]) begun.add(number);
@@ -62,7 +62,7 @@ it('seeds that were running when a process ended run alone, before all others', 
   expect(existsSync(join(folder.path, 'started.jsonl'))).toBe(false);
 });
 
-it('seeds that were to run alone when Ctrl-C came still run alone the next time', async () => {
+it('seeds that were waiting to run in isolation at Ctrl-C still do so when the campaign resumes', async () => {
   const folder = CampaignFolder.create(store, { campaign, shard }, new Date(0));
   for (const number of [1, 3]) new StartedSeeds(folder.path).add(number);
   const ctrlC = new AbortController();

@@ -19,7 +19,7 @@ const planOf = (options: RunSettings['options']): Plan =>
     builtIn,
   );
 
-test('smallerTunings changes one tuning at a time to each smaller value that the target lists', () => {
+test('smallerSwarmOptions reduces one option at a time to each smaller value that the target lists', () => {
   const plan = planOf({ snapshotEvery: 20, retain: 4, demoteMs: 150, electionTimeoutMs: 80 });
   const changes = smallerSwarmOptions(plan, builtIn).map((options) =>
     Object.entries(options).filter(([name, value]) => plan.options[name] !== value),
@@ -32,7 +32,7 @@ test('smallerTunings changes one tuning at a time to each smaller value that the
   ]);
 });
 
-test('smallerTunings leaves out options with which the target promises less', () => {
+test('smallerSwarmOptions omits options under which the target claims less', () => {
   // A lease is only safe while it is shorter than the election timeout.
   const plan = planOf({ leaderReads: 'lease', leaseMs: 100, electionTimeoutMs: 300 });
   const guarantees = (options: Plan['options']) =>

@@ -64,14 +64,14 @@ describe('a tally', () => {
 
   it('groups crashes whose messages differ only in numbers', () => {
     const crash = (text: string): SeedReport => report({ valid: false, crash: text });
-    const { failures } = tallyOf(crash('parted at 17'), crash('parted at 99'), crash('hung'));
+    const { failures } = tallyOf(crash('diverged at 17'), crash('diverged at 99'), crash('hung'));
     expect(Object.values(failures).map(({ crash: text, seeds }) => [text, seeds])).toEqual([
-      ['parted at 17', 2],
+      ['diverged at 17', 2],
       ['hung', 1],
     ]);
   });
 
-  it('is false rather than unknown, and false when no seed reported its canary', () => {
+  it('fails rather than being unknown, and fails if no seed detected its canary', () => {
     expect(verdictOf(emptyTally)).toBe('unknown');
     expect(verdictOf(tallyOf(report()))).toBe(true);
     expect(verdictOf(tallyOf(report(), report({ valid: 'unknown' })))).toBe('unknown');
@@ -85,7 +85,7 @@ describe('a tally', () => {
     expect(tallyOf(seen).failures).toEqual({});
   });
 
-  it('does not depend on the order in which seeds end, nor on how shards divide them', () => {
+  it('does not depend on the order in which seeds finish, or on how shards divide them', () => {
     const reports = fc.uniqueArray(
       fc.record({
         number: fc.nat({ max: 50 }),
@@ -111,9 +111,9 @@ describe('a tally', () => {
           }),
         );
         const shuffled = all
-          .map((one) => ({ one, at: order.next().value as number }))
-          .sort((a, b) => a.at - b.at)
-          .map(({ one }) => one);
+          .map((entry) => ({ entry, rank: order.next().value as number }))
+          .sort((a, b) => a.rank - b.rank)
+          .map(({ entry }) => entry);
         const half = shuffled.length >> 1;
         const expected = tallyOf(...all);
         expect(tallyOf(...shuffled)).toEqual(expected);

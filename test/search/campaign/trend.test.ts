@@ -46,8 +46,8 @@ describe('matrixOf', () => {
   });
 });
 
-describe('nightOf', () => {
-  test('summarises a campaign', () => {
+describe('trendPointOf', () => {
+  test('summarizes a campaign', () => {
     const failed = { valid: false, failures: [lost('1 write by 1')] } as const;
     const night = trendPointOf(
       blobOf('2026-01-02T03:00:00.000Z', [

@@ -35,7 +35,10 @@ test('a follower gives the tally of all seeds, however the file grows', () => {
       writeFileSync(file, '');
       const follower = new JournalFollower(file);
       let from = 0;
-      for (const cut of [...cuts.filter((at) => at < whole.length).sort((a, b) => a - b), whole.length]) {
+      for (const cut of [
+        ...cuts.filter((offset) => offset < whole.length).sort((a, b) => a - b),
+        whole.length,
+      ]) {
         appendFileSync(file, whole.subarray(from, cut));
         from = cut;
         follower.read();

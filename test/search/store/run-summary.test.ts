@@ -25,7 +25,7 @@ describe('the file summary.json', () => {
   const file = (name: string): string => join(store, original.broken, name);
   const listed = () => new StoreIndex(store, builtIn).list().runs;
 
-  it('is written when a run ends, with everything that lists show', () => {
+  it('is written at the end of a run, with everything that listings show', () => {
     expect(JSON.parse(readFileSync(file('summary.json'), 'utf8'))).toMatchObject({
       version: 1,
       target: 'leaderless',
@@ -46,7 +46,7 @@ describe('the file summary.json', () => {
     expect(quick).toHaveLength(2);
   });
 
-  it('is read instead of the files that it is made of', () => {
+  it('is read instead of the files that it is derived from', () => {
     for (const name of ['plan.json', 'environment.json', 'verdict.json']) {
       writeFileSync(file(name), '');
       utimesSync(file(name), new Date(0), new Date(0));
@@ -57,8 +57,8 @@ describe('the file summary.json', () => {
   it('is ignored when the verdict is newer', () => {
     const changed = readFileSync(file('verdict.json'), 'utf8').replace('"valid": false', '"valid": true ');
     writeFileSync(file('verdict.json'), changed);
-    const at = new Date(statSync(file('summary.json')).mtimeMs + 60_000);
-    utimesSync(file('verdict.json'), at, at);
+    const later = new Date(statSync(file('summary.json')).mtimeMs + 60_000);
+    utimesSync(file('verdict.json'), later, later);
     expect(listed().find(({ path }) => path === original.broken)?.verdict?.valid).toBe(true);
   });
 
