@@ -17,8 +17,8 @@ describe.skipIf(!hasPython)('nodes in Python (needs python3)', () => {
       /^ {4}npx splitbrain (test .*--seed.*)$/m.exec(read('examples/lost-broadcast/README.md')) ?? [];
     const { code, out, err } = await splitbrain(wordsOf(command), { cwd });
     expect(code, err).toBe(1);
-    expect(out).toContain('An acknowledged element never reached every node');
-    expect(out).toMatch(/did not\s+show\s+it/);
+    expect(out).toContain('Acknowledged element missing from some nodes');
+    expect(out).toMatch(/was\s+missing\s+from/);
     const report = readFileSync(join(cwd, 'store', 'latest', 'index.html'), 'utf8');
     expect(report).toContain('lost: a partition stopped it');
   });

@@ -12,7 +12,7 @@ import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings } from '../../api/checker.js';
 import { actorName, capitalizedActor, Explainer } from '../../api/explainer.js';
 import { firstIndex } from '../../base/binary-search.js';
-import { formatDuration, formatTimes } from '../../base/format.js';
+import { formatDuration } from '../../base/format.js';
 import { memoize } from '../../base/memoize.js';
 import { say, type Sentence, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
@@ -100,7 +100,7 @@ export const setFull = defineChecker({
         const { element, copies } = explainer.facts;
         return (
           read && {
-            sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and saw ${explainer.value(element)} ${formatTimes(copies)}. ${strong('A set contains each element only once.')}`,
+            sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and saw ${copies} copies of ${explainer.value(element)}. ${strong('A set contains each element only once.')}`,
           }
         );
       },

@@ -85,11 +85,9 @@ export const bankTotals = defineChecker({
             ? say`The initial balances of ${explainer.key} total ${explainer.value(expected)}`
             : say`${capitalizedActor(source)}'s read of ${explainer.key}, the first to complete (${explainer.time(source.completedAt)}), found a total of ${explainer.value(expected)}`;
         const difference =
-          total < expected
-            ? `${addExact(expected, -total)} disappeared`
-            : `${addExact(total, -expected)} appeared`;
+          total < expected ? `low by ${addExact(expected, -total)}` : `high by ${addExact(total, -expected)}`;
         return {
-          sentence: say`${baseline}. At ${explainer.time(read.invokedAt)}, ${actorName(read)} read all balances and found a total of ${explainer.value(total)}. ${strong(`An amount of ${difference}, which no transfer can explain.`)}`,
+          sentence: say`${baseline}. At ${explainer.time(read.invokedAt)}, ${actorName(read)} read all balances and found a total of ${explainer.value(total)}. ${strong(`The total is too ${difference}, which no transfer can explain.`)}`,
         };
       },
     },

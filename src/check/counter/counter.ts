@@ -67,7 +67,7 @@ export const counterBounds = defineChecker({
             ? say`Regardless of concurrent updates, the value was at least ${explainer.value(min)}. ${strong('An acknowledged update is missing.')}`
             : say`The updates invoked by ${explainer.time(read.completedAt)} add up to at most ${explainer.value(max)}. ${strong(OVERCOUNTED)}`;
         return {
-          sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.pair(value, read)} from ${explainer.key}. ${acknowledgedBefore(explainer, updates)}${conclusion}`,
+          sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and got ${explainer.pair(value, read)}. ${acknowledgedBefore(explainer, updates)}${conclusion}`,
         };
       },
     },
@@ -316,9 +316,9 @@ function explainTotal(explainer: Explainer<CounterFacts>): Narrative | undefined
   const last = updates.length > 0 ? say` (the last were ${enumerate(updates)})` : [];
   const conclusion =
     value < min
-      ? say`The acknowledged updates add up to at least ${explainer.value(min)}${last}. ${strong(`An amount of ${addExact(min, -value)} was lost.`)}`
+      ? say`The acknowledged updates add up to at least ${explainer.value(min)}${last}. ${strong(`The value is too low by ${addExact(min, -value)}, so updates were lost.`)}`
       : say`All attempted updates add up to at most ${explainer.value(max)}. ${strong(`The value is too high by ${addExact(value, -max)}.`)}`;
   return {
-    sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.pair(value, read)} from ${explainer.key}, and no final read returned more. ${conclusion}`,
+    sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.key} and got ${explainer.pair(value, read)}. No final read returned more. ${conclusion}`,
   };
 }

@@ -97,7 +97,7 @@ export const boundedStaleness = defineReadChecker({
             ? `The read missed ${pluralize(missed, 'newer acknowledged write')}, and the bound is ${maxStaleVersions}.`
             : `That exceeds the bound of ${formatDuration(maxStaleMs * NS_PER_MS)}.`;
         return {
-          sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.pair(returnedBy(read, key), read)} from ${explainer.key}${otherKeysOf(read, key)}, but ${explainer.describeWithActor(write)} had been ${explainer.acknowledged(write)}, ${formatDuration(read.invokedAt - write.completedAt)} earlier. ${strong(excess)}`,
+          sentence: say`At ${explainer.time(read.invokedAt)}, ${actorName(read)} read ${explainer.key}${otherKeysOf(read, key)} and got ${explainer.pair(returnedBy(read, key), read)}, but ${explainer.describeWithActor(write)} had been ${explainer.acknowledged(write)}, ${formatDuration(read.invokedAt - write.completedAt)} earlier. ${strong(excess)}`,
           order: explainVersionOrder(explainer),
         };
       },

@@ -11,7 +11,7 @@ const book = (at: number, key: string, value: Value, type: 'ok' | 'fail' = 'ok')
 const check = (...drafts: readonly Draft[]) =>
   noDoubleBooking.check(makeHistory(...drafts), { minEvidence: 1, maxAnomalies: 1000 });
 
-test('bookings may touch, and be of different rooms', () => {
+test('bookings may be adjacent, or for different rooms', () => {
   const { holds } = check(
     book(1, 'blue', { from: 9, to: 10 }),
     book(2, 'blue', { from: 10, to: 11 }),
@@ -21,11 +21,11 @@ test('bookings may touch, and be of different rooms', () => {
   expect(holds).toBe(true);
 });
 
-test('a name without a time is taken by one client only', () => {
+test('a booking without a period excludes all other clients', () => {
   expect(check(book(1, 'ann', null), book(2, 'ann', null)).holds).toBe(false);
 });
 
-test('days overlap like numbers, and what cannot be compared does not count', () => {
+test('dates overlap like numbers, and unparsable periods are not checked', () => {
   const june = { from: '2026-06-01', to: '2026-06-08' };
   expect(check(book(1, 'flat', june), book(2, 'flat', { ...june, from: '2026-06-07' })).holds).toBe(false);
   expect(check(book(1, 'flat', june), book(2, 'flat', { ...june, from: 'Monday' })).anomalies).toEqual([]);
@@ -34,7 +34,7 @@ test('days overlap like numbers, and what cannot be compared does not count', ()
   );
 });
 
-test('a client may book twice, and a booking that answers false is none', () => {
+test('a client may book twice, and a booking that returns false is ignored', () => {
   const [own, again] = [book(1, 'blue', null), { ...book(2, 'blue', null), process: 1 }];
   expect(check(own, again).anomalies).toEqual([]);
   expect(check(own, again, book(3, 'blue', null)).anomalies).toHaveLength(1);

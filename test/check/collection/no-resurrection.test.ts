@@ -48,17 +48,17 @@ const told = (...drafts: readonly Draft[]): string[] => {
 describe('no-resurrection', () => {
   const gone = [add(1, 7, 0, 5), remove(2, 7, 10, 15)];
 
-  it('accepts elements that stay away, and elements that appear late', () => {
+  it('accepts removed elements that stay absent, and elements that appear late', () => {
     expect(check(...gone, read(3, [], 20, 25), read(3, [], 30, 35))).toMatchObject({
       holds: true,
-      evidence: { checked: 1, what: 'elements removed before a read began' },
+      evidence: { checked: 1, what: 'elements removed before a read' },
     });
     expect(count(...gone, read(3, [7], 20, 25), read(3, [], 30, 35))).toBe(0);
     expect(count(...gone, read(3, [], 20, 30), read(4, [7], 25, 35))).toBe(0);
     expect(count(...gone, read(3, [], 12, 14), read(4, [7], 25, 35))).toBe(0);
   });
 
-  it('rejects an element that comes back, and describes it', () => {
+  it('rejects an element that reappears, and explains it', () => {
     const drafts = [...gone, read(3, [], 20, 25), read(4, [7], 30, 35)];
     expect(check(...drafts).anomalies).toMatchObject([
       {
@@ -73,15 +73,15 @@ describe('no-resurrection', () => {
     ]);
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Removed element of the set came back. Client 2 removed 7 from the set, acknowledged at 15 ns, and nobody added it while that was under way or later. Client 3's read at 20 ns lacked it. But at 30 ns client 4 began to read the set, and 7 was there: it had come back.",
+        "Resurrected element in the set. Client 2 removed 7 from the set (acknowledged at 15 ns), and there was no concurrent or later add. Client 3's read at 20 ns did not contain it. At 30 ns, client 4 read the set and saw 7. The removed element reappeared.",
       ]
     `);
   });
 
-  it('rejects a removed element in the final reads, and describes it', () => {
+  it('rejects a removed element in the final reads, and explains it', () => {
     expect(told(...gone, final(read(3, [7], 20, 25)))).toMatchInlineSnapshot(`
       [
-        "Removed element of the set came back. Client 2 removed 7 from the set, acknowledged at 15 ns, and nobody added it while that was under way or later. In the end, at 20 ns, the final reader at 3 began to read the set, and 7 was there: it had come back.",
+        "Resurrected element in the set. Client 2 removed 7 from the set (acknowledged at 15 ns), and there was no concurrent or later add. At 20 ns, the final reader at 3 read the set and saw 7. The removed element reappeared.",
       ]
     `);
     expect(told(...gone, final(read(3, [7], 12, 25)))).toEqual([]);
@@ -104,7 +104,7 @@ describe('no-resurrection', () => {
     expect(check(add(1, 7, 0, 5), remove(2, 7, 10), ...back)).toMatchObject({ holds: 'unknown' });
   });
 
-  it('judges only sets from which elements are removed', () => {
+  it('applies only to sets from which elements are removed', () => {
     const names = (...drafts: readonly Draft[]): boolean =>
       checkersFor(makeHistory(...drafts)).includes(noResurrection);
     expect(names(...gone, read(3, [], 20, 25))).toBe(true);
@@ -159,7 +159,7 @@ const found = (history: History): number[] =>
   noResurrection.check(history, settings).anomalies.map(({ facts }) => facts['element'] as number);
 
 describe('random histories', () => {
-  it('are judged by the definition, with witnesses that need each operation', () => {
+  it('agree with the definition, with witnesses that need each operation', () => {
     let seen = 0;
     fc.assert(
       fc.property(arbitrarySet, (drafts) => {

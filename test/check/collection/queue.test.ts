@@ -52,7 +52,7 @@ describe('total-queue', () => {
       holds: true,
       anomalies: [],
       anomalyCount: 0,
-      evidence: { checked: 2, what: 'items taken out' },
+      evidence: { checked: 2, what: 'items dequeued' },
       facts: {
         attempts: 2,
         acknowledged: 1,
@@ -66,7 +66,7 @@ describe('total-queue', () => {
     });
   });
 
-  it('rejects a queue that lost an acknowledged item, and describes it', () => {
+  it('rejects a queue that lost an acknowledged item, and explains it', () => {
     const drafts = [put(1, 7, 0, 5), take(2, null, 10, 15)];
     expect(check(...drafts)).toMatchObject({
       holds: false,
@@ -82,13 +82,13 @@ describe('total-queue', () => {
     });
     expect([...told(...drafts), ...told(put(1, 7, 0, 5), drain(2, [], 10, 15))]).toMatchInlineSnapshot(`
       [
-        "Item of the queue lost. Client 1 put 7 into the queue, acknowledged at 5 ns. At 10 ns client 2 began a dequeue, and it was empty. Nothing ever took it out: it was lost.",
-        "Item of the queue lost. Client 1 put 7 into the queue, acknowledged at 5 ns. At 10 ns client 2 began to drain it (drain → []). Nothing ever took it out: it was lost.",
+        "Lost message in the queue. Client 1 enqueued 7 in the queue (acknowledged at 5 ns). At 10 ns, client 2 found the queue empty (dequeue). The item was never dequeued. It was lost.",
+        "Lost message in the queue. Client 1 enqueued 7 in the queue (acknowledged at 5 ns). At 10 ns, client 2 drained the queue (drain → []). The item was never dequeued. It was lost.",
       ]
     `);
   });
 
-  it('counts only items as lost that no dequeue of unknown outcome can have taken', () => {
+  it('counts an item as lost only if no indeterminate dequeue can have removed it', () => {
     const two = [put(1, 7, 0, 5), put(1, 8, 6, 8), take(2, null, 10, 15)];
     expect(check(...two, take(3, null, 20))).toMatchObject({
       holds: false,
@@ -97,7 +97,7 @@ describe('total-queue', () => {
     });
     expect(told(...two, take(3, null, 20))).toMatchInlineSnapshot(`
       [
-        "Item of the queue lost. 7 and 8 were put into the queue and acknowledged, and never came out. At 10 ns client 2 began a dequeue, and it was empty. Only 1 dequeue has an outcome that nobody knows: at least one item was lost.",
+        "Lost message in the queue. 7 and 8 were enqueued in the queue and acknowledged, but never dequeued. At 10 ns, client 2 found the queue empty (dequeue). Only 1 dequeue had an unknown outcome. At least one item was lost.",
       ]
     `);
     expect(kinds(...two, take(3, null, 0), take(4, null, 20))).toEqual([]);
@@ -113,11 +113,11 @@ describe('total-queue', () => {
     expect(check(put(1, 7, 0, 5))).toMatchObject({ holds: 'unknown' });
   });
 
-  it('does not count an item as lost that comes out later, although the queue had seemed empty', () => {
+  it('does not count an item as lost if it is dequeued after the queue appeared empty', () => {
     expect(kinds(put(1, 7, 0, 5), take(2, null, 10, 15), take(2, 7, 20, 25))).toEqual([]);
   });
 
-  it('rejects an item that comes out twice, and describes it', () => {
+  it('rejects an item that is dequeued twice, and explains it', () => {
     const drafts = [put(1, 7, 0, 5), take(2, 7, 10, 15), take(3, 7, 12, 14)];
     expect(check(...drafts)).toMatchObject({
       anomalies: [{ kind: 'duplicate-item', operations: [0, 3, 2], facts: { enqueued: 1, taken: 2 } }],
@@ -125,7 +125,7 @@ describe('total-queue', () => {
     });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Item came out of the queue too often. By 15 ns 7 had been put into the queue once, by client 1. But it came out twice, by client 3's dequeue → 7 and client 2's dequeue → 7: it was delivered too often. To allow redelivery, check at-least-once instead.",
+        "Duplicate delivery from the queue. By 15 ns, 7 had been enqueued in the queue once, by client 1, but dequeued twice, by client 3's dequeue → 7 and client 2's dequeue → 7. It was delivered too many times. To allow redelivery, check at-least-once instead.",
       ]
     `);
     expect(kinds(put(1, 7, 0, 5), drain(2, [7, 7], 10, 15))).toEqual(['duplicate-item']);
@@ -135,22 +135,22 @@ describe('total-queue', () => {
     ]);
   });
 
-  it('rejects an item that was never enqueued, and describes it', () => {
+  it('rejects an item that was never enqueued, and explains it', () => {
     expect([
       ...told(take(2, 8, 10, 15)),
       ...told(failed(put(1, 7, 0, 5)), take(2, 7, 10, 15)),
       ...told(take(2, 7, 10, 15), put(1, 7, 20, 25)),
     ]).toMatchInlineSnapshot(`
       [
-        "Item of the queue out of thin air. At 15 ns client 2 had taken 8 out of the queue. Nobody ever put it in.",
-        "Item of the queue out of thin air. At 15 ns client 2 had taken 7 out of the queue. The only enqueues of it failed, at 5 ns for one: what failed took effect.",
-        "Item of the queue out of thin air. At 15 ns client 2 had taken 7 out of the queue. It was put in only at 20 ns: nobody had begun to put it in yet.",
+        "Unexpected message in the queue. At 15 ns, client 2 dequeued 8 from the queue. No client ever invoked an enqueue of it.",
+        "Unexpected message in the queue. At 15 ns, client 2 dequeued 7 from the queue. Every enqueue of it failed, the first at 5 ns. A failed operation took effect.",
+        "Unexpected message in the queue. At 15 ns, client 2 dequeued 7 from the queue. Its enqueue was not invoked until 20 ns.",
       ]
     `);
     expect(kinds(take(2, 7, 10, 15), put(1, 7, 12))).toEqual([]);
   });
 
-  it('judges the queue of each key separately', () => {
+  it('checks the queue of each key separately', () => {
     const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
     expect(kinds(at('x', put(1, 7, 0, 5)), at('y', take(2, null, 10, 15)))).toEqual([]);
     expect(check(at('x', put(1, 7, 0, 5)), at('x', take(2, null, 10, 15))).anomalies).toMatchObject([
@@ -158,12 +158,12 @@ describe('total-queue', () => {
     ]);
   });
 
-  it('explains why operations that no queue has are refused', () => {
-    expect(() => check(put(1, null, 0, 5))).toThrow('other than null, which stands for "empty"');
-    expect(() => check(drain(1, 7, 0, 5))).toThrow('to be a list of all that it took, but it is 7');
+  it('rejects malformed queue operations', () => {
+    expect(() => check(put(1, null, 0, 5))).toThrow('other than null, which means "empty"');
+    expect(() => check(drain(1, 7, 0, 5))).toThrow('to return a list of items, but found 7');
   });
 
-  it('judges histories of queues', () => {
+  it('applies to histories of queues', () => {
     const names = checkersFor(makeHistory(put(1, 1, 0, 5), take(2, 1, 6, 7))).flatMap(
       ({ operations, guarantee }) => (operations ? [guarantee] : []),
     );
@@ -201,8 +201,8 @@ function allMatch<A, B>(all: readonly A[], among: readonly B[], fits: (a: A, b: 
 }
 
 /**
- * Returns the violations by definition. There must be a matching in which each copy that came out is one that went in,
- * and every copy that had to come out did.
+ * Returns the violations by definition. There must be a matching in which each dequeued copy was enqueued,
+ * and every copy that had to be dequeued was.
  */
 function violationsOf({ operations }: History): Set<string> {
   const violations = new Set<string>();
@@ -243,7 +243,7 @@ const named = (history: History): Set<string> =>
 const hasTwice = ({ operations }: History): boolean =>
   operations.some(({ output }) => Array.isArray(output) && new Set(output).size < output.length);
 
-it('needs no more copies than came out, besides those that did not', () => {
+it('includes only as many enqueues in a proof as it needs', () => {
   const history = makeHistory(
     put(1, 'b', 0, 1),
     ...[2, 3, 4].map((process) => put(process, 'a', 0, 1)),
@@ -251,14 +251,14 @@ it('needs no more copies than came out, besides those that did not', () => {
     drain(6, ['a'], 3, 4),
   );
   const [anomaly] = checkAll(history).anomalies;
-  // One of them may have been taken by a dequeue without an answer, but not both.
+  // One of them may have been removed by an indeterminate dequeue, but not both.
   expect(
     anomaly?.operations.map((index) => history.operations.find((operation) => operation.index === index)?.f),
   ).toEqual(['enqueue', 'enqueue', 'enqueue', 'drain']);
 });
 
 describe('random histories', () => {
-  it('are judged by the definition', () => {
+  it('agree with the definition', () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(arbitraryQueue, (drafts) => {

@@ -39,13 +39,13 @@ const told = (...drafts: readonly Draft[]): string[] => {
 };
 
 describe('set-full', () => {
-  it('accepts reads that show each element once it is known, and counts elements', () => {
+  it('accepts reads that contain each element once it is known, and counts elements', () => {
     expect(check(add(1, 7, 0, 5), add(2, 8, 0), read(3, [7], 10, 15), read(3, [8, 7], 20, 25))).toEqual({
       guarantee: 'set-full',
       holds: true,
       anomalies: [],
       anomalyCount: 0,
-      evidence: { checked: 1, what: 'elements known before a read began' },
+      evidence: { checked: 1, what: 'elements known before a read' },
       facts: {
         attempts: 2,
         acknowledged: 1,
@@ -61,7 +61,7 @@ describe('set-full', () => {
     });
   });
 
-  it('rejects a set that lost an acknowledged element, and describes it', () => {
+  it('rejects a set that lost an acknowledged element, and explains it', () => {
     const drafts = [add(1, 7, 0, 5), read(2, [], 10, 15), read(2, [], 20, 25)];
     expect(check(...drafts)).toMatchObject({
       holds: false,
@@ -78,26 +78,26 @@ describe('set-full', () => {
     });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Element of the set lost. Client 1 added 7 to the set, and that was acknowledged at 5 ns. At 20 ns client 2 began to read the set, and 7 was not there, nor in any read that ended later (no read ever showed it): it was lost.",
-        "Stale read of the set. Client 1 added 7 to the set, and that was acknowledged at 5 ns. At 20 ns, 15 ns later, client 2 began to read the set, and 7 was not there: the read was stale.",
+        "Lost write to the set. Client 1 added 7 to the set (acknowledged at 5 ns). At 20 ns, client 2 read the set and did not see 7, nor did any later read (no read ever returned it). The element was lost.",
+        "Stale read of the set. Client 1 added 7 to the set (acknowledged at 5 ns). At 20 ns, 15 ns later, client 2 read the set and did not see 7. The read was stale.",
       ]
     `);
   });
 
-  it('rejects a set that lost an element that was read, and describes it', () => {
+  it('rejects a set that lost an element that was read, and explains it', () => {
     const drafts = [add(1, 7, 0), read(2, [7], 10, 15), read(3, [], 20, 25)];
     expect(check(...drafts).anomalies).toMatchObject([
       { kind: 'lost-element', operations: [0, 1, 3], facts: { lastSeenNs: 10 } },
     ]);
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Element of the set lost. Client 1 added 7 to the set, at first without an answer. But client 2's read showed it, and ended at 15 ns. At 20 ns client 3 began to read the set, and 7 was not there, nor in any read that ended later (the last read that showed it had begun at 10 ns): it was lost.",
-        "Stale read of the set. Client 1 added 7 to the set, at first without an answer. But client 2's read showed it, and ended at 15 ns. At 20 ns, 5 ns later, client 3 began to read the set, and 7 was not there: the read was stale.",
+        "Lost write to the set. Client 1 added 7 to the set. The add had not been acknowledged yet, but client 2 observed it by 15 ns. At 20 ns, client 3 read the set and did not see 7, nor did any later read (it was last seen by a read at 10 ns). The element was lost.",
+        "Stale read of the set. Client 1 added 7 to the set. The add had not been acknowledged yet, but client 2 observed it by 15 ns. At 20 ns, 5 ns later, client 3 read the set and did not see 7. The read was stale.",
       ]
     `);
   });
 
-  it('counts an element that comes back as stale, not lost', () => {
+  it('counts an element that reappears as stale, not lost', () => {
     const drafts = [add(1, 7, 0, 5), read(2, [], 3_000_010, 3_000_015), read(2, [7], 4_000_000, 4_000_001)];
     expect(kinds(...drafts)).toEqual(['stale-element']);
     expect(check(...drafts)).toMatchObject({
@@ -106,12 +106,12 @@ describe('set-full', () => {
     });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Stale read of the set. Client 1 added 7 to the set, and that was acknowledged at 0.000005 ms. At 3.000010 ms, 3 ms later, client 2 began to read the set, and 7 was not there: the read was stale.",
+        "Stale read of the set. Client 1 added 7 to the set (acknowledged at 0.000005 ms). At 3.000010 ms, 3 ms later, client 2 read the set and did not see 7. The read was stale.",
       ]
     `);
   });
 
-  it('does not count an element as lost that an overlapping read shows', () => {
+  it('does not count an element as lost if a concurrent read contains it', () => {
     expect(kinds(add(1, 7, 0, 5), read(2, [7], 10, 30), read(3, [], 20, 25))).toEqual(['stale-element']);
     expect(kinds(add(1, 7, 0, 5), read(2, [7], 10, 19), read(3, [], 20, 25))).toContain('lost-element');
   });
@@ -131,39 +131,39 @@ describe('set-full', () => {
     expect(kinds(...gone, failed(removal(add(3, 7, 6, 8))))).toEqual(['lost-element', 'stale-element']);
   });
 
-  it('rejects an element that was never added, and describes it', () => {
+  it('rejects an element that was never added, and explains it', () => {
     expect(told(add(1, 7, 0, 5), read(2, [7, 8], 10, 15))).toMatchInlineSnapshot(`
       [
-        "Element of the set out of thin air. At 15 ns client 2's read of the set ended, and showed 8. Nobody ever added it.",
+        "Unexpected element in the set. At 15 ns, client 2's read of the set returned 8. No client ever invoked an add of it.",
       ]
     `);
     expect(told(failed(add(1, 7, 0, 5)), read(2, [7], 10, 15))).toMatchInlineSnapshot(`
       [
-        "Element of the set out of thin air. At 15 ns client 2's read of the set ended, and showed 7. The only adds of it failed, at 5 ns for one: what failed took effect.",
+        "Unexpected element in the set. At 15 ns, client 2's read of the set returned 7. Every add of it failed, the first at 5 ns. A failed operation took effect.",
       ]
     `);
     expect(told(read(2, [7], 10, 15), add(1, 7, 20, 25))).toMatchInlineSnapshot(`
       [
-        "Element of the set out of thin air. At 15 ns client 2's read of the set ended, and showed 7. It was added only at 20 ns: nobody had begun to add it yet.",
+        "Unexpected element in the set. At 15 ns, client 2's read of the set returned 7. Its add was not invoked until 20 ns.",
       ]
     `);
     expect(kinds(read(2, [7], 10, 15), add(1, 7, 12))).toEqual([]);
   });
 
-  it('rejects an element that a read shows twice, and describes it', () => {
+  it('rejects an element that a read contains twice, and explains it', () => {
     const drafts = [add(1, 7, 0, 5), read(2, [7, 7, 7], 10, 15), read(2, [7, 7], 20, 25)];
     expect(check(...drafts).anomalies).toMatchObject([
       { kind: 'duplicate-element', operations: [2], facts: { element: 7, copies: 3 } },
     ]);
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Element twice in the set. At 10 ns client 2 began to read the set, and 7 was in it 3 times: a set has each element once.",
+        "Duplicate element in the set. At 10 ns, client 2 read the set and saw 3 copies of 7. A set contains each element only once.",
       ]
     `);
     expect(kinds(add(1, 7, 0, 5), add(2, 7, 0, 5), read(2, [7], 10, 15))).toEqual([]);
   });
 
-  it('judges the set of each key separately', () => {
+  it('checks the set of each key separately', () => {
     const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
     expect(kinds(at('x', add(1, 7, 0, 5)), at('y', read(2, [], 10, 15)))).toEqual([]);
     expect(check(at('x', add(1, 7, 0, 5)), at('x', read(2, [], 10, 15))).anomalies).toMatchObject([
@@ -175,13 +175,13 @@ describe('set-full', () => {
     expect(kinds(add(1, { a: 1, b: [2] }, 0, 5), read(2, [{ b: [2], a: 1 }], 10, 15))).toEqual([]);
   });
 
-  it('explains why a read that is not a list is refused', () => {
+  it('rejects a read that is not a list', () => {
     expect(() => check(add(1, 7, 0, 5), read(2, 7, 10, 15))).toThrow(
-      'Line 4, index 3: expected the answer of this read to be a list of the elements of a set, but it is 7.',
+      'Line 4, index 3: expected this read to return a list of elements, but found 7.',
     );
   });
 
-  it('judges histories of sets, and only these', () => {
+  it('applies to histories of sets', () => {
     const names = (...drafts: readonly Draft[]): Guarantee[] =>
       checkersFor(makeHistory(...drafts)).flatMap(({ operations, guarantee }) =>
         operations ? [guarantee] : [],
@@ -243,7 +243,7 @@ const named = (history: History): string[] =>
   found(history).map(({ kind, facts }) => `${kind} ${JSON.stringify(facts['element'])}`);
 
 describe('random histories', () => {
-  it('are judged by the definition', () => {
+  it('agree with the definition', () => {
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(arbitrarySet, (drafts) => {
@@ -289,11 +289,11 @@ describe.each([100, 10_000])('%d operations', (count) => {
    * Returns a correct history: adds, and after every tenth operation a read of the latest twenty elements and the first
    * one.
    */
-  function lawful(spoil: (shown: number[], turn: number) => number[] = (shown) => shown): Draft[] {
+  function lawful(corrupt: (shown: number[], turn: number) => number[] = (shown) => shown): Draft[] {
     const elements: number[] = [];
     return Array.from({ length: count }, (_, turn): Draft => {
       const [process, at] = [turn % 5, turn * 10];
-      if (turn % 10 === 9) return read(process, spoil([...elements], turn), at, at + 5);
+      if (turn % 10 === 9) return read(process, corrupt([...elements], turn), at, at + 5);
       elements.push(turn);
       return add(process, turn, at, at + 5);
     });
@@ -312,7 +312,7 @@ describe.each([100, 10_000])('%d operations', (count) => {
     [['stale-element'], (shown, turn) => (turn === middle + 9 ? shown.filter((one) => one !== 1) : shown)],
     [['duplicate-element'], (shown, turn) => (turn === middle + 9 ? [...shown, 1] : shown)],
     [['unexpected-element'], (shown, turn) => (turn === middle + 9 ? [...shown, middle + 10] : shown)],
-  ])('finds a planted %s', (expected, spoil) => {
-    expect(kinds(...lawful(spoil))).toEqual(expected);
+  ])('finds a planted %s', (expected, corrupt) => {
+    expect(kinds(...lawful(corrupt))).toEqual(expected);
   });
 });

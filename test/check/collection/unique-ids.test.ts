@@ -24,7 +24,7 @@ const generate = (
 const check = (...drafts: readonly Draft[]) => uniqueIds.check(makeHistory(...drafts), settings);
 
 describe('unique-ids', () => {
-  it('accepts ids that differ, and counts them', () => {
+  it('accepts distinct IDs, and counts them', () => {
     expect(
       check(generate(1, 1, 0), generate(2, '1', 0), generate(3, [1], 0), generate(4, 1, 0, 'info')),
     ).toEqual({
@@ -32,14 +32,14 @@ describe('unique-ids', () => {
       holds: true,
       anomalies: [],
       anomalyCount: 0,
-      evidence: { checked: 2, what: 'ids given out after others' },
+      evidence: { checked: 2, what: 'IDs compared with earlier ones' },
       facts: { attempts: 4, acknowledged: 3, duplicated: 0 },
     });
     expect(check(generate(1, 1, 0))).toMatchObject({ holds: 'unknown' });
     expect(check(generate(1, 1, 0, 'fail'))).toMatchObject({ holds: 'unknown', evidence: { checked: 0 } });
   });
 
-  it('rejects an id that was given out twice, and describes it', () => {
+  it('rejects an ID that was issued twice, and explains it', () => {
     const history = makeHistory(generate(1, 7, 0), generate(2, 8, 0), generate(3, 7, 10), generate(4, 7, 20));
     const { anomalies } = uniqueIds.check(history, settings);
     expect(anomalies).toMatchObject([
@@ -51,7 +51,7 @@ describe('unique-ids', () => {
     });
     expect(told).toMatchInlineSnapshot(`
       [
-        "One id given out twice by the generator. Client 1 was given the id 7 by the generator at 5 ns, and client 3 the same at 15 ns: it is not unique. It was given out 3 times in all.",
+        "Duplicate ID from the generator. Client 1 received the ID 7 from the generator at 5 ns, and client 3 received the same ID at 15 ns. The ID is not unique. It was issued 3 times in total.",
       ]
     `);
   });
@@ -60,7 +60,7 @@ describe('unique-ids', () => {
     expect(check(generate(1, { a: 1, b: 2 }, 0), generate(2, { b: 2, a: 1 }, 0)).anomalyCount).toBe(1);
   });
 
-  it('judges the generator of each key separately', () => {
+  it('checks the generator of each key separately', () => {
     const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
     expect(check(at('x', generate(1, 7, 0)), at('y', generate(2, 7, 0))).anomalyCount).toBe(0);
     expect(check(at('x', generate(1, 7, 0)), at('x', generate(2, 7, 0))).anomalies).toMatchObject([
@@ -68,14 +68,14 @@ describe('unique-ids', () => {
     ]);
   });
 
-  it('judges histories of ids', () => {
+  it('applies to histories of ids', () => {
     const names = checkersFor(makeHistory(generate(1, 1, 0))).flatMap(({ operations, guarantee }) =>
       operations ? [guarantee] : [],
     );
     expect(names).toEqual(['unique-ids']);
   });
 
-  it('judges random histories by the definition, with witnesses that need both operations', () => {
+  it('agrees with the definition on random histories, with witnesses that need both operations', () => {
     fc.assert(
       fc.property(
         fc.array(

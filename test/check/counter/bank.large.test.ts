@@ -38,7 +38,7 @@ const told = (...drafts: readonly Draft[]): string[] =>
   });
 
 describe('bank-totals', () => {
-  it('rejects a read with another total than the first, and describes it', () => {
+  it('rejects a read whose total differs from that of the first, and explains it', () => {
     const drafts = [
       read(1, { a: 7, b: 3 }, 0),
       transfer(2, 'a', 'b', 5, 10),
@@ -50,7 +50,7 @@ describe('bank-totals', () => {
       guarantee: 'bank-totals',
       holds: false,
       anomalyCount: 2,
-      evidence: { checked: 3, what: 'reads of all balances, beside the one that sets the total' },
+      evidence: { checked: 3, what: 'reads compared with the expected total' },
       anomalies: [
         {
           kind: 'wrong-total',
@@ -70,8 +70,8 @@ describe('bank-totals', () => {
     });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Money of the bank was made or lost. Client 1's read, the first to end (5 ns), found 10 in all accounts of the bank together. At 20 ns client 3 began to read all balances and found 5: 5 had vanished, which no transfer can do.",
-        "Money of the bank was made or lost. Client 1's read, the first to end (5 ns), found 10 in all accounts of the bank together. At 40 ns client 3 began to read all balances and found 15: 5 had come from nowhere, which no transfer can do.",
+        "Incorrect total in the bank. Client 1's read of the bank, the first to complete (5 ns), found a total of 10. At 20 ns, client 3 read all balances and found a total of 5. The total is too low by 5, which no transfer can explain.",
+        "Incorrect total in the bank. Client 1's read of the bank, the first to complete (5 ns), found a total of 10. At 40 ns, client 3 read all balances and found a total of 15. The total is too high by 5, which no transfer can explain.",
       ]
     `);
   });
@@ -81,7 +81,7 @@ describe('bank-totals', () => {
     expect(found(...drafts)).toMatchObject([{ operations: [0, 2], facts: { expected: 10, total: 5 } }]);
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Money of the bank was made or lost. In the beginning the accounts of the bank held 10 in all. At 10 ns client 1 began to read all balances and found 5: 5 had vanished, which no transfer can do.",
+        "Incorrect total in the bank. The initial balances of the bank total 10. At 10 ns, client 1 read all balances and found a total of 5. The total is too low by 5, which no transfer can explain.",
       ]
     `);
     expect(found({ ...(drafts[0] as Draft), value: null }, read(1, { a: 7, b: 3 }, 10))).toEqual([]);
@@ -94,7 +94,7 @@ describe('bank-totals', () => {
     ]);
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "An account of the bank is overdrawn. At 20 ns client 3 began to read all balances, and account a held -1: more had been taken from it than it had.",
+        "Negative balance in the bank. At 20 ns, client 3 read all balances, and account a had -1. The account is overdrawn.",
       ]
     `);
     expect(check(makeHistory(...drafts), true)).toMatchObject({ holds: true });
@@ -107,7 +107,7 @@ describe('bank-totals', () => {
     expect(found(read(1, { a: 7, b: 3 }, 0), read(1, { a: 7 }, 10))).toHaveLength(1);
   });
 
-  it('judges the bank of each key separately, and ignores reads that were not answered', () => {
+  it('checks the bank of each key separately, and ignores reads that did not succeed', () => {
     const of = (key: string, draft: Draft): Draft => ({ ...draft, key });
     expect(found(of('x', read(1, { a: 7 }, 0)), of('y', read(1, { a: 3 }, 10)))).toEqual([]);
     expect(found(of('x', read(1, { a: 7 }, 0)), of('x', read(1, { a: 3 }, 10)))).toMatchObject([
@@ -120,14 +120,14 @@ describe('bank-totals', () => {
     expect(check(makeHistory(read(1, { a: 7 }, 0)))).toMatchObject({ holds: 'unknown' });
   });
 
-  it('explains why an answer without balances is refused', () => {
+  it('rejects a result without balances', () => {
     expect(() => found(read(1, 7, 0))).toThrow(
-      'Line 2, index 1: expected the balances of this read as whole numbers by account, such as {"a": 7, "b": 3}, but they are 7.',
+      'Line 2, index 1: expected the balances of this read to be integers by account, such as {"a": 7, "b": 3}, but found 7.',
     );
     expect(() => found(read(1, { a: 0.1 }, 0))).toThrow('such as cents');
   });
 
-  it('judges histories of transfers, and only these', () => {
+  it('applies to histories of transfers', () => {
     const names = (...drafts: readonly Draft[]) =>
       checkersFor(makeHistory(...drafts)).flatMap(({ operations, guarantee }) =>
         operations ? [guarantee] : [],
@@ -152,7 +152,7 @@ const arbitraryReads = fc
   );
 
 describe('random histories', () => {
-  it('are judged by the definition, with witnesses that need each operation', () => {
+  it('agree with the definition, with witnesses that need each operation', () => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(arbitraryReads, (drafts) => {
@@ -185,11 +185,12 @@ describe('random histories', () => {
 });
 
 describe.each([100, 10_000])('%d operations', (count) => {
-  function lawful(spoil?: (balances: { a: number; b: number }) => Value): Draft[] {
+  function lawful(corrupt?: (balances: { a: number; b: number }) => Value): Draft[] {
     let [a, b] = [50, 50];
     return Array.from({ length: count }, (_, turn): Draft => {
       const [process, at] = [turn % 5, turn * 10];
-      if (turn % 2 === 0) return read(process, turn === count / 2 && spoil ? spoil({ a, b }) : { a, b }, at);
+      if (turn % 2 === 0)
+        return read(process, turn === count / 2 && corrupt ? corrupt({ a, b }) : { a, b }, at);
       const amount = turn % 4 === 1 ? 3 : -3;
       [a, b] = [a - amount, b + amount];
       return amount > 0 ? transfer(process, 'a', 'b', amount, at) : transfer(process, 'b', 'a', -amount, at);
@@ -204,8 +205,8 @@ describe.each([100, 10_000])('%d operations', (count) => {
   it.each<[string, (balances: { a: number; b: number }) => Value]>([
     ['wrong-total', ({ a, b }) => ({ a: a - 1, b })],
     ['negative-balance', ({ a, b }) => ({ a: -1, b: a + b + 1 })],
-  ])('finds a planted anomaly: %s', (kind, spoil) => {
-    const history = makeHistory(...lawful(spoil));
+  ])('finds a planted anomaly: %s', (kind, corrupt) => {
+    const history = makeHistory(...lawful(corrupt));
     const { anomalies } = check(history);
     expect(anomalies.map((anomaly) => anomaly.kind)).toEqual([kind]);
     expect(anomalies[0]?.operations.at(-1)).toBe(history.operations[count / 2]?.index);

@@ -31,7 +31,7 @@ const told = (...drafts: readonly Draft[]): string[] =>
   });
 
 describe('counter-bounds', () => {
-  it('rejects a read that lacks an acknowledged add, and describes it', () => {
+  it('rejects a read that lacks an acknowledged add, and explains it', () => {
     const drafts = [add(1, 2, 0, 5), add(2, 3, 0, 5), read(3, 3, 10, 15)];
     expect(check(makeHistory(...drafts))).toEqual({
       guarantee: 'counter-bounds',
@@ -53,17 +53,17 @@ describe('counter-bounds', () => {
     });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "What was read of the counter is out of bounds. At 10 ns client 3 began to read the counter and got 3. Before that, client 1's add 2 and client 2's add 3 had been acknowledged. Whatever else was under way, it was at least 5: something that was acknowledged is missing.",
+        "Out-of-bounds read of the counter. At 10 ns, client 3 read the counter and got 3. By then, client 1's add 2 and client 2's add 3 had been acknowledged. Regardless of concurrent updates, the value was at least 5. An acknowledged update is missing.",
       ]
     `);
   });
 
-  it('rejects a read of more than was added, and describes it', () => {
+  it('rejects a read of more than was added, and explains it', () => {
     const drafts = [add(1, 2, 0, 5), add(2, 3, 6), read(3, 6, 10, 15)];
     expect(found(...drafts)).toMatchObject([{ operations: [5 - 2], facts: { value: 6, min: 2, max: 5 } }]);
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "What was read of the counter is out of bounds. At 10 ns client 3 began to read the counter and got 6. All that anybody had begun to add by 15 ns makes at most 5: something was counted that nobody added, or counted twice.",
+        "Out-of-bounds read of the counter. At 10 ns, client 3 read the counter and got 6. The updates invoked by 15 ns add up to at most 5. An update was applied twice, or was never invoked.",
       ]
     `);
   });
@@ -85,12 +85,12 @@ describe('counter-bounds', () => {
     expect([4, 5, 6, 7].map(holds)).toEqual([false, true, true, false]);
     expect(told(...drafts(4))).toMatchInlineSnapshot(`
       [
-        "What was read of the counter is out of bounds. At 10 ns client 4 began to read the counter and got 4. Before that, client 1's add 10 had been acknowledged. Whatever else was under way, it was at least 5: something that was acknowledged is missing.",
+        "Out-of-bounds read of the counter. At 10 ns, client 4 read the counter and got 4. By then, client 1's add 10 had been acknowledged. Regardless of concurrent updates, the value was at least 5. An acknowledged update is missing.",
       ]
     `);
     expect(told(...drafts(7))).toMatchInlineSnapshot(`
       [
-        "What was read of the counter is out of bounds. At 10 ns client 4 began to read the counter and got 7. Before that, client 2's subtract 4 had been acknowledged. All that anybody had begun to add by 15 ns makes at most 6: something was counted that nobody added, or counted twice.",
+        "Out-of-bounds read of the counter. At 10 ns, client 4 read the counter and got 7. By then, client 2's subtract 4 had been acknowledged. The updates invoked by 15 ns add up to at most 6. An update was applied twice, or was never invoked.",
       ]
     `);
   });
@@ -101,7 +101,7 @@ describe('counter-bounds', () => {
     expect(found(failed, read(2, 2, 10, 15))).toHaveLength(1);
   });
 
-  it('judges the answer of add-and-get like a read', () => {
+  it('checks the result of add-and-get like a read', () => {
     const step = (process: number, input: number, value: number, invoked: number): Draft => ({
       ...add(process, input, invoked, invoked + 5),
       f: 'add-and-get',
@@ -113,20 +113,20 @@ describe('counter-bounds', () => {
     ]);
   });
 
-  it('judges the counter of each key separately', () => {
+  it('checks the counter of each key separately', () => {
     const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
     expect(found(at('x', add(1, 2, 0, 5)), at('y', read(2, 0, 10, 15)))).toEqual([]);
     expect(found(at('x', add(1, 2, 0, 5)), at('x', read(2, 0, 10, 15)))).toMatchObject([{ key: 'x' }]);
   });
 
-  it('explains why a value that is not a number is refused', () => {
+  it('rejects a value that is not an integer', () => {
     expect(() => found(add(1, 0.5, 0, 5))).toThrow(
-      'Line 1, index 0: expected the amount of this add to be a whole number, but it is 0.5. Count fractions in their smallest unit, such as cents.',
+      'Line 1, index 0: expected the amount of this add to be an integer, but found 0.5. Use the smallest unit, such as cents, instead of fractions.',
     );
-    expect(() => found(read(1, [1], 0, 5))).toThrow('expected the answer of this read to be a whole number');
+    expect(() => found(read(1, [1], 0, 5))).toThrow('expected the result of this read to be an integer');
   });
 
-  it('judges histories of counters, and only these', () => {
+  it('applies to histories of counters', () => {
     const names = (...drafts: readonly Draft[]) =>
       checkersFor(makeHistory(...drafts)).flatMap(({ operations, guarantee }) =>
         operations ? [guarantee] : [],
@@ -182,10 +182,10 @@ function readsOutOfBounds({ operations }: History): Operation[] {
   });
 }
 
-const isBelow = ({ value, least }: Anomaly['facts']): boolean => (value as number) < (least as number);
+const isBelow = ({ value, min }: Anomaly['facts']): boolean => (value as number) < (min as number);
 
 describe('random histories', () => {
-  it('are judged by the definition', () => {
+  it('agree with the definition', () => {
     let seen = 0;
     fc.assert(
       fc.property(arbitraryCounting({ min: -4, max: 5 }), (drafts) => {
@@ -231,11 +231,11 @@ describe('random histories', () => {
 });
 
 describe.each([100, 10_000])('%d operations', (count) => {
-  function lawful(spoil?: (turn: number, sum: number) => number): Draft[] {
+  function lawful(corrupt?: (turn: number, sum: number) => number): Draft[] {
     let sum = 0;
     return Array.from({ length: count }, (_, turn): Draft => {
       const [process, at] = [turn % 5, turn * 10];
-      if (turn % 2 === 1) return read(process, spoil ? spoil(turn, sum) : sum, at, at + 5);
+      if (turn % 2 === 1) return read(process, corrupt ? corrupt(turn, sum) : sum, at, at + 5);
       const amount = turn % 6 === 0 ? -2 : 3;
       sum += amount;
       return add(process, amount, at, at + 5);

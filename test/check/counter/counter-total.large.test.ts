@@ -36,41 +36,41 @@ function told(...drafts: readonly Draft[]): string[] {
 describe('counter-total', () => {
   const two = [increment(1, 0, 5), increment(2, 10, 15)];
 
-  it('accepts everything that was acknowledged, with any uncertain adds, by the greatest of the final reads', () => {
+  it('accepts everything that was acknowledged, with any uncertain adds, using the highest final read', () => {
     expect(check(...two, finalRead('n1', 2, 100)).holds).toBe(true);
     expect(check(...two, finalRead('n1', 0, 100), finalRead('n2', 2, 100)).holds).toBe(true);
     expect(check(...two, increment(3, 20), finalRead('n1', 2, 100)).holds).toBe(true);
     expect(check(...two, increment(3, 20), finalRead('n1', 3, 100)).holds).toBe(true);
   });
 
-  it('rejects less than was acknowledged, and describes it', () => {
+  it('rejects less than was acknowledged, and explains it', () => {
     const drafts = [...two, finalRead('n1', 1, 100), finalRead('n2', null, 100)];
     expect(check(...drafts)).toMatchObject({ holds: false, anomalies: [{ kind: 'lost-increment' }] });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "Acknowledged increments of x lost. In the end, at 100 ns, the final reader at n1 began to read x and got x=1; nobody got more. But what had been acknowledged makes at least 2 (the last were client 1's increment x and client 2's increment x): 1 of it was lost.",
+        "Lost increments of x. At 100 ns, the final reader at n1 read x and got x=1. No final read returned more. The acknowledged updates add up to at least 2 (the last were client 1's increment x and client 2's increment x). The value is too low by 1, so updates were lost.",
       ]
     `);
   });
 
-  it('rejects more than was added, and describes it', () => {
+  it('rejects more than was added, and explains it', () => {
     const drafts = [...two, increment(3, 20), finalRead('n1', 4, 100)];
     expect(check(...drafts)).toMatchObject({ holds: false, anomalies: [{ kind: 'surplus-increment' }] });
     expect(told(...drafts)).toMatchInlineSnapshot(`
       [
-        "x counts more than anybody added. In the end, at 100 ns, the final reader at n1 began to read x and got x=4; nobody got more. But all that anybody had begun to add makes at most 3: 1 was counted that nobody added, or counted twice.",
+        "Extra increments of x. At 100 ns, the final reader at n1 read x and got x=4. No final read returned more. All attempted updates add up to at most 3. The value is too high by 1.",
       ]
     `);
   });
 
-  it('is unknown while a replica never answers', () => {
+  it('is unknown if a replica never responds', () => {
     const lacking = [...two, finalRead('n1', 1, 100), finalRead('n2', null, 100, 'info')];
     expect(check(...lacking).holds).toBe('unknown');
     expect(check(...lacking, finalRead('n2', 2, 200)).holds).toBe(true);
     expect(check(...two, finalRead('n1', 3, 100), finalRead('n2', null, 100, 'info')).holds).toBe(false);
   });
 
-  it('has no chance without a final read', () => {
+  it('has no evidence without a final read', () => {
     expect(check(...two)).toMatchObject({ holds: 'unknown', evidence: { checked: 0 } });
   });
 });

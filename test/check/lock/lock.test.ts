@@ -57,7 +57,7 @@ const told = (...drafts: readonly Draft[]): string[] => {
 };
 
 describe('two holders', () => {
-  it('rejects a lock that one process gets while another holds it, and describes it', () => {
+  it('rejects a lock that one process gets while another holds it, and explains it', () => {
     const history = makeHistory(acquire(1, 0, 5), acquire(2, 10, 15), release(1, 20, 25), release(2, 30, 35));
     expect(check(history)).toMatchObject({
       holds: false,
@@ -75,14 +75,14 @@ describe('two holders', () => {
     });
     expect(told(acquire(1, 0, 5), acquire(2, 10, 15), release(1, 20, 25))).toMatchInlineSnapshot(`
       [
-        "Two hold the lock at once. Client 1 was given the lock at 5 ns, and did not begin to release it before 20 ns. Yet at 15 ns client 2 was given it, too: two held it at once.",
+        "Two concurrent holders of the lock. Client 1 acquired the lock at 5 ns and did not release it until 20 ns. At 15 ns, client 2 acquired it too. Two clients held the lock at the same time.",
       ]
     `);
     expect(told(acquire(1, 0, 5), { ...acquire(2, 3, 15), key: 'x' })).toEqual([]);
     expect(told({ ...acquire(1, 0, 5), key: 'x' }, { ...acquire(2, 3, 15), key: 'x' }))
       .toMatchInlineSnapshot(`
       [
-        "Two hold x at once. Client 1 was given x at 5 ns, and never began to release it. Yet at 15 ns client 2 was given it, too: two held it at once.",
+        "Two concurrent holders of x. Client 1 acquired x at 5 ns and never released it. At 15 ns, client 2 acquired it too. Two clients held the lock at the same time.",
       ]
     `);
   });
@@ -91,12 +91,12 @@ describe('two holders', () => {
     expect(found(acquire(1, 0, 5), acquire(2, 0, 6))).toEqual(['two-holders']);
   });
 
-  it('accepts holders one after the other', () => {
+  it('accepts sequential holders', () => {
     const history = makeHistory(acquire(1, 0, 5), release(1, 10, 15), acquire(2, 20, 25), release(2, 30, 35));
     expect(check(history)).toMatchObject({ holds: true, evidence: { checked: 1 } });
   });
 
-  it('accepts that a release takes effect as soon as it begins', () => {
+  it('accepts that a release takes effect as soon as it is invoked', () => {
     expect(found(acquire(1, 0, 5), release(1, 10, 30), acquire(2, 11, 15))).toEqual([]);
     expect(found(acquire(1, 0, 5), release(1, 10), acquire(2, 11, 15))).toEqual([]);
     expect(found(acquire(1, 0, 5), acquire(2, 6, 15), release(1, 10, 30))).toEqual([]);
@@ -128,7 +128,7 @@ describe('two holders', () => {
     const history = makeHistory(acquire(1, 0, 5), release(3, 4, 30), acquire(2, 20, 25));
     expect(check(history)).toMatchObject({
       holds: 'unknown',
-      why: 'A process that held nothing released a lock: from then on nobody knows who held it.',
+      why: 'A lock was released by a process that was not the holder, so later holders are unknown.',
     });
     expect(found(acquire(1, 0, 5), acquire(2, 6, 9), release(3, 10, 15))).toEqual(['two-holders']);
   });
@@ -136,20 +136,17 @@ describe('two holders', () => {
   it.each<[string, readonly Draft[]]>([
     ['without a second acquire', [acquire(1, 0, 5)]],
     [
-      'if only one process asks',
+      'if only one process acquires the lock',
       [acquire(1, 0, 5), release(1, 6, 7), acquire(1, 10, 15), acquire(1, 20, 25)],
     ],
-    [
-      'if nobody knows whether the lock was given back',
-      [acquire(1, 0, 5), release(1, 6), acquire(2, 10, 15)],
-    ],
+    ['if the outcome of the release is unknown', [acquire(1, 0, 5), release(1, 6), acquire(2, 10, 15)]],
   ])('is unknown %s', (_, drafts) => {
     const history = makeHistory(...drafts);
     expect(check(history)).toMatchObject({ holds: 'unknown', evidence: { checked: 0 } });
     expect(objectHistory(history, 'mutex').tested).toEqual([]);
   });
 
-  it('accepts a lock that was asked for before a release of unknown outcome, and given after it', () => {
+  it('accepts an acquire that spans an indeterminate release', () => {
     const history = makeHistory(acquire(1, 0, 5), acquire(2, 6, 15), release(1, 10));
     expect(check(history)).toMatchObject({ holds: true, evidence: { checked: 1 } });
     expect(objectHistory(history, 'reentrant-mutex').tested).toHaveLength(1);
@@ -164,7 +161,7 @@ describe('tokens', () => {
     }
     expect(told(acquire(1, 0, 5, 33), release(1, 10, 15), acquire(2, 20, 25, 32))).toMatchInlineSnapshot(`
       [
-        "Fencing token of the lock did not grow. Client 1 was given the lock with the token 33 at 5 ns. At 25 ns client 2 was given it with the token 32, which is not greater: by their tokens nobody can tell who is the later holder.",
+        "Non-increasing fencing token of the lock. Client 1 acquired the lock with token 33 at 5 ns. At 25 ns, client 2 acquired it with token 32, which is not higher. The tokens do not identify the later holder.",
       ]
     `);
   });
@@ -189,7 +186,7 @@ describe('tokens', () => {
     ]);
   });
 
-  it('accepts tokens that grow, also with gaps, and answers without tokens', () => {
+  it('accepts increasing tokens with gaps, and results without tokens', () => {
     expect(found(acquire(1, 0, 5, 33), release(1, 10, 15), acquire(2, 20, 25, 99))).toEqual([]);
     expect(found(acquire(1, 0, 5, 'yes'), release(1, 10, 15), acquire(2, 20, 25, 'yes'))).toEqual([]);
     const echo = (draft: Draft): Draft => ({ ...draft, input: draft.value });
@@ -205,12 +202,12 @@ describe('fenced writes', () => {
     ]);
     expect(told(write(2, 34, 0, 5), write(1, 33, 10, 15))).toMatchInlineSnapshot(`
       [
-        "Old fencing token accepted by the resource. Client 2 wrote to the resource with the token 34, and that was accepted at 5 ns. At 10 ns client 1 began to write with the token 33, and was accepted, too: a holder that had been replaced could still write.",
+        "Stale fencing token accepted by the resource. Client 2 wrote to the resource with token 34 (acknowledged at 5 ns). At 10 ns, client 1 wrote with token 33, and that write was accepted too. A former holder could still write.",
       ]
     `);
   });
 
-  it('accepts a smaller token in a concurrent, refused or uncertain write, and the same token again', () => {
+  it('accepts a smaller token in a concurrent, failed or indeterminate write, and the same token again', () => {
     expect(found(write(2, 34, 0, 15), write(1, 33, 10, 20))).toEqual([]);
     expect(found(write(2, 34, 0, 5), { ...write(1, 33, 10, 15), type: 'fail' })).toEqual([]);
     expect(found(write(2, 34, 0, 5), write(1, 33, 10))).toEqual([]);
@@ -218,14 +215,14 @@ describe('fenced writes', () => {
     expect(found({ ...write(2, 34, 0, 5), key: 'x' }, { ...write(1, 33, 10, 15), key: 'y' })).toEqual([]);
   });
 
-  it('explains why a write without a token is refused', () => {
+  it('rejects a write without a token', () => {
     expect(() => found(write(1, 'x', 0, 5))).toThrow(
-      'Line 1, index 0: expected the value of this fenced-write to be a token, as a number or in {"token": TOKEN}, but it is "x".',
+      'Line 1, index 0: expected the value of this fenced-write to be a number or {"token": TOKEN}, but found "x".',
     );
   });
 });
 
-it('judges histories of locks, and only these', () => {
+it('applies to histories of locks', () => {
   const names = (...drafts: readonly Draft[]) =>
     checkersFor(makeHistory(...drafts)).flatMap(({ operations, guarantee }) =>
       operations ? [guarantee] : [],
@@ -272,14 +269,14 @@ const arbitraryLocking = fc
     });
   });
 
-/** The holder of a lock, and the greatest token that it gave; for a resource, the greatest that it accepted. */
+/** The holder of a lock, and the highest token that it issued; for a resource, the highest that it accepted. */
 interface State {
   readonly holder: number | undefined;
   readonly token: number;
 }
 
 /**
- * Judges by definition: tries all orders in which the lock and the resource of each key can have produced the history.
+ * Checks by definition: tries all orders in which the lock and the resource of each key can have produced the history.
  */
 function keepsMutualExclusion({ operations }: History): boolean {
   return ['x', 'y'].every((key) => {
@@ -334,7 +331,7 @@ function mayHaveExpired({ operations }: History): boolean {
 }
 
 describe('random histories', () => {
-  it('are judged by the definition', () => {
+  it('agree with the definition', () => {
     const outcomes = new Set<boolean>();
     fc.assert(
       fc.property(arbitraryLocking, (drafts) => {
@@ -358,7 +355,7 @@ describe('random histories', () => {
           seen.add(kind);
           const among = (indexes: readonly number[]) =>
             check(restrict(history, indexes)).anomalies.map((anomaly) => anomaly.kind);
-          // The same two acquires can show both two holders and a token that did not grow.
+          // The same two acquires can show both two holders and a non-increasing token.
           expect(among(operations)).toContain(kind);
           for (const left of operations) {
             expect(among(operations.filter((index) => index !== left))).not.toContain(kind);

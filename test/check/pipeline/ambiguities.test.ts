@@ -214,7 +214,7 @@ describe('initial values of counters', () => {
     expect(validOf(['0 add 1', '1 read nil → 5'])).toBe(false);
     expect(validOf([...preloaded, '1 read nil → 10'])).toBe(false);
     const { verdict } = checkHistory(fromLines(...preloaded, '1 read nil → 10'), { initial: 10 });
-    expect(verdict.results[0]?.anomalies[0]?.facts).toEqual({ value: 10, least: 11, most: 11 });
+    expect(verdict.results[0]?.anomalies[0]?.facts).toEqual({ value: 10, min: 11, max: 11 });
   });
 });
 

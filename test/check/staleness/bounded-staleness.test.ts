@@ -36,14 +36,17 @@ function check(history: typeof twoBehind, bounds: Bounds): CheckResult {
 describe('bounded-staleness', () => {
   test('is unknown without a bound', () => {
     const { holds, why } = check(twoBehind, {});
-    expect({ holds, why }).toEqual({ holds: 'unknown', why: 'Nobody said how stale a read may be.' });
+    expect({ holds, why }).toEqual({
+      holds: 'unknown',
+      why: 'No staleness bound was given. Use --max-stale or --max-stale-versions.',
+    });
   });
 
   test('accepts staleness within its bounds', () => {
     expect(check(twoBehind, { maxStaleMs: 15, maxStaleVersions: 2 }).holds).toBe(true);
   });
 
-  test('rejects a read that is stale for longer', () => {
+  test('rejects a read that exceeds the time bound', () => {
     const { holds, anomalies, evidence } = check(twoBehind, { maxStaleMs: 14 });
     expect(holds).toBe(false);
     expect(evidence.checked).toBe(2);
@@ -60,11 +63,11 @@ describe('bounded-staleness', () => {
         .sentence.map(({ text }) => text)
         .join(''),
     ).toBe(
-      "At 30.000 ms client 2 began to read x and got x=1. But client 1's write x=2 had been acknowledged at 15.000 ms, 15 ms earlier: that is stale for longer than the 14 ms allowed.",
+      "At 30.000 ms, client 2 read x and got x=1, but client 1's write x=2 had been acknowledged at 15.000 ms, 15 ms earlier. That exceeds the bound of 14 ms.",
     );
   });
 
-  test('rejects a read that missed more writes', () => {
+  test('rejects a read that exceeds the version bound', () => {
     const { anomalies } = check(twoBehind, { maxStaleVersions: 1 });
     expect(anomalies).toMatchObject([
       { operations: [0, 2, 4, 6], facts: { missed: 2, maxStaleVersions: 1 } },
@@ -73,7 +76,7 @@ describe('bounded-staleness', () => {
       explainAnomaly(anomalies[0] as never, twoBehind)
         .sentence.map(({ text }) => text)
         .join(''),
-    ).toContain('it missed 2 newer acknowledged writes, and at most 1 may be missed.');
+    ).toContain('The read missed 2 newer acknowledged writes, and the bound is 1.');
   });
 
   test('counts all anomalies, and returns the requested number', () => {
@@ -96,7 +99,7 @@ describe('bounded-staleness', () => {
     { requiredKeys: [] },
   );
 
-  test('equals the definition', () => {
+  test('agrees with the definition', () => {
     let rejected = 0;
     fc.assert(
       fc.property(histories, bounds, (history, bound) => {

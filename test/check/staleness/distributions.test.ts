@@ -62,7 +62,7 @@ describe('staleness as clients observe it', () => {
     expect(late.stale).toBe(0);
   });
 
-  test('leaves out final reads, and reads of impossible values', () => {
+  test('ignores final reads and reads of impossible values', () => {
     const { reads } = of(
       w(1, 'x', 1, 0, 5),
       r(2, 'x', 9, 10, 15),
@@ -81,7 +81,7 @@ describe('staleness as clients observe it', () => {
     ]);
   });
 
-  test('agrees with counting one by one', () => {
+  test('agrees with a naive count', () => {
     const histories = arbitraryHistory({
       keys: ['x', 'y'],
       processes: 3,

@@ -28,7 +28,7 @@ describe('probabilistically bounded staleness', () => {
     expect(missProbability(quorum, k)).toBeCloseTo(expected, 12);
   });
 
-  test('equals the result of drawing quorums', () => {
+  test('agrees with sampling random quorums', () => {
     const { unit } = stream('quorums', 'draws');
     const { n, w, r } = { n: 6, w: 2, r: 2 };
     const draw = (count: number): number[] =>
@@ -60,7 +60,7 @@ describe('probabilistically bounded staleness', () => {
   });
 
   test('slow writes are missed for a while, and less and less often', () => {
-    // The replicas differ in half of the trials (n = 2, w = r = 1), and in a quarter of these the slow one answers
+    // The replicas differ in half of the trials (n = 2, w = r = 1), and in a quarter of these the slow one responds
     // first.
     const legs: Legs = { ...always(0, 1, 1, 1), write: [0, 100], response: [1, 3] };
     const missed = simulateVisibility({ n: 2, w: 1, r: 1 }, legs, stream('2', 'x').unit, 20_000);
@@ -92,10 +92,10 @@ describe('probabilistically bounded staleness', () => {
     expect(shares[0]).toBe(shares[1]);
   });
 
-  test('says which samples are missing', () => {
+  test('reports which samples are missing', () => {
     const legs: Legs = { ...always(1, 1, 1, 1), read: [] };
     expect(() => simulateVisibility({ n: 3, w: 1, r: 1 }, legs, () => 0)).toThrow(
-      'Expected samples of how long a read takes, but there are none.',
+      'Expected latency samples for the read leg, but found none.',
     );
   });
 });

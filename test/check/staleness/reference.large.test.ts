@@ -35,7 +35,7 @@ function zones(history: History): RegisterZones {
   return zonesOf(registersOf(history))[0] as RegisterZones;
 }
 
-/** Compares on random histories; each of a few answers must occur. */
+/** Compares on random histories; each of several results must occur. */
 function compare(
   about: Shape,
   found: (history: History) => unknown,
@@ -54,7 +54,7 @@ function compare(
   expect(Math.min(...seen)).toBeGreaterThan(RUNS / 100);
 }
 
-describe('by the definition', { timeout: 120_000 * Math.max(1, RUNS / 3000) }, () => {
+describe('agreement with the definition', { timeout: 120_000 * Math.max(1, RUNS / 3000) }, () => {
   test('smallest k', () => {
     const exact = (history: History): unknown => {
       const { atLeast, atMost } = smallestK(zones(history).byIndex);
