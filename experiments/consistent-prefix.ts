@@ -1,6 +1,7 @@
 import type { History, Operation, Value } from 'splitbrain';
 import {
   type ExperimentDefinition,
+  observationOf,
   partition,
   read,
   readAll,
@@ -8,7 +9,6 @@ import {
   type Script,
   write,
 } from 'splitbrain/experiment';
-import { observationOf } from '../src/api/experiment.js';
 import { followerIsolated, lagging } from './replication-lag.js';
 
 /** In the `question-answer` workload, a client reads an answer without the question that caused it. */

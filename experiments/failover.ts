@@ -3,6 +3,7 @@ import {
   crash,
   type ExperimentDefinition,
   type Observation,
+  observationOf,
   partition,
   promote,
   read,
@@ -15,7 +16,6 @@ import {
   withFaults,
   write,
 } from 'splitbrain/experiment';
-import { observationOf } from '../src/api/experiment.js';
 import { leaderPartitioned, slowMessages } from './acknowledgments.js';
 import { asynchronous, diverged, lostWrite, lostWrites, sound, staleRead, three } from './vocabulary.js';
 

@@ -1,18 +1,18 @@
-import { withFaults } from 'splitbrain/experiment';
 import type { History, Operation } from 'splitbrain';
 import { measureStaleness, type Staleness } from 'splitbrain/checkers';
 import {
   crash,
   type ExperimentDefinition,
+  observationOf,
   partition,
   read,
   repeated,
   type Rule,
   type Script,
   setMembers,
+  withFaults,
   write,
 } from 'splitbrain/experiment';
-import { observationOf } from '../src/api/experiment.js';
 import { staleRead, threeReplicas } from './vocabulary.js';
 
 const three = { ...threeReplicas, workload: 'session' } as const;

@@ -3,13 +3,13 @@ import {
   crash,
   type ExperimentDefinition,
   invoke,
+  observationOf,
   promote,
   read,
   type Rule,
   type Script,
   write,
 } from 'splitbrain/experiment';
-import { observationOf } from '../src/api/experiment.js';
 import { agrees, besideRegister, differs, finalStates, three } from './vocabulary.js';
 
 const statement = (atMs: number, f: string, key: string, value: Value = 1) =>

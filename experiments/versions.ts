@@ -3,6 +3,7 @@ import {
   crash,
   type ExperimentDefinition,
   invoke,
+  observationOf,
   partition,
   read,
   repeated,
@@ -11,7 +12,6 @@ import {
   skewClocks,
   write,
 } from 'splitbrain/experiment';
-import { observationOf } from '../src/api/experiment.js';
 import { diverged, lostUpdate, staleRead, threeReplicas } from './vocabulary.js';
 
 const sessions = { ...threeReplicas, workload: 'session' } as const;

@@ -1,7 +1,5 @@
 // Events, the raw records of a history, and their positions in the file they were read from.
 
-import type { Operation } from './operation.js';
-
 /**
  * A JSON value: what clients write and read, and how the nemesis describes its actions. An integer is a `bigint` if
  * and only if it is outside the safe range of a double. Use `formatJson` and `parseJson` to serialize values.
@@ -154,10 +152,6 @@ export const consumerFields = ({ seeksToBeginning, rebalanced }: ConsumerEvents)
 /** Returns the position of an event, or of an operation's invocation, in its source file. */
 export const positionOf = ({ index, source }: Pick<HistoryEvent, 'index' | 'source'>): SourcePosition =>
   source ?? { line: index + 1, index };
-
-/** Returns the position of an operation's completion in its source file. */
-export const completionPositionOf = ({ completedIndex, completedSource }: Operation): SourcePosition =>
-  completedSource ?? { line: completedIndex + 1, index: completedIndex };
 
 /** Formats a position: `line 7, index 12`. */
 export const describePosition = ({ line, index }: SourcePosition): string =>

@@ -198,3 +198,7 @@ export function kindOf(f: string, value: Value): string {
   const steps = stepsOf(value);
   return steps.length > 0 && steps.every(isReadStep) ? 'read-only txn' : f;
 }
+
+/** Returns the position of an operation's completion in its source file. */
+export const completionPositionOf = ({ completedIndex, completedSource }: Operation): SourcePosition =>
+  completedSource ?? { line: completedIndex + 1, index: completedIndex };

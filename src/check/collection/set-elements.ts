@@ -4,9 +4,9 @@ import type { Scalar } from 'porcupine-ts';
 import type { Facts } from '../../api/anomaly.js';
 import { groupBy } from '../../base/collections.js';
 import { latenciesOf } from '../../base/statistics.js';
-import { completionPositionOf, HistoryError, isList, type Value } from '../../history/event.js';
+import { HistoryError, isList, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
-import type { History, Operation } from '../../history/operation.js';
+import { completionPositionOf, type History, type Operation } from '../../history/operation.js';
 import { scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 

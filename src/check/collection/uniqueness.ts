@@ -6,9 +6,9 @@ import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { formatTimes } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
-import { completionPositionOf, HistoryError, isMap, type Value } from '../../history/event.js';
+import { HistoryError, isMap, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
-import type { History, Operation } from '../../history/operation.js';
+import { completionPositionOf, type History, type Operation } from '../../history/operation.js';
 import { scalarOf } from '../core/values.js';
 import { Witness } from '../core/witness.js';
 

@@ -1,7 +1,7 @@
-import type { Fields } from './values.js';
-import { completionPositionOf, HistoryError, isMap, type Value } from '../../history/event.js';
+import { HistoryError, isMap, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
-import { INSPECT, type Operation } from '../../history/operation.js';
+import { completionPositionOf, INSPECT, type Operation } from '../../history/operation.js';
+import type { Fields } from './values.js';
 
 /** The state that a replica reported in the final phase. */
 export interface Inspection {

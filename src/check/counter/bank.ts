@@ -8,9 +8,9 @@ import { actorName, capitalizedActor } from '../../api/explainer.js';
 import { groupBy } from '../../base/collections.js';
 import { showName } from '../../base/escape.js';
 import { say, strong, valuePart } from '../../base/sentence.js';
-import { completionPositionOf, HistoryError, isMap } from '../../history/event.js';
+import { HistoryError, isMap } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
-import type { Operation } from '../../history/operation.js';
+import { completionPositionOf, type Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
 
 declare module '../../api/anomaly.js' {

@@ -11,9 +11,9 @@ import { actorName, type Explainer, type Narrative } from '../../api/explainer.j
 import { groupBy } from '../../base/collections.js';
 import { pluralize } from '../../base/format.js';
 import { enumerate, say, type Sentence, strong } from '../../base/sentence.js';
-import { completionPositionOf, HistoryError, positionOf, type SourcePosition } from '../../history/event.js';
+import { HistoryError, positionOf, type SourcePosition } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
-import type { History, Operation } from '../../history/operation.js';
+import { completionPositionOf, type History, type Operation } from '../../history/operation.js';
 import { inEventOrder } from '../core/event-order.js';
 import { Witness } from '../core/witness.js';
 

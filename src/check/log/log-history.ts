@@ -7,9 +7,9 @@
  * Jepsen's are micro-operations of a `send`, `poll` or `txn`. Its polls do not say where they start; consumers.ts
  * derives that from earlier polls and from `assign` and `subscribe`.
  */
-import { completionPositionOf, HistoryError, isList, isMap, type Value } from '../../history/event.js';
+import { HistoryError, isList, isMap, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
-import type { History, Operation } from '../../history/operation.js';
+import { completionPositionOf, type History, type Operation } from '../../history/operation.js';
 import { isLogTransaction, keyOfStep, type Step } from '../../history/steps.js';
 import { pollsByOffset } from '../data-types/heuristics.js';
 

@@ -2,15 +2,9 @@
 
 import type { Model, TimedOperation } from 'porcupine-ts';
 import { firstIndex } from '../../base/binary-search.js';
-import {
-  completionPositionOf,
-  describePosition,
-  isList,
-  positionOf,
-  type Value,
-} from '../../history/event.js';
+import { describePosition, isList, positionOf, type Value } from '../../history/event.js';
 import { excerpt, formatJson } from '../../history/json.js';
-import { type History, INSPECT, type Operation } from '../../history/operation.js';
+import { completionPositionOf, type History, INSPECT, type Operation } from '../../history/operation.js';
 import { makeModel } from './make-model.js';
 import { describeOperations, type ObjectModel, UnexpectedValueError } from './model.js';
 import { objectModelNamed, objectModels } from './models.js';

@@ -1,5 +1,4 @@
 import { Command, Option } from '@commander-js/extra-typings';
-import { experiments } from '../../../experiments/registry.js';
 import { listedExperiment } from '../../../reports/model/experiment.js';
 import { experimentList } from '../../../reports/terminal/experiment.js';
 import type { Experiment } from '../../api/experiment.js';
