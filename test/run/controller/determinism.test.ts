@@ -49,7 +49,7 @@ describe('the same seed gives the same history', () => {
     const script = `
       import { drawPlan } from './dist/src/run/draw-plan.js';
       import { simulate } from './dist/src/run/controller/simulate.js';
-      import { hashEvents } from './dist/src/history/hash.js';
+      import { hashEvents } from './dist/src/history/formats/jsonl.js';
       import { builtIn } from './dist/src/cli/builtins.js';
       import { leaderless } from './dist/targets/reference/leaderless/target.js';
       const run = await simulate(drawPlan(${JSON.stringify(settings)}, builtIn), leaderless);

@@ -79,10 +79,10 @@ test('reports show the metrics of each partition separately: its leader, and its
   expect([first('p0')?.node, first('p1')?.node]).toEqual(['n1', 'n2']);
   const { operations, faults } = pair(events);
   expect(describeConcurrentLeaders(operations, metrics, faults, (ns) => `${ns / 1e9} s`)).toMatch(
-    /^From .* on 2 nodes believed to lead p0 at once: n1 \(term 1\) and n[23] \(term \d\)/,
+    /^Starting at .*, n1 \(term 1\) and n[23] \(term \d\) each acted as leader of p0/,
   );
   expect(leaderChanges(operations, [{ time: 4e9 }], metrics).map(({ text }) => text)).toContain(
-    'leads p0 no more',
+    'steps down from p0',
   );
   const behind = backlogByPosition(metrics);
   for (const node of ['n1', 'n2', 'n3']) {
