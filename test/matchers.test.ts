@@ -26,7 +26,7 @@ describe('expect(history)', () => {
       'read-your-writes could not be checked',
     );
     expect(stale).not.toSatisfy('linearizability');
-    expect(() => expect(stale).toSatisfy('causl')).toThrow(/no guarantee "causl".*causal/);
+    expect(() => expect(stale).toSatisfy('causl')).toThrow(/Unknown guarantee "causl".*causal/);
   });
 
   it('.toSatisfy() a custom checker', () => {
