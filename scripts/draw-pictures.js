@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const folder = join(import.meta.dirname, '..', 'packages', 'porcupine-ts', 'pictures');
+const folder = join(import.meta.dirname, '..', 'packages', 'porcupine-ts', 'diagrams');
 const UNIT = 36;
 const ROW = 34;
 const LEFT = 92;

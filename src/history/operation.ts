@@ -146,7 +146,7 @@ export const hasTimes = ({ endedAt, events }: Pick<History, 'endedAt' | 'events'
 export const formatHistoryDuration = (history: Pick<History, 'endedAt' | 'events'>): string =>
   hasTimes(history) ? formatDuration(history.endedAt) : 'no timestamps, so each event counts as 1 ns';
 
-/** Name of the operation that asks a replica for its own state, whatever kinds of objects it holds. */
+/** Name of the operation that reads the local state of one replica, for any data type. */
 export const INSPECT = 'inspect';
 
 /** Operations that an available system never rejects, unlike a compare-and-set. */

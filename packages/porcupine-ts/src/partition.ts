@@ -174,7 +174,7 @@ export function encode<State, Input, Output>(
  * Returns whether the operations are sequential and legal in that order. A result of false proves nothing, because
  * operations may overlap, have an unknown outcome, or lead to several states.
  */
-export function isSequentiallyLegal<State, Input, Output>(
+function isSequentiallyLegal<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: Operations<Input, Output>,
 ): boolean {

@@ -51,10 +51,10 @@ function withOtherOutput<Operation extends AnyOperation>(
 ): Operation[] {
   const { unit } = stream(seed, 'other answer');
   const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(unit() * items.length)] as Item;
-  const late = history.slice(history.length * 0.7).filter((one) => one.outcome === 'ok' && isEligible(one));
+  const late = history.slice(history.length * 0.7).filter((op) => op.outcome === 'ok' && isEligible(op));
   const changed = pick(late);
   const output = pick(answers.filter((answer) => answer !== changed.output));
-  return history.map((one) => (one === changed ? { ...one, output } : one));
+  return history.map((op) => (op === changed ? { ...op, output } : op));
 }
 
 test('the reference for longer histories agrees with brute force', () => {
@@ -120,12 +120,12 @@ describe('registers with unique values: zones agree with the search', () => {
       const written = valid.flatMap(({ input }) => (input.f === 'read' ? [] : [input.value])).slice(-20);
       const isRead = ({ input }: (typeof valid)[number]): boolean => input.f === 'read';
       const stale = withoutKeys(withStaleRead(history));
-      for (const one of [valid, stale, withOtherOutput(valid, seed, isRead, written)]) {
-        const { verdict, partitions } = checkOperations(model, one);
+      for (const variant of [valid, stale, withOtherOutput(valid, seed, isRead, written)]) {
+        const { verdict, partitions } = checkOperations(model, variant);
         expect(partitions[0]?.method, seed).toBe('zones');
-        expect(searched(model, one), seed).toBe(verdict);
-        if (one !== valid && one !== stale) continue;
-        expect(verdict, seed).toBe(one === valid);
+        expect(searched(model, variant), seed).toBe(verdict);
+        if (variant !== valid && variant !== stale) continue;
+        expect(verdict, seed).toBe(variant === valid);
       }
     }
   });
@@ -144,12 +144,12 @@ describe('containers with unique values: orders agree with the search', () => {
       const put = valid.flatMap(({ input }) => input.value ?? []).slice(-12);
       const isTake = ({ input }: ContainerOperation): boolean => input.f === kind.take;
       const changed = withOtherOutput(valid, seed, isTake, [null, ...put]);
-      for (const one of [valid, changed]) {
-        const { verdict, partitions } = checkOperations(model, one);
+      for (const variant of [valid, changed]) {
+        const { verdict, partitions } = checkOperations(model, variant);
         if (method !== '') expect(partitions[0]?.method, seed).toBe(method);
-        const found = searched(model, one);
+        const found = searched(model, variant);
         if (found !== 'unknown') expect(verdict, seed).toBe(found);
-        if (one === valid) expect(verdict, `${name} ${seed}`).toBe(true);
+        if (variant === valid) expect(verdict, `${name} ${seed}`).toBe(true);
         else seen[`${found}`]++;
       }
     }

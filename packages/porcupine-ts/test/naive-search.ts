@@ -33,12 +33,12 @@ export function isLinearizableByConfigurations<State, Input, Output>(
     );
     const met = new Map<string, Configuration<State>>();
     const pending = [...configurations];
-    for (let one = pending.pop(); one; one = pending.pop()) {
-      const key = JSON.stringify(one, withContents);
+    for (let item = pending.pop(); item; item = pending.pop()) {
+      const key = JSON.stringify(item, withContents);
       if (met.has(key)) continue;
-      met.set(key, one);
+      met.set(key, item);
       if (met.size > most) return undefined;
-      const { state, taken } = one;
+      const { state, taken } = item;
       for (const position of underWay.filter((candidate) => !taken.includes(candidate))) {
         const { input, output, outcome } = at(position);
         for (const after of model.step(state, input, outcome === 'ok' ? (output as Output) : UNKNOWN))
@@ -57,5 +57,5 @@ export function isLinearizableByConfigurations<State, Input, Output>(
 /** Converts data that JSON omits: the contents of maps and sets, in a fixed order. */
 const withContents = (_: string, value: unknown): unknown =>
   value instanceof Map || value instanceof Set
-    ? Array.from(value, (one) => JSON.stringify(one, withContents)).sort()
+    ? Array.from(value, (item) => JSON.stringify(item, withContents)).sort()
     : value;

@@ -64,7 +64,7 @@ test('an impossible output found in a worker identifies its operation', async ()
   const long = Array.from({ length: 202 }, (_, key) =>
     Array.from({ length: 100 }, (_, index) => add(`key ${key}`, 1, index, index + 1)),
   ).flat();
-  // Concurrent adds have so many sums that the search looks for an impossible output before it finishes.
+  // Concurrent adds have enough possible sums that the search looks for an impossible output before it finishes.
   const adds = Array.from({ length: 20 }, (_, index) => add('hard', 3 ** index, 0, 10));
   const wrong = read('hard', -1, 0, 10);
   const { partitions } = await checkInParallel({ module, name: 'counters' }, [...long, ...adds, wrong], {

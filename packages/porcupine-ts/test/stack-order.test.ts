@@ -159,7 +159,7 @@ describe('a stack is decided by order', () => {
     ]);
     const takes = history.filter(({ input, outcome }) => input.f === 'pop' && outcome === 'ok');
     const last = takes.at(-1) as Operation;
-    const planted = history.map((one) => (one === last ? { ...one, output: 1 } : one));
+    const planted = history.map((op) => (op === last ? { ...op, output: 1 } : op));
     expect(checkOperations(model, planted).partitions).toMatchObject([
       { verdict: false, method: 'stack-order' },
     ]);
@@ -217,7 +217,7 @@ describe('a stack is decided by order', () => {
     for (const [place, operation] of history.entries()) {
       if (place % 2_003 !== 1_500 || operation.input.f === 'push') continue;
       const gone = 1 + 200 * Math.floor(place / 400);
-      const planted = history.map((one, index) => (index === place ? { ...one, output: gone } : one));
+      const planted = history.map((op, index) => (index === place ? { ...op, output: gone } : op));
       const { verdict, partitions } = checkOperations(model, planted);
       expect(verdict).toBe(false);
       const [partition] = partitions;

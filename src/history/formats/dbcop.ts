@@ -23,14 +23,14 @@ const TRANSACTION = /\s*\[([^[\]]*)\](!?)\s*/y;
 const STEP = /^([\p{L}\p{N}_]+)(:=|==)(\d+|\?)$/u;
 
 /** Returns whether the first line that is not a comment starts with a transaction. */
-export const isDbcopText = (text: string): boolean =>
+const isDbcopText = (text: string): boolean =>
   /^(?:(?:\/\/[^\n]*|-+)?\s*\n)*\s*\[\s*[\p{L}\p{N}_]+(?::=|==)[\d?]/u.test(text);
 
 /**
  * Parses the text format (`.hist`). The transaction `[x:=1 y==2 z==?]` writes 1, reads 2 and reads the initial value.
  * A `!` marks an aborted transaction, a line of `-` separates sessions, and `//` starts a comment.
  */
-export function readDbcopText(text: string): SessionTransaction[] {
+function readDbcopText(text: string): SessionTransaction[] {
   const transactions: SessionTransaction[] = [];
   let session = 0;
   for (const [index, raw] of text.split('\n').entries()) {
@@ -71,7 +71,7 @@ const parseTextSteps = (text: string, line: number): Step[] =>
   });
 
 /** Returns whether the top level, or its field `data`, is a list of lists of transactions. */
-export const isDbcopJson = (text: string): boolean =>
+const isDbcopJson = (text: string): boolean =>
   /^(?:\{[^]*?"data"\s*:\s*)?\[\s*(?:\[\s*\]\s*,\s*)*\[\s*\{\s*"(?:events|committed|success)"/.test(text);
 
 /**
@@ -79,7 +79,7 @@ export const isDbcopJson = (text: string): boolean =>
  * transactions `{"events": […], "committed": true}`. An event is `{"Write": {"variable": 1, "version": 2}}`, `["w",
  * 1, 2]`, or in the 2019 format `{"write": true, "variable": 1, "value": 2, "success": true}`.
  */
-export function readDbcopJson(text: string): SessionTransaction[] {
+function readDbcopJson(text: string): SessionTransaction[] {
   const sessions = parseSingleLine(text);
   if (sessions)
     return sessions.flatMap((list, session) => list.map((value) => transactionOf(value, session, 1)));
@@ -159,7 +159,7 @@ function stepOf(event: Value, isCommitted: boolean, line: number): readonly Step
 const fieldsOf = (value: Value | undefined): Readonly<Record<string, Value>> => (isMap(value) ? value : {});
 
 /** Recognizes the binary format by the timestamp in its header. */
-export const isDbcopBinary = (text: string): boolean =>
+const isDbcopBinary = (text: string): boolean =>
   text.slice(0, 8).includes('\0') && /\0\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/.test(text);
 
 /**
@@ -167,7 +167,7 @@ export const isDbcopBinary = (text: string): boolean =>
  * and lists and strings are length-prefixed.
  * @param text the file decoded as Latin-1
  */
-export function readDbcopBinary(text: string): SessionTransaction[] {
+function readDbcopBinary(text: string): SessionTransaction[] {
   const bytes = Buffer.from(text, 'latin1');
   let offset = 0;
   const take = (length: number): number => {

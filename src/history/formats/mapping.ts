@@ -282,7 +282,7 @@ interface RankedEvent {
  * that no real-time order is invented.
  * @throws HistoryError if operations of one process overlap
  */
-export function eventsOfRows(rows: readonly OperationRow[]): ForeignEvent[] {
+function eventsOfRows(rows: readonly OperationRow[]): ForeignEvent[] {
   const ordered = rows
     .filter(({ process }) => !isNemesis(process))
     .sort((a, b) => a.start - b.start || a.end - b.end);
@@ -369,7 +369,7 @@ function touchingProcesses(
  * Converts nemesis rows to events. Each fault lasts from the start of its row to the end, unless the file also has rows
  * that heal faults.
  */
-export function eventsOfNemesisRows(rows: readonly OperationRow[]): ForeignEvent[] {
+function eventsOfNemesisRows(rows: readonly OperationRow[]): ForeignEvent[] {
   const actions = interpretActions(
     rows.map(({ f, input = null, output = null, start, end }) => ({
       name: actionName(f),

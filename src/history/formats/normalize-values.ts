@@ -180,7 +180,7 @@ function hasElements({ type, value }: ForeignEvent): boolean {
 }
 
 /** Converts the step names of a transaction from keywords to strings in place, because copying would dominate import time. */
-export function nameSteps({ f, value }: ForeignEvent): void {
+function nameSteps({ f, value }: ForeignEvent): void {
   if ((f !== 'txn' && !isNil(f)) || !isList(value)) return;
   for (const step of value) {
     if (!isList(step)) continue;
@@ -190,7 +190,7 @@ export function nameSteps({ f, value }: ForeignEvent): void {
 }
 
 /** Returns the key and the values of an event, excluding the names of transaction steps. */
-export function valuesIn({ f, key = null, value = null }: ForeignEvent): readonly Value[] {
+function valuesIn({ f, key = null, value = null }: ForeignEvent): readonly Value[] {
   if ((f !== 'txn' && !isTransaction(value)) || !isList(value)) return [key, value];
   return [key, ...value.flatMap((step) => (isList(step) ? step.slice(1) : [step]))];
 }

@@ -253,7 +253,7 @@ export function isKeyedValue(value: Value | undefined): value is KeyedValue {
  * read) is always invoked with `[key nil]`, and all results are pairs or nil. This excludes histories that consist
  * only of compare-and-sets, and sets whose elements are pairs.
  */
-export function hasIndependentKeys(events: readonly ForeignEvent[]): boolean {
+function hasIndependentKeys(events: readonly ForeignEvent[]): boolean {
   const isAlwaysRead = new Map<Value, boolean>();
   for (const { type, process, f, key, value } of events) {
     if (process === 'nemesis') continue;
@@ -275,7 +275,7 @@ export function keyedResult(input: Value | undefined, output: Value | undefined)
 }
 
 /** Rewrites the invocation of each operation that has a `keyedResult` to `[key nil]`. */
-export function withKeysFromResults(events: readonly ForeignEvent[]): readonly ForeignEvent[] {
+function withKeysFromResults(events: readonly ForeignEvent[]): readonly ForeignEvent[] {
   const rewritten = [...events];
   const open = new Map<Value | undefined, number>();
   for (const [index, { type, process, value }] of events.entries()) {

@@ -159,7 +159,7 @@ export function falselyEmpty(operations: Operations, { items, empty }: Contents)
 }
 
 /** Finds the takes of a value that was taken more often than it can have been put by then. Finding none proves nothing. */
-export function impossibleTake(operations: ContainerOperations): readonly number[] | undefined {
+function impossibleTake(operations: ContainerOperations): readonly number[] | undefined {
   const calls = new Map<unknown, number[]>();
   const takes = new Map<unknown, number[]>();
   for (const [index, { input, output, outcome, call }] of operations.entries()) {
@@ -180,7 +180,7 @@ export function impossibleTake(operations: ContainerOperations): readonly number
  * Returns the indeterminate puts whose values no completed take returned. Removing one only makes the container emptier,
  * and an indeterminate take of its value need not have happened.
  */
-export function unobservedPuts(operations: ContainerOperations): number[] {
+function unobservedPuts(operations: ContainerOperations): number[] {
   const taken = new Set(operations.filter(({ input }) => input.value === undefined).map(outputOf));
   return indexesWhere(
     operations,

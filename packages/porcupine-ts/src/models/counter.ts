@@ -41,7 +41,7 @@ type CounterOperation = TimedOperation<CounterInput, Integer | null>;
  *
  * @returns the indexes of the completed additions that the proof needs, followed by that of the read
  */
-export function impossibleSum(
+function impossibleSum(
   initial: number,
   operations: readonly CounterOperation[],
 ): readonly number[] | undefined {

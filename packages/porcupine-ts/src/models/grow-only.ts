@@ -112,7 +112,7 @@ export function appendLog<Value extends Scalar>(): Model<
 }
 
 /** Finds a read that returns a value more often than it can have been added by then. Finding none proves nothing. */
-export function impossibleContent<Output>(
+function impossibleContent<Output>(
   operations: Operations<AddOrRead, Output>,
   elementsOf: (output: Output) => Iterable<unknown>,
 ): readonly number[] | undefined {
@@ -188,7 +188,7 @@ type LogOperation<Value> = TimedOperation<AppendLogInput<Value>, readonly Value[
  * from sorting, this is linear in the size of the reads. Returns undefined if a value is appended twice, if a read
  * does not start at position 0, or if the positions of unread entries have gaps.
  */
-export function decideLogOrder<Value extends Scalar>(
+function decideLogOrder<Value extends Scalar>(
   operations: readonly LogOperation<Value>[],
 ): Decision | undefined {
   const violated = (...conflict: number[]): Decision => violation('log-order', conflict);
@@ -253,7 +253,7 @@ function rankUnread(operations: readonly LogOperation<unknown>[], read: number, 
  * Returns two operations whose ranks contradict real time: the one with the higher rank returned before the other was
  * called. Operations of equal rank can always be ordered by time, and those with a negative rank are ignored.
  */
-export function realTimeConflict(operations: Operations, ranks: Int32Array): [number, number] | undefined {
+function realTimeConflict(operations: Operations, ranks: Int32Array): [number, number] | undefined {
   const ranked = Int32Array.from(operations.keys())
     .filter((index) => (ranks[index] as number) >= 0)
     .sort((a, b) => (ranks[b] as number) - (ranks[a] as number));

@@ -139,7 +139,7 @@ class Versions {
  * Indexes the strings that puts and appends wrote. Returns undefined if one is a prefix of another, which makes
  * splitting ambiguous, or if there are deletes or compare-and-sets.
  */
-export function writtenParts(operations: readonly KeyValueOperation[]): WrittenParts | undefined {
+function writtenParts(operations: readonly KeyValueOperation[]): WrittenParts | undefined {
   const writers = new Map<string, number[]>();
   for (const [index, { input }] of operations.entries()) {
     if (input.f === 'get') continue;
@@ -156,7 +156,7 @@ export function writtenParts(operations: readonly KeyValueOperation[]): WrittenP
 }
 
 /** The written strings and their writers. */
-export class WrittenParts {
+class WrittenParts {
   readonly #operations: readonly KeyValueOperation[];
   readonly #writers: ReadonlyMap<string, readonly number[]>;
   readonly #lengths: readonly number[];

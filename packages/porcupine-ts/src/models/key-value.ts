@@ -76,7 +76,7 @@ const MAX_POSITIONS = 200_000;
  * Finds an operation that observed a string which is not a put value (or nothing) followed by values that could have
  * been appended by then. Finding none proves nothing.
  */
-export function impossibleText(
+function impossibleText(
   operations: readonly TimedOperation<KeyValueInput, KeyValueOutput>[],
   missing: string | null,
 ): readonly number[] | undefined {

@@ -62,7 +62,7 @@ const without = <Value>(state: readonly Value[], value: Value): readonly Value[]
  * is enqueued, and that no dequeue finds the queue empty while some value is definitely present. Returns undefined if a
  * value is enqueued twice.
  */
-export function decideBag(
+function decideBag(
   operations: Operations<QueueInput<ContainerValue>, ContainerValue | null>,
 ): Decision | undefined {
   const contents = contentsOf(operations);

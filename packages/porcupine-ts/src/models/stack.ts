@@ -145,7 +145,7 @@ const MAX_CHECKED = 10_000_000;
  *
  * @param calls call times of the indeterminate pops
  */
-export function popsSuffice(
+function popsSuffice(
   items: readonly Item[],
   calls: readonly number[],
   isLegal: (items: readonly Item[]) => boolean,

@@ -71,7 +71,7 @@ export function search(
 }
 
 /** Searches depth-first, keeping all visited configurations. */
-export function depthFirst(successors: Successors, limits: SearchLimits): SearchResult {
+function depthFirst(successors: Successors, limits: SearchLimits): SearchResult {
   const { maxConfigurations = Infinity } = limits;
   const visited = new Configurations(successors.masks);
   const result = (verdict: boolean | 'unknown', row: number): SearchResult => ({

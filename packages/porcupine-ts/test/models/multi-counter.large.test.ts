@@ -16,9 +16,9 @@ const dataType: DataType<
   first: { x: 0, y: 0 },
   perform(state, { steps }) {
     const after = { ...state };
-    const answers = steps.map(([kind, one, amount = 0]) => {
-      if (kind === 'r') return after[one] as number;
-      after[one] = (after[one] as number) + Number(amount);
+    const answers = steps.map(([kind, counter, amount = 0]) => {
+      if (kind === 'r') return after[counter] as number;
+      after[counter] = (after[counter] as number) + Number(amount);
       return null;
     });
     return [answers, after];

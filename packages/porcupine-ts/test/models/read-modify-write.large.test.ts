@@ -37,7 +37,7 @@ describe('a read-modify-write register', () => {
       'a lost update': [ok(swap(1), 0, 0, 9), ok(swap(2), 0, 0, 9)],
       'a chain that contradicts real time': [ok(swap(1), 2, 0, 1), ok(swap(2), 0, 2, 3)],
       'a value that was never written': [ok(swap(1), 7, 0, 1)],
-      'a circle': [ok(swap(1), 2, 0, 9), ok(swap(2), 1, 0, 9)],
+      'a cycle of swaps': [ok(swap(1), 2, 0, 9), ok(swap(2), 1, 0, 9)],
     },
   });
   testRandom(dataType);
