@@ -33,7 +33,7 @@ const topologies = {
 } as const satisfies Readonly<Record<string, Neighbors>>;
 
 /** A value of Maelstrom's `--topology` option. */
-export type TopologyName = keyof typeof topologies;
+type TopologyName = keyof typeof topologies;
 
 /** The names of the topologies that Maelstrom nodes can be given. */
 export const topologyNames = Object.keys(topologies) as [TopologyName, ...TopologyName[]];

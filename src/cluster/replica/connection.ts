@@ -8,7 +8,7 @@ import { LineSplitter } from '../../base/line-splitter.js';
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 
 /** The callbacks of a connection. */
-export interface LineEvents {
+interface LineEvents {
   /** Called with the parsed value of each line. */
   onValue(value: unknown): void;
   /** Called when the peer violates the protocol. The connection is then closed. */

@@ -45,7 +45,7 @@ export interface RunningServer {
 }
 
 /** Options of `startServer`. */
-export interface StartServerOptions {
+interface StartServerOptions {
   readonly config: Pick<ServerConfig, 'id' | 'nodes' | 'listen' | 'dataDir' | 'options'>;
   readonly start: StartReplica;
   readonly log: (text: string) => void;

@@ -61,7 +61,7 @@ class Line implements RecordLine {
 }
 
 /** Options of a `RecordLog`. */
-export interface RecordLogOptions {
+interface RecordLogOptions {
   /** Ignores disk errors. This exists for a planted bug. */
   readonly ignoresErrors?: boolean;
 }

@@ -167,7 +167,7 @@ class PeerLink {
 }
 
 /** Options of a `Transport`. */
-export interface TransportOptions {
+interface TransportOptions {
   readonly id: string;
   readonly nodes: ReadonlyMap<string, Address>;
   readonly listen: Address;

@@ -178,8 +178,13 @@ function createPromote(
       const follow = await within(PROMOTE_TIMEOUT_MS, promotion, `${leader} did not become leader`);
       joins.set(leader, []);
       const limitMs = PROMOTE_TIMEOUT_MS + joinTimeoutOf(options);
-      const followed = async (): Promise<void> => follow?.();
-      return () => within(limitMs, followed(), `The other nodes did not follow ${leader}`).finally(finish);
+      return async () => {
+        try {
+          await within(limitMs, Promise.resolve(follow?.()), `The other nodes did not follow ${leader}`);
+        } finally {
+          await finish();
+        }
+      };
     } catch (error) {
       await finish();
       throw error;

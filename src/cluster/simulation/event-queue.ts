@@ -1,5 +1,5 @@
 /** An event's position in the total order of events. */
-export interface Timed {
+interface Timed {
   /** The virtual time of the event, in nanoseconds. */
   readonly at: number;
   /** The order in which the event was scheduled, which breaks ties. */

@@ -135,7 +135,7 @@ export class ClientRequests {
 }
 
 /** The parts of a simulation that carry messages. */
-export interface Carriers {
+interface Carriers {
   readonly timeline: Timeline;
   readonly network: Network<SimulatedEvent>;
   readonly requests: ClientRequests;

@@ -13,7 +13,7 @@ export interface LinkChange extends LinkImpairment {
 }
 
 /** The active faults of a directed link. They apply on top of the loss and latency in the plan. */
-export class LinkFaults<Held> {
+class LinkFaults<Held> {
   readonly #drawsOf: DrawsOf;
   readonly #name: string;
   #random: Draws | undefined;

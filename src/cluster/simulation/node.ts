@@ -42,7 +42,7 @@ class SimulatedClock implements Clock {
 }
 
 /** The parts of a simulation that a node uses. */
-export interface NodeWorld {
+interface NodeWorld {
   readonly drawsOf: DrawsOf;
   readonly nodes: readonly string[];
   readonly disk: { readonly minSyncMs: number; readonly maxSyncMs: number };

@@ -40,14 +40,14 @@ afterEach(async () => {
 async function started(code = puppet) {
   const dir = mkdtempSync(join(tmpdir(), 'splitbrain-maelstrom-'));
   directories.push(dir);
-  const carried: RoutedMessage[] = [];
+  const routed: RoutedMessage[] = [];
   const cluster = createMaelstromCluster({
     program: { file: process.execPath, arguments: ['-e', code] },
     nodes: ['n0', 'n1'],
     seed: 'test',
     network,
     dir,
-    onMessage: (message) => carried.push(message),
+    onMessage: (message) => routed.push(message),
   });
   clusters.push(cluster);
   const violations: string[] = [];
@@ -58,11 +58,11 @@ async function started(code = puppet) {
   const send = (node: string, body: Body, timeoutMs = 5_000): Promise<RequestResult> =>
     new Promise((resolve) => cluster.request('c1', node, body, timeoutMs, resolve));
   const logOf = (node: string): string => readFileSync(join(dir, 'logs', `${node}.log`), 'utf8');
-  return { cluster, ask: send, breaches: violations, crashes, carried, logOf };
+  return { cluster, send, violations, crashes, routed, logOf };
 }
 
 test('a node receives and returns any JSON unchanged, however large', async () => {
-  const { ask: send } = await started();
+  const { send } = await started();
   const back = { text: '€\u2028'.repeat(300_000), list: [null, true, 1.5, { 'a b': [] }] };
   expect(await send('n0', { type: 'echo', back })).toMatchObject({
     kind: 'reply',
@@ -71,7 +71,7 @@ test('a node receives and returns any JSON unchanged, however large', async () =
 });
 
 test('an invalid line is reported with the expected format, and the node stays connected', async () => {
-  const { ask: send, breaches: violations } = await started();
+  const { send, violations } = await started();
   expect(await send('n1', { type: 'x', say: 'hello' })).toMatchObject({ kind: 'reply' });
   expect(await send('n0', { type: 'x', say: '{"src": "n0", "dest": "n7", "body": {}}' })).toMatchObject({
     kind: 'reply',
@@ -83,7 +83,7 @@ test('an invalid line is reported with the expected format, and the node stays c
 });
 
 test('links can be partitioned one way, clogged and healed, and preserve every digit of a number', async () => {
-  const { cluster, ask: send, logOf } = await started();
+  const { cluster, send, logOf } = await started();
   const forward = async (number: number): Promise<void> => {
     await send('n0', { type: 'x', forward: 'n1', number });
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -107,7 +107,7 @@ test('links can be partitioned one way, clogged and healed, and preserve every d
 });
 
 test('a killed node refuses requests until it is restarted, and an unexpected exit is a crash', async () => {
-  const { cluster, ask: send, crashes } = await started();
+  const { cluster, send, crashes } = await started();
   await cluster.faults.kill(['n0'], 'kept');
   expect(await send('n0', { type: 'x' })).toEqual({ kind: 'refused' });
   await cluster.faults.restart(['n0']);
@@ -118,7 +118,7 @@ test('a killed node refuses requests until it is restarted, and an unexpected ex
 });
 
 test('a paused node responds when it resumes', async () => {
-  const { cluster, ask: send } = await started();
+  const { cluster, send } = await started();
   await cluster.faults.pause(['n0']);
   const response = send('n0', { type: 'x' });
   expect(await send('n0', { type: 'x' }, 100)).toEqual({ kind: 'timeout' });

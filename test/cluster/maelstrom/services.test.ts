@@ -6,7 +6,7 @@ function services(seed = 'services') {
   let nowMs = 0;
   const all = createServices(seed, () => nowMs);
   return {
-    ask: (service: string, from: string, body: Body): Body => all.get(service)?.(from, body) as Body,
+    call: (service: string, from: string, body: Body): Body => all.get(service)?.(from, body) as Body,
     wait: (ms: number) => void (nowMs += ms),
   };
 }
@@ -15,10 +15,10 @@ const read = { type: 'read', key: 'x' };
 const write = (value: unknown): Body => ({ type: 'write', key: 'x', value });
 
 test.each(['lin-kv', 'seq-kv', 'lww-kv'])('%s handles read, write and cas', (name) => {
-  const { ask, wait } = services();
+  const { call, wait } = services();
   const settled = (body: Body): Body => {
     wait(60_000);
-    return ask(name, 'n1', body);
+    return call(name, 'n1', body);
   };
   expect(settled(read)).toMatchObject({ type: 'error', code: 20 });
   expect(settled({ type: 'cas', key: 'x', from: 1, to: 2 })).toMatchObject({ type: 'error', code: 20 });
@@ -43,35 +43,35 @@ test.each(['lin-kv', 'seq-kv', 'lww-kv'])('%s handles read, write and cas', (nam
 });
 
 test('lin-tso returns increasing numbers from 0', () => {
-  const { ask } = services();
-  expect([1, 2, 3].map(() => ask('lin-tso', 'n1', { type: 'ts' })['ts'])).toEqual([0, 1, 2]);
+  const { call } = services();
+  expect([1, 2, 3].map(() => call('lin-tso', 'n1', { type: 'ts' })['ts'])).toEqual([0, 1, 2]);
 });
 
 test('seq-kv gives other nodes stale but monotonic reads, and eventually the latest value', () => {
   let stale = 0;
   for (const seed of ['a', 'b', 'c']) {
-    const { ask, wait } = services(seed);
+    const { call, wait } = services(seed);
     let last = 0;
     for (let value = 1; value <= 200; value++) {
-      ask('seq-kv', 'n1', write(value));
-      expect(ask('seq-kv', 'n1', read)['value']).toBe(value);
-      const seen = Number(ask('seq-kv', 'n2', read)['value'] ?? 0);
+      call('seq-kv', 'n1', write(value));
+      expect(call('seq-kv', 'n1', read)['value']).toBe(value);
+      const seen = Number(call('seq-kv', 'n2', read)['value'] ?? 0);
       expect(seen).toBeGreaterThanOrEqual(last);
       if (seen < value) stale++;
       last = seen;
     }
     wait(10_000);
-    expect(ask('seq-kv', 'n3', read)['value']).toBe(200);
+    expect(call('seq-kv', 'n3', read)['value']).toBe(200);
   }
   expect(stale).toBeGreaterThan(100);
 });
 
 test('lww-kv loses acknowledged writes, deterministically for a seed', () => {
   const seenBy = (seed: string): unknown[] => {
-    const { ask } = services(seed);
+    const { call } = services(seed);
     return Array.from({ length: 100 }, (_, value) => {
-      ask('lww-kv', 'n1', write(value));
-      return ask('lww-kv', 'n1', read)['value'];
+      call('lww-kv', 'n1', write(value));
+      return call('lww-kv', 'n1', read)['value'];
     });
   };
   expect(seenBy('a')).toEqual(seenBy('a'));

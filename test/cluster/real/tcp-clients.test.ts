@@ -45,7 +45,7 @@ function down(): void {
 }
 
 /** Sends a request and resolves with its result. Rejects if `done` is called twice. */
-function send(type = 'ask', timeoutMs = 1_000, client = 'c1'): Promise<RequestResult> {
+function send(type = 'get', timeoutMs = 1_000, client = 'c1'): Promise<RequestResult> {
   return new Promise((resolve, reject) => {
     let results = 0;
     clients.request(client, 'n1', { type }, timeoutMs, (result) => {

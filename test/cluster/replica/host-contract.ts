@@ -79,7 +79,7 @@ export function hostContract(name: string, createLab: () => Promise<HostLab>): v
       test('a canceled timer does not fire, even if it is canceled by one with the same deadline', async () => {
         const fired: string[] = [];
         await incarnation((host, done) => {
-          const canceled = host.after(5, () => fired.push('cancelled'));
+          const canceled = host.after(5, () => fired.push('canceled'));
           host.after(6, () => victim.cancel());
           const victim = host.after(6, () => fired.push('victim'));
           canceled.cancel();

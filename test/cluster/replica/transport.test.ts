@@ -189,7 +189,7 @@ describe('with clients', () => {
       n1.transport.send(from, { type: 'ok', in_reply_to: msg_id }),
     );
     const first = await dial(addressOf(book, 'n1'));
-    first.send({ src: 'c1', dest: 'n1', body: { type: 'ask', msg_id: 1 } });
+    first.send({ src: 'c1', dest: 'n1', body: { type: 'get', msg_id: 1 } });
     await until(() => first.lines.length === 1);
     expect(JSON.parse(first.lines[0] as string)).toEqual({
       src: 'n1',
@@ -197,7 +197,7 @@ describe('with clients', () => {
       body: { type: 'ok', in_reply_to: 1 },
     });
     const second = await dial(addressOf(book, 'n1'));
-    second.send({ src: 'c1', dest: 'n1', body: { type: 'ask', msg_id: 2 } });
+    second.send({ src: 'c1', dest: 'n1', body: { type: 'get', msg_id: 2 } });
     await until(() => second.lines.length === 1);
     // Closing the older connection does not unregister the newer one.
     first.socket.destroy();
@@ -234,7 +234,7 @@ describe('with clients', () => {
     const book = await bookOf('n1', 'n2');
     await startNode('n1', book, addressOf(book, 'n1'));
     const client = await dial(addressOf(book, 'n1'));
-    client.send({ src: 'c1', dest: 'n2', body: { type: 'ask', msg_id: 5 } });
+    client.send({ src: 'c1', dest: 'n2', body: { type: 'get', msg_id: 5 } });
     await until(() => client.lines.length === 1);
     expect(JSON.parse(client.lines[0] as string)).toMatchObject({
       body: { type: 'error', code: 1, text: 'This is n1, not n2.', in_reply_to: 5 },

@@ -48,7 +48,7 @@ async function listen(
     script(simulation.faults, simulation.after.bind(simulation));
     for (const node of plan.nodes) {
       simulation.after(500, () =>
-        simulation.request('c', node, { type: 'ask' }, 200, ({ kind }) => {
+        simulation.request('c', node, { type: 'get' }, 200, ({ kind }) => {
           if (kind === 'reply') repliedAt[node] = simulation.now() / 1e6;
         }),
       );

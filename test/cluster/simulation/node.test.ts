@@ -59,7 +59,7 @@ class World {
     void this.simulation.start();
   }
 
-  async ask(node: string, body: { type: string; text?: string }): Promise<unknown> {
+  async request(node: string, body: { type: string; text?: string }): Promise<unknown> {
     let result: RequestResult | undefined;
     await this.simulation.run((finish) =>
       this.simulation.request('c', node, body, 1_000, (response) => {
@@ -70,8 +70,8 @@ class World {
     return result?.kind === 'reply' ? (result.body['kept'] ?? result.body.type) : result?.kind;
   }
 
-  keep = (text: string) => this.ask('n1', { type: 'keep', text });
-  what = (node = 'n1') => this.ask(node, { type: 'what' });
+  keep = (text: string) => this.request('n1', { type: 'keep', text });
+  what = (node = 'n1') => this.request(node, { type: 'what' });
 
   /** Kills n1, calls `action`, restarts n1, and returns the strings that it recovers. */
   async meanwhile(action: () => void): Promise<unknown> {
@@ -183,7 +183,7 @@ describe('disk faults', () => {
 test('a slow node takes time for each message, and drains its queue immediately when it is healed', async () => {
   const world = new World();
   world.machines.slow(['n2'], 10);
-  void world.ask('n1', { type: 'ping all' });
+  void world.request('n1', { type: 'ping all' });
   await world.pass(200);
   world.machines.slow(['n2'], 0);
   expect(await world.pings()).toBe(100);
@@ -195,7 +195,7 @@ test('a slow node takes time for each message, and drains its queue immediately 
 
 test('an error in a replica crashes only its node', async () => {
   const world = new World();
-  expect(await world.ask('n1', { type: 'crash' })).toBe('reset');
+  expect(await world.request('n1', { type: 'crash' })).toBe('reset');
   expect(world.crashes).toEqual(['n1: invariant violated']);
   expect(world.logs).toContain('n1: exited: Error: invariant violated');
   expect(await world.what('n2')).toEqual([]);
@@ -208,7 +208,7 @@ test('a link in two partitions works again when both are healed', async () => {
   const { faults } = world.simulation;
   const cut = [['n1', 'n2']] as const;
   const pingAll = async (): Promise<void> => {
-    void world.ask('n1', { type: 'ping all' });
+    void world.request('n1', { type: 'ping all' });
     await world.pass(50);
   };
   void faults.partition(cut);
@@ -225,7 +225,7 @@ test('a replica receives corrupted messages only if it skips checksums', async (
   const receivedWith = async (acceptsCorrupted: boolean): Promise<number> => {
     const world = new World({ options: { acceptsCorrupted } });
     void world.simulation.faults.impair([['n1', 'n2']], { corruption: 1 });
-    void world.ask('n1', { type: 'ping all' });
+    void world.request('n1', { type: 'ping all' });
     await world.pass(50);
     return world.pings();
   };
