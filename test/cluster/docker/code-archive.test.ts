@@ -67,7 +67,7 @@ test('packCode preserves the module type of the nearest package.json, even from 
 test('packCode rejects a module that imports a package', async () => {
   write({ 'main.js': `import { chunk } from 'lodash';` });
   await expect(packCode([join(dir, 'main.js')], '/code')).rejects.toThrow(
-    /main\.js imports "lodash", but in a container .* bundle it into one file/,
+    /main\.js imports "lodash", but in a container .* Bundle it into one file/,
   );
 });
 

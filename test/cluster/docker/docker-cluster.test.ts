@@ -119,10 +119,11 @@ describeWithDocker('a cluster of containers', () => {
 
     test('a node that crashes stays down, and its log has the reason', async () => {
       await send(cluster, 'n5', { type: 'throw' });
-      await sleep(200);
+      await expect
+        .poll(() => logOf('n5'), { timeout: 10_000 })
+        .toMatch(/^--- exited with code 70 at [\d.]+ ms$/m);
       expect(await send(cluster, 'n5', { type: 'echo' })).toEqual({ kind: 'refused' });
       expect(logOf('n5')).toMatch(/crash: Error: told to throw/);
-      expect(logOf('n5')).toMatch(/^--- exited with code 70 at [\d.]+ ms$/m);
       await cluster.faults.restart(['n5']);
       expect(await bodyOf(cluster, 'n5', { type: 'echo' })).toBeDefined();
     });
