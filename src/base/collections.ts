@@ -79,3 +79,10 @@ export function definedFields<T extends object>(fields: T): { [K in keyof T]?: E
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
+
+/** Returns the value of a key, inserting the result of `create` first if the key is missing. */
+export function getOrInsert<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = create()));
+  return value;
+}

@@ -3,7 +3,7 @@
 import { zeros } from '../../base/int-list.js';
 import { memoize } from '../../base/memoize.js';
 import type { Registers } from '../register/registers.js';
-import { INITIAL, type Trace, traceOf } from './trace.js';
+import { type Trace, traceOf, versionsOf } from './trace.js';
 
 /**
  * Minimum number of events for the fast path. Shorter histories take only milliseconds to analyze in full, which lets
@@ -27,16 +27,10 @@ export const passesFastPath = memoize(
  * and Korach, "Testing shared memories", SIAM J. Comput. 1997): each session runs until its next event is blocked.
  */
 export function fitsFirstSeenOrder(trace: Trace): boolean {
-  const { events, keys, sessionStart, isWrite, source, key, impossible } = trace;
+  const { events, keys, sessionStart, isWrite, key, impossible } = trace;
   if (impossible.length > 0) return false;
-  // A version is the event of its write, or `events + key` for an initial value.
-  const versionOf = (read: number): number =>
-    source[read] === INITIAL ? events + (key[read] as number) : (source[read] as number);
+  const { versionOf, current, unread } = versionsOf(trace);
   const replaced = replacedVersions(trace);
-  /** For each version, the number of its reads that have not happened yet. */
-  const unread = zeros(events + keys);
-  for (let event = 0; event < events; event++) if (!isWrite[event]) (unread[versionOf(event)] as number)++;
-  const current = Int32Array.from({ length: keys }, (_, index) => events + index);
   const next = sessionStart.slice(0, -1);
   /** For each version, a linked list of the sessions that wait for it to be written or fully read. */
   const firstWaiting = zeros(events + keys).fill(-1);

@@ -1,4 +1,5 @@
 import type { Anomaly } from '../../api/anomaly.js';
+import { getOrInsert } from '../../base/collections.js';
 import { enumerate, say, strong } from '../../base/sentence.js';
 import type { Operation } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
@@ -7,7 +8,7 @@ import { buildRegisters } from '../register/registers.js';
 import { type CausalAnalysis, type Edge, OVERWRITTEN_BY } from './causal-order.js';
 import { convergenceAnomalies, defineCausalChecker, knownOrder } from './checkers.js';
 import { cycleWitness, minimizeOperations, selfContained } from './counterexample.js';
-import { INITIAL, type Trace, traceOf } from './trace.js';
+import { INITIAL, type Trace, traceOf, versionsOf } from './trace.js';
 
 /**
  * Sequential consistency (Lamport, IEEE Trans. Comput. 1979): some total order of all operations respects session order and explains
@@ -53,10 +54,7 @@ export const sequentialConsistency = defineCausalChecker({
   },
 });
 
-/**
- * Looks for a cycle among the session-order, wr, conflict and rw edges. Most violations of sequential consistency
- * have one.
- */
+/** Looks for a cycle among the session-order, wr, conflict and rw edges. Most violations have one. */
 function orderCycle(analysis: CausalAnalysis): Edge[] | undefined {
   const { trace } = analysis;
   const edges = knownOrder(analysis);
@@ -66,9 +64,8 @@ function orderCycle(analysis: CausalAnalysis): Edge[] | undefined {
     const [returned, key] = [trace.source[read] as number, trace.key[read] as number];
     // An initial value is cached under the complement of its key, which cannot clash with an event.
     const name = returned === INITIAL ? ~key : returned;
-    let next = newer.get(name);
-    if (!next) newer.set(name, (next = nextWrites(analysis, key, returned)));
-    for (const write of next) edges.add(read, write, OVERWRITTEN_BY);
+    for (const write of getOrInsert(newer, name, () => nextWrites(analysis, key, returned)))
+      edges.add(read, write, OVERWRITTEN_BY);
   }
   return edges.cycle(trace.events);
 }
@@ -145,165 +142,80 @@ const MAX_WORK = 5_000_000;
  * pending reads, because values are unique.
  */
 function searchSequence(trace: Trace, maxWork = MAX_WORK): boolean | 'unknown' {
-  // A history that needs no backtracking takes at most one step per event.
-  const { events, keys, sessionStart } = trace;
-  return new Search(trace, events + maxWork / (keys + sessionStart.length)).run();
-}
-
-/** A choice point. */
-interface Choice {
-  /** The writes that have not been tried yet. */
-  readonly options: number[];
-  readonly hasSeveral: boolean;
-  /** Length of the trail before the choice. */
-  readonly trail: number;
-}
-
-class Search {
-  readonly #trace: Trace;
-  readonly #maxSteps: number;
+  const { events, keys, sessionStart, session, key, isWrite, firstOfOperation, lastOfOperation } = trace;
+  const { versionOf, current, unread } = versionsOf(trace);
   /** The next event of each session. */
-  readonly #next: Int32Array;
-  /** The current write of each key. */
-  readonly #current: Int32Array;
-  /** The number of pending reads of each version (see `#versionOf`). */
-  readonly #readers: Int32Array;
-  readonly #taken: Uint8Array;
-  /** The events scheduled so far. A write also records the write that it overwrote. */
-  readonly #trail: { readonly event: number; readonly overwrote: number }[] = [];
-  /** Choice points from which all continuations have failed. */
-  readonly #dead = new Set<string>();
-  #left: number;
-  #steps = 0;
+  const next = sessionStart.slice(0, -1);
+  /** Returns the next event of each session that has not finished. */
+  const heads = (): number[] => [
+    ...next.filter((event, index) => event < (sessionStart[index + 1] as number)),
+  ];
+  const taken = new Uint8Array(events);
+  /** The events scheduled so far, each with the previous version of its key. */
+  const trail: { readonly event: number; readonly previous: number }[] = [];
+  /** The choice points, each with its untried writes and the length of the trail before it. */
+  const stack: { readonly options: number[]; readonly hasSeveral: boolean; readonly length: number }[] = [];
+  /** The states from which all continuations have failed. */
+  const dead = new Set<string>();
+  // A history that needs no backtracking takes at most one step per event.
+  for (let steps = 1; ; steps++) {
+    for (const event of heads()) takeReads(event);
+    if (trail.length === events) return true;
+    if (steps > events + maxWork / (keys + sessionStart.length)) return 'unknown';
+    const options = heads().filter(
+      (event) => isWrite[event] && unread[current[key[event] as number] as number] === 0,
+    );
+    // Most histories need no backtracking, so states are serialized only after the first dead end.
+    if (options.length > 1 && dead.size > 0 && dead.has(serialize())) options.length = 0;
+    // Most systems order writes roughly as they acknowledge them, so that order is tried first.
+    options.sort((a, b) => trace.operationOf(a).completedIndex - trace.operationOf(b).completedIndex || 0);
+    stack.push({ options, hasSeveral: options.length > 1, length: trail.length });
+    let choice = stack.at(-1);
+    while (choice?.options.length === 0) {
+      if (choice.hasSeveral) dead.add(serialize());
+      stack.pop();
+      choice = stack.at(-1);
+      if (choice) undo(choice.length);
+    }
+    if (!choice) return false;
+    take(choice.options.shift() as number);
+  }
 
-  constructor(trace: Trace, maxSteps: number) {
-    this.#trace = trace;
-    this.#maxSteps = maxSteps;
-    const { events, keys, sessionStart, isWrite, source, key } = trace;
-    this.#next = sessionStart.slice(0, -1);
-    this.#current = new Int32Array(keys).fill(INITIAL);
-    this.#readers = new Int32Array(events + keys);
-    this.#taken = new Uint8Array(events);
-    this.#left = events;
-    for (let event = 0; event < events; event++) {
-      if (isWrite[event]) continue;
-      (this.#readers[this.#versionOf(source[event] as number, key[event] as number)] as number)++;
+  /** Serializes the position of each session, the version of each key, and the progress of multi-key reads. */
+  function serialize(): string {
+    const reads = heads().map((event) =>
+      taken.subarray(event, (lastOfOperation[event] as number) + 1).join(''),
+    );
+    return `${next.join()} ${current.join()} ${reads.join()}`;
+  }
+
+  /** Schedules the reads of a session from `start` on, as long as they return the current versions. */
+  function takeReads(start: number): void {
+    const own = session[start] as number;
+    for (let event = start; session[event] === own && !isWrite[event]; event = next[own]) {
+      const end = (lastOfOperation[event] as number) + 1;
+      for (let read = event; read < end; read++)
+        if (!taken[read] && current[key[read] as number] === versionOf(read)) take(read);
+      if (taken.subarray(event, end).includes(0)) return;
+      next[own] = end;
     }
   }
 
-  run(): boolean | 'unknown' {
-    const stack: Choice[] = [];
-    for (;;) {
-      this.#takeReads();
-      if (this.#left === 0) return true;
-      if (++this.#steps > this.#maxSteps) return 'unknown';
-      const options = this.#options();
-      // Most histories need no backtracking, so states are serialized only after the first dead end.
-      if (options.length > 1 && this.#dead.size > 0 && this.#dead.has(this.#state())) options.length = 0;
-      stack.push({ options, hasSeveral: options.length > 1, trail: this.#trail.length });
-      let choice = stack.at(-1);
-      while (choice && choice.options.length === 0) {
-        if (choice.hasSeveral) this.#dead.add(this.#state());
-        stack.pop();
-        choice = stack.at(-1);
-        if (choice) this.#undo(choice.trail);
-      }
-      if (!choice) return false;
-      this.#take(this.#pick(choice.options));
-    }
-  }
-
-  #versionOf(write: number, key: number): number {
-    return write === INITIAL ? this.#trace.events + key : write;
-  }
-
-  /** Serializes the state: the position of each session, the value of each key, and the progress of multi-key reads. */
-  #state(): string {
-    const { isWrite, lastOfOperation, sessionStart } = this.#trace;
-    let partialReads = '';
-    for (let session = 0; session < this.#next.length; session++) {
-      const event = this.#next[session] as number;
-      if (event >= (sessionStart[session + 1] as number) || isWrite[event]) continue;
-      const last = lastOfOperation[event] as number;
-      if (last > event) partialReads += ` ${this.#taken.subarray(event, last + 1).join('')}`;
-    }
-    return `${this.#next.join()} ${this.#current.join()}${partialReads}`;
-  }
-
-  #takeReads(): void {
-    const { sessionStart, isWrite, lastOfOperation, source, key } = this.#trace;
-    for (let hasMoved = true; hasMoved;) {
-      hasMoved = false;
-      for (let session = 0; session < this.#next.length; session++) {
-        for (;;) {
-          const event = this.#next[session] as number;
-          if (event >= (sessionStart[session + 1] as number) || isWrite[event]) break;
-          const last = lastOfOperation[event] as number;
-          let isComplete = true;
-          for (let read = event; read <= last; read++) {
-            if (this.#taken[read]) continue;
-            if (this.#current[key[read] as number] !== source[read]) isComplete = false;
-            else {
-              this.#take(read);
-              hasMoved = true;
-            }
-          }
-          if (!isComplete) break;
-          this.#next[session] = last + 1;
-        }
-      }
-    }
-  }
-
-  /** Returns the enabled writes. */
-  #options(): number[] {
-    const { sessionStart, isWrite, key } = this.#trace;
-    const options: number[] = [];
-    for (let session = 0; session < this.#next.length; session++) {
-      const event = this.#next[session] as number;
-      if (event >= (sessionStart[session + 1] as number) || !isWrite[event]) continue;
-      const overwritten = this.#versionOf(
-        this.#current[key[event] as number] as number,
-        key[event] as number,
-      );
-      if (this.#readers[overwritten] === 0) options.push(event);
-    }
-    return options;
-  }
-
-  /**
-   * Removes and returns the write that completed first. Most systems order writes roughly as they acknowledge them,
-   * so this choice is usually right.
-   */
-  #pick(options: number[]): number {
-    const completed = (event: number): number => this.#trace.operationOf(event).completedIndex;
-    const first = options.reduce((a, b) => (completed(b) < completed(a) ? b : a));
-    options.splice(options.indexOf(first), 1);
-    return first;
-  }
-
-  #take(event: number): void {
-    const { isWrite, key, source, session } = this.#trace;
-    const register = key[event] as number;
-    this.#taken[event] = 1;
-    this.#left--;
-    this.#trail.push({ event, overwrote: this.#current[register] as number });
+  function take(event: number): void {
+    taken[event] = 1;
+    trail.push({ event, previous: current[key[event] as number] as number });
     if (isWrite[event]) {
-      this.#current[register] = event;
-      this.#next[session[event] as number] = event + 1;
-    } else (this.#readers[this.#versionOf(source[event] as number, register)] as number)--;
+      current[key[event] as number] = event;
+      next[session[event] as number] = event + 1;
+    } else (unread[versionOf(event)] as number)--;
   }
 
-  #undo(length: number): void {
-    const { isWrite, key, source, session, firstOfOperation } = this.#trace;
-    while (this.#trail.length > length) {
-      const { event, overwrote } = this.#trail.pop() as { event: number; overwrote: number };
-      const register = key[event] as number;
-      this.#taken[event] = 0;
-      this.#left++;
-      this.#next[session[event] as number] = firstOfOperation[event] as number;
-      if (isWrite[event]) this.#current[register] = overwrote;
-      else (this.#readers[this.#versionOf(source[event] as number, register)] as number)++;
+  function undo(length: number): void {
+    for (const { event, previous } of trail.splice(length).reverse()) {
+      taken[event] = 0;
+      next[session[event] as number] = firstOfOperation[event] as number;
+      current[key[event] as number] = previous;
+      if (!isWrite[event]) (unread[versionOf(event)] as number)++;
     }
   }
 }

@@ -240,3 +240,15 @@ export class WriteIndex {
     return lowerBound(this.#events, event, this.#start[cell], this.#start[cell + 1]);
   }
 }
+
+/**
+ * Prepares a replay of a trace. A version is identified by its write, or by `events + key` if it is the initial one. `current` starts
+ * with the initial version of each key, and `unread` with the number of reads of each version.
+ */
+export function versionsOf({ events, keys, isWrite, source, key }: Trace) {
+  const versionOf = (read: number): number =>
+    source[read] === INITIAL ? events + (key[read] as number) : (source[read] as number);
+  const unread = zeros(events + keys);
+  for (let event = 0; event < events; event++) if (!isWrite[event]) (unread[versionOf(event)] as number)++;
+  return { versionOf, unread, current: Int32Array.from({ length: keys }, (_, index) => events + index) };
+}

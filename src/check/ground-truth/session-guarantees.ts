@@ -1,11 +1,11 @@
 // The session guarantees as Terry et al. define them ("Session guarantees for weakly consistent replicated data",
-// PDIS 1994): in terms of the replicas' state and version order, rather than what clients can observe. If versions
-// are ordered by clocks, this differs from real time, because a write may count as newer than one that started after
-// it.
+// PDIS 1994): by the replicas' state and version order, rather than by what clients observe. The two differ if
+// versions are ordered by clocks, because a write may then count as newer than one that started after it.
 
 import type { Anomaly } from '../../api/anomaly.js';
 import type { Findings } from '../../api/checker.js';
 import { capitalizedActor } from '../../api/explainer.js';
+import { getOrInsert } from '../../base/collections.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
 import type { GroundTruthEvent } from '../../history/ground-truth.js';
@@ -32,8 +32,6 @@ export const terryReadYourWrites = defineReadChecker({
   guarantee: 'terry-read-your-writes',
   title: 'Read your writes at replicas',
   meaning: 'In the replicas’ version order, a client never reads a version older than its own writes.',
-  summary:
-    'in the replicas’ version order, a session never reads a version older than its own acknowledged writes',
   what: 'reads of a key after the session’s own acknowledged write',
   find: (registers, { groundTruth }) => checkReads(registers, groundTruth, 'terry-read-your-writes'),
 });
@@ -48,8 +46,6 @@ export const terryMonotonicReads = defineReadChecker({
   title: 'Monotonic reads at replicas',
   meaning:
     'In the replicas’ version order, a client never reads a version older than one it has already read.',
-  summary:
-    'in the replicas’ version order, a session never reads a version older than one it has already read',
   what: 'reads of a key after the session had read a written value',
   find: (registers, { groundTruth }) => checkReads(registers, groundTruth, 'terry-monotonic-reads'),
 });
@@ -74,8 +70,7 @@ function checkReads(
   const observe = (version: Version, by: Operation): void => {
     const rank = order.get(version.register)?.get(version);
     if (!version.write || rank === undefined) return;
-    const bySession = known.get(version.register) ?? new Map<number, Known>();
-    known.set(version.register, bySession);
+    const bySession = getOrInsert(known, version.register, () => new Map());
     if ((bySession.get(by.process)?.rank ?? -1) < rank) bySession.set(by.process, { version, rank, by });
   };
   const check = ({ operation, register, version }: Read): void => {
@@ -133,7 +128,6 @@ export const terryMonotonicWrites = defineRegisterChecker({
   guarantee: 'terry-monotonic-writes',
   title: 'Monotonic writes at replicas',
   meaning: 'A replica that has a write also has the earlier writes of the same client.',
-  summary: 'a replica that has a write also has the earlier writes of the same session',
   what: 'pairs of an applied write and a key that its session had written',
   find: (registers, { groundTruth }) => checkWrites(registers, groundTruth, 'terry-monotonic-writes'),
   anomalies: {
@@ -167,7 +161,6 @@ export const terryWritesFollowReads = defineRegisterChecker({
   guarantee: 'terry-writes-follow-reads',
   title: 'Writes follow reads at replicas',
   meaning: 'A replica that has a write also has the versions that its client had read before.',
-  summary: 'a replica that has a write also has the versions that its session had read before',
   what: 'pairs of an applied write and a key that its session had read',
   find: (registers, { groundTruth }) => checkWrites(registers, groundTruth, 'terry-writes-follow-reads'),
 });
@@ -188,9 +181,7 @@ function checkWrites(
   const replicas = new Map<string, Map<Register, number>>();
   for (const batch of batches(groundTruth)) {
     const [{ node, life }] = batch as [GroundTruthEvent];
-    const replica = `${node} ${life}`;
-    const held = replicas.get(replica) ?? new Map<Register, number>();
-    replicas.set(replica, held);
+    const held = getOrInsert(replicas, `${node} ${life}`, () => new Map());
     for (const { key, holds } of batch) {
       const register = registers.byKey.get(key);
       const version = register?.find(holds);
@@ -232,10 +223,7 @@ function* batches(groundTruth: readonly GroundTruthEvent[]): Generator<readonly 
   if (batch.length > 0) yield batch;
 }
 
-/**
- * Returns the dependencies of each write: the newest version of each key that its session had written, or read,
- * before it.
- */
+/** Returns the dependencies of each write: the newest version of each key that its session had written or read. */
 function requirements(
   { versions, reads }: Registers,
   order: ReadonlyMap<Register, Ranks>,
@@ -251,8 +239,7 @@ function requirements(
   const sessions = new Map<number, Map<Register, Known>>();
   const required = new Map<Version, readonly Known[]>();
   for (const { by, version, isWrite } of steps) {
-    const session = sessions.get(by.process) ?? new Map<Register, Known>();
-    sessions.set(by.process, session);
+    const session = getOrInsert(sessions, by.process, () => new Map());
     if (isWrite) required.set(version, [...session.values()]);
     if (isWrite !== (rule === 'terry-monotonic-writes')) continue;
     const { register } = version;

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Anomaly } from '../../api/anomaly.js';
+import { getOrInsert } from '../../base/collections.js';
 import { pluralize } from '../../base/format.js';
 import { say, strong } from '../../base/sentence.js';
 import type { Value } from '../../history/event.js';
@@ -22,6 +23,8 @@ declare module '../../api/anomaly.js' {
   }
 }
 
+const NO_GROUND_TRUTH = 'The writes that replicas receive are known only in a simulation.';
+
 /**
  * Strong eventual consistency (Shapiro et al., "Conflict-free replicated data types", SSS 2011): replicas that have received the
  * same writes of a key, in any order and any number of times, immediately have the same value. It requires ground truth, so it
@@ -37,25 +40,16 @@ export const strongEventualConsistency = defineRegisterChecker({
   summary: 'replicas that have received the same writes have the same state',
   what: 'cases of two replicas having received the same writes',
   find(registers, { groundTruth }) {
-    if (!groundTruth) {
-      return {
-        anomalies: [],
-        checked: 0,
-        why: 'The writes that replicas receive are known only in a simulation.',
-      };
-    }
+    if (!groundTruth) return { anomalies: [], checked: 0, why: NO_GROUND_TRUTH };
     const anomalies: Anomaly[] = [];
     let checked = 0;
     const keys = new Map<string, Received>();
     const reported = new Set<string>();
-    for (let i = 0; i < groundTruth.length; i++) {
-      const event = groundTruth[i] as GroundTruthEvent;
+    for (const [i, event] of groundTruth.entries()) {
       const { key, node, life, holds } = event;
-      let received = keys.get(key);
-      if (!received) keys.set(key, (received = new Received()));
-      const before = received.add(event, i);
-      const other = before === undefined ? undefined : (groundTruth[before] as GroundTruthEvent);
-      if (before === undefined || !other || (other.node === node && other.life === life)) continue;
+      const before = getOrInsert(keys, key, () => new Received()).add(event, i);
+      const other = groundTruth[before] as GroundTruthEvent;
+      if (other.node === node && other.life === life) continue;
       checked++;
       if (holds === other.holds) continue;
       const [here, there] = [formatJson(other.holds), formatJson(holds)];
@@ -83,10 +77,7 @@ export const strongEventualConsistency = defineRegisterChecker({
   },
 });
 
-/**
- * The writes of a key that one incarnation of a replica has received: a flag for each write, and a 64-bit hash of the
- * set.
- */
+/** The writes of a key that one incarnation of a replica has received, and a 64-bit hash of that set. */
 interface Inbox {
   readonly life: number;
   readonly has: boolean[];
@@ -103,9 +94,10 @@ class Received {
   /** Maps the hash of a set of writes to the first event after which a replica had received exactly that set. */
   readonly #first = new Map<number, number>();
 
-  /** Adds an event. Returns the index of an earlier event after which a replica had the same hash, if there is one. */
-  add({ node, life, value }: GroundTruthEvent, index: number): number | undefined {
-    const number = this.#number(value);
+  /** Adds an event. Returns the index of the first event after which a replica had the same hash. */
+  add({ node, life, value }: GroundTruthEvent, index: number): number {
+    const name = typeof value === 'number' ? value : formatJson(value);
+    const number = getOrInsert(this.#numbers, name, () => this.#numbers.size);
     let inbox = this.#inboxes.get(node);
     if (inbox?.life !== life) {
       inbox = { life, has: [], sum: 0, mix: 0 };
@@ -119,16 +111,7 @@ class Received {
     }
     // Uses as many bits of the hash as a double can represent exactly.
     const set = inbox.sum * 2 ** 21 + (inbox.mix >>> 11);
-    const first = this.#first.get(set);
-    if (first === undefined) this.#first.set(set, index);
-    return first;
-  }
-
-  #number(value: Value): number {
-    const name = typeof value === 'number' ? value : formatJson(value);
-    let number = this.#numbers.get(name);
-    if (number === undefined) this.#numbers.set(name, (number = this.#numbers.size));
-    return number;
+    return getOrInsert(this.#first, set, () => index);
   }
 }
 

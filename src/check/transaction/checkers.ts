@@ -29,7 +29,6 @@ import type { CycleResult } from './model/dependencies.js';
 import {
   guaranteeOf,
   impliedBy,
-  type IsolationGuarantee,
   isolationLevels,
   type Level,
   levels,
@@ -92,34 +91,27 @@ export const checkObjects = memoize((transactions: Transactions): ObjectChecker 
   }
 });
 
-type IsolationChecker = Checker;
-
-const variants: { readonly [order in Order]: { readonly prefix: string; readonly meaning: string } } = {
-  none: { prefix: '', meaning: '' },
-  session: {
-    prefix: 'Strong session ',
-    meaning: ' The transactions of a session take effect in session order.',
-  },
-  time: {
-    prefix: 'Strong ',
-    meaning: ' A transaction takes effect after all those that completed before it started.',
-  },
+/** What each additional order adds to the definition of a level. */
+const orderMeanings = {
+  none: '',
+  session: ' The transactions of a session take effect in session order.',
+  time: ' A transaction takes effect after all those that completed before it started.',
 };
 
 /** A checker for each isolation level, and for its session-order and real-time variants. */
-export const isolationCheckers: readonly IsolationChecker[] = orders.flatMap((order) =>
+export const isolationCheckers: readonly Checker[] = orders.flatMap((order) =>
   levels.flatMap((level) => define(level, order) ?? []),
 );
 
-function define(level: Level, order: Order): IsolationChecker | undefined {
+function define(level: Level, order: Order): Checker | undefined {
   const guarantee = guaranteeOf(level, order);
   if (guarantee === undefined) return undefined;
-  const { title, meaning } = isolationLevels[level];
+  const { meaning } = isolationLevels[level];
   const plain = guaranteeOf(level, 'none') ?? guaranteeOf(level, 'session');
   return defineChecker<ReadAnomalyKind | CycleKind>({
     guarantee,
-    title: titleOf(guarantee, title, order),
-    meaning: `${meaning}.${level === 'causal' && order === 'session' ? '' : variants[order].meaning}`,
+    title: guarantee.charAt(0).toUpperCase() + guarantee.slice(1).replaceAll('-', ' '),
+    meaning: `${meaning}.${level === 'causal' && order === 'session' ? '' : orderMeanings[order]}`,
     implies: impliedBy(level, order),
     ...(plain !== undefined && plain !== guarantee && { variantOf: plain }),
     dataTypes: ['list-append', 'rw-register', 'selected-rows'],
@@ -257,9 +249,3 @@ export const perKeyLinearizability = defineChecker({
     return { anomalies, count, checked, ...(why !== undefined && { why }) };
   },
 });
-
-function titleOf(guarantee: IsolationGuarantee, title: string, order: Order): string {
-  if (guarantee === 'strict-serializability') return 'Strict serializability';
-  if (guarantee === 'transactional-causal-consistency') return title;
-  return order === 'none' ? title : variants[order].prefix + title.toLowerCase();
-}

@@ -3,18 +3,15 @@
 // those it lacks (rw). If a missing row was later deleted, the read came either before the insert or after the
 // delete. Each such case is a binary choice, and small histories try all combinations.
 
+import { getOrInsert } from '../../base/collections.js';
 import { memoize } from '../../base/memoize.js';
-import type { Value } from '../../history/event.js';
+import { isList, type Value } from '../../history/event.js';
 import type { Operation } from '../../history/operation.js';
 import {
-  allCycles,
+  type CycleShape,
   cyclesIn,
   cyclesWithOneAntiDependency,
-  type Forbidden,
-  g0Cycles,
-  g1cCycles,
-  nonadjacentCycles,
-  prefixCycles,
+  forbiddenShapes,
   ranksIn,
 } from './model/cycles.js';
 import {
@@ -26,6 +23,7 @@ import {
   Dependencies,
   PRECEDES,
   RW,
+  twoCycle,
   WR,
   WW,
 } from './model/dependencies.js';
@@ -33,6 +31,7 @@ import type { Level, Order, ReadAnomaly } from './model/levels.js';
 import {
   ADD,
   identityOf,
+  isEqual,
   READ,
   REMOVE,
   stepsByObject,
@@ -41,8 +40,8 @@ import {
 } from './model/transactions.js';
 
 /** The dependencies and read anomalies of a set history. */
-export interface SetAnalysis {
-  readonly dependencies: Dependencies;
+interface SetAnalysis {
+  readonly components: readonly Component[];
   readonly readAnomalies: readonly ReadAnomaly[];
   /** The rows of each set, by identity. */
   readonly members: readonly ReadonlyMap<Value, Row>[];
@@ -53,7 +52,7 @@ export interface SetAnalysis {
 }
 
 /** A row, with the steps that inserted and deleted it. */
-export interface Row {
+interface Row {
   readonly element: Value;
   readonly added: number;
   readonly removed: number[];
@@ -63,10 +62,7 @@ export interface Row {
 interface InsertedRows {
   readonly members: readonly Row[];
   readonly positionOf: ReadonlyMap<Value, number>;
-  /**
-   * For each position, an auxiliary node that leads to the inserters of this and all later rows that were never
-   * deleted.
-   */
+  /** For each position, an auxiliary node that leads to the inserters of all undeleted rows from there on. */
   readonly nodes: readonly (number | undefined)[];
   /** Positions of the deleted rows. */
   readonly removed: readonly number[];
@@ -76,7 +72,7 @@ interface InsertedRows {
  * Infers dependencies from the reads of sets.
  * @param isLikely returns whether a choice takes its more likely alternative; if absent, no choices are made
  */
-export function analyzeSets(transactions: Transactions, isLikely?: (open: number) => boolean): SetAnalysis {
+function analyzeSets(transactions: Transactions, isLikely?: (open: number) => boolean): SetAnalysis {
   const { operations, txnOf, action, names, object: objects, values } = transactions;
   const dependencies = new Dependencies(operations.length);
   const readAnomalies: ReadAnomaly[] = [];
@@ -124,14 +120,14 @@ export function analyzeSets(transactions: Transactions, isLikely?: (open: number
     const connected = connectSuffixes(certain);
     for (const read of reads) checkRead(read, members, connected);
   }
-  return { dependencies, readAnomalies, members: sets, choiceCount: choices.size, why };
+  const components = componentsOf(transactions, dependencies);
+  return { components, readAnomalies, members: sets, choiceCount: choices.size, why };
 
   /** Returns the rows of a read, and reports duplicates. */
   function rowsIn(step: number, value: Value): ReadonlySet<Value> {
-    const rows = Array.isArray(value) ? (value as readonly Value[]) : [];
-    if (value !== null && !Array.isArray(value)) readAnomalies.push({ kind: 'garbage-read', step, value });
+    if (value !== null && !isList(value)) readAnomalies.push({ kind: 'garbage-read', step, value });
     const shown = new Set<Value>();
-    for (const row of rows) {
+    for (const row of isList(value) ? value : []) {
       if (shown.has(identityOf(row))) readAnomalies.push({ kind: 'repeated-element', step, value: row });
       shown.add(identityOf(row));
     }
@@ -209,24 +205,18 @@ export function analyzeSets(transactions: Transactions, isLikely?: (open: number
       }
       const removal = removed[0] as number;
       const own = removed.find((candidate) => writerOf(candidate) === reader);
-      if (own !== undefined && own > step && (writer !== reader || added < step))
-        readAnomalies.push({
-          kind: writer === reader ? 'internal-inconsistency' : 'non-repeatable-read',
-          step,
-          value: element,
-        });
+      if (own !== undefined && own > step && (writer !== reader || added < step)) {
+        const kind = writer === reader ? 'internal-inconsistency' : 'non-repeatable-read';
+        readAnomalies.push({ kind, step, value: element });
+      }
       if (writer === reader || own !== undefined) return;
-      const [add, read, remove] = [writer, reader, writerOf(removal)].map((txn) => operations[txn]) as [
-        Operation,
-        Operation,
-        Operation,
-      ];
-      const isLater = add.completedIndex < read.index && remove.index < read.completedIndex;
+      const read = operations[reader] as Operation;
+      const isLater =
+        (operations[writer] as Operation).completedIndex < read.index &&
+        (operations[writerOf(removal)] as Operation).index < read.completedIndex;
       // A transaction reads all sets from one snapshot, so all its reads lack a row for the same reason.
-      const name = `${reader} ${added}`;
-      const open = choices.get(name) ?? choices.size;
-      choices.set(name, open);
-      const isLikelier = isLikely?.(open);
+      const choice = getOrInsert(choices, `${reader} ${added}`, () => choices.size);
+      const isLikelier = isLikely?.(choice);
       if (isLikelier === undefined) return;
       if (isLater === isLikelier) dependencies.add(writerOf(removal), reader, WR, removal);
       else dependencies.add(reader, writer, RW, added);
@@ -234,52 +224,23 @@ export function analyzeSets(transactions: Transactions, isLikely?: (open: number
   }
 }
 
-/**
- * The cycle shapes that each level forbids. Set reads are predicate reads, for which repeatable read allows phantoms.
- */
-const forbiddenShapes: { readonly [level in Level]?: Forbidden } = {
-  'read-uncommitted': g0Cycles,
-  'read-committed': g1cCycles,
-  'cursor-stability': g1cCycles,
-  'repeatable-read': g1cCycles,
-  prefix: prefixCycles,
-  snapshot: nonadjacentCycles,
-  serializable: allCycles,
-};
-
 const NO_ORDER =
   'Some reads lack rows that were deleted, and the search found no valid order of these reads, inserts and deletes.';
 
-interface SetsWithComponents extends SetAnalysis {
-  readonly components: readonly Component[];
-}
-
 /** The analyses of a history: one without any choices, and one for each combination of choices that was tried. */
-const choicesOf = memoize(() => new Map<number | 'certain', SetsWithComponents>());
+const choicesOf = memoize(() => new Map<number | 'certain', SetAnalysis>());
 
 /** All combinations of choices are tried only up to this number of choices and this number of transactions. */
 const MAX_CHOICES = 10;
 const MAX_TRANSACTIONS = 60;
 
 /**
- * Analyzes a set history and finds its strongly connected components. Memoized.
+ * Analyzes a set history. Memoized.
  * @param choice a bit mask of the choices that take the less likely alternative; `certain` makes no choices
  */
-export function setsIn(
-  transactions: Transactions,
-  choice: number | 'certain' = 'certain',
-): SetsWithComponents {
-  const choices = choicesOf(transactions);
-  let found = choices.get(choice);
-  if (!found) {
-    const analysis = analyzeSets(
-      transactions,
-      choice === 'certain' ? undefined : (open) => ((choice >> open) & 1) === 0,
-    );
-    found = { ...analysis, components: componentsOf(transactions, analysis.dependencies) };
-    choices.set(choice, found);
-  }
-  return found;
+export function setsIn(transactions: Transactions, choice: number | 'certain' = 'certain'): SetAnalysis {
+  const isLikely = choice === 'certain' ? undefined : (bit: number) => ((choice >> bit) & 1) === 0;
+  return getOrInsert(choicesOf(transactions), choice, () => analyzeSets(transactions, isLikely));
 }
 
 /** Returns the cycles that violate an isolation level. */
@@ -307,10 +268,12 @@ function checkComponent(
   order: Order,
 ): readonly Cycle[] {
   const { members } = component;
-  const shape = forbiddenShapes[level];
+  // Set reads are predicate reads, for which these levels allow phantoms.
+  const effective = level === 'cursor-stability' || level === 'repeatable-read' ? 'read-committed' : level;
+  const shape = (forbiddenShapes as Partial<Record<Level, CycleShape>>)[effective];
   if (shape) return cyclesIn(component.graph(order), members, shape);
   const graph = component.graph(level === 'causal' && order === 'none' ? 'session' : order);
-  const cycles = cyclesIn(graph, members, g1cCycles);
+  const cycles = cyclesIn(graph, members, 'g1c');
   if (cycles.length > 0) return cycles;
   const ranks = ranksIn(graph, [WW, WR, PRECEDES]) as Int32Array;
   const gSingle = (kinds: readonly number[], limit?: number): readonly Cycle[] =>
@@ -321,19 +284,13 @@ function checkComponent(
   return [...gSingle([PRECEDES], 2), ...missedLater(transactions, members)];
 }
 
-/**
- * Finds violations of monotonic atomic view: a transaction reads from another one, then misses a row that the other
- * one inserted.
- */
+/** Finds transactions that read from another one and then miss a row that it inserted. */
 function missedLater(transactions: Transactions, readers: Int32Array): readonly Cycle[] {
   const { action, object, values, txnOf } = transactions;
   const { members } = setsIn(transactions);
-  const rowsOf = (read: number): readonly Value[] => {
-    const value = values[read];
-    return Array.isArray(value) ? (value as readonly Value[]) : [];
-  };
+  const rowsOf = (read: number): readonly Value[] => [values[read] ?? null].filter(isList).flat();
   const isShown = (read: number, add: number): boolean =>
-    rowsOf(read).some((value) => identityOf(value) === identityOf(values[add] as Value));
+    rowsOf(read).some((row) => isEqual(row, values[add]));
   const findMissed = (writer: number, reads: readonly number[]): number | undefined =>
     stepsOf(transactions, writer).find(
       (add) =>
@@ -346,15 +303,10 @@ function missedLater(transactions: Transactions, readers: Int32Array): readonly 
     for (const [index, read] of reads.entries()) {
       for (const value of rowsOf(read)) {
         const added = members[object[read] as number]?.get(identityOf(value))?.added;
-        const writer = added === undefined ? reader : (txnOf[added] as number);
-        if (writer === reader || added === undefined) continue;
+        if (added === undefined || txnOf[added] === reader) continue;
+        const writer = txnOf[added] as number;
         const missed = findMissed(writer, reads.slice(index + 1));
-        if (missed === undefined) continue;
-        const proof = [
-          { from: reader, to: writer, kind: RW, step: missed },
-          { from: writer, to: reader, kind: WR, step: added },
-        ];
-        return [proof];
+        if (missed !== undefined) return [twoCycle(reader, writer, [RW, missed], [WR, added])];
       }
     }
     return [];

@@ -9,23 +9,29 @@ import { type Loss, MessageTrace, type WantedMessages } from '../../cluster/simu
 import { paceOf } from '../../cluster/simulation/network.js';
 import type { Decision } from '../../run/explanation.js';
 
+/** Returns the random streams of a seed, and reports each draw to a callback. */
+function observedDraws(seed: string, onDraw: (draw: Omit<Draw, 'at'>) => void): DrawsOf {
+  return (label) => {
+    const random = stream(seed, label);
+    return {
+      unit(decides) {
+        const value = random.unit();
+        onDraw({ label, decides, value });
+        return value;
+      },
+    };
+  };
+}
+
 /** A trace that records the time of each random draw. */
 export class DrawLog extends Trace {
   /** Virtual time of each draw, in nanoseconds. */
   readonly #times: number[] = [];
   #now = 0;
 
-  /** Returns the random streams of a run with this seed, instrumented to record each draw. */
+  /** Returns the random streams of the run. */
   drawsOf(seed: string): DrawsOf {
-    return (label) => {
-      const { unit } = stream(seed, label);
-      return {
-        unit: () => {
-          this.#times.push(this.#now);
-          return unit();
-        },
-      };
-    };
+    return observedDraws(seed, () => this.#times.push(this.#now));
   }
 
   override add({ at }: SimulatedEvent): void {
@@ -83,19 +89,11 @@ export class DrawObserver extends MessageTrace {
   }
 
   /** The random streams of the run. */
-  readonly drawsOf: DrawsOf = (label) => {
-    const { unit } = stream(this.#plan.seed, label);
-    return {
-      unit: (decides) => {
-        const value = unit();
-        if (this.#drawn++ === this.#draw) this.#watch({ label, decides, at: this.#now, value });
-        return value;
-      },
-    };
-  };
+  readonly drawsOf: DrawsOf = (label) => observedDraws(this.#plan.seed, (draw) => this.#observe(draw))(label);
 
-  #watch(draw: Draw): void {
-    this.#watched = draw;
+  #observe(draw: Omit<Draw, 'at'>): void {
+    if (this.#drawn++ !== this.#draw) return;
+    this.#watched = { ...draw, at: this.#now };
     // Duplication is decided after the message has been scheduled.
     if (draw.decides === 'duplication') this.#event = this.#lastPlanned;
     else this.#isWaiting = true;

@@ -37,7 +37,7 @@ export interface ExplainOptions {
   readonly catalog: Catalog;
   readonly signal?: AbortSignal;
   /** Called with the number of forks so far and the current fork point, in nanoseconds. */
-  readonly onProgress?: (forks: number, at: number) => void;
+  readonly onProgress?: (forks: number, timeNs: number) => void;
 }
 
 /** Number of initial fork points, evenly spaced up to the failure. */
@@ -63,12 +63,8 @@ export async function explainRun(
   });
   const failure = { guarantee, kind };
   const deadlineMs = completeAt / 1e6 + plan.operationTimeoutMs;
-  const failsByDeadline = await runner.reproduce({
-    plan,
-    failure,
-    perturbations: [0],
-    forkPoint: { shared: Infinity, untilMs: deadlineMs },
-  });
+  const forkPoint = { shared: Infinity, untilMs: deadlineMs };
+  const failsByDeadline = await runner.reproduce({ plan, failure, perturbations: [0], forkPoint });
   const untilMs = failsByDeadline && deadlineMs;
   const until = untilMs === undefined ? Infinity : Math.round(untilMs * 1e6);
   const timer = AbortSignal.timeout(budgetMs);
@@ -97,23 +93,19 @@ export async function explainRun(
     },
   });
   const decisionOf = async (draw: number): Promise<Decision | undefined> => {
-    const at = log.timeOf(draw);
+    const time = log.timeOf(draw);
     const pending = history.operations.filter(
-      (operation) => operation.invokedAt <= at && operation.endedAt >= at,
+      (operation) => operation.invokedAt <= time && operation.endedAt >= time,
     );
     const observer = new DrawObserver(draw, plan, {
-      until: at,
+      until: time,
       operationOf(client) {
         const found = pending.find(({ process }) => clientOf(process, plan) === client);
         return found && { index: found.index, until: found.endedAt };
       },
       wantsArrival: () => false,
     });
-    await simulate(complete, target, {
-      faults: catalog,
-      messages: observer,
-      drawsOf: observer.drawsOf,
-    });
+    await simulate(complete, target, { faults: catalog, messages: observer, drawsOf: observer.drawsOf });
     return observer.decision;
   };
   // The last point, the run itself, is known without any measurement.
@@ -129,11 +121,10 @@ export async function explainRun(
     failure,
     ...(untilMs !== undefined && { until }),
     forks: runs,
-    curve: curve.map(({ shared, failed, of }) => ({
-      // After the last draw that matters, the next one may come much later.
+    // After the last draw that matters, the next one may come much later.
+    curve: curve.map(({ shared, ...frequency }) => ({
       at: Math.min(log.timeOf(shared), until),
-      failed,
-      of,
+      ...frequency,
     })),
     steps: explained,
     ...(isPartial && { stoppedBy: signal?.aborted ? 'interrupt' : 'time' }),
@@ -150,12 +141,9 @@ export interface ObservedFailure extends FailureKind {
 
 /** Returns the first violation of a claim for each kind of anomaly, in verdict order. */
 export function observedFailures({ results }: Verdict, { operations }: History): ObservedFailure[] {
-  const ends = new Map(
-    operations.map(({ index, endedAt, invokedAt }) => [
-      index,
-      Number.isFinite(endedAt) ? endedAt : invokedAt,
-    ]),
-  );
+  const ends = new Map<number, number>();
+  for (const { index, endedAt, invokedAt } of operations)
+    ends.set(index, Number.isFinite(endedAt) ? endedAt : invokedAt);
   const completeAt = (anomaly: Anomaly): number =>
     anomaly.operations.reduce((last, index) => Math.max(last, ends.get(index) ?? 0), 0);
   const found = new Map<string, ObservedFailure>();

@@ -2,8 +2,9 @@
 
 import type { Cluster, RequestResult } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
-import type { Plan } from '../../api/plan.js';
+import type { Plan, PlannedOperation } from '../../api/plan.js';
 import type { Target } from '../../api/target.js';
+import { getOrInsert } from '../../base/collections.js';
 import type { HistoryEvent } from '../../history/event.js';
 import { Recorder, Session } from '../../run/controller/session.js';
 import type { Messages } from './interning.js';
@@ -31,105 +32,83 @@ interface PendingRequest {
 /** Each client has a separate range of request IDs, so that its state does not depend on other clients. */
 const IDS_PER_CLIENT = 1_000_000;
 
-/** A single running client. */
-class LocalClient {
-  readonly #operations: Plan['clients'][number]['operations'];
-  readonly #timeoutMs: number;
-  readonly #session: Session;
-  readonly #timers = new LocalTimers();
-  readonly #open = new Map<number, PendingRequest & { readonly done: (result: RequestResult) => void }>();
-  #events: HistoryEvent[] = [];
-  #nowMs = 0;
-  #lastId: number;
-  /** Number of operations that have started. */
-  begun = 0;
-  isBusy = false;
-
-  constructor(process: number, { plan, target, messages }: ClientContext) {
-    const { options, nodes, workload, keys, clients, operationTimeoutMs } = plan;
-    this.#operations = plan.clients[process]?.operations ?? [];
-    this.#timeoutMs = operationTimeoutMs;
-    this.#lastId = (process + 1) * IDS_PER_CLIENT;
-    const cluster: Pick<Cluster, 'now' | 'after' | 'request'> = {
-      now: () => this.#nowMs * 1e6,
-      after: (delayMs, action) => {
-        const timer = this.#timers.set(this.#nowMs + delayMs, action);
-        return () => timer.cancel();
-      },
-      request: (client, node, body: Body, _timeoutMs, done) => {
-        const id = ++this.#lastId;
-        const message = messages.number(client, node, { ...body, msg_id: id });
-        this.#open.set(id, { id, node, message, done });
-      },
-    };
-    this.#session = new Session(
-      cluster as Cluster,
-      (number) =>
-        target.connect({
-          options,
-          nodes,
-          workload,
-          keys,
-          process: number,
-          client: process,
-          nowMs: () => this.#nowMs,
-        }),
-      new Recorder(
-        () => 0,
-        (event) => void this.#events.push(event),
-      ),
-      process,
-      clients.length,
-      plan.clients[process]?.user,
-    );
-  }
-
-  get requests(): readonly PendingRequest[] {
-    return [...this.#open.values()];
-  }
-
-  get nextDue(): number {
-    return this.#timers.nextDue;
-  }
-
-  /** Applies an input and returns the resulting history events. */
-  take(input: ClientInput, nowMs: number): readonly HistoryEvent[] {
-    this.#nowMs = nowMs;
-    this.#events = [];
-    if (input === 'begin') this.#begin();
-    else if (input === 'timer') this.#timers.fire();
-    else {
-      const request = this.#open.get(input.request);
-      this.#open.delete(input.request);
-      request?.done(input.result);
-    }
-    return this.#events;
-  }
-
-  #begin(): void {
-    const operation = this.#operations[this.begun++];
-    if (!operation) return;
-    this.isBusy = true;
-    this.#session.invoke(operation, { timeoutMs: this.#timeoutMs }, () => {
-      this.isBusy = false;
-      // The operation no longer waits for its other requests.
-      this.#open.clear();
-    });
-  }
-}
-
-/** A state of one client, with the input that first led to it. */
-export interface ClientState {
-  readonly id: number;
-  readonly before: ClientState | undefined;
-  readonly input: ClientInput;
-  readonly nowMs: number;
+/** The part of a client's state that the search reads. */
+interface ClientStatus {
   /** Number of operations that have not started. */
   readonly left: number;
   readonly isBusy: boolean;
   readonly requests: readonly PendingRequest[];
   /** When its next timer is due, in milliseconds; Infinity if there is none. */
   readonly due: number;
+}
+
+/** Runs a new client on a sequence of inputs. Returns its final status, and the history events of the last input. */
+function runClient(
+  client: number,
+  { plan, target, messages }: ClientContext,
+  inputs: readonly Pick<ClientState, 'input' | 'nowMs'>[],
+): { status: ClientStatus; events: readonly HistoryEvent[] } {
+  const { options, nodes, workload, keys, clients, operationTimeoutMs: timeoutMs } = plan;
+  const operations = [...(clients[client]?.operations ?? [])];
+  const timers = new LocalTimers();
+  const pending = new Map<number, PendingRequest & { readonly done: (result: RequestResult) => void }>();
+  let events: HistoryEvent[] = [];
+  let now = 0;
+  let lastId = (client + 1) * IDS_PER_CLIENT;
+  let isBusy = false as boolean;
+  const cluster: Pick<Cluster, 'now' | 'after' | 'request'> = {
+    now: () => now * 1e6,
+    after(delayMs, action) {
+      const timer = timers.set(now + delayMs, action);
+      return () => timer.cancel();
+    },
+    request(from, node, body: Body, _timeoutMs, done) {
+      const id = ++lastId;
+      pending.set(id, { id, node, message: messages.number(from, node, { ...body, msg_id: id }), done });
+    },
+  };
+  const connect = (process: number) =>
+    target.connect({ options, nodes, workload, keys, process, client, nowMs: () => now });
+  const recorder = new Recorder(
+    () => 0,
+    (event) => void events.push(event),
+  );
+  const session = new Session(
+    cluster as Cluster,
+    connect,
+    recorder,
+    client,
+    clients.length,
+    clients[client]?.user,
+  );
+  const complete = (): void => {
+    isBusy = false;
+    // The operation no longer waits for its other requests.
+    pending.clear();
+  };
+  for (const { input, nowMs } of inputs) {
+    now = nowMs;
+    events = [];
+    if (input === 'timer') timers.fire();
+    else if (input === 'begin') {
+      isBusy = true;
+      session.invoke(operations.shift() as PlannedOperation, { timeoutMs }, complete);
+    } else {
+      const request = pending.get(input.request);
+      pending.delete(input.request);
+      request?.done(input.result);
+    }
+  }
+  const due = isBusy ? timers.nextDue : Infinity;
+  return { status: { left: operations.length, isBusy, requests: [...pending.values()], due }, events };
+}
+
+/** A state of one client, with the input that first led to it. */
+export interface ClientState extends ClientStatus {
+  readonly id: number;
+  readonly before: ClientState | undefined;
+  readonly input: ClientInput;
+  readonly nowMs: number;
   /** Cached transitions, by input and time. */
   readonly steps: Map<string, ClientStep>;
 }
@@ -151,7 +130,7 @@ export class ClientStates {
   constructor(process: number, context: ClientContext) {
     this.#process = process;
     this.#context = context;
-    this.first = this.#stateOf(new LocalClient(process, context), undefined, 'begin', 0);
+    this.first = this.#stateOf(runClient(process, context, []).status, undefined, 'begin', 0);
   }
 
   get(id: number): ClientState {
@@ -161,40 +140,22 @@ export class ClientStates {
   /** Returns the transition from a state on an input. Memoized. */
   step(from: ClientState, input: ClientInput, nowMs: number): ClientStep {
     const key = `${nowMs} ${typeof input === 'string' ? input : JSON.stringify(input)}`;
-    let step = from.steps.get(key);
-    if (!step) from.steps.set(key, (step = this.#take(from, input, nowMs)));
-    return step;
-  }
-
-  #take(from: ClientState, input: ClientInput, nowMs: number): ClientStep {
-    const live = new LocalClient(this.#process, this.#context);
-    for (const state of pathTo(from).slice(1)) live.take(state.input, state.nowMs);
-    const events = live.take(input, nowMs);
-    return { to: this.#stateOf(live, from, input, nowMs), events };
+    return getOrInsert(from.steps, key, () => {
+      const inputs = [...pathTo(from).slice(1), { input, nowMs }];
+      const { status, events } = runClient(this.#process, this.#context, inputs);
+      return { to: this.#stateOf(status, from, input, nowMs), events };
+    });
   }
 
   #stateOf(
-    live: LocalClient,
-    before: ClientState | undefined,
+    status: ClientStatus,
+    before: ClientState['before'],
     input: ClientInput,
     nowMs: number,
   ): ClientState {
-    const { isBusy, requests, nextDue, begun } = live;
-    const left = (this.#context.plan.clients[this.#process]?.operations.length ?? 0) - begun;
-    const hasEnded = left === 0 && !isBusy;
+    const hasEnded = status.left === 0 && !status.isBusy;
     if (hasEnded && this.#ended) return this.#ended;
-    const due = isBusy ? nextDue : Infinity;
-    const state = {
-      id: this.#all.length,
-      before,
-      input,
-      nowMs,
-      left,
-      isBusy,
-      requests,
-      due,
-      steps: new Map(),
-    };
+    const state = { ...status, id: this.#all.length, before, input, nowMs, steps: new Map() };
     if (hasEnded) this.#ended = state;
     this.#all.push(state);
     return state;

@@ -19,16 +19,16 @@ export function describeSchedule(
   transitions: readonly Transition[],
 ): readonly ScheduledStep[] {
   let index = 0;
-  return transitions.map(({ before, step: { kind, index: subject }, state, crashed }, number) => {
+  return transitions.map(({ before, step: { kind, index: target }, state, crashed }, number) => {
     const nodeName = (node: number): string => system.nodes[node]?.node ?? '';
-    const message = kind === 'deliver' ? system.messages.get(subject) : undefined;
+    const message = kind === 'deliver' ? system.messages.get(target) : undefined;
     const isOfClient = kind === 'begin' || kind === 'client-timer';
     const passedMs = system.timeOf(state) - system.timeOf(before);
     const events = system.histories.eventsSince(system.historyOf(before), system.historyOf(state));
     const timeOf = (position: number): number => (number + 1 + position / 10) * STEP_NS;
     return {
       kind,
-      at: message?.dest ?? (isOfClient ? `c${subject}` : nodeName(subject)),
+      at: message?.dest ?? (isOfClient ? `c${target}` : nodeName(target)),
       ...(passedMs > 0 && { passedMs }),
       ...(message && { from: message.src, body: message.body }),
       ...(crashed !== undefined && { crashed: nodeName(crashed) }),

@@ -4,15 +4,11 @@
 /** Marks instrumented classes, whose instances have no hidden state. */
 export const INSTRUMENTED: unique symbol = Symbol('splitbrain: instrumented');
 
-/** The closure of a function. */
-interface Closure {
-  /** Identifies the source location that created the function. */
-  readonly site: number;
-  /** Number of captured variables, including `this`. */
-  readonly count: number;
-  /** Returns the current value of a captured variable. Throws if it is not initialized yet. */
-  readonly read: (index: number) => unknown;
-}
+/**
+ * The closure of a function: the source location that created it, the number of captured variables (including `this`), and a function
+ * that reads one of them. Reading throws if the variable is not initialized yet.
+ */
+type Closure = readonly [site: number, count: number, read: (index: number) => unknown];
 
 const closures = new WeakMap<object, Closure>();
 
@@ -20,13 +16,8 @@ const closures = new WeakMap<object, Closure>();
 const BOUND = -1;
 
 /** Registers the closure of a new function, and returns the function. Instrumented code calls it. */
-export function trackClosure<T extends object>(
-  action: T,
-  site: number,
-  count: number,
-  read: (index: number) => unknown,
-): T {
-  closures.set(action, { site, count, read });
+export function trackClosure<T extends object>(action: T, ...closure: Closure): T {
+  closures.set(action, closure);
   return action;
 }
 
@@ -78,112 +69,73 @@ function kindOf(prototype: object | null): string {
 }
 
 /**
- * Serializes an object graph. Two states have the same text only if they are indistinguishable. An object that may
- * have hidden state is serialized by identity, so it never equals another one.
+ * Serializes an object graph. Two graphs have the same text only if they are indistinguishable. An object that may have hidden state
+ * is serialized by identity, so it never equals another one; `hidden` is then its type.
+ * @param constants numbers for objects that are not traversed
  */
-export class Fingerprint {
-  readonly #constants: ReadonlyMap<object, string>;
-  readonly #visited = new Map<object, number>();
-  #text = '';
-  /** The type of an object with hidden state, if one was found. */
-  hidden: string | undefined;
+export function fingerprint(
+  roots: readonly unknown[],
+  constants: ReadonlyMap<unknown, number>,
+): { text: string; hidden: string | undefined } {
+  const visited = new Map<object, number>();
+  let hidden: string | undefined;
+  const text = serializeAll(roots);
+  return { text, hidden };
 
-  /** @param constants names for objects that are not traversed */
-  constructor(constants: ReadonlyMap<object, string>) {
-    this.#constants = constants;
+  function serializeAll(values: Iterable<unknown>): string {
+    let all = '';
+    for (const value of values) all += `${serialize(value)},`;
+    return all;
   }
 
-  get text(): string {
-    return this.#text;
+  function serialize(value: unknown): string {
+    if (typeof value === 'string') return JSON.stringify(value);
+    if (typeof value === 'bigint') return `${value}n`;
+    if (typeof value === 'symbol') return `$${numberOf(value)}`;
+    if (value === null || (typeof value !== 'object' && typeof value !== 'function'))
+      return Object.is(value, -0) ? '-0' : `${value as number}`;
+    if (constants.has(value)) return `@${constants.get(value)}`;
+    if (visited.has(value)) return `#${visited.get(value)}`;
+    visited.set(value, visited.size);
+    return typeof value === 'function' ? serializeFunction(value) : serializeObject(value);
   }
 
-  add(value: unknown): void {
-    switch (typeof value) {
-      case 'string':
-        this.#text += JSON.stringify(value);
-        return;
-      case 'number':
-        this.#text += Object.is(value, -0) ? '-0,' : `${value},`;
-        return;
-      case 'boolean':
-        this.#text += value ? 't' : 'f';
-        return;
-      case 'undefined':
-        this.#text += 'u';
-        return;
-      case 'bigint':
-        this.#text += `${value}n`;
-        return;
-      case 'symbol':
-        this.#text += `$${numberOf(value)},`;
-        return;
-      case 'function':
-      case 'object':
-        if (value === null) this.#text += 'N';
-        else this.#addObject(value);
-    }
-  }
-
-  #addObject(value: object): void {
-    const constant = this.#constants.get(value);
-    if (constant !== undefined) {
-      this.#text += `@${constant},`;
-      return;
-    }
-    const before = this.#visited.get(value);
-    if (before !== undefined) {
-      this.#text += `#${before},`;
-      return;
-    }
-    this.#visited.set(value, this.#visited.size);
-    if (typeof value === 'function') this.#addFunction(value);
-    else this.#addContent(value, kindOf(Object.getPrototypeOf(value) as object | null));
-  }
-
-  #addFunction(action: object): void {
-    const captured = closures.get(action);
-    if (!captured) {
-      this.#text += `F${numberOf(action)},`;
-      return;
-    }
-    const { site, count, read } = captured;
-    this.#text += `f${site}(`;
-    for (let i = 0; i < count; i++) {
+  function serializeFunction(action: object): string {
+    const closure = closures.get(action);
+    if (!closure) return `F${numberOf(action)}`;
+    const [site, count, read] = closure;
+    let variables = '';
+    for (let index = 0; index < count; index++) {
       try {
-        this.add(read(i));
+        variables += `${serialize(read(index))},`;
       } catch {
         // The variable is in its temporal dead zone.
-        this.#text += '?';
+        variables += '?,';
       }
     }
-    this.#text += ')';
-    if (Object.keys(action).length > 0) this.#addFields(action);
+    return `f${site}(${variables})${Object.keys(action).length > 0 ? serializeFields(action) : ''}`;
   }
 
-  #addContent(value: object, kind: string): void {
-    this.#text += `${kind}{`;
-    if (kind === 'a') for (const item of value as readonly unknown[]) this.add(item);
-    else if (kind === 's') for (const item of value as ReadonlySet<unknown>) this.add(item);
-    else if (kind === 'm') {
-      for (const [key, item] of value as ReadonlyMap<unknown, unknown>) {
-        this.add(key);
-        this.add(item);
-      }
-    } else if (kind === HIDDEN) {
-      this.hidden = Object.prototype.toString.call(value);
-      this.#text += numberOf(value);
+  function serializeObject(value: object): string {
+    const kind = kindOf(Object.getPrototypeOf(value) as object | null);
+    let content = '';
+    if (kind === 'a' || kind === 's') content = serializeAll(value as Iterable<unknown>);
+    else if (kind === 'm') for (const entry of value as Map<unknown, unknown>) content += serializeAll(entry);
+    else if (kind === HIDDEN) {
+      hidden = Object.prototype.toString.call(value);
+      content = String(numberOf(value));
     }
     // Arrays, maps and sets can have properties too.
-    const count = Reflect.ownKeys(value).length;
-    if (count > (kind === 'a' ? (value as readonly unknown[]).length + 1 : 0)) this.#addFields(value);
-    this.#text += '}';
+    const hasFields = Reflect.ownKeys(value).length > (kind === 'a' ? (value as unknown[]).length + 1 : 0);
+    return `${kind}[${content}]${hasFields ? serializeFields(value) : ''}`;
   }
 
-  #addFields(value: object): void {
+  function serializeFields(value: object): string {
+    let fields = '';
     for (const key of Reflect.ownKeys(value)) {
-      this.add(key);
-      const field = Object.getOwnPropertyDescriptor(value, key) as { readonly [part: string]: unknown };
-      this.add('value' in field ? field['value'] : [field['get'], field['set']]);
+      const field = Object.getOwnPropertyDescriptor(value, key) as Record<string, unknown>;
+      fields += `${serialize(key)}:${serialize('value' in field ? field['value'] : [field['get'], field['set']])},`;
     }
+    return `{${fields}}`;
   }
 }

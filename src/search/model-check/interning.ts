@@ -1,6 +1,7 @@
 // Maps messages and histories to small integers, so that a system state is just an array of numbers.
 
 import type { Body, Message } from '../../api/message.js';
+import { getOrInsert } from '../../base/collections.js';
 import { freezeDeep } from '../../cluster/simulation/disk.js';
 import type { HistoryEvent } from '../../history/event.js';
 
@@ -16,28 +17,19 @@ export class Messages {
   /** Returns the number of a message. The body is stored as the receiver would see it, after a JSON round trip. */
   number(src: string, dest: string, body: Body): number {
     const json = JSON.stringify(body);
-    const text = `${src} ${dest} ${json}`;
-    let number = this.#numbers.get(text);
-    if (number === undefined) {
-      number = this.#all.length;
-      this.#numbers.set(text, number);
-      this.#all.push({ src, dest, body: freezeDeep(JSON.parse(json) as Body) });
-      this.#originals.push(number);
-    }
-    return number;
+    return getOrInsert(this.#numbers, `${src} ${dest} ${json}`, () => {
+      this.#originals.push(this.#all.length);
+      return this.#all.push({ src, dest, body: freezeDeep(JSON.parse(json) as Body) }) - 1;
+    });
   }
 
   /** Returns the number that a message has once its sender has crashed. */
   orphan(number: number): number {
     const original = this.original(number);
-    let orphan = this.#orphans.get(original);
-    if (orphan === undefined) {
-      orphan = this.#all.length;
-      this.#orphans.set(original, orphan);
-      this.#all.push(this.get(original));
+    return getOrInsert(this.#orphans, original, () => {
       this.#originals.push(original);
-    }
-    return orphan;
+      return this.#all.push(this.get(original)) - 1;
+    });
   }
 
   /** Returns the number that a message had before its sender crashed. */
@@ -57,14 +49,13 @@ export class Messages {
 
 /** A history, stored as a link to a shorter one plus a final run of events. */
 interface Prefix {
-  readonly id: number;
   readonly before: number;
   /** The events of the final run, in ascending order. They are either all invocations or all completions. */
   readonly last: readonly number[];
   readonly begins: boolean;
 }
 
-const NONE: Prefix = { id: 0, before: 0, last: [], begins: true };
+const NONE: Prefix = { before: 0, last: [], begins: true };
 
 /**
  * Interns histories. Two histories get the same number if they have the same results and the same real-time order.
@@ -86,14 +77,11 @@ export class Histories {
     const isSameRun = begins === prefix.begins;
     const last = isSameRun ? [...prefix.last, number].sort((a, b) => a - b) : [number];
     const before = isSameRun ? prefix.before : history;
-    const key = `${before} ${last.join()}`;
-    let known = this.#known.get(key);
-    if (known === undefined) {
-      known = this.#all.length;
-      this.#all.push({ id: known, before, last, begins });
-      this.#known.set(key, known);
-    }
-    return known;
+    return getOrInsert(
+      this.#known,
+      `${before} ${last.join()}`,
+      () => this.#all.push({ before, last, begins }) - 1,
+    );
   }
 
   /** Returns the events of a history, one millisecond apart. */
@@ -114,7 +102,7 @@ export class Histories {
 
   #numbersIn(history: number): number[] {
     const numbers: number[] = [];
-    for (let link = this.#all[history] as Prefix; link.id !== 0; link = this.#all[link.before] as Prefix) {
+    for (let link = this.#all[history] as Prefix; link !== NONE; link = this.#all[link.before] as Prefix) {
       numbers.unshift(...link.last);
     }
     return numbers;
@@ -124,12 +112,7 @@ export class Histories {
     const seen = this.#seen.get(event);
     if (seen !== undefined) return seen;
     const text = JSON.stringify({ ...event, index: 0, time: 0 });
-    let number = this.#numbers.get(text);
-    if (number === undefined) {
-      number = this.#events.length;
-      this.#events.push(event);
-      this.#numbers.set(text, number);
-    }
+    const number = getOrInsert(this.#numbers, text, () => this.#events.push(event) - 1);
     this.#seen.set(event, number);
     return number;
   }

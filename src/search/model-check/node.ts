@@ -11,9 +11,10 @@ import {
   type StartReplica,
   type Timer,
 } from '../../api/host.js';
+import { getOrInsert } from '../../base/collections.js';
 import { stream } from '../../base/random.js';
 import { SimulatedDisk } from '../../cluster/simulation/disk.js';
-import { Fingerprint, INSTRUMENTED } from './fingerprint.js';
+import { fingerprint, INSTRUMENTED } from './fingerprint.js';
 import type { Messages } from './interning.js';
 
 /** A timer that fires when the search decides. */
@@ -122,10 +123,7 @@ const textOf = (piece: string | RecordLine): string =>
 /** The wall-clock time at which every schedule starts: 2026-01-01T00:00:00Z. */
 const EPOCH_MS = 1_767_225_600_000;
 
-/**
- * An input of a node: it starts, crashes, completes an fsync, fires its next timer, or receives the message with this
- * number.
- */
+/** An input of a node: it starts, crashes, completes an fsync, fires a timer, or receives a message. */
 export type NodeInput = 'start' | 'crash' | 'sync' | 'timer' | number;
 
 /** What all nodes of a model share. */
@@ -145,17 +143,15 @@ class LocalNode {
   readonly #context: NodeContext;
   readonly disk = new LocalDisk();
   readonly timers = new LocalTimers();
-  #constants = new Map<object, string>();
+  #constants = new Map<unknown, number>();
   #replica: Replica | undefined;
   #incarnation = 0;
   #draws = 0;
   #nowMs = 0;
   #sent: number[] = [];
   #loopback: number[] = [];
-  /** The message of the error that the replica threw in the last step, if any. */
-  failure: string | undefined;
-  /** True if the replica read the clock in the last step. */
-  readsClock = false;
+  /** True if the replica read the clock in the current step. */
+  #readsClock = false;
 
   constructor(id: string, context: NodeContext) {
     this.#id = id;
@@ -166,25 +162,23 @@ class LocalNode {
     return this.#replica !== undefined;
   }
 
-  /** Applies an input and returns the numbers of the messages sent. */
-  take(input: NodeInput, nowMs: number): readonly number[] {
+  /** Applies an input and returns its effects. */
+  take(input: NodeInput, nowMs: number): Omit<NodeStep, 'to'> {
     this.#nowMs = nowMs;
-    this.readsClock = false;
-    this.failure = undefined;
+    this.#readsClock = false;
     this.#sent = [];
+    let failure: string | undefined;
     try {
-      this.#apply(input);
       // Messages to itself are delivered immediately.
-      for (let next = this.#loopback.shift(); next !== undefined; next = this.#loopback.shift()) {
+      for (let next: NodeInput | undefined = input; next !== undefined; next = this.#loopback.shift())
         this.#apply(next);
-      }
     } catch (error) {
       // A replica that fails on its very first start cannot be tested.
       if (error instanceof ReplicaError || (this.#incarnation === 1 && input === 'start')) throw error;
-      this.failure = (error as Error).message;
+      failure = (error as Error).message;
       this.#crash();
     }
-    return this.#sent;
+    return { sent: this.#sent, failure, readsClock: this.#readsClock };
   }
 
   #apply(input: NodeInput): void {
@@ -209,18 +203,16 @@ class LocalNode {
   }
 
   /** Serializes everything that the node's future behavior depends on. */
-  describe(): Fingerprint {
-    const text = new Fingerprint(this.#constants);
+  describe(): ReturnType<typeof fingerprint> {
     const parts = this.#replica ? [this.#draws, this.#replica, this.timers.waiting, this.disk.pending] : [];
-    for (const part of [this.#incarnation, this.disk.content, ...parts]) text.add(part);
-    return text;
+    return fingerprint([this.#incarnation, this.disk.content, ...parts], this.#constants);
   }
 
   #host(): Host {
     const { seed, nodes, messages } = this.#context;
     const random = stream(seed, `node/${this.#id}/${this.#incarnation}`);
     const monotonic = (): number => {
-      this.readsClock = true;
+      this.#readsClock = true;
       return this.#nowMs;
     };
     const clock = { wall: () => EPOCH_MS + monotonic(), monotonic };
@@ -242,9 +234,7 @@ class LocalNode {
       log: () => {},
     };
     const parts = [host, ...(Object.values(host) as unknown[]), ...Object.values(clock)];
-    this.#constants = new Map(
-      parts.flatMap((part, index) => (typeof part === 'string' ? [] : [[part as object, `${index}`]])),
-    );
+    this.#constants = new Map(parts.map((part, index) => [part, index]));
     return host;
   }
 }
@@ -308,17 +298,8 @@ export class NodeStates {
     this.node = node;
     this.#context = context;
     const live = new LocalNode(node, context);
-    const sent = live.take('start', 0);
-    this.first = {
-      to: this.#stateOf(live, undefined, 'start', 0),
-      sent,
-      failure: undefined,
-      readsClock: true,
-    };
-  }
-
-  get size(): number {
-    return this.#all.length;
+    const effects = live.take('start', 0);
+    this.first = { ...effects, to: this.#stateOf(live, undefined, 'start', 0) };
   }
 
   get(id: number): NodeState {
@@ -342,8 +323,7 @@ export class NodeStates {
   #take(from: NodeState, input: NodeInput, nowMs: number): NodeStep {
     // The next transition often starts where the last one ended, which avoids a replay.
     const live = this.#last?.state === from ? this.#last.live : this.#replay(from);
-    const sent = live.take(input, nowMs);
-    const { failure, readsClock } = live;
+    const { sent, failure, readsClock } = live.take(input, nowMs);
     const to = this.#stateOf(live, from, input, nowMs);
     this.#last = { state: to, live };
     if (this.#replayed < DETERMINISM_CHECKS) this.#checkDeterminism(this.#replay(to), to);
@@ -371,14 +351,21 @@ export class NodeStates {
     const { text, hidden } = live.describe();
     this.hidden ??= hidden;
     const key = this.#context.isUnreduced ? `${this.#all.length}` : keyOf(text);
-    let state = this.#known.get(key);
-    if (!state) {
+    return getOrInsert(this.#known, key, () => {
       const { isAlive, disk, timers } = live;
       const [id, syncs, due] = [this.#all.length, disk.pending.length, timers.nextDue];
-      state = { id, key, before, input, nowMs, isAlive, syncs, due, steps: new Map(), noOps: new Map() };
-      this.#all.push(state);
-      this.#known.set(key, state);
-    }
-    return state;
+      return (this.#all[id] = {
+        id,
+        key,
+        before,
+        input,
+        nowMs,
+        isAlive,
+        syncs,
+        due,
+        steps: new Map(),
+        noOps: new Map(),
+      });
+    });
   }
 }

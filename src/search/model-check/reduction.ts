@@ -5,6 +5,7 @@
 // known only when the search ends. The reduction is therefore optimistic: it records its assumptions, and the search
 // is repeated if one proves false.
 
+import { getOrInsert } from '../../base/collections.js';
 import type { Messages } from './interning.js';
 import type { NodeState, NodeStates } from './node.js';
 
@@ -59,8 +60,7 @@ export class NoOpMessages {
     const responses = new Map<NodeState, Map<number, ReadonlySet<number> | undefined>>();
     const isTrue = (assumption: Assumption): boolean => {
       const { to, message } = assumption;
-      let known = responses.get(to.state);
-      if (!known) responses.set(to.state, (known = new Map<number, ReadonlySet<number> | undefined>()));
+      const known = getOrInsert(responses, to.state, () => new Map());
       if (!known.has(message)) known.set(message, responsesTo(to, message));
       const now = known.get(message);
       return now !== undefined && this.#areIgnored(now, assumption);

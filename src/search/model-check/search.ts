@@ -1,6 +1,7 @@
 // Breadth-first exploration of the state space, one depth at a time. Schedules that reach the same state at the same
 // depth are merged, and only their number is tracked.
 
+import { getOrInsert } from '../../base/collections.js';
 import { realNowMs, realPause, withForbiddenGlobals } from '../../cluster/simulation/forbidden-globals.js';
 import type { Outcome, Step, System, SystemState } from './system.js';
 
@@ -50,10 +51,7 @@ const STATES_PER_CLOCK_READ = 64;
 /** Maximum number of states at one depth. A `Map` cannot hold many more. */
 const MAX_STATES = 12_000_000;
 
-/**
- * The states at one depth. For each, it stores the number of schedules that reach it, and the last step of one of
- * them.
- */
+/** The states at one depth, each with the number of schedules that reach it and the last step of one of them. */
 class Layer {
   readonly indexes = new Map<string, number>();
   readonly scheduleCounts: number[] = [];
@@ -83,12 +81,8 @@ export async function search(system: System, options: SearchOptions): Promise<Se
   for (;;) {
     const searched = await searchOnce(system, options);
     // A counterexample is real even if the partial-order reduction made a false assumption.
-    if (
-      searched.violation ||
-      searched.stopped === 'interrupted' ||
-      system.noOps.discardFalseAssumptions() === 0
-    )
-      return searched;
+    if (searched.violation || searched.stopped === 'interrupted') return searched;
+    if (system.noOps.discardFalseAssumptions() === 0) return searched;
   }
 }
 
@@ -96,13 +90,9 @@ async function searchOnce(system: System, options: SearchOptions): Promise<Searc
   const { violates, timeLimitMs = Infinity, signal, onProgress } = options;
   const until = realNowMs() + timeLimitMs;
   const checked = new Map<number, boolean>([[0, false]]);
-  const isViolation = (history: number): boolean => {
-    let isViolating = checked.get(history);
-    if (isViolating === undefined) checked.set(history, (isViolating = violates(history)));
-    return isViolating;
-  };
+  const isViolation = (history: number): boolean => getOrInsert(checked, history, () => violates(history));
   const histories = new Set<number>();
-  const before: Pick<Layer, 'parents' | 'choices'>[] = [];
+  const before: Layer[] = [];
   let layer = new Layer();
   layer.add(keyOf(system.first), 1, 0, 0);
   let [schedules, states] = [0, 0];
@@ -167,12 +157,7 @@ async function searchOnce(system: System, options: SearchOptions): Promise<Searc
 }
 
 /** Reconstructs the schedule that ends with a choice in a state of the last layer. */
-function scheduleTo(
-  system: System,
-  layers: readonly Pick<Layer, 'parents' | 'choices'>[],
-  parent: number,
-  choice: number,
-): readonly Transition[] {
+function scheduleTo(system: System, layers: readonly Layer[], parent: number, choice: number): Transition[] {
   const choices = [choice];
   for (let i = layers.length - 1, index = parent; i > 0; i--) {
     const { parents, choices: taken } = layers[i] as Layer;

@@ -16,9 +16,9 @@ const historyOf = (
     transactions
       .flatMap(([from, to, steps], process) => {
         const operation = { process, f: 'txn' };
-        const asked = steps.map(([name, key, value]) => [name, key, name === 'r' ? null : value]);
+        const requested = steps.map(([name, key, value]) => [name, key, name === 'r' ? null : value]);
         return [
-          { ...operation, type: 'invoke' as const, time: from, value: asked },
+          { ...operation, type: 'invoke' as const, time: from, value: requested },
           { ...operation, type: 'ok' as const, time: to, value: steps },
         ];
       })

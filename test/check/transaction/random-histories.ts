@@ -19,7 +19,7 @@ const drafts = fc.array(
     process: fc.nat({ max: 2 }),
     begins: fc.nat({ max: 6 }),
     lasts: fc.integer({ min: 1, max: 4 }),
-    isAnswered: fc.constantFrom(true, true, true, true, false),
+    isAcknowledged: fc.constantFrom(true, true, true, true, false),
     steps: fc.array(
       fc.record({
         isRead: fc.boolean(),
@@ -38,7 +38,7 @@ export const histories = fc.tuple(drafts, fc.boolean()).map(([transactions, isMi
   let unique = 0;
   /** When each process becomes idle. */
   const free = new Map<number, number>();
-  const made = transactions.map(({ process, begins, lasts, isAnswered, steps }, number): Draft => {
+  const made = transactions.map(({ process, begins, lasts, isAcknowledged, steps }, number): Draft => {
     const own = new Map<string, number[]>();
     const done = steps.map(({ isRead, key, behind }): Step => {
       const mine = own.get(key) ?? [];
@@ -57,8 +57,8 @@ export const histories = fc.tuple(drafts, fc.boolean()).map(([transactions, isMi
     const from = Math.max(10 * begins + number, free.get(process) ?? 0);
     const to = from + 10 * lasts + number;
     free.set(process, to + 1);
-    const draft = txn(isAnswered ? process : 10 + number, from, to, ...done);
-    if (isAnswered) return draft;
+    const draft = txn(isAcknowledged ? process : 10 + number, from, to, ...done);
+    if (isAcknowledged) return draft;
     return {
       ...draft,
       type: 'info',

@@ -4,18 +4,7 @@
 // never read requires a backtracking search.
 
 import { memoize } from '../../../base/memoize.js';
-import {
-  allCycles,
-  cyclesIn,
-  cyclesWithOneAntiDependency,
-  type Forbidden,
-  g0Cycles,
-  g1cCycles,
-  nonadjacentCycles,
-  prefixCycles,
-  ranksIn,
-  updateCycles,
-} from '../model/cycles.js';
+import { cyclesIn, cyclesWithOneAntiDependency, forbiddenShapes, ranksIn } from '../model/cycles.js';
 import {
   type Component,
   componentsOf,
@@ -25,12 +14,13 @@ import {
   PRECEDES,
   RW,
   RW_UPDATE,
+  twoCycle,
   WR,
   WW,
 } from '../model/dependencies.js';
 import { type Level, type Order, type SessionGuarantee, sessionGuarantees } from '../model/levels.js';
 import { APPEND, READ, stepsOf, type Transactions } from '../model/transactions.js';
-import { analyzeLists, type ListAnalysis } from './version-order.js';
+import { analyzeLists } from './version-order.js';
 import { findMissedAppends, type Visibility } from './visibility.js';
 
 const NO_ORDER = 'The search found no valid order for the appends that were never read.';
@@ -41,24 +31,26 @@ const listComponents = memoize((transactions: Transactions): readonly Component[
 
 /** Returns the cycles that violate a session guarantee. */
 export function checkListSessions(transactions: Transactions, guarantee: SessionGuarantee): CycleResult {
-  const analysis = analyzeLists(transactions);
   const cycles = listComponents(transactions).flatMap((component) => {
-    const ranks = ranksIn(component.graph('session'), [WW, WR, PRECEDES]);
-    const rankOf = (txn: number): number => ranks?.[component.nodeOf(txn)] ?? 0;
+    const rankOf = rankerOf(component, 'session');
     return sessionGuarantees[guarantee].routes.flatMap((route) =>
-      findMissedAppends(transactions, analysis, component.members, rankOf, route, 'session'),
+      findMissedAppends(transactions, component.members, rankOf, route, 'session'),
     );
   });
-  if (guarantee === 'transactional-monotonic-writes')
-    cycles.push(...reorderedInSessions(transactions, analysis));
-  return { cycles, why: analysis.why };
+  if (guarantee === 'transactional-monotonic-writes') cycles.push(...reorderedInSessions(transactions));
+  return { cycles, why: analyzeLists(transactions).why };
+}
+
+/** Returns the topological rank of each transaction of a component, ignoring rw edges. All ranks are 0 if there is a cycle. */
+function rankerOf({ graph, nodes }: Component, order: Order): (txn: number) => number {
+  const ranks = ranksIn(graph(order), [WW, WR, PRECEDES]);
+  return (txn) => ranks?.[nodes.get(txn) as number] ?? 0;
 }
 
 /** Returns, for each list, the first pair of appends by one session that took effect in reverse order. */
-function reorderedInSessions(
-  { txnOf, operations }: Transactions,
-  { orders, unread }: ListAnalysis,
-): readonly Cycle[] {
+function reorderedInSessions(transactions: Transactions): readonly Cycle[] {
+  const { txnOf, operations } = transactions;
+  const { orders, unread } = analyzeLists(transactions);
   return orders.flatMap((order = new Int32Array(), list) => {
     const latest = new Map<number, number>();
     // Unread appends follow all others, and may have taken effect in session order.
@@ -68,12 +60,7 @@ function reorderedInSessions(
       const previous = latest.get(process) ?? writer;
       latest.set(process, writer);
       if (previous <= writer) continue;
-      return [
-        [
-          { from: writer, to: previous, kind: PRECEDES, step: -1 },
-          { from: previous, to: writer, kind: WW, step },
-        ],
-      ];
+      return [twoCycle(writer, previous, [PRECEDES, -1], [WW, step])];
     }
     return [];
   });
@@ -81,43 +68,41 @@ function reorderedInSessions(
 
 /** Returns the cycles that violate an isolation level. */
 export function checkLists(transactions: Transactions, level: Level, order: Order): CycleResult {
-  const analysis = analyzeLists(transactions);
-  const cycles: Cycle[] = [];
-  let { why } = analysis;
-  for (const component of listComponents(transactions)) {
-    const found = checkComponent(transactions, analysis, component, level, order);
-    if (found === 'unknown') why ??= NO_ORDER;
-    else for (const cycle of found) cycles.push(cycle);
-  }
-  return { cycles, why };
+  const results = listComponents(transactions).map((component) =>
+    checkComponent(transactions, component, level, order),
+  );
+  const cycles = results.flatMap((found) => (found === 'unknown' ? [] : found));
+  return {
+    cycles,
+    why: analyzeLists(transactions).why ?? (results.includes('unknown') ? NO_ORDER : undefined),
+  };
 }
 
 function checkComponent(
   transactions: Transactions,
-  analysis: ListAnalysis,
   component: Component,
   level: Level,
   order: Order,
 ): readonly Cycle[] | 'unknown' {
-  const { members } = component;
-  const byShape = (forbidden: Forbidden): readonly Cycle[] =>
-    cyclesIn(component.graph(order), members, forbidden);
-  const byVisibility = (visibility: Visibility): readonly Cycle[] =>
-    visibilityCycles(transactions, analysis, component, visibility, order);
+  const { members, nodes, graph, newGraph } = component;
+  /** Returns the G1c cycles or, if there are none, those in which a transaction misses a write that it must see. */
+  const byVisibility = (visibility: Visibility): readonly Cycle[] => {
+    const required = visibility === 'causes' && order === 'none' ? 'session' : order;
+    const cycles = cyclesIn(graph(required), members, 'g1c');
+    if (cycles.length > 0) return cycles;
+    return findMissedAppends(transactions, members, rankerOf(component, required), visibility, required);
+  };
   /** If no cycle is certain, tries the possible orders of unread appends. */
   const inSomeOrder = (cyclesOf: (graph: Dependencies) => readonly Cycle[]): readonly Cycle[] | 'unknown' => {
-    const cycles = cyclesOf(component.graph(order));
+    const cycles = cyclesOf(graph(order));
     if (cycles.length > 0) return cycles;
-    const unread = [...analysis.unread.values()]
-      .map((writers) => component.among(writers))
-      .filter((writers) => writers.length > 1);
-    return unread.length === 0 ? [] : cyclesInAllOrders(unread, () => component.newGraph(order), cyclesOf);
+    const unread = [...analyzeLists(transactions).unread.values()]
+      .map((writers) => [...writers].filter(([txn]) => nodes.has(txn)))
+      .filter((writers) => writers.length > 1)
+      .map((writers) => writers.map(([txn, step]) => ({ node: nodes.get(txn) as number, step })));
+    return unread.length === 0 ? [] : cyclesInAllOrders(unread, () => newGraph(order), cyclesOf);
   };
   switch (level) {
-    case 'read-uncommitted':
-      return byShape(g0Cycles);
-    case 'read-committed':
-      return byShape(g1cCycles);
     case 'monotonic-atomic-view':
       return byVisibility('read before');
     case 'read-atomic':
@@ -125,50 +110,31 @@ function checkComponent(
     case 'causal':
       return byVisibility('causes');
     case 'cursor-stability':
-      return [...byShape(updateCycles), ...lostUpdates(transactions, analysis, members)];
+      return [...cyclesIn(graph(order), members, 'updates'), ...lostUpdates(transactions, members)];
     case 'parallel-snapshot':
-      return inSomeOrder((graph) => gSingleCycles(graph, members));
-    case 'prefix':
-      return byShape(prefixCycles);
+      return inSomeOrder((guessed) => gSingleCycles(guessed, members));
     case 'snapshot':
-      return inSomeOrder((graph) => cyclesIn(graph, members, nonadjacentCycles));
+      return inSomeOrder((guessed) => cyclesIn(guessed, members, 'nonadjacent'));
+    case 'read-uncommitted':
+    case 'read-committed':
+    case 'prefix':
     case 'repeatable-read':
     case 'serializable':
-      return byShape(allCycles);
+      return cyclesIn(graph(order), members, forbiddenShapes[level]);
   }
-}
-
-/** Returns the G1c cycles or, if there are none, the cycles in which a transaction misses a write that it must see. */
-function visibilityCycles(
-  transactions: Transactions,
-  analysis: ListAnalysis,
-  component: Component,
-  visibility: Visibility,
-  order: Order,
-): readonly Cycle[] {
-  const { members } = component;
-  const graph = component.graph(visibility === 'causes' && order === 'none' ? 'session' : order);
-  const cycles = cyclesIn(graph, members, g1cCycles);
-  if (cycles.length > 0) return cycles;
-  const ranks = ranksIn(graph, [WW, WR, PRECEDES]) as Int32Array;
-  const rankOf = (txn: number): number => ranks[component.nodeOf(txn)] as number;
-  return findMissedAppends(transactions, analysis, members, rankOf, visibility, order);
 }
 
 /** Returns cycles with at most one anti-dependency. */
 function gSingleCycles(graph: Dependencies, members: Int32Array): readonly Cycle[] {
-  const cycles = cyclesIn(graph, members, updateCycles);
+  const cycles = cyclesIn(graph, members, 'updates');
   if (cycles.length > 0) return cycles;
   const kinds = [WW, WR, PRECEDES, RW_UPDATE];
   return cyclesWithOneAntiDependency(graph, members, ranksIn(graph, kinds) as Int32Array, kinds);
 }
 
 /** Finds transactions that read a list and appended to it, with another transaction's append in between. */
-function lostUpdates(
-  transactions: Transactions,
-  { orders, position }: ListAnalysis,
-  members: Int32Array,
-): readonly Cycle[] {
+function lostUpdates(transactions: Transactions, members: Int32Array): readonly Cycle[] {
+  const { orders, position } = analyzeLists(transactions);
   const { txnOf, action, object } = transactions;
   return [...members].flatMap((txn) => {
     const steps = stepsOf(transactions, txn).filter((step) => (position[step] as number) >= 0);
@@ -179,14 +145,7 @@ function lostUpdates(
         const missed = orders[object[step] as number]
           ?.slice(position[read], position[step])
           .find((append) => txnOf[append] !== txn);
-        if (missed === undefined) continue;
-        const writer = txnOf[missed] as number;
-        return [
-          [
-            { from: txn, to: writer, kind: RW, step: missed },
-            { from: writer, to: txn, kind: WW, step },
-          ],
-        ];
+        if (missed !== undefined) return [twoCycle(txn, txnOf[missed] as number, [RW, missed], [WW, step])];
       }
     }
     return [];
@@ -243,33 +202,22 @@ export function cyclesInAllOrders(
   let open = unread.flatMap((writers) =>
     writers.flatMap((writer, index) => writers.slice(index + 1).map((other) => [writer, other] as const)),
   );
-  // Constraint propagation: if one order of two writers is impossible, the opposite order is forced and may force
-  // others.
+  // Constraint propagation: if one order of two writers is impossible, the opposite order is forced.
   for (let before = Infinity; open.length < before && visits < MAX_VISITS;) {
     before = open.length;
-    const next: (typeof open)[number][] = [];
+    const stillOpen: typeof open = [];
     for (const [a, b] of open) {
-      let isOpen = true;
-      for (const [from, to] of [
-        [a, b],
-        [b, a],
-      ] as const) {
-        const cycle = cycleWith([...forced, { from, to }]);
-        if (!cycle) continue;
+      const forward = cycleWith([...forced, { from: a, to: b }]);
+      const cycle = forward ?? cycleWith([...forced, { from: b, to: a }]);
+      if (cycle) {
         const index = cycle.findIndex(({ step }) => step === -2 - forced.length);
         if (index < 0) return [resolveGuesses(cycle)];
-        forced.push({
-          from: to,
-          to: from,
-          because: resolveGuesses([...cycle.slice(index + 1), ...cycle.slice(0, index)]),
-        });
-        isOpen = false;
-        break;
-      }
-      if (isOpen) next.push([a, b]);
+        const because = resolveGuesses([...cycle.slice(index + 1), ...cycle.slice(0, index)]);
+        forced.push(forward ? { from: b, to: a, because } : { from: a, to: b, because });
+      } else stillOpen.push([a, b]);
       if (visits > MAX_VISITS) return 'unknown';
     }
-    open = next;
+    open = stillOpen;
   }
   const cycle = cycleWith(forced);
   if (cycle) return [resolveGuesses(cycle)];
@@ -289,24 +237,17 @@ function fitsSomeOrder(
   while (!isOverBudget()) {
     const orders = open.pop();
     if (!orders) return false;
-    const guesses: Guess[] = [];
-    /** For each guess, its list and the position of its second writer. */
-    const positions: (readonly [list: number, index: number])[] = [];
-    for (const [list, order] of orders.entries()) {
-      for (const [index, to] of order.entries()) {
-        const from = order[index - 1];
-        if (!from) continue;
-        guesses.push({ from, to });
-        positions.push([list, index]);
-      }
-    }
+    const guesses = orders.flatMap((order, list) =>
+      order.slice(1).map((to, index) => ({ from: order[index] as Writer, to, list, index })),
+    );
     const cycle = cycleWith(guesses);
     if (!cycle) return true;
     // Any order that avoids this cycle must swap two writers that are adjacent in it.
     for (const { step } of cycle) {
-      const position = positions[-2 - step];
-      if (!position) continue;
-      const next = orders.map((order, list) => (list === position[0] ? swapped(order, position[1]) : order));
+      const guess = guesses[-2 - step];
+      if (!guess) continue;
+      const { from, to, list, index } = guess;
+      const next = orders.with(list, (orders[list] ?? []).toSpliced(index, 2, to, from));
       const name = nameOf(next);
       if (tried.has(name)) continue;
       tried.add(name);
@@ -315,11 +256,3 @@ function fitsSomeOrder(
   }
   return false;
 }
-
-/** Swaps an item with its predecessor. */
-const swapped = <Item>(order: readonly Item[], index: number): readonly Item[] => [
-  ...order.slice(0, index - 1),
-  order[index] as Item,
-  order[index - 1] as Item,
-  ...order.slice(index + 1),
-];

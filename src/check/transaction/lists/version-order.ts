@@ -4,7 +4,7 @@
 
 import { zeros } from '../../../base/int-list.js';
 import { memoize } from '../../../base/memoize.js';
-import type { Value } from '../../../history/event.js';
+import { isList, type Value } from '../../../history/event.js';
 import { AUXILIARY, Dependencies, RW, RW_UPDATE, WR, WW } from '../model/dependencies.js';
 import type { ReadAnomaly } from '../model/levels.js';
 import {
@@ -41,14 +41,9 @@ export const analyzeLists = memoize((transactions: Transactions): ListAnalysis =
   let why: string | undefined;
   const stepsOn = stepsByObject(transactions);
   for (const [object, name] of transactions.names.entries()) {
-    const list = new List(transactions, stepsOn(object), position);
-    if (list.isAmbiguous) {
-      why ??= `The same element was appended to ${name} twice, so reads of it are ambiguous.`;
-      orders.push(undefined);
-      continue;
-    }
-    orders.push(new Int32Array(list.order(readAnomalies)));
-    list.connect(dependencies, readAnomalies);
+    const order = analyzeList(transactions, stepsOn(object), { dependencies, readAnomalies, position });
+    orders.push(order);
+    if (!order) why ??= `The same element was appended to ${name} twice, so reads of it are ambiguous.`;
   }
   const unread = addUnread(transactions, { dependencies, orders, position, stepsOn });
   return { dependencies, readAnomalies, orders, stepsOn, position, unread, why };
@@ -95,208 +90,177 @@ interface ListRead {
   readonly length: number;
 }
 
-/** The appends and reads of one list. */
-class List {
-  readonly #transactions: Transactions;
-  readonly #position: Int32Array;
+/** Infers the version order of one list, and adds its dependencies and anomalies. Returns undefined if an element was appended twice. */
+function analyzeList(
+  { txnOf, action, object, values, firstStep, operations }: Transactions,
+  steps: Int32Array,
+  {
+    dependencies,
+    readAnomalies,
+    position,
+  }: Pick<ListAnalysis, 'dependencies' | 'position'> & { readAnomalies: ReadAnomaly[] },
+): Int32Array | undefined {
+  const writerOf = (step: number): number => txnOf[step] as number;
+  const hasFailed = (step: number): boolean => operations[writerOf(step)]?.type === 'fail';
   /** Maps each element to the step that appended it. */
-  readonly #appends = new Map<Value, number>();
-  /** Appends that were followed by another one in the same transaction. */
-  readonly #intermediate = new Set<number>();
+  const appends = new Map<Value, number>();
   /** Maps an append to the previous one in the same transaction. */
-  readonly #previous = new Map<number, number>();
-  readonly #reads: ListRead[] = [];
-  readonly #inconsistent: ReadAnomaly[] = [];
-  #order: readonly number[] = [];
-  /** The read that determines the version order. */
-  #longestRead = -1;
-  /** True if an element was appended twice. */
-  isAmbiguous = false;
+  const previous = new Map<number, number>();
+  const anomalies: ReadAnomaly[] = [];
+  /** The anomalous elements that were reported already. */
+  const reported = new Set<string>();
+  let reads: ListRead[] = [];
+  if (!scan()) return undefined;
+  let reference = longestOf(reads);
+  let order = appendsOf(reference);
+  if (!order || !reads.every((read) => isPrefix(read, reference))) {
+    // Some read contains uncommitted elements or contradicts the longest one. The rest still have an order.
+    const committed = reads.map(withoutUncommitted);
+    reference = longestOf(committed);
+    reads = committed.map((read) => {
+      if (isPrefix(read, reference)) return read;
+      anomalies.push({ kind: 'incompatible-order', step: read.step, other: reference.step });
+      return { ...read, length: -1 };
+    });
+    order = appendsOf(reference) ?? [];
+  }
+  connect(order);
+  for (const read of reads) findFutureReads(read);
+  for (const anomaly of anomalies) readAnomalies.push(anomaly);
+  return new Int32Array(order);
 
-  constructor(transactions: Transactions, steps: Int32Array, position: Int32Array) {
-    this.#transactions = transactions;
-    this.#position = position;
-    const { txnOf, action, values } = transactions;
+  /** Collects the appends and reads. Returns false if an element was appended twice. */
+  function scan(): boolean {
     let own: number[] = [];
     let first: ListRead | undefined;
-    let transaction = -1;
+    let txn = -1;
     for (const step of steps) {
-      if (txnOf[step] !== transaction) {
-        transaction = txnOf[step] as number;
+      if (txnOf[step] !== txn) {
+        txn = writerOf(step);
         first = undefined;
         if (own.length > 0) own = [];
       }
       if (action[step] === APPEND) {
         const element = identityOf(values[step] as Value);
-        const before = this.#appends.get(element);
+        const before = appends.get(element);
         // A client that retries after a failure appends the same element again.
-        if (before !== undefined && this.#hasFailed(step)) continue;
-        if (before !== undefined && !this.#hasFailed(before)) this.isAmbiguous = true;
-        this.#appends.set(element, step);
-        if (own.length > 0) {
-          this.#intermediate.add(own.at(-1) as number);
-          this.#previous.set(step, own.at(-1) as number);
-        }
+        if (before !== undefined && hasFailed(step)) continue;
+        if (before !== undefined && !hasFailed(before)) return false;
+        appends.set(element, step);
+        if (own.length > 0) previous.set(step, own.at(-1) as number);
         own.push(step);
       } else if (action[step] === READ) {
-        const read = values[step] ?? [];
-        if (!Array.isArray(read)) {
-          this.#inconsistent.push({ kind: 'garbage-read', step, value: read });
+        const value = values[step] ?? [];
+        if (!isList(value)) {
+          anomalies.push({ kind: 'garbage-read', step, value });
           continue;
         }
-        const listRead = this.#parseRead(step, read as readonly Value[], own);
-        if (first && !isSame(first, listRead))
-          this.#inconsistent.push({ kind: 'non-repeatable-read', step, other: first.step });
-        first ??= listRead;
-        this.#reads.push(listRead);
+        const read = parseRead(step, value, own);
+        if (first && !isSame(first, read))
+          anomalies.push({ kind: 'non-repeatable-read', step, other: first.step });
+        first ??= read;
+        reads.push(read);
       }
     }
+    return true;
   }
 
   /** Parses a read, and reports an anomaly if it lacks one of the transaction's own earlier appends. */
-  #parseRead(step: number, elements: readonly Value[], own: readonly number[]): ListRead {
-    const { values } = this.#transactions;
+  function parseRead(step: number, elements: readonly Value[], own: readonly number[]): ListRead {
     let { length } = elements;
     let left = own.length;
     for (; left > 0 && length > 0 && isEqual(values[own[left - 1] as number], elements[length - 1]); left--)
       length--;
-    if (left === 0) return { step, elements, length };
-    // If other elements are interleaved with its own, the version order reveals that as a cycle.
-    const shown = new Set(elements.map(identityOf));
-    const missing = own.find((append) => !shown.has(identityOf(values[append] as Value)));
-    if (missing !== undefined)
-      this.#inconsistent.push({ kind: 'internal-inconsistency', step, other: missing });
+    // If other elements are merely interleaved with its own, the version order reveals that as a cycle.
+    if (left > 0) {
+      const shown = new Set(elements.map(identityOf));
+      const missing = own.find((append) => !shown.has(identityOf(values[append] as Value)));
+      if (missing !== undefined) anomalies.push({ kind: 'internal-inconsistency', step, other: missing });
+    }
     return { step, elements, length };
   }
 
-  /** Returns the version order, and reports reads of uncommitted elements. */
-  order(readAnomalies: ReadAnomaly[]): readonly number[] {
-    for (const read of this.#inconsistent) readAnomalies.push(read);
-    const longest = this.#longest();
-    const order = longest ? this.#stepsOf(longest) : [];
-    const isClean =
-      order !== undefined && this.#reads.every((listRead) => isPrefix(listRead, longest as ListRead));
-    this.#longestRead = longest?.step ?? -1;
-    if (isClean) return (this.#order = order);
-    // Some read contains uncommitted elements. The committed ones still have an order.
-    const reported = new Set<unknown>();
-    for (const [index, listRead] of this.#reads.entries())
-      this.#reads[index] = this.#committedIn(listRead, readAnomalies, reported);
-    const reference = this.#longest() as ListRead;
-    this.#longestRead = reference.step;
-    for (const [index, listRead] of this.#reads.entries()) {
-      if (isPrefix(listRead, reference)) continue;
-      readAnomalies.push({ kind: 'incompatible-order', step: listRead.step, other: reference.step });
-      this.#reads[index] = { ...listRead, length: -1 };
-    }
-    return (this.#order = this.#stepsOf(reference) ?? []);
-  }
-
-  #longest(): ListRead | undefined {
-    let longest = this.#reads[0];
-    for (const listRead of this.#reads)
-      if (listRead.elements.length > (longest as ListRead).elements.length) longest = listRead;
-    return longest;
-  }
-
   /** Returns the appends of a read's elements, or undefined if an element is aborted, unknown or repeated. */
-  #stepsOf({ elements }: ListRead): readonly number[] | undefined {
-    const steps: number[] = [];
-    for (const element of elements) {
-      const step = this.#appends.get(identityOf(element));
-      if (step === undefined || this.#hasFailed(step)) return undefined;
-      steps.push(step);
-    }
-    return new Set(steps).size === elements.length ? steps : undefined;
-  }
-
-  #hasFailed(step: number): boolean {
-    const { operations, txnOf } = this.#transactions;
-    return operations[txnOf[step] as number]?.type === 'fail';
+  function appendsOf({ elements }: ListRead): readonly number[] | undefined {
+    const found = elements.map((element) => appends.get(identityOf(element)) ?? -1);
+    return found.every((step) => step >= 0 && !hasFailed(step)) && new Set(found).size === found.length
+      ? found
+      : undefined;
   }
 
   /** Removes the uncommitted elements from a read, and reports the first read of each. */
-  #committedIn(
-    { step, elements, length }: ListRead,
-    readAnomalies: ReadAnomaly[],
-    reported: Set<unknown>,
-  ): ListRead {
+  function withoutUncommitted({ step, elements, length }: ListRead): ListRead {
     const report = (kind: ReadAnomaly['kind'], value: Value, other?: number): void => {
       const name = `${kind} ${String(identityOf(value))}`;
-      if (reported.has(name)) return;
+      if (!reported.has(name)) anomalies.push({ kind, step, value, ...(other !== undefined && { other }) });
       reported.add(name);
-      readAnomalies.push({ kind, step, value, ...(other !== undefined && { other }) });
     };
-    const committed = new Map<number, Value>();
+    const committed: Value[] = [];
     /** Aborted elements that no committed element has followed yet. */
-    let failed: Value[] = [];
-    const shown = new Set<number>();
+    const failed: Value[] = [];
+    const shown = new Set<number | undefined>();
     let external = 0;
     for (const [index, element] of elements.entries()) {
-      const append = this.#appends.get(identityOf(element));
+      const append = appends.get(identityOf(element));
       if (append === undefined) report('garbage-read', element);
       else if (shown.has(append)) report('repeated-element', element);
-      else if (this.#hasFailed(append)) {
-        shown.add(append);
-        failed.push(element);
-      } else {
-        shown.add(append);
-        committed.set(append, element);
-        if (index >= length) continue;
-        external++;
-        for (const aborted of failed) report('dirty-update', aborted, append);
-        failed = [];
+      else if (hasFailed(append)) failed.push(element);
+      else {
+        committed.push(element);
+        if (index < length) {
+          external++;
+          for (const aborted of failed.splice(0)) report('dirty-update', aborted, append);
+        }
       }
+      shown.add(append);
     }
-    for (const aborted of failed) report('aborted-read', aborted, this.#appends.get(identityOf(aborted)));
-    return { step, elements: [...committed.values()], length: external };
+    for (const aborted of failed) report('aborted-read', aborted, appends.get(identityOf(aborted)));
+    return { step, elements: committed, length: external };
   }
 
   /** Adds the dependencies that follow from the version order. */
-  connect(dependencies: Dependencies, readAnomalies: ReadAnomaly[]): void {
-    const { txnOf, values } = this.#transactions;
-    const order = this.#order;
-    const writerOf = (step: number): number => txnOf[step] as number;
-    for (const [index, step] of order.entries()) {
-      this.#position[step] = index;
-      const previous = this.#previous.get(step);
-      if (previous !== undefined && (this.#position[previous] as number) < 0) {
-        const value = values[step] as Value;
-        readAnomalies.push({ kind: 'reordered-appends', step: this.#longestRead, other: step, value });
-      }
-      if (index > 0) dependencies.add(writerOf(order[index - 1] as number), writerOf(step), WW, step);
+  function connect(versions: readonly number[]): void {
+    for (const [index, step] of versions.entries()) {
+      position[step] = index;
+      const before = previous.get(step);
+      if (before !== undefined && (position[before] as number) < 0)
+        anomalies.push({
+          kind: 'reordered-appends',
+          step: reference.step,
+          other: step,
+          value: values[step] as Value,
+        });
+      if (index > 0) dependencies.add(writerOf(versions[index - 1] as number), writerOf(step), WW, step);
     }
-    const intermediates = new Set<number>();
-    for (const { step, length } of this.#reads) {
-      this.#position[step] = length;
+    /** The appends that were followed by another one in the same transaction, and have not been reported yet. */
+    const intermediate = new Set(previous.values());
+    for (const { step, length } of reads) {
+      position[step] = length;
       const reader = writerOf(step);
-      const [last, next] = [order[length - 1], order[length]];
+      const [last, next] = [versions[length - 1], versions[length]];
       if (last !== undefined) {
         dependencies.add(writerOf(last), reader, WR, last);
-        if (this.#intermediate.has(last) && writerOf(last) !== reader && !intermediates.has(last)) {
-          intermediates.add(last);
-          readAnomalies.push({ kind: 'intermediate-read', step, other: last, value: values[last] as Value });
-        }
+        if (writerOf(last) !== reader && intermediate.delete(last))
+          anomalies.push({ kind: 'intermediate-read', step, other: last, value: values[last] as Value });
       }
-      if (next !== undefined && length >= 0) dependencies.add(reader, writerOf(next), RW, next);
+      if (next !== undefined) dependencies.add(reader, writerOf(next), RW, next);
     }
-    this.#reportFutureReads(readAnomalies);
   }
 
-  /** Reports reads of elements that the same transaction appended only later. */
-  #reportFutureReads(readAnomalies: ReadAnomaly[]): void {
-    const { txnOf, action, object, values, firstStep } = this.#transactions;
-    for (const { step, length } of this.#reads) {
-      const end = firstStep[(txnOf[step] as number) + 1] as number;
-      for (let later = step + 1; later < end; later++) {
-        if (action[later] !== APPEND || object[later] !== object[step]) continue;
-        const position = this.#position[later] as number;
-        if (position < 0 || position >= length) continue;
-        readAnomalies.push({ kind: 'future-read', step, other: later, value: values[later] as Value });
-      }
+  /** Reports the elements of a read that the same transaction appended only later. */
+  function findFutureReads({ step, length }: ListRead): void {
+    for (let later = step + 1; later < (firstStep[writerOf(step) + 1] as number); later++) {
+      if (action[later] !== APPEND || object[later] !== object[step]) continue;
+      if ((position[later] as number) < 0 || (position[later] as number) >= length) continue;
+      anomalies.push({ kind: 'future-read', step, other: later, value: values[later] as Value });
     }
   }
 }
+
+const NO_READ: ListRead = { step: -1, elements: [], length: 0 };
+
+const longestOf = (reads: readonly ListRead[]): ListRead =>
+  reads.reduce((longest, read) => (read.elements.length > longest.elements.length ? read : longest), NO_READ);
 
 function agree(a: readonly Value[], b: readonly Value[], length: number): boolean {
   if (length > b.length) return false;

@@ -3,12 +3,13 @@
 // everything the reader missed is irrelevant.
 
 import { lowerBound } from '../../../base/binary-search.js';
+import { getOrInsert } from '../../../base/collections.js';
 import type { Operation } from '../../../history/operation.js';
 import { searchBudget } from '../model/cycles.js';
 import { type Cycle, type Dependency, PRECEDES, RW, sortByCompletion, WR } from '../model/dependencies.js';
 import type { Order } from '../model/levels.js';
 import { APPEND, READ, stepsOf, type Transactions } from '../model/transactions.js';
-import type { ListAnalysis } from './version-order.js';
+import { analyzeLists } from './version-order.js';
 
 /**
  * The transactions whose writes a reader must see:
@@ -34,18 +35,16 @@ interface Cause extends Dependency {
  */
 export function findMissedAppends(
   transactions: Transactions,
-  { orders, unread, position }: ListAnalysis,
   members: Int32Array,
   rankOf: (txn: number) => number,
   visibility: Visibility,
   order: Order,
 ): readonly Cycle[] {
   const { txnOf, action, object } = transactions;
+  const { orders, unread, position } = analyzeLists(transactions);
   const memberSet = new Set(members);
-  const required =
-    order === 'none' && visibility !== 'read' && visibility !== 'read before' ? 'session' : order;
   const predecessorsOf =
-    required === 'none' ? () => [] : indexPredecessors(transactions, members, required, rankOf);
+    order === 'none' ? () => [] : indexPredecessors(transactions, members, order, rankOf);
   const cycles: Cycle[] = [];
   let followed = 0;
   for (const reader of members) {
@@ -61,14 +60,10 @@ export function findMissedAppends(
   /** Finds the shortest proof by breadth-first search. The edges are generated on demand, because there can be quadratically many. */
   function searchPast(reader: number, minRank: number): Cycle | undefined {
     const causes = new Map<number, Cause>();
-    const visitedLists: Visited = new Map();
-    const visitedSequences: Visited = new Map();
+    const [inLists, inOrder]: [Visited, Visited] = [new Map(), new Map()];
     const queue = [reader];
     for (const txn of queue) {
-      const found = [
-        ...predecessorsOf(txn, minRank, visitedSequences),
-        ...sourcesOf(txn, minRank, visitedLists),
-      ];
+      const found = [...predecessorsOf(txn, minRank, inOrder), ...sourcesOf(txn, minRank, inLists)];
       followed += found.length;
       for (const cause of found) {
         if (cause.from === reader || causes.has(cause.from)) continue;
@@ -147,14 +142,12 @@ export function findMissedAppends(
   /** Returns an rw dependency if a read at or after step `since` missed one of the writer's appends. */
   function missOf(reader: number, writer: number, since: number): Dependency | undefined {
     const reads = readsOf(reader).filter((step) => step >= since);
-    const step = stepsOf(transactions, writer).find(
-      (append) =>
-        action[append] === APPEND &&
-        reads.some(
-          (read) =>
-            object[read] === object[append] && (position[append] as number) >= (position[read] as number),
-        ),
-    );
+    const isMissed = (append: number): boolean =>
+      reads.some(
+        (read) =>
+          object[read] === object[append] && (position[append] as number) >= (position[read] as number),
+      );
+    const step = stepsOf(transactions, writer).find((write) => action[write] === APPEND && isMissed(write));
     return step === undefined ? undefined : { from: reader, to: writer, kind: RW, step };
   }
 }
@@ -188,8 +181,7 @@ function indexPredecessors(
   const ended = members.filter((txn) => endOf(txn) < Infinity && operationOf(txn).type !== 'fail');
   const sequences = new Map<number, Sequence>();
   for (const txn of isTime ? sortByCompletion(operations, ended) : ended) {
-    let sequence = sequences.get(keyOf(txn));
-    if (!sequence) sequences.set(keyOf(txn), (sequence = { members: [], ends: [], highest: [] }));
+    const sequence = getOrInsert(sequences, keyOf(txn), () => ({ members: [], ends: [], highest: [] }));
     sequence.members.push(txn);
     sequence.ends.push(endOf(txn));
     sequence.highest.push(Math.max(rankOf(txn), sequence.highest.at(-1) ?? 0));

@@ -4,33 +4,52 @@
 // connected component.
 
 import { Graph, type Hop, shortestPath, stronglyConnected, topologicalSort } from '../../../base/graph.js';
-import { AUXILIARY, type Cycle, type Dependencies, type Dependency, RW } from './dependencies.js';
+import { AUXILIARY, type Cycle, type Dependencies, RW } from './dependencies.js';
 
 /**
  * An automaton that accepts the cycles a level forbids. It gives the next state for each state (row) and kind of
  * dependency (column: `WW`, `WR`, `RW`, `PRECEDES`, `RW_UPDATE`), or -1 to reject. A cycle must end in the state in
  * which it started.
  */
-export type Forbidden = readonly (readonly number[])[];
+type Automaton = readonly (readonly number[])[];
 
-/** G0: only ww edges. */
-export const g0Cycles: Forbidden = [[0, -1, -1, 0, -1]];
-/** G1c: only ww and wr edges. */
-export const g1cCycles: Forbidden = [[0, 0, -1, 0, -1]];
-/** G2: any cycle. */
-export const allCycles: Forbidden = [[0, 0, 0, 0, 0]];
-/** G1c, and cycles whose anti-dependencies all belong to read-modify-write transactions. */
-export const updateCycles: Forbidden = [[0, 0, -1, 0, 0]];
-/** Cycles without two adjacent anti-dependencies, which snapshot isolation forbids. */
-export const nonadjacentCycles: Forbidden = [
-  [0, 0, 1, 0, 0],
-  [0, 0, -1, 0, 0],
-];
-/** Like `nonadjacentCycles`, except that a ww edge does not make the earlier writer visible to the later one. */
-export const prefixCycles: Forbidden = [
-  [1, 0, 1, 0, 1],
-  [1, 0, -1, 0, -1],
-];
+/** The cycles that isolation levels forbid. */
+const cycleShapes = {
+  /** Only ww edges. */
+  g0: [[0, -1, -1, 0, -1]],
+  /** Only ww and wr edges. */
+  g1c: [[0, 0, -1, 0, -1]],
+  /** Any cycle. */
+  g2: [[0, 0, 0, 0, 0]],
+  /** G1c, and cycles whose anti-dependencies all belong to read-modify-write transactions. */
+  updates: [[0, 0, -1, 0, 0]],
+  /** No two adjacent anti-dependencies. Snapshot isolation forbids these. */
+  nonadjacent: [
+    [0, 0, 1, 0, 0],
+    [0, 0, -1, 0, 0],
+  ],
+  /** Like `nonadjacent`, except that a ww edge does not make the earlier writer visible to the later one. */
+  prefix: [
+    [1, 0, 1, 0, 1],
+    [1, 0, -1, 0, -1],
+  ],
+} satisfies Record<string, Automaton>;
+
+/** The name of a set of forbidden cycles. */
+export type CycleShape = keyof typeof cycleShapes;
+
+/** The levels that are defined by the shape of a cycle alone. */
+export const forbiddenShapes = {
+  'read-uncommitted': 'g0',
+  'read-committed': 'g1c',
+  prefix: 'prefix',
+  snapshot: 'nonadjacent',
+  'repeatable-read': 'g2',
+  serializable: 'g2',
+} as const;
+
+/** Maximum number of cycles that a register checker reports. */
+export const MAX_CYCLES = 20;
 
 /** Longer cycles are reported as found. Minimizing takes at least quadratic time, because each attempt checks the rest again. */
 export const MAX_MINIMIZED = 40;
@@ -46,7 +65,8 @@ export const searchBudget = (nodes: number): number => 5_000 + 2 * nodes;
  * Returns a short forbidden cycle from each strongly connected component.
  * @param members the transactions, which are the first nodes of the graph
  */
-export function cyclesIn(graph: Dependencies, members: Int32Array, forbidden: Forbidden): readonly Cycle[] {
+export function cyclesIn(graph: Dependencies, members: Int32Array, shape: CycleShape): readonly Cycle[] {
+  const forbidden: Automaton = cycleShapes[shape];
   const states = forbidden.length;
   // The product has one node per graph node and automaton state.
   const product = new Graph(states * graph.size);
@@ -71,10 +91,7 @@ export function cyclesIn(graph: Dependencies, members: Int32Array, forbidden: Fo
   );
 }
 
-/**
- * Returns the shortest cycle of a component that can be found within the budget. Nodes below `transactions` are
- * transactions.
- */
+/** Returns the shortest cycle of a component that the budget allows. Nodes below `transactions` are transactions. */
 function shortestCycle(graph: Graph, nodes: readonly number[], transactions: number): readonly Hop[] {
   const inside = new Set(nodes);
   const isTransaction = (node: number): boolean => node < transactions;
@@ -110,7 +127,7 @@ export function cyclesWithOneAntiDependency(
   kinds: readonly number[],
   maxLength = Infinity,
 ): readonly Cycle[] {
-  const isTransaction = (node: number): boolean => node < members.length;
+  const counts = (node: number): boolean => node < members.length;
   const cycles: Cycle[] = [];
   let followed = 0;
   for (const reader of members.keys()) {
@@ -123,22 +140,14 @@ export function cyclesWithOneAntiDependency(
       const kind = graph.kindOf(edge);
       return kind === AUXILIARY || (from === reader ? kind === RW : kinds.includes(kind));
     };
-    const cycle = shortestPath(graph, reader, reader, {
-      follows,
-      counts: isTransaction,
-      limit: maxLength + 1,
-    });
+    const cycle = shortestPath(graph, reader, reader, { follows, counts, limit: maxLength + 1 });
     if (cycle) cycles.push(toDependencies(cycle, graph, members));
   }
   return cycles;
 }
 
 /** Converts hops to dependencies between transactions, contracting auxiliary nodes. */
-function toDependencies(
-  hops: readonly Hop[],
-  graph: Dependencies,
-  members: Int32Array,
-): readonly Dependency[] {
+function toDependencies(hops: readonly Hop[], graph: Dependencies, members: Int32Array): Cycle {
   const cycle: { from: number; kind: number; step: number }[] = [];
   for (const { from, edge } of hops) {
     const step = graph.stepOf(edge);
@@ -150,10 +159,8 @@ function toDependencies(
 
 /** Returns the topological rank of each node with respect to some kinds of dependencies, or undefined if they form a cycle. */
 export function ranksIn(graph: Dependencies, kinds: readonly number[]): Int32Array | undefined {
-  const sorted = topologicalSort(
-    graph,
-    (edge) => graph.kindOf(edge) === AUXILIARY || kinds.includes(graph.kindOf(edge)),
-  );
+  const followed = [AUXILIARY, ...kinds];
+  const sorted = topologicalSort(graph, (edge) => followed.includes(graph.kindOf(edge)));
   if (sorted.length < graph.size) return undefined;
   const ranks = new Int32Array(graph.size);
   for (const [rank, node] of sorted.entries()) ranks[node] = rank;

@@ -1,6 +1,7 @@
 // The dependency graph (Adya's direct serialization graph), its session-order and real-time edges, and its strongly
 // connected components. An edge T1 → T2 means that T1 must precede T2 in any serial order.
 
+import { getOrInsert } from '../../../base/collections.js';
 import { Graph, stronglyConnected } from '../../../base/graph.js';
 import { IntList } from '../../../base/int-list.js';
 import type { Operation } from '../../../history/operation.js';
@@ -25,10 +26,7 @@ export interface Dependency {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
-  /**
-   * The write that proves it: the later one (ww), the one that was read (wr), or the one that was missed (rw).
-   * Otherwise -1.
-   */
+  /** The write that proves it: the later one (ww), the one read (wr) or the one missed (rw). Otherwise -1. */
   readonly step: number;
   /** If the order of the two writes was inferred rather than observed, the dependencies from which it follows. */
   readonly because?: readonly Dependency[];
@@ -36,6 +34,14 @@ export interface Dependency {
 
 /** A cycle of dependencies: each one ends at the transaction where the next one starts. */
 export type Cycle = readonly Dependency[];
+
+type KindAndStep = readonly [kind: number, step: number];
+
+/** Creates a cycle of two transactions. */
+export const twoCycle = (from: number, to: number, forward: KindAndStep, back: KindAndStep): Cycle => [
+  { from, to, kind: forward[0], step: forward[1] },
+  { from: to, to: from, kind: back[0], step: back[1] },
+];
 
 /** The result of checking one isolation level. */
 export interface CycleResult {
@@ -59,6 +65,13 @@ export class Dependencies extends Graph {
     this.addEdge(from, to);
     this.#kind.push(kind);
     this.#step.push(step);
+  }
+
+  /** Adds an auxiliary node, with an edge from the previous node of its chain if there is one. */
+  addChainNode(previous: number | undefined): number {
+    const node = this.addNode();
+    if (previous !== undefined) this.add(previous, node, AUXILIARY);
+    return node;
   }
 
   kindOf(edge: number): number {
@@ -87,19 +100,15 @@ export function addOrder(
   if (order === 'time') addRealTime(dependencies, operations, live, nodeOf);
   if (order !== 'session') return;
   // Each transaction is preceded by an auxiliary node that all earlier transactions of its session reach.
-  const latest = new Map<number, { readonly txn: number; readonly node?: number }>();
+  const latest = new Map<number, { readonly txn: number; readonly node: number | undefined }>();
   for (const txn of live) {
     const { process } = operations[txn] as Operation;
     const before = latest.get(process);
-    if (!before) {
-      latest.set(process, { txn });
-      continue;
-    }
-    const node = dependencies.addNode();
-    dependencies.add(nodeOf(before.txn), node, PRECEDES);
-    if (before.node !== undefined) dependencies.add(before.node, node, AUXILIARY);
-    dependencies.add(node, nodeOf(txn), AUXILIARY);
+    const node = before && dependencies.addChainNode(before.node);
     latest.set(process, { txn, node });
+    if (!before || node === undefined) continue;
+    dependencies.add(nodeOf(before.txn), node, PRECEDES);
+    dependencies.add(node, nodeOf(txn), AUXILIARY);
   }
 }
 
@@ -110,10 +119,8 @@ function addRealTime(
   members: Int32Array,
   nodeOf: (transaction: number) => number,
 ): void {
-  const completed = sortByCompletion(
-    operations,
-    members.filter((member) => operations[member]?.type === 'ok'),
-  );
+  const acknowledged = members.filter((member) => operations[member]?.type === 'ok');
+  const completed = sortByCompletion(operations, acknowledged);
   let index = 0;
   const isNextBefore = (start: number): boolean =>
     index < completed.length && (operations[completed[index] as number] as Operation).completedIndex < start;
@@ -121,11 +128,9 @@ function addRealTime(
   for (const member of members) {
     const start = (operations[member] as Operation).index;
     if (isNextBefore(start)) {
-      const next = dependencies.addNode();
-      if (instant !== undefined) dependencies.add(instant, next, AUXILIARY);
+      instant = dependencies.addChainNode(instant);
       for (; isNextBefore(start); index++)
-        dependencies.add(nodeOf(completed[index] as number), next, PRECEDES);
-      instant = next;
+        dependencies.add(nodeOf(completed[index] as number), instant, PRECEDES);
     }
     if (instant !== undefined) dependencies.add(instant, nodeOf(member), AUXILIARY);
   }
@@ -150,55 +155,15 @@ export function sortByCompletion(operations: readonly Operation[], members: Int3
  * A strongly connected component of the dependency graph, including real-time edges. Every forbidden cycle lies
  * within one component, so a history without components is strictly serializable.
  */
-export class Component {
+export interface Component {
   /** Its transactions, in ascending order. A transaction's index in this list is its node in the component's graphs. */
   readonly members: Int32Array;
-  readonly #all: Dependencies;
-  readonly #transactions: Transactions;
   /** Maps nodes of the whole graph to nodes of the component. */
-  readonly #nodes = new Map<number, number>();
-  readonly #graphs = new Map<Order, Dependencies>();
-
-  /** @param nodes nodes of `all`, ascending */
-  constructor(transactions: Transactions, all: Dependencies, nodes: Int32Array) {
-    this.#transactions = transactions;
-    this.#all = all;
-    for (const [index, node] of nodes.entries()) this.#nodes.set(node, index);
-    this.members = nodes.filter((node) => node < transactions.operations.length);
-  }
-
-  nodeOf(transaction: number): number {
-    return this.#nodes.get(transaction) as number;
-  }
-
-  /** Restricts a map from transactions to steps to this component, and translates the transactions to nodes. */
-  among(steps: ReadonlyMap<number, number>): readonly { readonly node: number; readonly step: number }[] {
-    return [...steps].flatMap(([txn, step]) => {
-      const node = this.#nodes.get(txn);
-      return node === undefined ? [] : [{ node, step }];
-    });
-  }
-
+  readonly nodes: ReadonlyMap<number, number>;
   /** Returns the component's dependency graph with the edges of an additional order. Memoized. */
-  graph(order: Order): Dependencies {
-    let graph = this.#graphs.get(order);
-    if (!graph) this.#graphs.set(order, (graph = this.newGraph(order)));
-    return graph;
-  }
-
+  readonly graph: (order: Order) => Dependencies;
   /** Like `graph`, but returns a fresh copy that the caller may extend. */
-  newGraph(order: Order): Dependencies {
-    const graph = new Dependencies(this.#nodes.size);
-    const all = this.#all;
-    for (const [node, from] of this.#nodes) {
-      for (let edge = all.firstEdge(node); edge >= 0; edge = all.nextEdge(edge)) {
-        const to = this.#nodes.get(all.target(edge));
-        if (to !== undefined) graph.add(from, to, all.kindOf(edge), all.stepOf(edge));
-      }
-    }
-    addOrder(graph, this.#transactions, this.members, order, (txn) => this.nodeOf(txn));
-    return graph;
-  }
+  readonly newGraph: (order: Order) => Dependencies;
 }
 
 /** Adds real-time edges to a dependency graph and returns its strongly connected components. */
@@ -211,7 +176,21 @@ export function componentsOf(transactions: Transactions, dependencies: Dependenc
   const isTimed = operations.some(({ completedIndex }) => completedIndex < lastStart);
   addOrder(dependencies, transactions, all, isTimed ? 'time' : 'session');
   return stronglyConnected(dependencies).map((component) => {
-    const nodes = Int32Array.from(component.filter((node) => node < size)).sort();
-    return new Component(transactions, dependencies, nodes);
+    const sorted = Int32Array.from(component.filter((node) => node < size)).sort();
+    const nodes = new Map(Array.from(sorted, (node, index) => [node, index]));
+    const members = sorted.filter((node) => node < operations.length);
+    const newGraph = (order: Order): Dependencies => {
+      const graph = new Dependencies(nodes.size);
+      for (const [node, from] of nodes) {
+        for (let edge = dependencies.firstEdge(node); edge >= 0; edge = dependencies.nextEdge(edge)) {
+          const to = nodes.get(dependencies.target(edge));
+          if (to !== undefined) graph.add(from, to, dependencies.kindOf(edge), dependencies.stepOf(edge));
+        }
+      }
+      addOrder(graph, transactions, members, order, (txn) => nodes.get(txn) as number);
+      return graph;
+    };
+    const graphs = new Map<Order, Dependencies>();
+    return { members, nodes, newGraph, graph: (order) => getOrInsert(graphs, order, () => newGraph(order)) };
   });
 }

@@ -1,5 +1,4 @@
-// The isolation levels and session guarantees: their names, their hierarchy, and the read anomalies that each level
-// forbids.
+// The isolation levels and session guarantees: their names, their hierarchy, and the reads that they forbid.
 
 import type { Guarantee } from '../../../api/checker.js';
 import type { Value } from '../../../history/event.js';
@@ -36,75 +35,31 @@ export interface ReadAnomaly {
   readonly isOverwritten?: true;
 }
 
-/** The isolation levels, weakest first. */
-export const levels = [
-  'read-uncommitted',
-  'read-committed',
-  'monotonic-atomic-view',
-  'read-atomic',
-  'cursor-stability',
-  'causal',
-  'parallel-snapshot',
-  'prefix',
-  'snapshot',
-  'repeatable-read',
-  'serializable',
-] as const;
-
-/** An isolation level. */
-export type Level = (typeof levels)[number];
-
 /** Additional orders that a level can be required to respect: none, session order, or real time. */
 export const orders = ['none', 'session', 'time'] as const;
 
 /** An additional order. */
 export type Order = (typeof orders)[number];
 
-interface LevelDefinition {
-  /** Name of the plain guarantee; absent if the level always includes session order. */
-  readonly name?: string;
-  /** Name of the session-order variant. */
-  readonly session: string;
-  /** Name of the real-time variant. */
-  readonly time: string;
-  readonly title: string;
-  /** Definition, as a sentence without the period. */
-  readonly meaning: string;
-  /** The levels that it directly implies. */
-  readonly implies: readonly Level[];
-  readonly forbids: readonly ReadAnomalyKind[];
-}
-
-const named = <const Name extends string>(
-  name: Name,
-): { name: Name; session: `strong-session-${Name}`; time: `strong-${Name}` } => ({
-  name,
-  session: `strong-session-${name}`,
-  time: `strong-${name}`,
-});
-
-/** The definition of each isolation level. */
+/** The definition of each isolation level, weakest first. Each lists the levels that it directly implies. */
 export const isolationLevels = {
   /** PL-1 (Adya 1999). */
   'read-uncommitted': {
-    ...named('read-uncommitted'),
-    title: 'Read uncommitted',
+    name: 'read-uncommitted',
     meaning: 'Writes of different transactions are not interleaved: all keys order them the same way',
     implies: [],
     forbids: impossibleReads,
   },
   /** PL-2 (Adya 1999). */
   'read-committed': {
-    ...named('read-committed'),
-    title: 'Read committed',
+    name: 'read-committed',
     meaning: 'Transactions read only committed data',
     implies: ['read-uncommitted'],
     forbids: dirtyReads,
   },
   /** Bailis et al., "Highly available transactions", VLDB 2013. */
   'monotonic-atomic-view': {
-    ...named('monotonic-atomic-view'),
-    title: 'Monotonic atomic view',
+    name: 'monotonic-atomic-view',
     meaning:
       'Once a transaction has read from another one, its later reads reflect all writes of that transaction',
     implies: ['read-committed'],
@@ -112,25 +67,21 @@ export const isolationLevels = {
   },
   /** Bailis et al., "Scalable atomic visibility with RAMP transactions", SIGMOD 2014. */
   'read-atomic': {
-    ...named('read-atomic'),
-    title: 'Read atomic',
+    name: 'read-atomic',
     meaning: 'A transaction sees either all or none of the writes of another one',
     implies: ['monotonic-atomic-view'],
     forbids: nonatomicReads,
   },
   /** PL-CS (Adya 1999). */
   'cursor-stability': {
-    ...named('cursor-stability'),
-    title: 'Cursor stability',
+    name: 'cursor-stability',
     meaning: 'No other transaction writes a key between a transaction’s read of that key and its own write',
     implies: ['read-committed'],
     forbids: dirtyReads,
   },
   /** Biswas and Enea, "On the complexity of checking transactional consistency", OOPSLA 2019. */
   causal: {
-    session: 'transactional-causal-consistency',
-    time: 'strong-transactional-causal-consistency',
-    title: 'Transactional causal consistency',
+    name: 'transactional-causal-consistency',
     meaning:
       'A transaction sees all writes of its causal past: the transactions it read from, its session’s earlier ones, and their causal pasts',
     implies: ['read-atomic'],
@@ -138,8 +89,7 @@ export const isolationLevels = {
   },
   /** Sovran et al., "Transactional storage for geo-replicated systems", SOSP 2011. */
   'parallel-snapshot': {
-    ...named('parallel-snapshot-isolation'),
-    title: 'Parallel snapshot isolation',
+    name: 'parallel-snapshot-isolation',
     meaning:
       'Each transaction reads from a snapshot, and concurrent writers of a key cannot both commit, but snapshots may order independent transactions differently',
     implies: ['causal', 'read-atomic', 'cursor-stability'],
@@ -147,19 +97,14 @@ export const isolationLevels = {
   },
   /** Burckhardt et al., "Global sequence protocol", ECOOP 2015. */
   prefix: {
-    ...named('prefix-consistency'),
-    title: 'Prefix consistency',
+    name: 'prefix-consistency',
     meaning: 'Each transaction reads from a prefix of a single commit order; updates may be lost',
     implies: ['causal', 'read-atomic'],
     forbids: nonatomicReads,
   },
-  /**
-   * Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995. The snapshot may be older than the
-   * transaction's start.
-   */
+  /** Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995. Snapshots may be stale. */
   snapshot: {
-    ...named('snapshot-isolation'),
-    title: 'Snapshot isolation',
+    name: 'snapshot-isolation',
     meaning:
       'Each transaction reads from a consistent snapshot, and concurrent writers of a key cannot both commit',
     implies: ['parallel-snapshot', 'prefix'],
@@ -167,8 +112,7 @@ export const isolationLevels = {
   },
   /** PL-2.99 (Adya 1999). */
   'repeatable-read': {
-    ...named('repeatable-read'),
-    title: 'Repeatable read',
+    name: 'repeatable-read',
     meaning: 'Transactions appear to run one at a time, except that predicate reads may see phantoms',
     implies: ['cursor-stability'],
     forbids: nonatomicReads,
@@ -176,26 +120,30 @@ export const isolationLevels = {
   /** PL-3 (Adya 1999). */
   serializable: {
     name: 'serializability',
-    session: 'strong-session-serializability',
-    time: 'strict-serializability',
-    title: 'Serializability',
     meaning: 'Transactions appear to run one at a time',
     implies: ['snapshot', 'repeatable-read'],
     forbids: nonatomicReads,
   },
-} as const satisfies { readonly [level in Level]: LevelDefinition };
+} as const;
 
-type Levels = typeof isolationLevels;
+/** An isolation level. */
+export type Level = keyof typeof isolationLevels;
+
+/** The isolation levels, weakest first. */
+export const levels = Object.keys(isolationLevels) as readonly Level[];
 
 /** The name of an isolation guarantee. */
 export type IsolationGuarantee =
-  | Levels[Level]['session' | 'time']
-  | Extract<Levels[Level], { readonly name: string }>['name'];
+  | `${'' | 'strong-' | 'strong-session-'}${(typeof isolationLevels)[Level]['name']}`
+  | 'strict-serializability';
 
 /** Returns the name of a variant of a level, or undefined if that variant does not exist. */
 export function guaranteeOf(level: Level, order: Order): IsolationGuarantee | undefined {
-  const { name, session, time }: LevelDefinition = isolationLevels[level];
-  return { none: name, session, time }[order] as IsolationGuarantee | undefined;
+  const { name } = isolationLevels[level];
+  if (order === 'time') return level === 'serializable' ? 'strict-serializability' : `strong-${name}`;
+  // Causal consistency always includes session order.
+  if (level === 'causal') return order === 'session' ? name : undefined;
+  return order === 'session' ? `strong-session-${name}` : name;
 }
 
 /** Returns the guarantees that a variant of a level directly implies. */

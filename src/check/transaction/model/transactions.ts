@@ -1,8 +1,9 @@
 // A compact, columnar representation of a transaction history, and projections of it.
 
+import { getOrInsert } from '../../../base/collections.js';
 import { groupIndexes, IntList, zeros } from '../../../base/int-list.js';
 import { memoize } from '../../../base/memoize.js';
-import type { Value } from '../../../history/event.js';
+import { isList, type Value } from '../../../history/event.js';
 import { formatJson } from '../../../history/json.js';
 import { type History, INSPECT, type Operation } from '../../../history/operation.js';
 import { stepsOf as stepsIn } from '../../../history/steps.js';
@@ -26,10 +27,7 @@ const kinds: ReadonlyMap<string, number> = new Map([
   ['remove', REMOVE],
 ]);
 
-/**
- * The transactions of a history, in flat arrays to save memory. Transactions, steps and objects are numbered in
- * history order.
- */
+/** The transactions of a history, in flat arrays. Transactions, steps and objects are numbered in history order. */
 export interface Transactions {
   /** The operation of each transaction, including failed ones. */
   readonly operations: readonly Operation[];
@@ -46,18 +44,28 @@ export interface Transactions {
   /** Value that each step wrote or read. */
   readonly values: readonly Value[];
   /** Initial value of each register. Default: null. */
-  readonly initial?: readonly Value[];
+  readonly initial?: readonly Value[] | undefined;
 }
 
 /** Returns the transactions of a history in invocation order. Memoized. */
-export const transactionsIn = memoize(flatten);
-
-function flatten({ operations: all, initialValues }: History): Transactions {
+export const transactionsIn = memoize(({ operations: all, initialValues }: History): Transactions => {
   const operations = all.filter(({ f }) => f !== INSPECT);
   const firstStep = zeros(operations.length + 1);
   const [txnOf, action, object] = [new IntList(all.length), new IntList(all.length), new IntList(all.length)];
   const values: Value[] = [];
-  const objects = new Objects();
+  const objects = new Map<Value, number>();
+  /** The key of each object as text, and its unique name. The keys `1` and `"1"` are different objects. */
+  const keys: string[] = [];
+  const names: string[] = [];
+  const taken = new Set<string>();
+  const addObject = (key: Value): number => {
+    const text = typeof key === 'string' ? key : formatJson(key);
+    const name = taken.has(text) ? formatJson(key) : text;
+    taken.add(name);
+    keys.push(text);
+    objects.set(identityOf(key), names.length);
+    return names.push(name) - 1;
+  };
   for (let transaction = 0; transaction < operations.length; transaction++) {
     const { type, input, output } = operations[transaction] as Operation;
     const results = type === 'ok' ? stepsIn(output) : [];
@@ -68,46 +76,15 @@ function flatten({ operations: all, initialValues }: History): Transactions {
       const kind = kinds.get(step[0]) ?? UNKNOWN_READ;
       txnOf.push(transaction);
       action.push(kind === READ && !hasResults ? UNKNOWN_READ : kind);
-      object.push(objects.numberOf(step[1]));
+      object.push(objects.get(identityOf(step[1])) ?? addObject(step[1]));
       values.push(step[2] ?? null);
     }
     firstStep[transaction + 1] = values.length;
   }
-  const { names, keys } = objects;
   const initial = initialValues && keys.map((key) => initialValues.get(key) ?? null);
-  return {
-    operations,
-    firstStep,
-    txnOf: txnOf.items,
-    action: action.items,
-    object: object.items,
-    names,
-    values,
-    ...(initial && { initial }),
-  };
-}
-
-/** Assigns numbers to objects by key. The keys `1` and `"1"` are different objects. */
-class Objects {
-  readonly names: string[] = [];
-  /** Key of each object, as `keyOfStep` returns it. */
-  readonly keys: string[] = [];
-  readonly #byKey = new Map<Value, number>();
-  readonly #taken = new Set<string>();
-
-  numberOf(key: Value): number {
-    const identity = identityOf(key);
-    const known = this.#byKey.get(identity);
-    if (known !== undefined) return known;
-    const text = typeof key === 'string' ? key : formatJson(key);
-    const name = this.#taken.has(text) ? formatJson(key) : text;
-    this.#taken.add(name);
-    this.keys.push(text);
-    const number = this.names.push(name) - 1;
-    this.#byKey.set(identity, number);
-    return number;
-  }
-}
+  const columns = { txnOf: txnOf.items, action: action.items, object: object.items };
+  return { operations, firstStep, ...columns, names, values, initial };
+});
 
 /** Maps equal values to the same scalar, for use as a `Map` key. */
 export const identityOf = (value: Value): null | boolean | number | bigint | string =>
@@ -153,7 +130,7 @@ export function objectTypeOf({ action, values }: Transactions): ObjectType {
 }
 
 /** Counts the reads that could reveal an anomaly: those of objects that some transaction writes. */
-export function countEvidence({ action, names, object }: Transactions): number {
+export const countEvidence = memoize(({ action, names, object }: Transactions): number => {
   const isChanged = new Uint8Array(names.length);
   for (let step = 0; step < action.length; step++)
     if (action[step] !== READ && action[step] !== UNKNOWN_READ) isChanged[object[step] as number] = 1;
@@ -161,17 +138,17 @@ export function countEvidence({ action, names, object }: Transactions): number {
   for (let step = 0; step < action.length; step++)
     if (action[step] === READ) checked += isChanged[object[step] as number] as number;
   return checked;
-}
+});
 
 /**
  * Returns the history that consists of the given steps only. Transactions, steps and objects are renumbered.
  * @param steps the steps, in ascending order
- * @param valueOf returns the value of a step in the result
+ * @param isVisible returns whether a read keeps an element of its result
  */
 export function projectionOf(
   transactions: Transactions,
   steps: ArrayLike<number>,
-  valueOf = (step: number): Value => transactions.values[step] ?? null,
+  isVisible?: (read: number, element: Value) => boolean,
 ): Transactions {
   const operations: Operation[] = [];
   const firstStep: number[] = [];
@@ -189,27 +166,19 @@ export function projectionOf(
       firstStep.push(index);
     }
     const original = transactions.object[step] as number;
-    if (!objects.has(original)) objects.set(original, objects.size);
+    object[index] = getOrInsert(objects, original, () => objects.size);
     txnOf[index] = operations.length - 1;
     action[index] = transactions.action[step] as number;
-    object[index] = objects.get(original) as number;
-    values.push(valueOf(step));
+    const value = transactions.values[step] ?? null;
+    const isFiltered = isVisible && action[index] === READ && isList(value);
+    values.push(isFiltered ? value.filter((element) => isVisible(step, element)) : value);
   }
   firstStep.push(steps.length);
   const originals = [...objects.keys()];
   const names = originals.map((original) => transactions.names[original] as string);
   const initial =
     transactions.initial && originals.map((original) => transactions.initial?.[original] ?? null);
-  return {
-    operations,
-    firstStep: Int32Array.from(firstStep),
-    txnOf,
-    action,
-    object,
-    names,
-    values,
-    ...(initial && { initial }),
-  };
+  return { operations, firstStep: Int32Array.from(firstStep), txnOf, action, object, names, values, initial };
 }
 
 /** Returns a predicate: did one of `steps` write this value to the object that this step accesses? */
@@ -220,8 +189,7 @@ function writtenBy(
   const written = new Map<number, Set<Value>>();
   for (const step of steps) {
     if (action[step] === READ || action[step] === UNKNOWN_READ) continue;
-    const known = written.get(object[step] as number) ?? new Set();
-    written.set(object[step] as number, known.add(identityOf(values[step] ?? null)));
+    getOrInsert(written, object[step] as number, () => new Set()).add(identityOf(values[step] ?? null));
   }
   return (step, value) => written.get(object[step] as number)?.has(identityOf(value)) === true;
 }
@@ -231,14 +199,8 @@ function writtenBy(
  * @param members the transactions, in ascending order
  */
 export function restrictTo(transactions: Transactions, members: readonly number[]): Transactions {
-  const { action, values } = transactions;
   const steps = members.flatMap((member) => stepsOf(transactions, member));
-  const isWritten = writtenBy(transactions, steps);
-  return projectionOf(transactions, steps, (step) => {
-    const value = values[step] ?? null;
-    if (action[step] !== READ || !Array.isArray(value)) return value;
-    return (value as readonly Value[]).filter((element) => isWritten(step, element));
-  });
+  return projectionOf(transactions, steps, writtenBy(transactions, steps));
 }
 
 /**
@@ -249,16 +211,10 @@ export const acknowledgedPartOf = memoize((transactions: Transactions): Transact
   const { txnOf, action, operations, values } = transactions;
   const all = [...values.keys()];
   const isAcknowledged = (step: number): boolean => operations[txnOf[step] as number]?.type === 'ok';
-  const isDirty = writtenBy(
-    transactions,
-    all.filter((step) => !isAcknowledged(step)),
-  );
+  const unacknowledged = all.filter((step) => !isAcknowledged(step));
+  const isDirty = writtenBy(transactions, unacknowledged);
   const steps = all.filter((step) => isAcknowledged(step) && !isDirty(step, values[step] ?? null));
   if (steps.length === all.length) return transactions;
-  const hasRegisters = action.includes(WRITE);
-  return projectionOf(transactions, steps, (step) => {
-    const value = values[step] ?? null;
-    if (hasRegisters || action[step] !== READ || !Array.isArray(value)) return value;
-    return (value as readonly Value[]).filter((element) => !isDirty(step, element));
-  });
+  if (action.includes(WRITE)) return projectionOf(transactions, steps);
+  return projectionOf(transactions, steps, (step, element) => !isDirty(step, element));
 });

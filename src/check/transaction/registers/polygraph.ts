@@ -2,12 +2,13 @@
 // its known dependencies, plus an open choice of order for each pair of versions of a register. `solver.ts` makes
 // those choices.
 
+import { getOrInsert } from '../../../base/collections.js';
 import { Graph, shortestPath, topologicalSort } from '../../../base/graph.js';
 import { zeros } from '../../../base/int-list.js';
 import type { Operation } from '../../../history/operation.js';
 import { type Dependency, PRECEDES, RW, WR, WW } from '../model/dependencies.js';
 import type { Level, Order } from '../model/levels.js';
-import type { Transactions } from '../model/transactions.js';
+import { stepsOf, type Transactions } from '../model/transactions.js';
 import { INITIAL, readsFrom } from './reads-from.js';
 
 /** A read of a version of a register. */
@@ -27,75 +28,60 @@ export interface Version {
   readonly reads: readonly VersionRead[];
 }
 
-/**
- * A sub-history: some transactions and their reads from each other. A member is identified by its index in `members`.
- */
+/** Some transactions and their reads from each other. A member is identified by its index in `members`. */
 export interface SubHistory {
   readonly transactions: Transactions;
   /** The committed transactions, in ascending order. */
   readonly members: readonly number[];
   /** The versions of each register that a member wrote. The initial version is first; the rest are unordered. */
   readonly registers: readonly (readonly Version[])[];
+  /** Creates a dependency between two members. */
+  readonly dependency: (from: number, to: number, kind: number, step?: number) => Dependency;
 }
 
 /** Extracts a sub-history. An indeterminate transaction is included only if another member read from it. */
 export function subHistoryOf(transactions: Transactions, numbers: readonly number[]): SubHistory {
-  const { txnOf, firstStep, object, operations } = transactions;
+  const { txnOf, object, operations } = transactions;
   const { source, isLast } = readsFrom(transactions);
   const included = new Set(numbers);
-  const readFrom = new Set<number>();
-  /** Visits each read of an initial value or of a value written by one of these transactions. */
-  const forReads = (found: (step: number, from: number) => void): void => {
-    for (const number of numbers) {
-      if (operations[number]?.type !== 'ok') continue;
-      for (let step = firstStep[number] as number; step < (firstStep[number + 1] as number); step++) {
-        const from = source[step] as number;
-        if (from === INITIAL) found(step, -1);
-        if (from < 0) continue;
-        const writer = txnOf[from] as number;
-        if (writer !== number && included.has(writer) && operations[writer]?.type !== 'fail')
-          found(step, writer);
-      }
-    }
-  };
-  forReads((_, writer) => readFrom.add(writer));
-  const members = numbers
-    .filter((number) => operations[number]?.type === 'ok' || readFrom.has(number))
-    .sort((a, b) => a - b);
-  const indexOf = new Map(members.map((member, index) => [member, index]));
-  const registers = new Map<number, Map<number, { member: number; step: number; reads: VersionRead[] }>>();
-  for (const [index, txn] of members.entries()) {
-    for (let step = firstStep[txn] as number; step < (firstStep[txn + 1] as number); step++) {
-      if (isLast[step] !== 1) continue;
-      const name = object[step] as number;
-      let versions = registers.get(name);
-      if (!versions) registers.set(name, (versions = new Map([[-1, { member: -1, step: -1, reads: [] }]])));
-      versions.set(txn, { member: index, step, reads: [] });
+  const acknowledged = numbers.filter((txn) => operations[txn]?.type === 'ok');
+  /** The reads of an initial value (writer -1) or of a value that another included transaction wrote. */
+  const reads: { step: number; writer: number }[] = [];
+  for (const txn of acknowledged) {
+    for (const step of stepsOf(transactions, txn)) {
+      const from = source[step] as number;
+      const writer = from < 0 ? -1 : (txnOf[from] as number);
+      const isIncluded = writer !== txn && included.has(writer) && operations[writer]?.type !== 'fail';
+      if (from === INITIAL || isIncluded) reads.push({ step, writer });
     }
   }
-  forReads((step, writer) => {
-    const read = { member: indexOf.get(txnOf[step] as number) as number, step };
-    registers
-      .get(object[step] as number)
-      ?.get(writer)
-      ?.reads.push(read);
+  const writers = reads.map(({ writer }) => writer).filter((writer) => writer >= 0);
+  const members = [...new Set([...acknowledged, ...writers])].sort((a, b) => a - b);
+  const indexOf = new Map(members.map((txn, member) => [txn, member]));
+  /** The versions of each register, by writer. */
+  const versions = new Map<number, Map<number, Version & { reads: VersionRead[] }>>();
+  for (const [member, txn] of members.entries()) {
+    for (const step of stepsOf(transactions, txn).filter((write) => isLast[write] === 1)) {
+      const byWriter = getOrInsert(
+        versions,
+        object[step] as number,
+        () => new Map([[-1, { member: -1, step: -1, reads: [] }]]),
+      );
+      byWriter.set(txn, { member, step, reads: [] });
+    }
+  }
+  for (const { step, writer } of reads) {
+    const version = versions.get(object[step] as number)?.get(writer);
+    version?.reads.push({ member: indexOf.get(txnOf[step] as number) as number, step });
+  }
+  const registers = Array.from(versions.values(), (byWriter) => [...byWriter.values()]);
+  const dependency: SubHistory['dependency'] = (from, to, kind, step = -1) => ({
+    from: members[from] as number,
+    to: members[to] as number,
+    kind,
+    step,
   });
-  return {
-    transactions,
-    members,
-    registers: Array.from(registers.values(), (versions) => [...versions.values()]),
-  };
-}
-
-/** Creates a dependency between two members of a sub-history. */
-export function dependencyIn(
-  { members }: SubHistory,
-  from: number,
-  to: number,
-  kind: number,
-  step: number,
-): Dependency {
-  return { from: members[from] as number, to: members[to] as number, kind, step };
+  return { transactions, members, registers, dependency };
 }
 
 /** The constraints that an isolation level puts on the version order. */
@@ -111,13 +97,14 @@ export interface Rules {
   readonly sees: 'nothing' | 'before' | 'sources' | 'causes' | 'all';
   /** Which reads produce rw edges: none, those of transactions that also write the register, or all. */
   readonly missing: 'none' | 'updates' | 'all';
+  readonly order: Order;
 }
 
-const weak: Rules = { hasSnapshots: false, isolatesWriters: false, sees: 'nothing', missing: 'none' };
-const serial: Rules = { ...weak, sees: 'all', missing: 'all' };
+const weak = { hasSnapshots: false, isolatesWriters: false, sees: 'nothing', missing: 'none' } as const;
+const serial = { ...weak, sees: 'all', missing: 'all' } as const;
 
 /** The rules of each level. In addition, ww, wr, session-order and real-time edges must be acyclic. */
-export const rulesOf: Readonly<Record<Exclude<Level, 'read-uncommitted'>, Rules>> = {
+export const rulesOf: Readonly<Record<Exclude<Level, 'read-uncommitted'>, Omit<Rules, 'order'>>> = {
   'read-committed': weak,
   'monotonic-atomic-view': { ...weak, sees: 'before' },
   'read-atomic': { ...weak, sees: 'sources' },
@@ -130,44 +117,22 @@ export const rulesOf: Readonly<Record<Exclude<Level, 'read-uncommitted'>, Rules>
   serializable: serial,
 };
 
-/** An edge of a polygraph. */
-interface Edge {
-  readonly from: number;
-  readonly to: number;
-  /** The dependency it represents; absent for the edge from a transaction's start to its commit. */
-  readonly dependency?: Dependency;
+/** What an edge of a polygraph represents. The edge from a transaction's start to its commit has no label. */
+interface EdgeLabel {
+  readonly dependency: Dependency;
   /** The version order that implies it. The edges added before this one ruled out the opposite order. */
-  readonly order?: { readonly earlier: Version; readonly later: Version };
-}
-
-/** A graph that keeps an `Edge` record for each edge number. */
-class Edges extends Graph {
-  readonly #edges: Edge[] = [];
-
-  add(edge: Edge): void {
-    this.addEdge(edge.from, edge.to);
-    this.#edges.push(edge);
-  }
-
-  at(number: number): Edge {
-    return this.#edges[number] as Edge;
-  }
-
-  /** Returns the edges of a shortest path that uses only the first `limit` edges, if there is one. */
-  path(from: number, to: number, limit: number): readonly number[] | undefined {
-    return shortestPath(this, from, to, { follows: (edge) => edge < limit })?.map(({ edge }) => edge);
-  }
+  readonly order: { readonly earlier: Version; readonly later: Version } | undefined;
 }
 
 /**
  * The ordering constraints that an isolation level imposes on a sub-history. If the level has snapshots, each
  * transaction has a start node and a commit node. Otherwise, it is a single node.
  */
-export class Polygraph {
+export class Polygraph extends Graph {
   readonly subHistory: SubHistory;
   /** The versions of each register, with only the reads that constrain their order. */
   readonly registers: readonly (readonly Version[])[];
-  readonly edges: Edges;
+  readonly labels: (EdgeLabel | undefined)[] = [];
   /** Number of wr, session-order and real-time edges. All later edges are inferred. */
   readonly #observed: number;
   readonly #rules: Rules;
@@ -175,20 +140,21 @@ export class Polygraph {
   /** For each member, its reads of other members' writes. */
   readonly #sources: readonly { readonly from: number; readonly step: number; readonly written: number }[][];
   /** The transitive closure of the observed edges. */
-  readonly #causes: Reachability;
-  #reach: Reachability;
+  readonly #causes: Reaches | undefined;
+  /** The transitive closure of all edges as of the last `update`; undefined if they form a cycle. */
+  #reaches: Reaches | undefined;
 
-  constructor(subHistory: SubHistory, rules: Rules, order: Order) {
+  constructor(subHistory: SubHistory, rules: Rules) {
     const { members, registers, transactions } = subHistory;
+    const { order } = rules;
+    super(rules.hasSnapshots ? 2 * members.length : members.length);
     this.subHistory = subHistory;
     this.#rules = rules;
     // Causal consistency always includes session order.
     this.#orders = rules.sees === 'causes' && order !== 'session' ? ['session', order] : [order];
     this.registers = registers.map((versions) => withRelevantReads(rules, versions));
-    this.edges = new Edges(rules.hasSnapshots ? 2 * members.length : members.length);
-    if (rules.hasSnapshots) {
-      for (const member of members.keys()) this.edges.add({ from: this.begin(member), to: this.end(member) });
-    }
+    if (rules.hasSnapshots)
+      for (const member of members.keys()) this.addEdge(this.begin(member), this.end(member));
     for (const required of this.#orders) {
       forEachOrderedPair(transactions, members, required, (from, to) => this.#depend(from, to, PRECEDES, -1));
     }
@@ -200,12 +166,17 @@ export class Polygraph {
         this.#sources[reader]?.push({ from: member, step, written });
       }
     }
-    this.#observed = this.edges.edgeCount;
-    this.#causes = this.#reach = new Reachability(this.edges);
+    this.#observed = this.edgeCount;
+    this.#causes = this.#reaches = transitiveClosure(this);
   }
 
   get isCyclic(): boolean {
-    return this.#reach.isCyclic;
+    return !this.#reaches;
+  }
+
+  /** Returns the edges of a shortest path that uses only the first `limit` edges, if there is one. */
+  path(from: number, to: number, limit: number): readonly number[] | undefined {
+    return shortestPath(this, from, to, { follows: (edge) => edge < limit })?.map(({ edge }) => edge);
   }
 
   begin(member: number): number {
@@ -223,147 +194,103 @@ export class Polygraph {
 
   /** Returns whether one version is known to precede another, as of the last `update`. */
   isOrdered(earlier: Version, later: Version): boolean {
-    return earlier.member < 0 || this.#reach.reaches(this.end(earlier.member), this.overwriting(later));
+    return earlier.member < 0 || this.#reaches?.(this.end(earlier.member), this.overwriting(later)) === true;
   }
 
   /** Returns whether a read must see a member's writes. */
-  sees({ member, step }: VersionRead, writer: number): boolean {
-    switch (this.#rules.sees) {
-      case 'nothing':
-        return false;
-      case 'causes':
-        return this.#causes.reaches(writer, member);
-      case 'all':
-        return this.#reach.reaches(this.end(writer), this.begin(member));
-      case 'before':
-      case 'sources':
-        return this.#sourceOf({ member, step }, writer) !== undefined || this.#isMemberBefore(writer, member);
-    }
+  sees(read: VersionRead, writer: number): boolean {
+    const { sees } = this.#rules;
+    if (sees === 'all') return this.#reaches?.(this.end(writer), this.begin(read.member)) === true;
+    if (sees === 'causes') return this.#causes?.(writer, read.member) === true;
+    return sees !== 'nothing' && this.#directReason(read, writer) !== undefined;
   }
 
   /** Returns the dependencies that require a read to see a member's writes, using only the first `limit` edges. */
-  reasonToSee(
-    read: VersionRead,
-    writer: number,
-    limit: number,
-  ): readonly (number | Dependency)[] | undefined {
+  reasonToSee(read: VersionRead, writer: number, limit: number): Path | undefined {
     const { sees } = this.#rules;
-    if (sees === 'all') return this.edges.path(this.end(writer), this.begin(read.member), limit);
-    if (sees === 'causes') return this.edges.path(writer, read.member, this.#observed);
-    const step = this.#sourceOf(read, writer);
-    if (step !== undefined) return [dependencyIn(this.subHistory, writer, read.member, WR, step)];
-    return this.#isMemberBefore(writer, read.member)
-      ? [dependencyIn(this.subHistory, writer, read.member, PRECEDES, -1)]
-      : undefined;
+    if (sees === 'all') return this.path(this.end(writer), this.begin(read.member), limit);
+    if (sees === 'causes') return this.path(writer, read.member, this.#observed);
+    const reason = this.#directReason(read, writer);
+    return reason && [reason];
   }
 
   /** Returns whether one transaction precedes another in session order or real time, where those are required. */
   isBefore(earlier: number, later: number): boolean {
-    const [first, second] = [earlier, later].map((txn) => this.subHistory.transactions.operations[txn]) as [
-      Operation,
-      Operation,
-    ];
+    const { operations } = this.subHistory.transactions;
+    const [first, second] = [operations[earlier], operations[later]] as [Operation, Operation];
     if (this.#orders.includes('time') && first.completedIndex < second.index) return true;
     return this.#orders.includes('session') && first.process === second.process && earlier < later;
   }
 
-  /**
-   * Adds the ww and rw edges implied by an order of two versions. Returns whether any of them was new as of the last
-   * `update`.
-   */
+  /** Adds the ww and rw edges implied by an order of two versions. Returns whether any of them is new. */
   addVersionOrder(earlier: Version, later: Version): boolean {
-    const before = this.edges.edgeCount;
-    if (!this.isOrdered(earlier, later))
-      this.#depend(earlier.member, later.member, WW, later.step, { earlier, later });
-    if (this.#rules.missing !== 'none') {
-      for (const { member } of earlier.reads) {
-        if (member === later.member || this.#reach.reaches(this.begin(member), this.end(later.member)))
-          continue;
-        this.#depend(member, later.member, RW, later.step, { earlier, later });
-      }
+    const before = this.edgeCount;
+    const order = { earlier, later };
+    if (!this.isOrdered(earlier, later)) this.#depend(earlier.member, later.member, WW, later.step, order);
+    for (const { member } of this.#rules.missing === 'none' ? [] : earlier.reads) {
+      if (member === later.member || this.#reaches?.(this.begin(member), this.end(later.member))) continue;
+      this.#depend(member, later.member, RW, later.step, order);
     }
-    return this.edges.edgeCount > before;
+    return this.edgeCount > before;
   }
 
   /** Recomputes the transitive closure. */
   update(): void {
-    this.#reach = new Reachability(this.edges);
+    this.#reaches = transitiveClosure(this);
   }
 
-  #isMemberBefore(earlier: number, later: number): boolean {
-    const { members } = this.subHistory;
-    return this.isBefore(members[earlier] as number, members[later] as number);
+  /** Returns a wr, session-order or real-time dependency that by itself requires a read to see a member's writes. */
+  #directReason({ member, step }: VersionRead, writer: number): Dependency | undefined {
+    const { members, dependency } = this.subHistory;
+    const limit = this.#rules.sees === 'before' ? step : Infinity;
+    const read = this.#sources[member]?.find((source) => source.from === writer && source.step < limit);
+    if (read) return dependency(writer, member, WR, read.written);
+    const isBefore = this.isBefore(members[writer] as number, members[member] as number);
+    return isBefore ? dependency(writer, member, PRECEDES) : undefined;
   }
 
-  /** Returns the member's write that the reading transaction read, if it did so early enough to count. */
-  #sourceOf({ member, step }: VersionRead, writer: number): number | undefined {
-    const isBefore = this.#rules.sees === 'before';
-    return this.#sources[member]?.find(
-      (source) => source.from === writer && (!isBefore || source.step < step),
-    )?.written;
-  }
-
-  #depend(from: number, to: number, kind: number, step: number, order?: Edge['order']): void {
+  #depend(from: number, to: number, kind: number, step: number, order?: EdgeLabel['order']): void {
     const isToEnd = kind === RW || (kind === WW && !this.#rules.isolatesWriters);
-    this.edges.add({
-      from: kind === RW ? this.begin(from) : this.end(from),
-      to: isToEnd ? this.end(to) : this.begin(to),
-      dependency: dependencyIn(this.subHistory, from, to, kind, step),
-      ...(order && { order }),
-    });
+    this.labels[this.edgeCount] = { dependency: this.subHistory.dependency(from, to, kind, step), order };
+    this.addEdge(kind === RW ? this.begin(from) : this.end(from), isToEnd ? this.end(to) : this.begin(to));
   }
 }
 
 /** Drops the reads that do not constrain the version order under these rules. */
 function withRelevantReads({ sees, missing }: Rules, versions: readonly Version[]): readonly Version[] {
-  if (sees === 'nothing') return versions.map((version) => ({ ...version, reads: [] }));
-  if (missing !== 'updates') return versions;
-  const writers = new Set(versions.map(({ member }) => member));
+  if (sees !== 'nothing' && missing !== 'updates') return versions;
+  const readers = new Set(sees === 'nothing' ? [] : versions.map(({ member }) => member));
   return versions.map((version) => ({
     ...version,
-    reads: version.reads.filter(({ member }) => writers.has(member)),
+    reads: version.reads.filter(({ member }) => readers.has(member)),
   }));
 }
 
-/**
- * The transitive closure of a graph, as a bit matrix. It takes quadratic space, so it suits only parts of a history.
- */
-class Reachability {
-  /** True if the graph has a cycle, in which case `reaches` is meaningless. */
-  readonly isCyclic: boolean;
-  readonly #words: number;
-  readonly #rows: Int32Array;
+/** A path of edge numbers and explicit dependencies. */
+export type Path = readonly (number | Dependency)[];
 
-  constructor(graph: Graph) {
-    const { size } = graph;
-    const sorted = topologicalSort(graph);
-    this.isCyclic = sorted.length < size;
-    this.#words = Math.ceil(size / 32);
-    this.#rows = zeros(this.isCyclic ? 0 : size * this.#words);
-    if (!this.isCyclic) this.#fill(graph, sorted);
-  }
+type Reaches = (from: number, to: number) => boolean;
 
-  #fill(graph: Graph, sorted: Int32Array): void {
-    const { last, target, previous } = graph.arrays;
-    const rows = this.#rows;
-    const words = this.#words;
-    for (let i = sorted.length - 1; i >= 0; i--) {
-      const node = sorted[i] as number;
-      const row = node * words;
-      for (let edge = last[node] as number; edge >= 0; edge = previous[edge] as number) {
-        const to = target[edge] as number;
-        if (this.reaches(node, to)) continue;
-        const targetRow = to * words;
-        for (let word = 0; word < words; word++)
-          (rows[row + word] as number) |= rows[targetRow + word] as number;
-        (rows[row + (to >>> 5)] as number) |= 1 << (to & 31);
-      }
+/** Computes reachability as a bit matrix, in quadratic space. Returns undefined if the graph has a cycle. */
+function transitiveClosure(graph: Graph): Reaches | undefined {
+  const sorted = topologicalSort(graph);
+  if (sorted.length < graph.size) return undefined;
+  const { last, target, previous } = graph.arrays;
+  const words = Math.ceil(graph.size / 32);
+  const rows = zeros(graph.size * words);
+  const reaches: Reaches = (from, to) =>
+    ((rows[from * words + (to >>> 5)] as number) & (1 << (to & 31))) !== 0;
+  for (const node of sorted.reverse()) {
+    const row = node * words;
+    for (let edge = last[node] as number; edge >= 0; edge = previous[edge] as number) {
+      const to = target[edge] as number;
+      if (reaches(node, to)) continue;
+      for (let word = 0; word < words; word++)
+        (rows[row + word] as number) |= rows[to * words + word] as number;
+      (rows[row + (to >>> 5)] as number) |= 1 << (to & 31);
     }
   }
-
-  reaches(from: number, to: number): boolean {
-    return ((this.#rows[from * this.#words + (to >>> 5)] as number) & (1 << (to & 31))) !== 0;
-  }
+  return reaches;
 }
 
 /** Visits the transitive reduction of session order or real time, as pairs of indexes into `members`. */

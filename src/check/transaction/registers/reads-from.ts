@@ -1,7 +1,7 @@
-// Indexes of a register history, all memoized and stored in flat arrays: the write that each read observed, the
-// readers of each version, and the start and completion of each transaction. Also finds the anomalies that a single
-// read proves.
+// Memoized indexes of a register history, in flat arrays: the write that each read observed, the readers of each
+// version, and the start and completion of each transaction. Also finds the anomalies that a single read proves.
 
+import { getOrInsert } from '../../../base/collections.js';
 import { groupIndexes, IntList, zeros } from '../../../base/int-list.js';
 import { memoize } from '../../../base/memoize.js';
 import type { Value } from '../../../history/event.js';
@@ -45,7 +45,7 @@ export const readsFrom = memoize((transactions: Transactions): ReadsFrom => {
   const isLast = new Uint8Array(values.length);
   const lastOf = zeros(transactions.names.length).fill(-1);
   const isList = new Uint8Array(transactions.names.length);
-  const writes = new WrittenValues(transactions, isFailed);
+  const writes = indexWrites(transactions, isFailed);
   for (let step = 0; step < values.length; step++) {
     if (action[step] === APPEND) isList[object[step] as number] = 1;
     if (action[step] !== WRITE) continue;
@@ -74,66 +74,47 @@ export const readsFrom = memoize((transactions: Transactions): ReadsFrom => {
 });
 
 /** Maps a register and a value to the write. An open-addressing hash table, because there can be millions of writes. */
-class WrittenValues {
-  readonly #transactions: Transactions;
-  readonly #isFailed: Uint8Array;
+function indexWrites({ txnOf, object, values }: Transactions, isFailed: Uint8Array) {
   /** The step in each slot, or -1. */
-  readonly #table: Int32Array;
+  const table = zeros(2 ** Math.ceil(Math.log2(2 * values.length + 2))).fill(-1);
   /** For each step, 1 if another transaction wrote the same value. */
-  readonly #isRepeated: Uint8Array;
+  const isRepeated = new Uint8Array(values.length);
   /** Hash codes of the values that are not 32-bit integers. */
-  readonly #numbers = new Map<Value, number>();
+  const codes = new Map<Value, number>();
+  const nextCode = (): number => codes.size;
+  const hasFailed = (step: number): boolean => isFailed[txnOf[step] as number] === 1;
 
-  constructor(transactions: Transactions, isFailed: Uint8Array) {
-    this.#transactions = transactions;
-    this.#isFailed = isFailed;
-    const steps = transactions.values.length;
-    this.#table = zeros(2 ** Math.ceil(Math.log2(2 * steps + 2))).fill(-1);
-    this.#isRepeated = new Uint8Array(steps);
-  }
-
-  add(step: number): void {
-    const { txnOf } = this.#transactions;
-    const slot = this.#slotOf(step);
-    const before = this.#table[slot] as number;
-    const isFailed = (write: number): boolean => this.#isFailed[txnOf[write] as number] === 1;
-    // If a transaction failed and was retried, only the retry can have been read.
-    if (before >= 0 && isFailed(step) && !isFailed(before)) return;
-    this.#table[slot] = step;
-    if (before >= 0 && txnOf[before] !== txnOf[step] && isFailed(before) === isFailed(step))
-      this.#isRepeated[step] = 1;
-    else if (before >= 0 && txnOf[before] === txnOf[step])
-      this.#isRepeated[step] = this.#isRepeated[before] as number;
-  }
-
-  /** Returns the write that a read observed, or `UNWRITTEN` or `AMBIGUOUS`. */
-  find(step: number): number {
-    const found = this.#table[this.#slotOf(step)] as number;
-    if (found < 0) return UNWRITTEN;
-    return this.#isRepeated[found] === 1 ? AMBIGUOUS : found;
-  }
-
-  #slotOf(step: number): number {
-    const { object, values } = this.#transactions;
+  function slotOf(step: number): number {
     const register = object[step] as number;
     const value = values[step] as Value;
-    const mask = this.#table.length - 1;
-    let hash = Math.imul(this.#numberOf(value), 0x9e3779b1) ^ Math.imul(register + 1, 0x85ebca6b);
-    hash ^= hash >>> 15;
-    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
-      const found = this.#table[slot] as number;
-      if (found < 0) return slot;
-      if (object[found] === register && isEqual(value, values[found])) return slot;
+    const isInt32 = typeof value === 'number' && (value | 0) === value;
+    const code = isInt32 ? value : getOrInsert(codes, identityOf(value), nextCode);
+    const hash = Math.imul(code, 0x9e3779b1) ^ Math.imul(register + 1, 0x85ebca6b);
+    const mask = table.length - 1;
+    for (let slot = (hash ^ (hash >>> 15)) & mask; ; slot = (slot + 1) & mask) {
+      const found = table[slot] as number;
+      if (found < 0 || (object[found] === register && isEqual(value, values[found]))) return slot;
     }
   }
 
-  #numberOf(value: Value): number {
-    if (typeof value === 'number' && (value | 0) === value) return value;
-    const name = identityOf(value);
-    let number = this.#numbers.get(name);
-    if (number === undefined) this.#numbers.set(name, (number = this.#numbers.size));
-    return number;
-  }
+  return {
+    add(step: number): void {
+      const slot = slotOf(step);
+      const before = table[slot] as number;
+      // If a transaction failed and was retried, only the retry can have been read.
+      if (before >= 0 && hasFailed(step) && !hasFailed(before)) return;
+      table[slot] = step;
+      if (before < 0) return;
+      if (txnOf[before] === txnOf[step]) isRepeated[step] = isRepeated[before] as number;
+      else if (hasFailed(before) === hasFailed(step)) isRepeated[step] = 1;
+    },
+    /** Returns the write that a read observed, or `UNWRITTEN` or `AMBIGUOUS`. */
+    find(step: number): number {
+      const found = table[slotOf(step)] as number;
+      if (found < 0) return UNWRITTEN;
+      return isRepeated[found] === 1 ? AMBIGUOUS : found;
+    },
+  };
 }
 
 /** Finds aborted, intermediate, garbage, future, internally inconsistent and non-repeatable reads. */
@@ -158,13 +139,9 @@ export function registerReadAnomalies(transactions: Transactions): readonly Read
     if (ownWrite >= start && isEqual(value, values[ownWrite] as Value)) continue;
     const isOwn = from >= 0 && txnOf[from] === reader;
     const isWrittenEarlier = (): boolean =>
-      stepsOf(transactions, reader).some(
-        (own) =>
-          own < step &&
-          action[own] === WRITE &&
-          object[own] === register &&
-          isEqual(value, values[own] as Value),
-      );
+      stepsOf(transactions, reader)
+        .filter((own) => own < step && action[own] === WRITE && object[own] === register)
+        .some((own) => isEqual(value, values[own]));
     if (from === UNWRITTEN) found.push({ kind: 'garbage-read', step, value });
     else if (from >= 0 && operations[txnOf[from] as number]?.type === 'fail') {
       found.push({ kind: 'aborted-read', step, other: from, value });
@@ -189,10 +166,7 @@ export function registerReadAnomalies(transactions: Transactions): readonly Read
 export interface Versions {
   /** For each read of an initial version or of another transaction's write, that version. Otherwise -1. */
   readonly read: Int32Array;
-  /**
-   * Like `read`, but only for a transaction's first read of a version that must not be overwritten before that
-   * transaction starts.
-   */
+  /** Like `read`, but only for a transaction's first read of a version that must stay current until it starts. */
   readonly pinned: Int32Array;
   /** For each version, the position of its first reader in `readers`, followed by the total. */
   readonly first: Int32Array;

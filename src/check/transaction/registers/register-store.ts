@@ -1,5 +1,5 @@
 import { IntList, zeros } from '../../../base/int-list.js';
-import type { Transactions } from '../model/transactions.js';
+import { stepsOf, type Transactions } from '../model/transactions.js';
 import type { Rules } from './polygraph.js';
 import { readsFrom, type Versions, versionsIn } from './reads-from.js';
 
@@ -58,10 +58,7 @@ export class RegisterStore {
   readonly #next: Int32Array;
   /** For each register, the running transaction that holds its write lock, or -1. Used only if writers are isolated. */
   readonly #lockHolder: Int32Array;
-  /**
-   * For each transaction that was forced to start: the transaction that forced it, and the version that was about to
-   * be overwritten.
-   */
+  /** For each transaction that was forced to start: the transaction that forced it, and the version at stake. */
   readonly #forcedBy: Int32Array;
   readonly #forcedVersion: Int32Array;
   /** For each transaction, the length of the schedule before its commit and the starts that the commit forced. */
@@ -92,24 +89,21 @@ export class RegisterStore {
     return this.#state[transaction] === COMMITTED;
   }
 
-  /** Returns the length of the schedule before a decision was made. */
-  positionOf({ earlier }: Decision): number {
-    return this.#committedAt[earlier] as number;
+  /** Returns the length of the schedule before a transaction committed. */
+  positionOf(transaction: number): number {
+    return this.#committedAt[transaction] as number;
   }
 
   /** Returns whether a decision is still in effect. */
   isInEffect({ earlier, later }: Decision): boolean {
     if (!this.hasCommitted(earlier)) return false;
-    return (
-      !this.hasCommitted(later) ||
-      (this.#committedAt[earlier] as number) < (this.#committedAt[later] as number)
-    );
+    return !this.hasCommitted(later) || this.positionOf(earlier) < this.positionOf(later);
   }
 
   /**
    * Returns what blocks a transaction from committing now. If nothing does, starts the transactions that must start
    * before the commit.
-   * @param before returns additional blockers for starting a transaction
+   * @param checkStart returns additional blockers for starting a transaction
    */
   blockerOf(transaction: number, checkStart: StartCheck): Blocker | undefined {
     const { firstStep, object } = this.#transactions;
@@ -223,13 +217,11 @@ export class RegisterStore {
 
   /** Returns the decision to order a transaction after a version's writer, unless its own read forces that order. */
   #decisionOf(version: number, transaction: number): readonly Decision[] {
-    const { txnOf, firstStep } = this.#transactions;
-    const writer = txnOf[version];
-    if (writer === undefined) return [];
-    const { pinned } = this.#versions;
-    for (let step = firstStep[transaction] as number; step < (firstStep[transaction + 1] as number); step++) {
-      if (pinned[step] === version) return [];
-    }
+    const writer = this.#transactions.txnOf[version];
+    const isForced = stepsOf(this.#transactions, transaction).some(
+      (step) => this.#versions.pinned[step] === version,
+    );
+    if (writer === undefined || isForced) return [];
     return [{ earlier: writer, later: transaction, version }];
   }
 
@@ -242,15 +234,10 @@ export class RegisterStore {
       if (holder < 0 || holder === transaction) continue;
       const rival = this.#forcedBy[holder] as number;
       const version = this.#forcedVersion[holder] as number;
-      return {
-        ...unconditional,
-        first: holder,
-        decisions: [
-          ...this.#decisionOf(version, rival),
-          ...(rival === transaction ? [] : [{ earlier: rival, later: transaction, version: -1 }]),
-        ],
-        because: [rival, this.#transactions.txnOf[version] ?? rival],
-      };
+      const decisions = [...this.#decisionOf(version, rival)];
+      if (rival !== transaction) decisions.push({ earlier: rival, later: transaction, version: -1 });
+      const because = [rival, this.#transactions.txnOf[version] ?? rival];
+      return { first: holder, decisions, inRealTime: [], because };
     }
     return undefined;
   }

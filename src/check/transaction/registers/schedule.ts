@@ -7,16 +7,15 @@
 // returned as a conflict set. A schedule proves that the level holds; a conflict set still has to be confirmed by the
 // solver.
 
+import { getOrInsert } from '../../../base/collections.js';
 import { zeros } from '../../../base/int-list.js';
-import { memoize } from '../../../base/memoize.js';
-import type { Level, Order } from '../model/levels.js';
 import type { Transactions } from '../model/transactions.js';
-import { type Rules, rulesOf } from './polygraph.js';
+import type { Rules } from './polygraph.js';
 import { timelineOf } from './reads-from.js';
 import {
-  type Decision,
-  type Conflict,
   type Blocker,
+  type Conflict,
+  type Decision,
   RegisterStore,
   unconditional,
 } from './register-store.js';
@@ -30,22 +29,9 @@ const MAX_CONFLICT_SET = 2_000;
 /** Either a schedule exists, or the search gave up, or it found a conflict set. */
 type Outcome = 'holds' | 'unknown' | ReadonlySet<number>;
 
-const outcomesOf = memoize(() => new Map<string, Outcome>());
-
-/** Searches for a schedule that satisfies an isolation level. Memoized. */
-export function schedule(
-  transactions: Transactions,
-  level: Exclude<Level, 'read-uncommitted'>,
-  order: Order,
-): Outcome {
-  const outcomes = outcomesOf(transactions);
-  const name = `${level} ${order}`;
-  const outcome = outcomes.get(name) ?? search(transactions, rulesOf[level], order);
-  outcomes.set(name, outcome);
-  return outcome;
-}
-
-function search(transactions: Transactions, rules: Rules, order: Order): Outcome {
+/** Searches for a schedule that satisfies the rules of an isolation level. */
+export function findSchedule(transactions: Transactions, rules: Rules): Outcome {
+  const { order } = rules;
   const { begins, ends, byEnd, previous } = timelineOf(transactions);
   const store = new RegisterStore(transactions, rules);
   const rank = zeros(begins.length);
@@ -68,11 +54,13 @@ function search(transactions: Transactions, rules: Rules, order: Order): Outcome
   let budget = MAX_ATTEMPTS * byEnd.length + 10_000;
   const applies = ({ decisions, inRealTime }: Conflict): boolean => {
     budget -= decisions.length + inRealTime.length;
-    return (
-      !inRealTime.some((txn) => relaxed.has(txn)) && decisions.every((decision) => store.isInEffect(decision))
-    );
+    if (inRealTime.some((txn) => relaxed.has(txn))) return false;
+    return decisions.every((decision) => store.isInEffect(decision));
   };
-  const learned = new LearnedConstraints(applies, (txn) => store.hasCommitted(txn));
+  /** The learned constraints on each transaction. */
+  const learned = new Map<number, Constraint[]>();
+  const isActive = (constraint: Constraint): boolean =>
+    !constraint.firsts.some((first) => store.hasCommitted(first)) && applies(constraint);
 
   /** The wait-for chain: each transaction is blocked by the next one. */
   const waiting: Waiting[] = [];
@@ -81,7 +69,8 @@ function search(transactions: Transactions, rules: Rules, order: Order): Outcome
   for (; budget > 0; budget--) {
     const txn = waiting.at(-1)?.blocker.first ?? nextToEnd();
     if (txn < 0) return 'holds';
-    const blocker = learned.blockerOf(txn) ?? store.blockerOf(txn, checkStart);
+    const constraint = learned.get(txn)?.find(isActive);
+    const blocker = constraint ? blockerFrom(constraint, txn, applies) : store.blockerOf(txn, checkStart);
     if (!blocker) {
       store.end(txn);
       waiting.pop();
@@ -98,10 +87,10 @@ function search(transactions: Transactions, rules: Rules, order: Order): Outcome
     const [inRealTime] = conflict.inRealTime;
     if (fail) fail(conflict);
     else if (conflict.decisions.length > 0) {
-      const wrong = conflict.decisions.reduce((latest, decision) =>
-        store.positionOf(decision) > store.positionOf(latest) ? decision : latest,
-      );
-      learned.add(conflict, wrong);
+      const wrong = conflict.decisions
+        .map(({ earlier }) => earlier)
+        .reduce((latest, next) => (store.positionOf(next) > store.positionOf(latest) ? next : latest));
+      getOrInsert(learned, wrong, () => []).push(constraintFrom(conflict, wrong));
       store.undo(store.positionOf(wrong), (reopened) => (ended = Math.min(ended, rank[reopened] as number)));
     } else if (inRealTime === undefined) return new Set(conflict.because);
     else relaxed.add(inRealTime);
@@ -122,54 +111,33 @@ interface LearnedBlocker extends Blocker {
   readonly fail?: (conflict: Conflict) => void;
 }
 
-/** The constraints that the search has learned from wait-for cycles. */
-class LearnedConstraints {
-  readonly #constraints = new Map<number, Constraint[]>();
-  readonly #applies: (conflict: Conflict) => boolean;
-  readonly #hasCommitted: (transaction: number) => boolean;
+/** Learns that `wrong` must not commit first again while the conflict's other decisions are in effect. */
+function constraintFrom(conflict: Conflict, wrong: number): Constraint {
+  const firsts = conflict.decisions.filter(({ earlier }) => earlier === wrong).map(({ later }) => later);
+  const decisions = conflict.decisions.filter(({ earlier }) => earlier !== wrong);
+  return { ...conflict, decisions, firsts: [...new Set(firsts)], failures: [] };
+}
 
-  /** @param applies returns whether the decisions of a conflict are still in effect */
-  constructor(applies: (conflict: Conflict) => boolean, hasCommitted: (transaction: number) => boolean) {
-    this.#applies = applies;
-    this.#hasCommitted = hasCommitted;
+/** Returns the blocker that a learned constraint imposes on a transaction. */
+function blockerFrom(
+  constraint: Constraint,
+  txn: number,
+  applies: (conflict: Conflict) => boolean,
+): LearnedBlocker {
+  const { firsts, decisions, inRealTime, because } = constraint;
+  const failures = constraint.failures.filter(applies);
+  const first = firsts.find((candidate) => !failures.some((failure) => failure.first === candidate));
+  if (first !== undefined) {
+    const fail = (conflict: Conflict): number => constraint.failures.push({ ...conflict, first });
+    return { first, decisions, inRealTime, because, ...(firsts.length > 1 && { fail }) };
   }
-
-  /** Learns that the decision `wrong` is forbidden while the conflict's other decisions are in effect. */
-  add({ decisions, inRealTime, because }: Conflict, wrong: Decision): void {
-    const firsts = new Set(
-      decisions.filter(({ earlier }) => earlier === wrong.earlier).map(({ later }) => later),
-    );
-    const others = decisions.filter(({ earlier }) => earlier !== wrong.earlier);
-    const constraint = { firsts: [...firsts], decisions: others, inRealTime, because, failures: [] };
-    const known = this.#constraints.get(wrong.earlier);
-    if (known) known.push(constraint);
-    else this.#constraints.set(wrong.earlier, [constraint]);
-  }
-
-  /** Returns the constraint that blocks a transaction from committing, if any. */
-  blockerOf(txn: number): LearnedBlocker | undefined {
-    const constraint = this.#constraints
-      .get(txn)
-      ?.find(
-        (candidate) =>
-          !candidate.firsts.some((first) => this.#hasCommitted(first)) && this.#applies(candidate),
-      );
-    if (!constraint) return undefined;
-    const { firsts, decisions, inRealTime, because } = constraint;
-    const failures = constraint.failures.filter((failure) => this.#applies(failure));
-    const first = firsts.find((candidate) => !failures.some((failure) => failure.first === candidate));
-    if (first !== undefined) {
-      const fail = (conflict: Conflict): number => constraint.failures.push({ ...conflict, first });
-      return { first, decisions, inRealTime, because, ...(firsts.length > 1 && { fail }) };
-    }
-    // No candidate can commit first, so the transaction waits for itself.
-    return {
-      first: txn,
-      decisions: [...decisions, ...failures.flatMap((failure) => failure.decisions)],
-      inRealTime: [...inRealTime, ...failures.flatMap((failure) => failure.inRealTime)],
-      because: [...because, ...failures.flatMap((failure) => failure.because)],
-    };
-  }
+  // No candidate can commit first, so the transaction waits for itself.
+  return {
+    first: txn,
+    decisions: [...decisions, ...failures.flatMap((failure) => failure.decisions)],
+    inRealTime: [...inRealTime, ...failures.flatMap((failure) => failure.inRealTime)],
+    because: [...because, ...failures.flatMap((failure) => failure.because)],
+  };
 }
 
 /** A transaction in the wait-for chain. */
@@ -209,13 +177,10 @@ function firstInterchangeable(cycle: readonly Waiting[]): readonly [index: numbe
 
 /** Returns the decisions and transactions that a wait-for cycle depends on. */
 export function conflictOf(cycle: readonly Waiting[]): Conflict {
-  const decisions = new Map(
-    cycle.flatMap(({ blocker }) =>
-      blocker.decisions.map((decision) => [`${decision.earlier} ${decision.later}`, decision]),
-    ),
-  );
+  const decisions = cycle.flatMap(({ blocker }) => blocker.decisions);
+  const byPair = new Map(decisions.map((decision) => [`${decision.earlier} ${decision.later}`, decision]));
   return {
-    decisions: [...decisions.values()],
+    decisions: [...byPair.values()],
     inRealTime: [...new Set(cycle.flatMap(({ blocker }) => blocker.inRealTime))],
     because: [...new Set(cycle.flatMap(({ txn, blocker }) => [txn, ...blocker.because]))],
   };

@@ -4,12 +4,13 @@
 // verifiably serializable", OSDI 2020, and Huang et al., "Efficient black-box checking of snapshot isolation in
 // databases", VLDB 2023.
 
+import { getOrInsert } from '../../../base/collections.js';
+import { deltaDebug, type DeltaDebugOptions } from '../../../base/delta-debug.js';
 import { stronglyConnected } from '../../../base/graph.js';
 import { searchBudget } from '../model/cycles.js';
 import { type Cycle, type Dependency, PRECEDES, RW, WR, WW } from '../model/dependencies.js';
-import type { Order } from '../model/levels.js';
 import {
-  dependencyIn,
+  type Path,
   Polygraph,
   type Rules,
   type SubHistory,
@@ -19,7 +20,7 @@ import {
 import { timelineOf } from './reads-from.js';
 
 /** A cycle that violates the level, `holds`, or `unknown` if the budget ran out. */
-export type Solution = readonly Dependency[] | 'holds' | 'unknown';
+export type Solution = Cycle | 'holds' | 'unknown';
 
 /** The number of version comparisons that a search may still make. */
 export interface Budget {
@@ -30,11 +31,10 @@ export interface Budget {
 export function findVersionOrders(
   subHistory: SubHistory,
   rules: Rules,
-  order: Order,
   budget: Budget,
   assumptions: readonly Assumption[] = [],
 ): Solution {
-  const graph = new Polygraph(subHistory, rules, order);
+  const graph = new Polygraph(subHistory, rules);
   const cycle = propagate(graph, assumptions, budget);
   if (cycle) return cycle;
   const [open] = undecided(graph, rules);
@@ -43,7 +43,7 @@ export function findVersionOrders(
   if (budget.left < 0) return 'unknown';
   const guess: Dependency = { from: -1, to: -1, kind: -1, step: -1 };
   const assume = (assumption: Assumption): Solution =>
-    findVersionOrders(subHistory, rules, order, budget, [...assumptions, assumption]);
+    findVersionOrders(subHistory, rules, budget, [...assumptions, assumption]);
   const solution = assume({ earlier, later, because: [guess] });
   if (typeof solution === 'string' || !allOf(solution).has(guess)) return solution;
   return assume({ earlier: later, later: earlier, because: without(solution, guess) });
@@ -51,8 +51,7 @@ export function findVersionOrders(
 
 /**
  * Propagates forced version orders to a fixed point. Returns a cycle if it finds one.
- * @param maxDistance compare each written version only with this many of the next ones, which is faster but may miss
- * a cycle
+ * @param maxDistance limits the later versions that each one is compared with, which is faster but may miss a cycle
  */
 export function propagate(
   graph: Polygraph,
@@ -60,7 +59,7 @@ export function propagate(
   budget: Budget,
   maxDistance = Infinity,
 ): readonly Dependency[] | undefined {
-  const reasons = new Justifier(graph, assumptions);
+  const reasons = justifier(graph, assumptions);
   if (graph.isCyclic) return reasons.cycle();
   for (const { earlier, later } of assumptions) graph.addVersionOrder(earlier, later);
   for (let hasChanged = true; hasChanged;) {
@@ -129,14 +128,9 @@ interface Guess extends Assumption {
  * time. If that produces a cycle, one of the guesses in it is flipped. If the cycle has only one guess, the opposite
  * order is forced.
  */
-export function guessVersionOrders(
-  subHistory: SubHistory,
-  rules: Rules,
-  order: Order,
-  budget: Budget,
-): Solution {
+export function guessVersionOrders(subHistory: SubHistory, rules: Rules, budget: Budget): Solution {
   const forced: Assumption[] = [];
-  /** For each pair of versions that was turned round the number of times, and the transactions that were the reason. */
+  /** For each pair of versions, how often its order was flipped, and the transactions that caused the flips. */
   const flips = new Map<string, number>();
   const conflictSets = new Map<string, ReadonlySet<number>>();
   const nameOf = (a: Version, b: Version): string =>
@@ -144,7 +138,7 @@ export function guessVersionOrders(
   const { ends } = timelineOf(subHistory.transactions);
   const endOf = ({ member }: Version): number => ends[subHistory.members[member] as number] as number;
   while (budget.left > 0) {
-    const graph = new Polygraph(subHistory, rules, order);
+    const graph = new Polygraph(subHistory, rules);
     const cycle = propagate(graph, forced, budget);
     if (cycle) return cycle;
     const guesses: Guess[] = [];
@@ -155,7 +149,7 @@ export function guessVersionOrders(
       if (guesses.length > MAX_GUESSES) return 'unknown';
     }
     if (guesses.length === 0) return 'holds';
-    const conflict = propagate(new Polygraph(subHistory, rules, order), [...forced, ...guesses], budget);
+    const conflict = propagate(new Polygraph(subHistory, rules), [...forced, ...guesses], budget);
     if (!conflict) return 'holds';
     const reasons = allOf(conflict);
     const wrong = guesses.filter(({ mark }) => reasons.has(mark));
@@ -167,11 +161,7 @@ export function guessVersionOrders(
     }
     const flipsOf = ({ earlier, later }: Guess): number => flips.get(nameOf(earlier, later)) ?? 0;
     const gapOf = ({ earlier, later }: Guess): number => Math.abs(endOf(earlier) - endOf(later));
-    const flipped = wrong.reduce((best, guess) =>
-      flipsOf(guess) < flipsOf(best) || (flipsOf(guess) === flipsOf(best) && gapOf(guess) < gapOf(best))
-        ? guess
-        : best,
-    );
+    const [flipped = only] = wrong.toSorted((a, b) => flipsOf(a) - flipsOf(b) || gapOf(a) - gapOf(b));
     const name = nameOf(flipped.earlier, flipped.later);
     flips.set(name, flipsOf(flipped) + 1);
     const involved = new Set(
@@ -181,8 +171,8 @@ export function guessVersionOrders(
     // Both orders failed, so the transactions involved may be contradictory by themselves.
     if (flipsOf(flipped) > 1 && involved.size <= MAX_CONFLICT_SET) {
       const part = subHistoryOf(subHistory.transactions, [...involved]);
-      const answer = findVersionOrders(part, rules, order, { left: CONFLICT_BUDGET });
-      if (typeof answer !== 'string') return answer;
+      const solution = findVersionOrders(part, rules, { left: CONFLICT_BUDGET });
+      if (typeof solution !== 'string') return solution;
     }
   }
   return 'unknown';
@@ -195,120 +185,98 @@ interface Assumption {
   readonly because: readonly Dependency[];
 }
 
-/** Reconstructs the dependencies that justify inferred edges. */
-class Justifier {
-  readonly #graph: Polygraph;
-  /** Assumed orders, keyed by the two writes. */
-  readonly #assumptions = new Map<string, Assumption>();
-  readonly #explained = new Map<number, Dependency>();
+/** Returns functions that reconstruct a cycle with the dependencies that justify its inferred edges. */
+function justifier(graph: Polygraph, assumptions: readonly Assumption[]) {
+  const { members, dependency } = graph.subHistory;
+  const assumed = new Map(
+    assumptions.map(({ earlier, later, because }) => [`${earlier.step} ${later.step}`, because]),
+  );
+  const explained = new Map<number, Dependency>();
+  return {
+    /** Returns a short cycle of the graph. */
+    cycle(): Cycle {
+      const { edgeCount } = graph;
+      // Each search may follow every edge.
+      const starts = stronglyConnected(graph)
+        .flat()
+        .slice(0, Math.ceil(searchBudget(edgeCount) / edgeCount));
+      const cycles = starts.map((node) => graph.path(node, node, edgeCount) ?? []);
+      return explain(cycles.sort((a, b) => a.length - b.length)[0] ?? []);
+    },
+    /** Returns a cycle for two versions that can be ordered neither way. */
+    contradiction: (a: Version, b: Version): Cycle => smallest([...cyclesWith(a, b), ...cyclesWith(b, a)]),
+  };
 
-  constructor(graph: Polygraph, assumptions: readonly Assumption[]) {
-    this.#graph = graph;
-    for (const assumption of assumptions)
-      this.#assumptions.set(`${assumption.earlier.step} ${assumption.later.step}`, assumption);
+  /** Returns the path of edges by which `later` already precedes `earlier`, if any. */
+  function reversePath(earlier: Version, later: Version, limit: number): Path | undefined {
+    if (earlier.member < 0) return undefined;
+    return graph.path(graph.overwriting(later), graph.end(earlier.member), limit);
   }
 
-  /** Returns a short cycle of the graph. */
-  cycle(): readonly Dependency[] {
-    const { edges } = this.#graph;
-    let shortest: readonly number[] | undefined;
-    // Each search may follow every edge.
-    const starts = Math.ceil(searchBudget(edges.edgeCount) / edges.edgeCount);
-    for (const node of stronglyConnected(edges).flat().slice(0, starts)) {
-      const path = edges.path(node, node, edges.edgeCount);
-      if (path && path.length < (shortest?.length ?? Infinity)) shortest = path;
-    }
-    return this.#explain(shortest ?? []);
+  /** Returns the readers of `earlier` that must see `later`, each with the reason. */
+  function readersSeeing(earlier: Version, later: Version, limit: number): { reader: number; path: Path }[] {
+    return earlier.reads.flatMap((read) => {
+      const path = read.member !== later.member && graph.reasonToSee(read, later.member, limit);
+      return path ? [{ reader: read.member, path }] : [];
+    });
   }
 
-  /** Returns a cycle for two versions that can be ordered neither way. */
-  contradiction(a: Version, b: Version): readonly Dependency[] {
-    const cycles = [...this.#cyclesWith(a, b), ...this.#cyclesWith(b, a)];
-    return smallest(cycles) as readonly Dependency[];
-  }
-
-  /** Yields the cycles that arise if `earlier` precedes `later`. */
-  *#cyclesWith(earlier: Version, later: Version): Iterable<readonly Dependency[]> {
-    if (later.member < 0) return;
-    const graph = this.#graph;
-    const all = graph.edges.edgeCount;
-    const first = (from: number, kind: number): Dependency =>
-      this.#justify(
-        dependencyIn(graph.subHistory, from, later.member, kind, later.step),
-        earlier,
-        later,
-        all,
-      );
-    for (const read of earlier.reads) {
-      if (read.member === later.member) continue;
-      const path = graph.reasonToSee(read, later.member, all);
-      if (path) yield [first(read.member, RW), ...this.#explain(path)];
-    }
-    if (earlier.member < 0) return;
-    const path = graph.edges.path(graph.overwriting(later), graph.end(earlier.member), all);
-    if (path) yield [first(earlier.member, WW), ...this.#explain(path)];
+  /** Returns the cycles that arise if `earlier` precedes `later`. */
+  function cyclesWith(earlier: Version, later: Version): Cycle[] {
+    if (later.member < 0) return [];
+    const limit = graph.edgeCount;
+    const close = (from: number, kind: number, path: Path): Cycle => [
+      justify(dependency(from, later.member, kind, later.step), earlier, later, limit),
+      ...explain(path),
+    ];
+    const cycles = readersSeeing(earlier, later, limit).map(({ reader, path }) => close(reader, RW, path));
+    const path = reversePath(earlier, later, limit);
+    return path ? [...cycles, close(earlier.member, WW, path)] : cycles;
   }
 
   /** Returns the dependencies that prevent `earlier` from preceding `later`, using only the first `limit` edges. */
-  #refute(earlier: Version, later: Version, limit: number): readonly Dependency[] {
+  function refute(earlier: Version, later: Version, limit: number): readonly Dependency[] {
     if (later.member < 0) return [];
-    const assumptions = this.#assumptions.get(`${later.step} ${earlier.step}`);
-    if (assumptions) return assumptions.because;
-    const graph = this.#graph;
-    const reasons: Cycle[] = [];
-    const path =
-      earlier.member < 0
-        ? undefined
-        : graph.edges.path(graph.overwriting(later), graph.end(earlier.member), limit);
-    if (path) reasons.push(this.#explain(path));
-    for (const read of earlier.reads) {
-      if (read.member === later.member) continue;
-      const seen = graph.reasonToSee(read, later.member, limit);
-      if (!seen) continue;
-      const readEdge =
-        earlier.member < 0
-          ? []
-          : [dependencyIn(graph.subHistory, earlier.member, read.member, WR, earlier.step)];
-      reasons.push([...this.#explain(seen), ...readEdge]);
+    const because = assumed.get(`${later.step} ${earlier.step}`);
+    if (because) return because;
+    const reverse = reversePath(earlier, later, limit);
+    const reasons = reverse ? [explain(reverse)] : [];
+    for (const { reader, path } of readersSeeing(earlier, later, limit)) {
+      const read = earlier.member < 0 ? [] : [dependency(earlier.member, reader, WR, earlier.step)];
+      reasons.push([...explain(path), ...read]);
     }
-    return smallest(reasons) ?? [];
+    return smallest(reasons);
   }
 
   /** Attaches to a dependency the reason why `earlier` precedes `later`. */
-  #justify(dependency: Dependency, earlier: Version, later: Version, limit: number): Dependency {
-    const because = [...this.#refute(later, earlier, limit)];
-    const { members } = this.#graph.subHistory;
-    const writer = earlier.member < 0 ? dependency.from : (members[earlier.member] as number);
+  function justify(edge: Dependency, earlier: Version, later: Version, limit: number): Dependency {
+    const because = [...refute(later, earlier, limit)];
+    const writer = members[earlier.member] ?? edge.from;
     // The transaction that missed the later version read the earlier one.
-    if (writer !== dependency.from && !because.some(({ from, to }) => from === writer || to === writer)) {
-      because.push({ from: writer, to: dependency.from, kind: WR, step: earlier.step });
-    }
-    return because.length > 0 ? { ...dependency, because } : dependency;
+    if (writer !== edge.from && !because.some(({ from, to }) => from === writer || to === writer))
+      because.push({ from: writer, to: edge.from, kind: WR, step: earlier.step });
+    return because.length > 0 ? { ...edge, because } : edge;
   }
 
-  #explain(path: readonly (number | Dependency)[]): readonly Dependency[] {
+  function explain(path: Path): Dependency[] {
     const found: Dependency[] = [];
-    for (const item of path) {
-      const next = typeof item === 'number' ? this.#dependencyOf(item) : item;
+    for (const next of path.flatMap((item) =>
+      typeof item === 'number' ? (explainEdge(item) ?? []) : item,
+    )) {
       const last = found.at(-1);
-      if (!next) continue;
       // Session order and real time are transitive, so intermediate transactions can be dropped.
-      if (last?.kind === PRECEDES && next.kind === PRECEDES && this.#graph.isBefore(last.from, next.to)) {
+      if (last?.kind === PRECEDES && next.kind === PRECEDES && graph.isBefore(last.from, next.to))
         found[found.length - 1] = { ...last, to: next.to };
-      } else found.push(next);
+      else found.push(next);
     }
     return found;
   }
 
-  #dependencyOf(number: number): Dependency | undefined {
-    const { dependency, order } = this.#graph.edges.at(number);
-    if (!dependency || !order) return dependency;
-    let explained = this.#explained.get(number);
-    if (!explained) {
-      explained = this.#justify(dependency, order.earlier, order.later, number);
-      this.#explained.set(number, explained);
-    }
-    return explained;
+  function explainEdge(edge: number): Dependency | undefined {
+    const label = graph.labels[edge];
+    if (!label?.order) return label?.dependency;
+    const { earlier, later } = label.order;
+    return getOrInsert(explained, edge, () => justify(label.dependency, earlier, later, edge));
   }
 }
 
@@ -325,28 +293,41 @@ export function transactionsOf(dependencies: readonly Dependency[]): ReadonlySet
   return new Set([...allOf(dependencies)].flatMap(({ from, to }) => [from, to]));
 }
 
+/**
+ * Minimizes a cycle by delta debugging its transactions.
+ * @param attempt returns a cycle among the given transactions, if there is one
+ */
+export function minimizeCycle(
+  cycle: Cycle,
+  attempt: (rest: readonly number[]) => Cycle | undefined,
+  options?: DeltaDebugOptions,
+): Cycle {
+  let smaller = cycle;
+  const shrink = (rest: readonly number[]): number[] | undefined => {
+    const found = attempt(rest);
+    return found && [...transactionsOf((smaller = found))];
+  };
+  deltaDebug([...transactionsOf(cycle)], shrink, options);
+  return smaller;
+}
+
 /** Recursively removes the dependencies that follow directly from a guess. */
 function without(dependencies: readonly Dependency[], guess: Dependency): readonly Dependency[] {
   const known = new Map<readonly Dependency[], readonly Dependency[]>();
-  const strip = (list: readonly Dependency[]): readonly Dependency[] => {
-    let stripped = known.get(list);
-    if (!stripped) {
-      stripped = list.flatMap((dependency) => {
-        if (!dependency.because) return [dependency];
-        // The dependency disappears with the guess, but its other justifications remain.
-        if (dependency.because.includes(guess))
-          return strip(dependency.because.filter((reason) => reason !== guess));
-        return [{ ...dependency, because: strip(dependency.because) }];
-      });
-      known.set(list, stripped);
-    }
-    return stripped;
+  const stripOne = (dependency: Dependency): readonly Dependency[] => {
+    const { because } = dependency;
+    if (!because) return [dependency];
+    // The dependency disappears with the guess, but its other justifications remain.
+    if (because.includes(guess)) return strip(because.filter((reason) => reason !== guess));
+    return [{ ...dependency, because: strip(because) }];
   };
+  const strip = (list: readonly Dependency[]): readonly Dependency[] =>
+    getOrInsert(known, list, () => list.flatMap(stripOne));
   return strip(dependencies);
 }
 
 /** Returns the reason with the fewest transactions. */
-function smallest(reasons: readonly Cycle[]): readonly Dependency[] | undefined {
+function smallest(reasons: readonly Cycle[]): Cycle {
   const sizes = new Map(reasons.map((reason) => [reason, transactionsOf(reason).size]));
-  return [...reasons].sort((a, b) => (sizes.get(a) as number) - (sizes.get(b) as number))[0];
+  return [...reasons].sort((a, b) => (sizes.get(a) as number) - (sizes.get(b) as number))[0] ?? [];
 }

@@ -7,53 +7,37 @@ import { lowerBound } from '../../../base/binary-search.js';
 import { groupBy } from '../../../base/collections.js';
 import { type Graph, shortestPath, topologicalSort } from '../../../base/graph.js';
 import { groupIndexes, IntList, zeros } from '../../../base/int-list.js';
-import { allCycles, cyclesIn } from '../model/cycles.js';
+import { cyclesIn } from '../model/cycles.js';
 import { addOrder, Dependencies, type Dependency, PRECEDES, RW, WR, WW } from '../model/dependencies.js';
-import type { Order } from '../model/levels.js';
 import { stepsByObject, type Transactions } from '../model/transactions.js';
-import { readsFrom, type Timeline, timelineOf, type Versions, versionsIn } from './reads-from.js';
+import type { Rules } from './polygraph.js';
+import { readsFrom, timelineOf, type Versions, versionsIn } from './reads-from.js';
 
-/** The levels that this module decides. */
-export type WeakLevel = 'read-committed' | 'monotonic-atomic-view' | 'read-atomic' | 'causal';
-
-/** Returns sets of transactions that violate a level, or none if it holds. */
-export function conflictSetsIn(
-  transactions: Transactions,
-  level: WeakLevel,
-  order: Order,
-): readonly ReadonlySet<number>[] {
+/** Returns sets of transactions that violate a weak level, or none if it holds. */
+export function conflictSetsIn(transactions: Transactions, { sees, order }: Rules): ReadonlySet<number>[] {
+  const hasSessions = order === 'session' || sees === 'causes';
   const { txnOf, operations } = transactions;
-  const versions = versionsIn(transactions);
-  const { read } = versions;
+  const { read } = versionsIn(transactions);
   const graph = new Dependencies(operations.length);
   for (let step = 0; step < read.length; step++) {
     const version = read[step] as number;
     if (version >= 0 && version < read.length)
       graph.add(txnOf[version] as number, txnOf[step] as number, WR, version);
   }
-  // Causal consistency always includes session order.
-  if (order === 'session' || level === 'causal') addSessions(graph, timelineOf(transactions));
-  const allTransactions = Int32Array.from(operations.keys());
-  if (order === 'time') {
-    const { isCommitted } = readsFrom(transactions);
-    addOrder(
-      graph,
-      transactions,
-      allTransactions.filter((txn) => isCommitted[txn] === 1),
-      order,
-    );
-  }
+  const { previous, byEnd } = timelineOf(transactions);
+  if (hasSessions) previous.forEach((before, txn) => before >= 0 && graph.add(before, txn, PRECEDES));
+  if (order === 'time') addOrder(graph, transactions, byEnd.toSorted(), order);
   const observed = graph.edgeCount;
   const sorted = topologicalSort(graph);
-  if (sorted.length === graph.size && level !== 'read-committed') {
+  if (sorted.length === graph.size && sees !== 'nothing') {
     const onMiss = (writer: number, step: number): void => {
       const version = read[step] as number;
       if (version < read.length) graph.add(writer, txnOf[version] as number, WW, step);
       else graph.add(txnOf[step] as number, writer, RW, step);
     };
-    if (level === 'causal') findCausalMisses(transactions, versions, graph, sorted, onMiss);
+    if (sees === 'causes') findCausalMisses(transactions, versionsIn(transactions), graph, sorted, onMiss);
     else {
-      findFracturedReads(transactions, versions, level === 'monotonic-atomic-view', onMiss);
+      findFracturedReads(transactions, sees === 'before', onMiss);
       if (order === 'session') findSessionMisses(transactions, read, onMiss);
       if (order === 'time') findRealTimeMisses(transactions, read, onMiss);
     }
@@ -63,16 +47,14 @@ export function conflictSetsIn(
   const between = ({ from, to, kind, step }: Dependency): readonly number[] => {
     if (kind !== WW && kind !== RW) return [];
     const [writer, reader] = kind === RW ? [to, from] : [from, txnOf[step] as number];
-    if (level !== 'causal') return [reader];
+    if (sees !== 'causes') return [reader];
     const path = shortestPath(graph, writer, reader, { follows: (edge) => edge < observed }) ?? [];
     const seen = path.map(({ edge }) => graph.target(edge)).filter((node) => node < operations.length);
     return [reader, ...shortcutSessions([writer, ...seen], transactions)];
   };
-  return cyclesIn(graph, allTransactions, allCycles).map((cycle) => {
+  return cyclesIn(graph, Int32Array.from(operations.keys()), 'g2').map((cycle) => {
     const all = cycle.map(({ from }) => from);
-    const needed = new Set(
-      order === 'session' || level === 'causal' ? shortcutSessions(all, transactions) : all,
-    );
+    const needed = new Set(hasSessions ? shortcutSessions(all, transactions) : all);
     const others = cycle.filter(({ from, to }) => needed.has(from) && needed.has(to)).flatMap(between);
     return new Set([...needed, ...others]);
   });
@@ -93,12 +75,6 @@ function shortcutSessions(path: readonly number[], { operations }: Transactions)
   return kept;
 }
 
-function addSessions(graph: Dependencies, { previous }: Timeline): void {
-  for (let txn = 0; txn < previous.length; txn++) {
-    if ((previous[txn] as number) >= 0) graph.add(previous[txn] as number, txn, PRECEDES);
-  }
-}
-
 /** Called for each read step that must see a write of `writer` but returns another version. */
 type OnMiss = (writer: number, read: number) => void;
 
@@ -106,12 +82,8 @@ type OnMiss = (writer: number, read: number) => void;
  * Finds reads that miss a write of a transaction that their own transaction read from.
  * @param isBefore true if only earlier reads of the transaction count
  */
-function findFracturedReads(
-  transactions: Transactions,
-  { read }: Versions,
-  isBefore: boolean,
-  onMiss: OnMiss,
-): void {
+function findFracturedReads(transactions: Transactions, isBefore: boolean, onMiss: OnMiss): void {
+  const { read } = versionsIn(transactions);
   const { txnOf, firstStep, names, object, operations } = transactions;
   const { isLast } = readsFrom(transactions);
   let stepsOn: ((register: number) => Int32Array) | undefined;
@@ -149,12 +121,8 @@ function findFracturedReads(
       const to = firstStep[writer + 1] as number;
       if (to - from > 8 * reads.length) {
         for (const step of reads) {
-          if (
-            step >= since &&
-            txnOf[read[step] as number] !== writer &&
-            wrote(writer, object[step] as number)
-          )
-            onMiss(writer, step);
+          if (step < since || txnOf[read[step] as number] === writer) continue;
+          if (wrote(writer, object[step] as number)) onMiss(writer, step);
         }
       } else {
         for (let write = from; write < to; write++) {
@@ -229,10 +197,8 @@ function writesByEnd(transactions: Transactions): { first: Int32Array; writes: I
       if (isLast[step] === 1) writes.push(step);
     }
   }
-  const { first, indexes } = groupIndexes(
-    writes.items.map((step) => object[step] as number),
-    names.length,
-  );
+  const registers = writes.items.map((step) => object[step] as number);
+  const { first, indexes } = groupIndexes(registers, names.length);
   return { first, writes: indexes.map((index) => writes.at(index)) };
 }
 

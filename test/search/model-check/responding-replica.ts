@@ -5,9 +5,9 @@ export function start(host: Host): Replica {
   let [isOpen, heard] = [false, 0];
   return {
     receive(from, { type }) {
-      if (type === 'ask') host.send(from, { type: 'told' });
+      if (type === 'request') host.send(from, { type: 'response' });
       if (type === 'open') isOpen = true;
-      if (type === 'told' && isOpen) heard++;
+      if (type === 'response' && isOpen) heard++;
       if (type === 'say') host.send(from, { type: 'heard', heard });
     },
   };
