@@ -1,4 +1,4 @@
-// Takes the picture of a report that docs/report.md shows. Needs a build and a Chromium.
+// Takes the screenshot for docs/report.md. Requires a build and Chromium.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ const browser = await chromium.launch({
   executablePath: process.env.SPLITBRAIN_CHROMIUM ?? '/usr/bin/chromium',
   args: process.getuid?.() === 0 ? ['--no-sandbox'] : [],
 });
-const store = mkdtempSync(join(tmpdir(), 'splitbrain-picture-'));
+const store = mkdtempSync(join(tmpdir(), 'splitbrain-screenshot-'));
 try {
   const command = ['experiment', 'SL1', '--exact', '--seeds', '0', '--store', store];
   execFileSync(process.execPath, [join(root, 'bin', 'splitbrain.js'), ...command]);

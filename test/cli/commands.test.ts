@@ -84,7 +84,7 @@ describe('the road', () => {
   test('many seeds', async () => {
     const { code, out } = await splitbrain(['torture', ...short, '--seeds', '5']);
     expect(code).toBe(0);
-    expect(out).toContain('All 5 seeds kept every promise');
+    expect(out).toContain('All 5 seeds passed');
   });
 
   test('local processes run the same plan for real', async () => {
@@ -110,7 +110,7 @@ describe('check', () => {
 
   test('accepts a history that keeps the guarantees', async () => {
     const { code, out } = await check(write(1, 0) + read(1, 5), '--require', 'session,linearizability');
-    expect(out).toContain('Every guarantee that could be judged holds');
+    expect(out).toContain('All checked guarantees hold');
     expect(out).not.toContain('romise');
     // Nobody read twice, but monotonic reads follow from linearizability, whether that was asked for or not.
     expect(code, out).toBe(0);
@@ -130,9 +130,9 @@ describe('check', () => {
     const history = write(1, 0) + read(null, 5) + other(write(2, 10) + read(2, 15) + read(2, 20));
     const { code, out } = await check(history, '--by', 'key');
     expect(code).toBe(1);
-    expect(out).toContain('Key by key');
-    expect(out).toMatch(/✗ 1 key: x\n +Weakest that fail: .*Read your writes/);
-    expect(out).toMatch(/✓ 1 key: y\n +Strongest that hold: .*Linearizability/);
+    expect(out).toContain('Results by key');
+    expect(out).toMatch(/✗ 1 key: x\n +Weakest violated: .*Read your writes/);
+    expect(out).toMatch(/✓ 1 key: y\n +Strongest satisfied: .*Linearizability/);
     const sessions = await check(history, '--by', 'session', '--json');
     const { by } = JSON.parse(sessions.out) as { by: { session: readonly LatticePart[] } };
     expect(by.session.map(({ names }) => names)).toEqual([['0'], ['1']]);

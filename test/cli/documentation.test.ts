@@ -69,7 +69,7 @@ describe('what a page quotes is what the command prints', () => {
     ['README.md', '✗ Read-your-writes violation on', 'demo'],
     ['docs/histories.md', ' FAIL   2 guarantees', 'check examples/histories/bank.edn'],
     ['docs/histories.md', 'error: A read of the register', 'check examples/histories/initial-value.edn'],
-    ['docs/verdicts.md', 'Key by key\n      ✗', 'check examples/histories/register.jsonl --by key'],
+    ['docs/verdicts.md', 'Results by key\n      ✗', 'check examples/histories/register.jsonl --by key'],
     ['docs/experiments.md', 'SL10a  fencing', 'experiment SL10a --seeds 0'],
   ])('%s: %s', async (page, beginning, command) => {
     const text = textOf(page);

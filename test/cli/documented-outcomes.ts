@@ -33,7 +33,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
     violated('Stale read of k5'),
   'explain store/latest': {
     shows:
-      'It became likely at 1.463 s, when n1 sent append to n5 (for client 1’s write k5=44), which was lost.',
+      'The failure became likely at 1.463 s, when n1 sent append to n5 (for client 1’s write k5=44), and the message was lost.',
   },
   'test --target transactional -o isolation=snapshot --require serializability': { exit: [1] },
   'test --preset mongodb-5 --faults partition --require linearizability --seed 1': { exit: [1] },
@@ -41,10 +41,10 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'check node_modules/splitbrain/examples/histories/register.jsonl': staleRegister,
   [`${register} --require read-your-writes,monotonic-reads`]: staleRegister,
   [`${register} --require read-your-writes,linearizability`]: staleRegister,
-  [`${register} --require write-quorum --copies 3`]: violated('Weakest that fail: Write quorum.'),
-  [`${register} --require quorum --copies 2`]: violated('Weakest that fail: Safe register.'),
+  [`${register} --require write-quorum --copies 3`]: violated('Weakest violated: Write quorum.'),
+  [`${register} --require quorum --copies 2`]: violated('Weakest violated: Safe register.'),
   [`${register} --require bounded-staleness --max-stale 500ms --max-stale-versions 3`]: violated(
-    'Weakest that fail: Bounded staleness.',
+    'Weakest violated: Bounded staleness.',
   ),
   [`${register} --by key`]: violated('✗ 1 key: x'),
   [`${cas} --model cas-register`]: violated('Non-linearizable operations on the register'),
@@ -54,7 +54,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
     'Isolation: snapshot isolation, but not serializability.',
   ),
   'check examples/histories/write-skew.edn --require snapshot-isolation,strong-session-serializability':
-    violated('Weakest that fail: Strong session serializability.'),
+    violated('Weakest violated: Strong session serializability.'),
   'check examples/histories/sessions.txt': { exit: [1] },
   'report examples/histories/write-skew.edn': { exit: [0, 1] },
   // The run before may have broken a promise.
@@ -80,18 +80,18 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'test -o order=last-write-wins --workload session --faults clock --seed 3 --require durability': violated(
     'The acknowledged write was lost',
   ),
-  'experiment SL10a': { shows: '✓ At once: stale-read (regular register)' },
+  'experiment SL10a': { shows: '✓ Reproduced: stale-read (regular register)' },
   'test --target multi-leader --nodes 3 -o clock=wall --faults clock --seed 1 --require read-your-writes':
     violated('Read your writes violated'),
   'test --target multi-leader --nodes 3 -o conflicts=last-arrival --seed 1 --require convergence':
     violated('Replica divergence'),
-  'experiment LL14': { shows: '✓ At once: stale-read (regular register)' },
+  'experiment LL14': { shows: '✓ Reproduced: stale-read (regular register)' },
 
   // The regression is there: nobody has mended the bug.
   'corpus run': violated('✗ FAIL lost-on-restart'),
   'torture --confirm corpus/lost-on-restart.json --seeds 2000': violated('Reproduced:'),
-  'replay store/campaigns/…/failures/seed-7-durability-lost-write': violated('promises were broken'),
-  'replay …/failures/seed-1-safe-register-stale-read': violated('promises were broken'),
+  'replay store/campaigns/…/failures/seed-7-durability-lost-write': violated('claims are violated'),
+  'replay …/failures/seed-1-safe-register-stale-read': violated('claims are violated'),
   'replay corpus/lost-on-restart.json --bisect': { exit: [1] },
   'replay /tmp/lost-on-restart.json --bisect': { exit: [1] },
   // Of the run before, which had to require what was not promised.

@@ -23,7 +23,7 @@ describe('splitbrain experiment', () => {
     expect(code, err).toBe(0);
     const names = out.split('\n').filter((line) => /^LA/.test(line));
     expect(names.map((line) => line.split(' ')[0])).toEqual(['LA1', 'LA1-back']);
-    expect(out).toContain('✓ At once: read-your-writes-violation');
+    expect(out).toContain('✓ Reproduced: read-your-writes-violation');
   });
 
   test('a whole name stands for itself alone where that is asked for', async () => {
@@ -90,7 +90,7 @@ describe('splitbrain experiment', () => {
       },
     });
     expect(code, err).toBe(130);
-    expect(out).toContain('✓ At once: lost-write');
+    expect(out).toContain('✓ Reproduced: lost-write');
     expect(err).toContain('Interrupted by Ctrl-C.');
   });
 

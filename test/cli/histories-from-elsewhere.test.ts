@@ -41,7 +41,7 @@ describe('check --model', () => {
   test('accepts a linearizable history', () => {
     const { code, out, err } = check(etcd, '--model', 'register');
     expect(code, err).toBe(0);
-    expect(out).toContain('PASS   Every guarantee that could be judged holds');
+    expect(out).toContain('PASS   All checked guarantees hold');
     expect(out).toContain('history as register · no timestamps, so each event counts as 1 ns');
     expect(check(etcd, '--model', 'register', '--verbose').out).toMatch(
       /Linearizability +decided by [\w-]+ 1\n/,
@@ -227,7 +227,7 @@ describe('check without a model', () => {
   test('says what it was taken for, and how to say otherwise', () => {
     const { code, out } = check(etcd);
     expect(code).toBe(0);
-    expect(out).toContain('Taken for registers with compare-and-set; --as chooses something else.');
+    expect(out).toContain('Detected data type: cas-register (override with --as).');
     expect(check(etcd, '--as', 'banks').err).toContain('Allowed choices are register, cas-register');
   });
 

@@ -44,7 +44,7 @@ test('a node runs as it is, and its plan remembers it', async () => {
 test('a line that is no message is said first, with its node and what was expected', async () => {
   const { code, out } = await splitbrain(['test', '--bin', 'node noisy.js', ...brief], { cwd });
   expect(code).toBe(1);
-  expect(out).toContain('A node broke the protocol');
+  expect(out).toContain('A node violated the protocol');
   expect(out).toMatch(/Node n1 violated the protocol at [\d.]+ s: it wrote “ready!”/);
   expect(out).toMatch(/Expected one JSON object a\s+line/);
 });

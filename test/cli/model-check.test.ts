@@ -9,7 +9,7 @@ const asked = ['model-check', '--operations', 'write x, read x'];
 test('a schedule that breaks a promise is kept with a report, and replay repeats the search', async () => {
   const { code, out } = await splitbrain([...asked, '--bug', 'read-one'], { cwd });
   const [, steps = ''] = /(The shortest schedule [^]*)/.exec(out) ?? [];
-  expect(steps).toMatch(/client 1 is told read x=null\n$/);
+  expect(steps).toMatch(/client 1 completes read x=null\n$/);
   expect(code).toBe(1);
   expect(readFileSync(`${cwd}/store/latest/index.html`, 'utf8')).toContain('<h2>Schedule</h2>');
   const again = await splitbrain(['replay', 'store/latest'], { cwd });
@@ -20,7 +20,9 @@ test('a schedule that breaks a promise is kept with a report, and replay repeats
 test('a search that is cut off says how far it came', async () => {
   const large = ['model-check', '--operations', 'write x, write x, write x, read x', '--crashes', '2'];
   const timed = await splitbrain([...large, '--budget', '500ms'], { cwd });
-  expect(timed.out).toMatch(/No violation in the first \d+ steps? of any schedule. Then time was up./);
+  expect(timed.out).toMatch(
+    /No violation in the first \d+ steps? of any schedule. The search then ran out of time./,
+  );
   expect(timed.code).toBe(2);
   const interrupted = await splitbrain(large, {
     cwd,

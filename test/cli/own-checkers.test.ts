@@ -37,7 +37,7 @@ test.each([
   const asked = ['check', 'greetings.jsonl', '--verbose', ...words.split(' ')];
   const { out, err, code } = await splitbrain(asked, { cwd });
   expect(out, err).toContain('Bob was called by another name.');
-  expect(out).toMatch(/Polite +violated ×1/);
+  expect(out).toMatch(/Polite +violated 1×/);
   expect(code).toBe(1);
 });
 

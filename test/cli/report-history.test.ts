@@ -53,14 +53,14 @@ describe('report of a history from elsewhere', { timeout: 60_000 }, () => {
     );
     expect({ code, out }).toEqual({ code: 0, out: 'pages/b.html\n' });
     expect(page('pages/b.html')).toContain('<p>In words.</p>');
-    expect(page('pages/b.html')).toContain('Every guarantee asked for holds');
+    expect(page('pages/b.html')).toContain('All checked guarantees hold');
   });
 
   test('of an empty file has no empty sections', async () => {
     writeFileSync(join(cwd, 'empty.jsonl'), '');
     expect(await splitbrain('report', 'empty.jsonl')).toMatchObject({ code: 0, out: 'empty.report.html\n' });
     const text = page('empty.report.html');
-    expect(text).toContain('Nothing could be judged');
+    expect(text).toContain('Nothing could be checked');
     expect(text).not.toMatch(/id="(timeline|promises|observed)"|<h3>Faults/);
   });
 

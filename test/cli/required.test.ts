@@ -40,7 +40,7 @@ test('a config file can require it, and a campaign finds and shrinks it', async 
   expect(code).toBe(1);
   expect(out).toMatch(/stale-read \(regular register\)/);
   expect(out).toMatch(/npx splitbrain test .* --require regular-register/);
-  expect(out).toMatch(/shrunk to \d+ operations/);
+  expect(out).toMatch(/Shrunk to \d+ operations/);
 });
 
 test('a requirement that the workload cannot check is named before the run, which is unknown', async () => {

@@ -53,8 +53,8 @@ describe('an experiment whose remedy has no evidence', () => {
   test.each(['LA4a', 'LA5-central', 'LA7-tracked'])('%s fails, and says why', async (id) => {
     await run([withoutReads(id)]);
     expect(process.exitCode).toBe(1);
-    expect(flat()).toMatch(/✗ Without evidence, because nothing could break it: .*read your writes/);
-    expect(flat()).not.toMatch(/✓ Kept: [^✗]*read your writes/);
+    expect(flat()).toMatch(/✗ No evidence, because no operation could have violated it: .*read your writes/);
+    expect(flat()).not.toMatch(/✓ Satisfied: [^✗]*read your writes/);
   });
 
   test('fails among others, in JSON and in the table that is kept', async () => {
@@ -82,7 +82,7 @@ describe('the values that tell of an experiment', () => {
   test('replicas that differ: the key, what each holds, and who wrote it', async () => {
     await run([experimentNamed('SL9a')]);
     const text = flat();
-    expect(text).toContain('In the end n1 and n3 hold x=2, but n2 holds x=3.');
+    expect(text).toContain('Final state: n1 and n3 have x=2, but n2 has x=3.');
     expect(text).toMatch(/Client 0 at n1: write x=2 \(ok, .*Client 1 at n2: write x=3 \(ok/);
   });
 
@@ -95,6 +95,6 @@ describe('the values that tell of an experiment', () => {
     expect(number?.key).toBe('number');
     expect(number?.held.flatMap(({ nodes }) => nodes).sort()).toEqual(['n1', 'n2', 'n3']);
     const page = readFileSync(join(store, witness.report), 'utf8');
-    expect(page).toMatch(/In the end n1 holds number=/);
+    expect(page).toMatch(/Final state: n1 has number=/);
   });
 });

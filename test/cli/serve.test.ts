@@ -28,7 +28,7 @@ describe('splitbrain report --serve', { timeout: 120_000 }, () => {
         child.stdout?.on('data', (chunk: Buffer) => void use(child, chunk.toString()));
       },
     });
-    expect(page).toContain('There is no run here yet');
+    expect(page).toContain('No runs yet');
     expect([code, err]).toEqual([0, 'store does not exist yet. Runs will appear once it does.\n']);
   });
 
@@ -64,7 +64,7 @@ describe('splitbrain report --serve', { timeout: 120_000 }, () => {
     other.close();
     expect([taken.code, taken.out]).toEqual([254, '']);
     expect(taken.err).toBe(
-      `error: Port ${port} of 127.0.0.1 is taken. Name another with --port, or 0 for any that is free.\n`,
+      `error: Port ${port} on 127.0.0.1 is already in use. Choose another with --port, or use --port 0 for any free port.\n`,
     );
     const none = await splitbrain(['report', '--serve', '--port', '65536'], { cwd });
     expect([none.code, none.err]).toEqual([254, expect.stringContaining('Expected a port from 0 to 65535.')]);

@@ -46,7 +46,7 @@ async function isFoundAgain(cluster: string): Promise<void> {
   }
   // Lines are wrapped.
   expect(out.replace(/\s+/g, ' ')).toMatch(
-    /Run on the cluster again, \d of 2 runs failed in the same way\. Seen again in simulation: schedule \d+ of the same plan/,
+    /Reproduced on the cluster in \d of 2 runs\. Reproduced in simulation by schedule \d+ of the same plan/,
   );
   expect(existsSync(`${kept}-rerun`)).toBe(false);
   const [, path = ''] = /npx splitbrain replay (\S+)/.exec(out) ?? [];
@@ -54,7 +54,7 @@ async function isFoundAgain(cluster: string): Promise<void> {
   expect(replayed.code, replayed.err).toBe(1);
   expect(replayed.out).toContain('The history is identical, byte for byte');
   for (const file of ['index.html', 'junit.xml', 'summary.md']) {
-    expect(readFileSync(join(campaign(), file), 'utf8')).toContain('Seen again in simulation');
+    expect(readFileSync(join(campaign(), file), 'utf8')).toContain('Reproduced in simulation');
   }
 }
 

@@ -61,7 +61,7 @@ describe('torture', () => {
       expect(existsSync(join(folder, file)), file).toBe(true);
     }
     const [, path = ''] = /npx splitbrain replay (\S+durability-lost-write)/.exec(out) ?? [];
-    expect(out).toMatch(/shrunk to [1-6] operations? by/);
+    expect(out).toMatch(/Shrunk to [1-6] operations? by/);
     // The campaign's page has its picture, whose operations lead to its report.
     const page = readFileSync(join(folder, 'index.html'), 'utf8');
     const [, diagram = ''] = /aria-label="Picture of failure 1"\s*>([\s\S]*?)<\/svg>/.exec(page) ?? [];
@@ -159,12 +159,12 @@ describe('torture', () => {
     config('2999-12-31');
     const green = await splitbrain(args);
     expect(green.code, green.out).toBe(0);
-    expect(green.out).toMatch(/of 20 seeds failed, all in known ways/);
+    expect(green.out).toMatch(/of 20 seeds failed, all with known failures/);
     config('2020-12-31');
     const red = await splitbrain(args);
     expect(red.code, red.out).toBe(1);
-    expect(red.out).toContain('Was known until 2020-12-31, which is over: https://example.org/issues/12');
-    expect(red.out).toMatch(/The campaign stopped after \d+ new failures?, as asked\./);
+    expect(red.out).toContain('Known failure expired on 2020-12-31: https://example.org/issues/12');
+    expect(red.out).toMatch(/The campaign stopped after \d+ new failures?, as requested\./);
   });
 
   test('killed with -9 loses nothing that it had found, and goes on where it was', async () => {
@@ -215,7 +215,7 @@ describe('torture', () => {
   test('a canary is reported, or else the campaign fails', async () => {
     const args = torture('--seeds', '10', '--swarm', '--rate', '400').filter((word) => word !== '--swarm');
     const heard = await splitbrain([...args, '--canary', 'amnesia', '--no-swarm', '--faults', 'kill']);
-    expect(heard.out).toContain('1 of 1 canary reported');
+    expect(heard.out).toContain('1 of 1 canary detected');
     expect(heard.code, heard.out).toBe(0);
     // Without a crash nobody notices that data is not synced.
     const silent = await splitbrain([...args, '--canary', 'amnesia', '--faults', 'none']);

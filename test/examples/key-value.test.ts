@@ -14,7 +14,7 @@ test('it is short', () => {
 
 test.each(['simulation', 'processes'])('it satisfies its claim: %s', async (cluster) => {
   const { code, out } = await splitbrain([...asked, '--cluster', cluster, '--time-limit', '4s'], { cwd });
-  expect(out).toMatch(/PASS +Every promise held/);
+  expect(out).toMatch(/PASS +All claims hold/);
   expect(code).toBe(0);
 });
 
@@ -38,7 +38,7 @@ test('a sharded campaign is merged', async () => {
     ['merge', ...parts, '--shrink-budget', '5s', '--load', './store.ts'],
     { cwd },
   );
-  expect(out).toMatch(/shrunk to [12] operations?/);
+  expect(out).toMatch(/Shrunk to [12] operations?/);
   expect(code).toBe(1);
 });
 

@@ -16,7 +16,9 @@ const EXPLANATION = /Seat (\w+) was sold to passenger \d+ at n\d, and to passeng
 test('a seat that is sold twice is explained in every report format', async () => {
   const { code, out, err } = await run('test --seed 1 --verbose');
   expect(code, err).toBe(1);
-  expect(out).toMatch(/One passenger a seat +broken ×\d+ +[\d,]+ bookings of a seat that was sold before/);
+  expect(out).toMatch(
+    /One passenger a seat +violated \d+× +checked [\d,]+ bookings of a seat that was sold before/,
+  );
   const [explanation = '', seat = ''] = EXPLANATION.exec(out) ?? [];
   expect(out).toContain(`✗ Seat sold twice: ${seat}`);
   expect(out.match(/├─ book /g)).toHaveLength(2);
@@ -48,7 +50,7 @@ test('a campaign shrinks the failure, and saves it as a regression', async () =>
   const { code, out } = await run('torture --seeds 2 --seed t --shrink-budget 10s');
   expect(code).toBe(1);
   expect(out).toContain('seat-sold-twice (one passenger a seat)');
-  expect(out).toMatch(/shrunk to \d operations/);
+  expect(out).toMatch(/Shrunk to \d operations/);
   const [, smallest = ''] = /npx splitbrain replay (\S+)/.exec(out) ?? [];
   const added = await run(`corpus add ${smallest} --name twice --seeds 5`);
   expect(added.code, added.err).toBe(0);

@@ -28,7 +28,7 @@ test('every snippet behaves as documented, starting from an empty directory', as
       const typed = [...words.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
       const ended = await splitbrain(typed, { cwd });
       expect(ended.code, `${words}\n${ended.err}\n${ended.out}`).toBe(Number(code));
-      if (words.startsWith('torture')) expect(ended.out).toMatch(/shrunk to [12] operations?/);
+      if (words.startsWith('torture')) expect(ended.out).toMatch(/Shrunk to [12] operations?/);
       if (words.includes('latency.ts') || words.includes('fast-responses'))
         expect(ended.out).toContain('✗ Fast responses violated');
       if (words === 'list guarantees') expect(ended.out).toMatch(/fast-responses +Every response arrives/);

@@ -41,7 +41,7 @@ function recordOf(tally: Tally, explanation?: string): CampaignRecord {
     failure,
     report: 'failures/seed-1/index.html',
     command: 'npx splitbrain test --seed s-1',
-    shrunk: {
+    counterexample: {
       size: { operations: 2, clients: 1, faults: 1, keys: 1, nodes: 3, lengthMs: 100 },
       report: 'failures/seed-1-durability-lost-write/index.html',
       command: 'npx splitbrain replay failures/seed-1-durability-lost-write',
@@ -73,7 +73,7 @@ const hostile = hostileStrings.map((text, number) =>
 );
 
 /** Shortened, because every failure contains it, and the names of one alone would take a megabyte. */
-const hostileStory = hostileStrings.map((text) => text.slice(0, 10_000)).join(' ');
+const hostileExplanation = hostileStrings.map((text) => text.slice(0, 10_000)).join(' ');
 
 describe('junit.xml', () => {
   test('has a test case for each cell, with the commands that reproduce its failures', () => {
@@ -100,7 +100,7 @@ describe('junit.xml', () => {
     `);
   });
 
-  test('reports an undetected canary as a failure, and thin evidence as skipped', () => {
+  test('reports an undetected canary as a failure, and insufficient evidence as skipped', () => {
     const canary = tallyOf([...good, report({ number: 9, canary: true })]);
     expect(renderJunit(recordOf(canary))).toContain('tests="3" failures="1"');
     const thin = tallyOf([report({ evidence: { durability: { observed: 3, required: 10 } } })]);
@@ -140,7 +140,7 @@ describe('summary.md', () => {
     `);
   });
 
-  test('keeps its headings and tables, whatever texts it contains', () => {
+  test('keeps its headings and tables, regardless of its content', () => {
     const lines = renderMarkdown(recordOf(tallyOf(hostile), hostileStrings.join(' '))).split('\n');
     expect(lines.filter((line) => line.startsWith('| '))).toHaveLength(
       2 + new Set(hostileStrings).size + 2 + 1,
@@ -165,10 +165,10 @@ describe('known failures', () => {
   const tooLate = recordAt('2026-02-01T03:00:00.000Z');
 
   test('do not fail a campaign, which names them, their issues and those that did not occur', () => {
-    const answer = '1 of 4 seeds failed, all in known ways.';
+    const answer = '1 of 4 seeds failed, all with known failures.';
     const unseen = 'The known failure stale-read did not occur in 4 seeds.';
     const markdown = renderMarkdown(inTime);
-    expect(markdown).toContain(`## ⚠️ ${answer}`);
+    expect(markdown).toContain(`## ⚠️ PASS ${answer}`);
     expect(markdown).toContain(`Known until 2026-01-31: ${issue}`);
     expect(markdown).toContain(unseen);
     const terminal = renderCampaign(inTime, 'store', { color: false });
@@ -181,15 +181,15 @@ describe('known failures', () => {
     expect(page).toContain('class="verdict unknown"');
   });
 
-  test('fail it again after their last day, which it says', () => {
-    expect(renderMarkdown(tooLate)).toContain('## ❌ 1 of 4 seeds failed.');
-    expect(renderMarkdown(tooLate)).toContain(`Was known until 2026-01-31, which is over: ${issue}`);
+  test('fail it again after they expire, and the report says so', () => {
+    expect(renderMarkdown(tooLate)).toContain('## ❌ FAIL 1 of 4 seeds failed.');
+    expect(renderMarkdown(tooLate)).toContain(`Known failure expired on 2026-01-31: ${issue}`);
     expect(renderJunit(tooLate)).toContain('failures="1"');
     expect(githubAnnotations(tooLate)[0]).toMatch(/^::error/);
   });
 });
 
-test('the answer of a campaign of several targets says which one violated what was not promised', () => {
+test('the summary of a campaign with several targets names the target of each unclaimed violation', () => {
   const targets = ['leaderless', 'single-leader', 'multi-leader'];
   const cells = cellsOf({ ...defaultSettings, faults: [], seed: 's' }, { targets, nodes: [3, 5] });
   const tally = mergeTallies(
@@ -204,18 +204,18 @@ test('the answer of a campaign of several targets says which one violated what w
     ]),
   );
   expect(campaignSummary({ ...recordOf(tally), campaign: { seed: 's', cells, swarm: true } })).toBe(
-    'Nothing promised was broken in 5 seeds. Not promised by leaderless, and violated: read your writes, linearizability. Not promised by multi-leader, and violated: linearizability.',
+    'No claim was violated in 5 seeds. Violated but not claimed by leaderless: read your writes, linearizability. Violated but not claimed by multi-leader: linearizability.',
   );
   expect(unclaimedHint(recordOf(tally))).toContain('add --require read-your-writes.');
   expect(unclaimedHint(recordOf(tallyOf(good)))).toBeUndefined();
 });
 
 describe('annotations', () => {
-  test('take one line each, whatever texts they contain', () => {
+  test('take one line each, regardless of their content', () => {
     expect(githubAnnotations(recordOf(tallyOf(good)))).toEqual([]);
     const seen = report({ unclaimedViolations: ['linearizability', 'read-your-writes'] });
     expect(githubAnnotations(recordOf(tallyOf([seen])))).toEqual([
-      '::notice title=splitbrain::Nothing promised was broken in 1 seed. Not promised, and violated: read your writes, linearizability.',
+      '::notice title=splitbrain::No claim was violated in 1 seed. Violated but not claimed: read your writes, linearizability.',
     ]);
     expect(githubAnnotations(recordOf(tallyOf(bad), 'It was\nlost: 100%.'))).toMatchInlineSnapshot(`
       [
@@ -228,7 +228,7 @@ describe('annotations', () => {
   });
 });
 
-/** A campaign of two targets and two workloads with a planted bug, and earlier nights. */
+/** A campaign of two targets and two workloads with a planted bug, and earlier campaigns. */
 function fullRecord(): CampaignRecord {
   const settings = { ...defaultSettings, faults: [], seed: 's' };
   const cells = cellsOf(settings, {
@@ -287,7 +287,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', { timeout: 120_000 }
     rmSync(folder, { recursive: true });
   });
 
-  test('a campaign of several cells shows its matrix, planted bugs, coverage and trend, without serious findings of axe', async () => {
+  test('a campaign of several cells shows its matrix, planted bugs, coverage and trend, without serious accessibility violations', async () => {
     const file = join(folder, 'full.html');
     writeFileSync(file, renderCampaignPage(fullRecord()));
     const page = await browser.newPage({ bypassCSP: true });
@@ -317,7 +317,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', { timeout: 120_000 }
     ['bad', tallyOf(bad)],
     ['hostile', tallyOf(hostile)],
   ])('the page of a %s campaign escapes all texts, and its XML is well-formed', async (name, tally) => {
-    const record = recordOf(tally, name === 'hostile' ? hostileStory : 'It was lost.');
+    const record = recordOf(tally, name === 'hostile' ? hostileExplanation : 'It was lost.');
     const file = join(folder, `${name}.html`);
     writeFileSync(file, renderCampaignPage(record));
     const page = await browser.newPage();

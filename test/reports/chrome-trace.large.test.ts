@@ -61,7 +61,7 @@ describe('chromeTrace', () => {
   test('contains lag, clock skew and the logs of nodes', () => {
     const counters = events.filter(({ ph }) => ph === 'C');
     expect(counters.filter(({ name }) => name === 'lag (ms)')).toMatchObject([{ args: { ms: 4.9999 } }]);
-    const skew = counters.filter(({ name, pid }) => name === 'clock ahead (ms)' && named(pid) === 'node n1');
+    const skew = counters.filter(({ name, pid }) => name === 'clock offset (ms)' && named(pid) === 'node n1');
     expect(new Set(skew.map((counter) => 'args' in counter && counter.args?.['ms']))).toEqual(
       new Set([0, -500]),
     );

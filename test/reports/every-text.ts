@@ -14,21 +14,21 @@ const open = new Set([
 ]);
 
 /** A text within a value, or the name of a field that others may choose. */
-export interface TextPlace {
+export interface TextField {
   /**
    * Path of the text, such as `plan.options.w` or `history.operations.0.key`; for a name it is `plan.options.w (name)`.
    */
   readonly name: string;
-  /** Returns the whole value with another text in this place. */
+  /** Returns the whole value with another text in this field. */
   readonly with: (text: string) => unknown;
 }
 
 /** Lists every text within a value; of a list only those in its first and its last member. */
-export function everyText(whole: unknown): TextPlace[] {
-  const regions: TextPlace[] = [];
+export function everyText(whole: unknown): TextField[] {
+  const fields: TextField[] = [];
   const walk = (value: unknown, path: Path): void => {
     if (typeof value === 'string') {
-      regions.push({ name: path.join('.'), with: (text) => replaced(whole, path, () => text) });
+      fields.push({ name: path.join('.'), with: (text) => replaced(whole, path, () => text) });
     } else if (Array.isArray(value)) {
       for (const index of new Set([0, value.length - 1]))
         if (index >= 0) walk(value[index] as unknown, [...path, index]);
@@ -36,7 +36,7 @@ export function everyText(whole: unknown): TextPlace[] {
       for (const [field, inside] of Object.entries(value as Record<string, unknown>)) {
         walk(inside, [...path, field]);
         if (!open.has(String(path.at(-1)))) continue;
-        regions.push({
+        fields.push({
           name: `${[...path, field].join('.')} (name)`,
           with: (text) => replaced(whole, path, (object) => ({ ...(object as object), [text]: inside })),
         });
@@ -44,7 +44,7 @@ export function everyText(whole: unknown): TextPlace[] {
     }
   };
   walk(whole, []);
-  return regions;
+  return fields;
 }
 
 function replaced(whole: unknown, [first, ...rest]: Path, by: (old: unknown) => unknown): unknown {

@@ -5,7 +5,7 @@ import { renderRunJunit } from '../../reports/junit.js';
 import { renderRunMarkdown } from '../../reports/markdown.js';
 import { renderVerdict } from '../../reports/terminal/run.js';
 import type { RunRecord } from '../../src/run/record.js';
-import { everyText, type TextPlace } from './every-text.js';
+import { everyText, type TextField } from './every-text.js';
 import { sampleRun } from './sample-run.js';
 
 /** Contains markup of every kind, control characters, bidirectional marks, line breaks and half a character. */
@@ -48,15 +48,15 @@ const run: RunRecord = {
     suspended: [{ fault: 'wipe', guarantees: ['durability'], because: 'what is gone is gone' }],
   },
 };
-const regions = everyText(run).filter(({ name }) => !fixed.test(name));
+const fields = everyText(run).filter(({ name }) => !fixed.test(name));
 
 const tagsOf = (page: string): string[] => {
   const all = page.match(/<[a-z!/][^>]*>/gi) ?? [];
   return [...new Set(all.map((tag) => tag.replace(/"[^"]*"/g, '""').replace(/\s+/g, ' ')))].sort();
 };
-const withText = (place: TextPlace, text: string): RunRecord => place.with(text) as RunRecord;
+const withText = (field: TextField, text: string): RunRecord => field.with(text) as RunRecord;
 
-/** Characters that must not stand in a page or on a terminal. */
+/** Characters that must not appear in a page or on a terminal. */
 const unseen = /(?![\t\n])[\p{Cc}\u2028-\u202e\u2066-\u2069\p{Cs}]/u;
 
 /** Characters that XML does not allow. */
@@ -70,7 +70,7 @@ function seen(text: string, what: RegExp): string | undefined {
 
 describe('hostile texts in any field are shown as text', () => {
   test('the test covers every field that others may fill', () => {
-    const names = regions.map(({ name }) => name);
+    const names = fields.map(({ name }) => name);
     for (const name of [
       'title',
       'replay',
@@ -80,8 +80,8 @@ describe('hostile texts in any field are shown as text', () => {
       'environment.node (name)',
       'logs.0.node',
       'logs.0.text',
-      'truth.0.node',
-      'truth.0.version.1',
+      'groundTruth.0.node',
+      'groundTruth.0.version.1',
       'history.operations.0.f',
       'history.operations.0.key',
       'history.operations.0.node',
@@ -92,11 +92,11 @@ describe('hostile texts in any field are shown as text', () => {
       'plan.nodes.0',
       'plan.options.order',
       'plan.options.order (name)',
-      'plan.settings.knobs.keys (name)',
+      'plan.settings.workloadOptions.keys (name)',
       'plan.network.latency',
       'verdict.reasons.0',
       'verdict.results.0.evidence.what',
-      'verdict.results.0.promise.because',
+      'verdict.results.0.claim.because',
       'verdict.suspended.0.fault',
       'verdict.faults.0.kind',
     ])
@@ -104,31 +104,31 @@ describe('hostile texts in any field are shown as text', () => {
   });
 
   test('in the HTML report', () => {
-    const usual = tagsOf(renderReport(run)).join('\n');
-    for (const place of regions) {
-      const page = renderReport(withText(place, hostile));
-      expect(seen(page, unseen), place.name).toBeUndefined();
-      expect(page.match(/<script/g), place.name).toHaveLength(2);
+    const baseline = tagsOf(renderReport(run)).join('\n');
+    for (const field of fields) {
+      const page = renderReport(withText(field, hostile));
+      expect(seen(page, unseen), field.name).toBeUndefined();
+      expect(page.match(/<script/g), field.name).toHaveLength(2);
       const tags = tagsOf(page).join('\n');
       // In some places any other word changes what is shown, so the hostile text is compared with a harmless one.
-      if (tags !== usual)
-        expect(tags, place.name).toBe(tagsOf(renderReport(withText(place, 'harmless'))).join('\n'));
+      if (tags !== baseline)
+        expect(tags, field.name).toBe(tagsOf(renderReport(withText(field, 'harmless'))).join('\n'));
     }
   }, 300_000);
 
   test('in JUnit, Markdown, the trace and on the terminal', () => {
-    for (const place of regions) {
-      const record = withText(place, hostile);
+    for (const field of fields) {
+      const record = withText(field, hostile);
       const junit = renderRunJunit(record);
       expect(
         seen(junit, /<(?!\/?(testsuite|testcase|properties|property|failure|skipped)\b|\?xml)/),
-        place.name,
+        field.name,
       ).toBeUndefined();
-      expect(seen(junit, noXml), place.name).toBeUndefined();
+      expect(seen(junit, noXml), field.name).toBeUndefined();
       const markdown = renderRunMarkdown(record).replace(/^```[^]*?^```$/gm, '');
-      expect(seen(markdown, /(?<!\\)<(img|\/script)|(?<!\\)\]\(javascript/), place.name).toBeUndefined();
-      expect(seen(renderVerdict(record, { color: false }), unseen), place.name).toBeUndefined();
-      expect(seen(JSON.stringify([...chromeTrace(record)]), unseen), place.name).toBeUndefined();
+      expect(seen(markdown, /(?<!\\)<(img|\/script)|(?<!\\)\]\(javascript/), field.name).toBeUndefined();
+      expect(seen(renderVerdict(record, { color: false }), unseen), field.name).toBeUndefined();
+      expect(seen(JSON.stringify([...chromeTrace(record)]), unseen), field.name).toBeUndefined();
     }
   }, 300_000);
 });

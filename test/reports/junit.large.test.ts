@@ -5,7 +5,7 @@ import { hostileStrings } from './hostile-strings.js';
 import { sampleRun } from './sample-run.js';
 
 describe('junit.xml of a run', () => {
-  test('has a test case for each promise, with its anomalies', () => {
+  test('has a test case for each claim, with its anomalies', () => {
     const xml = renderRunJunit({ ...sampleRun(), replay: 'npx splitbrain replay store/latest' });
     expect(xml).toContain('tests="1" failures="1" skipped="0"');
     expect(xml).toMatch(/<testcase classname="sample · register" name="read-your-writes">\s+<failure type="/);

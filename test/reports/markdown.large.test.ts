@@ -5,12 +5,12 @@ import { hostileStrings } from './hostile-strings.js';
 import { sampleRun } from './sample-run.js';
 
 describe('summary.md of a run', () => {
-  test('contains the verdict, broken promises, the command that reproduces the run, and all promises', () => {
+  test('contains the verdict, violated claims, the command that reproduces the run, and all claims', () => {
     const markdown = renderRunMarkdown({ ...sampleRun(), replay: 'npx splitbrain replay store/latest' });
-    expect(markdown).toMatch(/^## ❌ sample · register: A promise was broken\n/);
+    expect(markdown).toMatch(/^## ❌ FAIL sample · register: A claim is violated\n/);
     expect(markdown).toMatch(/### Read your writes\n\n\S+ /);
     expect(markdown).toContain('```\nnpx splitbrain replay store/latest\n```');
-    expect(markdown).toMatch(/\| Read your writes \| broken \| \d+ \|/);
+    expect(markdown).toMatch(/\| Read your writes \| violated \d+× \| \d+ \|/);
     expect(renderRunMarkdown(sampleRun({ staleEvery: 0 }))).toMatch(/^## ✅/);
   });
 

@@ -1,5 +1,5 @@
 // The time series below the timeline: latency, throughput, staleness, replication lag and clock skew. uPlot draws their
-// scales, axes, lines and bars. Scatter plots can have a million points, so those are rasterized on top.
+// scales, axes, lines and bars. Scatter plots can have a million points, so those are rasterized separately.
 
 import uPlot from 'uplot';
 import { lowerBound } from '../../../src/base/binary-search.js';
@@ -131,10 +131,9 @@ function plotPanel(
     // A label at the right edge would be cut off.
     const labels = () =>
       timeTicks(view, area).map(({ time, label }) => (xOf(time, view, area) < area.right - 16 ? label : ''));
-    const drawOverlay = inCssPixels((context, plot) => {
-      overlay?.(context, area, (value) => area.top + plot.valToPos(value, 'y'));
-      drawCursor(context, view, area);
-    });
+    const drawPoints = inCssPixels((context, plot) =>
+      overlay?.(context, area, (value) => area.top + plot.valToPos(value, 'y')),
+    );
     return {
       width,
       height,
@@ -156,7 +155,8 @@ function plotPanel(
       series: [{}, ...series.map((options) => ({ ...options, points: { show: false } }))],
       hooks: {
         drawClear: [inCssPixels((context) => drawFaultWindows(context, view, area, data.faults))],
-        draw: [drawOverlay],
+        drawAxes: [drawPoints],
+        draw: [inCssPixels((context) => drawCursor(context, view, area))],
       },
     };
   };
@@ -220,10 +220,7 @@ function scatterPlot(data: RunData, view: View, height: number, caption: Caption
           }
         }
       }
-      // The points go behind the lines.
-      context.globalCompositeOperation = 'destination-over';
       raster.paint(context);
-      context.globalCompositeOperation = 'source-over';
       if (ring !== undefined) drawRing(context, xOf(times[ring] as number, view, area), ys[ring] as number);
     };
     return {

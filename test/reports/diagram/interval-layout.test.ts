@@ -43,14 +43,14 @@ describe('layoutIntervals', () => {
   });
 });
 
-describe('spreadMoments', () => {
+describe('spreadTimes', () => {
   const points = fc.uniqueArray(fc.record({ ns: fc.nat(1000), gap: fc.integer({ min: 1, max: 60 }) }), {
     minLength: 2,
     maxLength: 6,
     selector: ({ ns }) => ns,
   });
 
-  it('keeps times in order between their neighbours, and apart where there is room', () => {
+  it('keeps times in order between their neighbors, and apart where there is room', () => {
     fc.assert(
       fc.property(points, fc.array(fc.nat(1100), { maxLength: 30 }), (drafts, times) => {
         let x = 0;

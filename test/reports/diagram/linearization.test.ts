@@ -26,7 +26,7 @@ function bruteForce(operations: readonly Operation[]): number {
   return of(operations, null, 0);
 }
 
-describe('longestOrder', () => {
+describe('longestLinearization', () => {
   it('returns the stale read that cannot come next', () => {
     const { operations } = makeHistory(w(1, 'x', 9, 0, 10), w(2, 'x', 17, 20, 24), r(3, 'x', 9, 174, 180));
     const longest = longestLinearization(operations);

@@ -48,7 +48,7 @@ describe('replicaSteps', () => {
     expect(replicaSteps(operations, groundTruth).map(({ text }) => text)).toEqual(['x=17', 'x=18']);
   });
 
-  it('returns nothing where replicas revealed nothing', () => {
+  it('returns nothing without ground truth', () => {
     expect(replicaSteps(operations, changesByKey(undefined))).toEqual([]);
   });
 });
@@ -61,8 +61,8 @@ const leads = (time: number, node: string, value: number | null): ReplicaMetric 
 });
 const { operations } = makeHistory(w(1, 'x', 1, 100, 200), r(2, 'x', 1, 300, 310));
 
-describe('leaderTurns', () => {
-  it('returns who led when the operations began, and each change until the last of them', () => {
+describe('leaderChanges', () => {
+  it('returns the leaders at the first invocation, and each change until the last of them', () => {
     const metrics = [leads(50, 'n1', 1), leads(150, 'n1', null), leads(250, 'n2', 2), leads(400, 'n2', null)];
     expect(leaderChanges(operations, [], metrics)).toEqual([
       { node: 'n1', time: 100, text: 'leader, term 1' },
@@ -76,7 +76,7 @@ describe('leaderTurns', () => {
     expect(leaderChanges(operations, [{ time: 400 }], metrics).map(({ time }) => time)).toEqual([100, 400]);
   });
 
-  it('is empty without changes, and ignores nodes that cease to lead without having led', () => {
+  it('is empty without changes, and ignores nodes that step down without having been leader', () => {
     expect(leaderChanges(operations, [], [leads(50, 'n1', 1)])).toEqual([]);
     expect(leaderChanges(operations, [], [leads(150, 'n1', null)])).toEqual([]);
     expect(leaderChanges(operations, [], [{ ...leads(150, 'n1', 1), name: 'position' }])).toEqual([]);

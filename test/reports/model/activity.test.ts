@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { describeFacts } from '../../../reports/model/activity.js';
 
-test('factsWords describes the numbers of a checker, and leaves out missing ones', () => {
+test('describeFacts describes the numbers of a checker, and leaves out missing ones', () => {
   const facts = {
     attempts: 12_000,
     neverRead: 0,
@@ -16,7 +16,7 @@ test('factsWords describes the numbers of a checker, and leaves out missing ones
   expect(describeFacts({})).toEqual([]);
 });
 
-test('factsWords ignores unknown numbers, as from another version', () => {
+test('describeFacts ignores unknown numbers, as from another version', () => {
   const facts = { '<b>': '<script>', list: [1, 2], odd: { p50: 'x' } };
   expect(describeFacts({ facts })).toEqual([
     ['<b>', '"<script>"'],

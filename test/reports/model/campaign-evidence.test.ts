@@ -30,13 +30,13 @@ test('evidenceRows adds up the evidence of all cells, and names the cell with th
   ]);
 });
 
-test('a promise that is implied by one with enough evidence is not thin, names that one, and comes after it', () => {
+test('a claim that is implied by one with enough evidence is sufficient, names that claim, and is listed after it', () => {
   const evidence = { pram: { observed: 1, required: 10 }, linearizability: { observed: 30, required: 10 } };
   const [, pram] = evidenceRows({ ...tally, cells: { a: { ...cell(0, 0, 0), evidence } } });
   expect(pram).toMatchObject({ name: 'pram', isInsufficient: false, impliedBy: 'linearizability' });
 });
 
-test('faults that never struck come first', () => {
+test('faults that were never injected come first', () => {
   expect(faultRows(tally)).toEqual([
     { kind: 'partition', injected: 0, operations: 0 },
     { kind: 'kill', injected: 12, operations: 7 },

@@ -24,15 +24,15 @@ const historyOf = (...looks: readonly Readonly<Record<string, Value>>[]): Histor
   events: 9,
 });
 
-const told = (...looks: readonly Readonly<Record<string, Value>>[]): string | undefined => {
+const described = (...looks: readonly Readonly<Record<string, Value>>[]): string | undefined => {
   const sentence = describeFinalState(finalState(historyOf(...looks)));
   return sentence && plainText(sentence);
 };
 
-describe('heldValues and heldSentence', () => {
+describe('finalState and describeFinalState', () => {
   test('list keys with different values first, and show a missing key as null', () => {
-    expect(told({ a: 1, x: 2 }, { a: 1, x: 3 }, { a: 1 })).toBe(
-      'In the end n1 holds x=2, n2 holds x=3, but n3 holds x=null; all 3 replicas hold a=1.',
+    expect(described({ a: 1, x: 2 }, { a: 1, x: 3 }, { a: 1 })).toBe(
+      'Final state: n1 has x=2, n2 has x=3, but n3 has x=null; all 3 replicas have a=1.',
     );
   });
 
@@ -43,12 +43,12 @@ describe('heldValues and heldSentence', () => {
     const { keys, more } = finalState(historyOf(many, {}));
     expect(keys.length + more).toBe(500);
     expect(JSON.stringify(keys).length).toBeLessThan(1_000);
-    expect(told(many, {})?.length).toBeLessThan(1_000);
-    expect(told(many, {})).toContain('496 more keys are not shown.');
+    expect(described(many, {})?.length).toBeLessThan(1_000);
+    expect(described(many, {})).toContain('496 more keys are not shown.');
   });
 
-  test('return nothing where replicas hold nothing or their state is unknown', () => {
-    expect(told({}, {})).toBeUndefined();
-    expect(told()).toBeUndefined();
+  test('return nothing where replicas are empty or were not inspected', () => {
+    expect(described({}, {})).toBeUndefined();
+    expect(described()).toBeUndefined();
   });
 });

@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { describeEvidence, inlineTitle } from '../../../reports/model/guarantees.js';
 
-describe('inSentence', () => {
+describe('inlineTitle', () => {
   it('keeps acronyms in capitals', () => {
     expect(inlineTitle('pram')).toBe('PRAM');
     expect(inlineTitle('causal-memory')).toBe('causal memory');
   });
 });
 
-describe('chancesWords', () => {
-  it('counts the chances, or says that the guarantee was not checked', () => {
+describe('describeEvidence', () => {
+  it('reports what was counted, or that the guarantee was not checked', () => {
     expect(describeEvidence({ evidence: { checked: 1204, what: 'reads of the key' } })).toBe(
-      '1,204 reads of the key',
+      'checked 1,204 reads of the key',
     );
     expect(describeEvidence({ evidence: { checked: 0, what: 'reads of the key' } })).toBe(
-      '0 reads of the key',
+      'checked 0 reads of the key',
     );
     expect(describeEvidence({ evidence: { checked: 0, what: '' }, reason: { kind: 'unsupported' } })).toBe(
       'not checked',

@@ -17,7 +17,7 @@ const MS = 1e6;
 const { operations } = makeHistory(w(1, 'x', 1, 100 * MS, 200 * MS), r(2, 'x', 1, 300 * MS, 310 * MS));
 
 describe('logsDuring', () => {
-  it('returns the lines between the first invocation and the last completion, except those for programs', () => {
+  it('returns the lines between the first invocation and the last completion, except instrumentation', () => {
     const logs = [
       {
         node: 'n1',
@@ -87,13 +87,13 @@ const moment = (ns: number): string => `${ns} ns`;
 const rivals = (metrics: readonly ReplicaMetric[], faults: readonly FaultWindow[] = []) =>
   describeConcurrentLeaders(overlapping, metrics, faults, moment);
 
-describe('rivalLeaders', () => {
-  it('names nodes that believed to lead at the same time, since when and for how long', () => {
+describe('describeConcurrentLeaders', () => {
+  it('names concurrent leaders with the start and duration of their overlap', () => {
     expect(rivals([leads(10, 'n1', 1), leads(120, 'n2', 2), leads(220, 'n1', null)])).toBe(
-      'From 120 ns on 2 nodes believed to lead at once: n1 (term 1) and n2 (term 2), for 100 ns.',
+      'Starting at 120 ns, n1 (term 1) and n2 (term 2) each acted as leader for 100 ns.',
     );
     expect(rivals([leads(10, 'n1', 1), leads(120, 'n2', 2)])).toBe(
-      'From 120 ns on 2 nodes believed to lead at once: n1 (term 1) and n2 (term 2).',
+      'Starting at 120 ns, n1 (term 1) and n2 (term 2) each acted as leader.',
     );
   });
 
@@ -147,32 +147,32 @@ const logs = [
 ];
 const inSeconds = (ns: number): string => `${ns / 1e9} s`;
 
-test('takenBackAmong names only writes of the anomaly that a node took back', () => {
+test('describeRollbacks names only writes of the anomaly that a node rolled back', () => {
   const { operations } = makeHistory(w(1, 'x', 2, 0, 5), w(1, 'y', 2, 10, 15), r(2, 'x', null, 20, 25));
   expect(describeRollbacks(operations, rollbacksIn(logs), inSeconds)).toBe(
-    'n1 took x=2 back at 3.0105 s: place 5 of term 1 of its log now has something else.',
+    'n1 rolled back x=2 (log index 5, term 1) at 3.0105 s.',
   );
   expect(describeRollbacks(operations.slice(1), rollbacksIn(logs), inSeconds)).toBeUndefined();
 });
 
-test('a write that a node took back repeatedly is named once', () => {
+test('a write that a node rolled back repeatedly is named once', () => {
   const { operations } = makeHistory(w(1, 'x', 2, 0, 5));
   const text = Array.from({ length: 1200 }, (_, index) => line(3010 + index, 'x', 2, 5)).join('\n');
   expect(describeRollbacks(operations, rollbacksIn([{ node: 'n1', text }]), inSeconds)).toBe(
-    'n1 took x=2 back 1,200 times, first at 3.01 s: place 5 of term 1 of its log then had something else.',
+    'n1 rolled back x=2 (log index 5, term 1) 1,200 times, first at 3.01 s.',
   );
 });
 
-test('takenBackByNode lists the writes that each node took back', () => {
+test('summarizeRollbacks lists the writes that each node rolled back', () => {
   expect(summarizeRollbacks(rollbacksIn(logs))).toEqual([
-    'n1 took back 2 writes: x=2 (place 5 of term 1), y=3 (place 6 of term 1).',
+    'n1 rolled back 2 writes: x=2 (log index 5, term 1), y=3 (log index 6, term 1).',
   ]);
-  expect((logsSection(logs) as Markup).text).toContain('n1 took back 2 writes: x=2');
+  expect((logsSection(logs) as Markup).text).toContain('n1 rolled back 2 writes: x=2');
 });
 
 test('only the first ten of many writes are named', () => {
   const text = Array.from({ length: 12 }, (_, index) => line(index, 'x', index, index + 1)).join('\n');
   expect(summarizeRollbacks(rollbacksIn([{ node: 'n1', text }]))[0]).toMatch(
-    /x=9 \(place 10 of term 1\) and 2 more\.$/,
+    /x=9 \(log index 10, term 1\) and 2 more\.$/,
   );
 });

@@ -40,7 +40,7 @@ describe('the description of staleness', () => {
       ['Γ', '5 ms'],
     ]);
     expect(stalenessMeasures(measured(twoBehind))[0]?.[2]).toBe(
-      'every read returned one of the 3 latest values, and not always one of fewer (worst on x)',
+      'k-atomicity: every read returned one of the 3 latest values (worst key: x)',
     );
   });
 
@@ -54,8 +54,8 @@ describe('the description of staleness', () => {
 
   test('describes the effect on clients', () => {
     expect(describeStaleReads(measured(twoBehind))).toEqual([
-      '1 of 2 reads (50 %) missed newer writes that had been acknowledged before they began: 1 missed 2.',
-      'What it missed had been acknowledged for 15 ms.',
+      '1 of 2 reads (50%) missed writes that were acknowledged before the read was invoked: 1 missed 2.',
+      'Age of the missed writes: 15 ms.',
     ]);
     expect(stalenessBuckets(measured(twoBehind))).toEqual([
       { after: '5–10 ms', reads: 1, stale: 1, observed: 1 },
@@ -67,8 +67,8 @@ describe('the description of staleness', () => {
     const staleness = measured([w(1, 'x', 1, 0, 5), r(2, 'x', 1, 10, 15), r(2, 'x', 7, 20, 25)]);
     expect(isFresh(staleness)).toBe(true);
     expect(describeStaleReads(staleness)).toEqual([
-      '0 of 1 read missed a newer write that had been acknowledged before it began.',
-      'Left out: 1 read of values that no write can have given.',
+      '0 of 1 read missed a write that was acknowledged before the read was invoked.',
+      'Excluded: 1 read of a value that no write could have produced.',
     ]);
   });
 
@@ -77,19 +77,19 @@ describe('the description of staleness', () => {
     expect(describePrediction(measured(twoBehind))).toBeUndefined();
     expect(describePrediction(measured(twoBehind, { n: 3, w: 2, r: 2, random }))).toContain('no stale reads');
     expect(describePrediction(measured(twoBehind, { n: 3, w: 1, r: 1, random }))).toMatch(
-      /n = 3, w = 1, r = 1: at most 67 % .* 44 % the 2 latest.* observed 50 % stale/,
+      /n = 3, w = 1, r = 1: at most 67% .* 44% miss the latest two.* Observed: 50% stale/,
     );
     const shares = stalenessBuckets(measured(twoBehind, { n: 3, w: 1, r: 1, random }));
     expect(shares.map(({ predicted }) => predicted)).toEqual([0, 0]);
   });
 
   test.each([
-    [0, '0 %'],
-    [0.0001, '< 0.1 %'],
-    [0.035, '3.5 %'],
-    [0.5, '50 %'],
-    [0.9999, '> 99.9 %'],
-    [1, '100 %'],
+    [0, '0%'],
+    [0.0001, '< 0.1%'],
+    [0.035, '3.5%'],
+    [0.5, '50%'],
+    [0.9999, '> 99.9%'],
+    [1, '100%'],
   ])('%d is %s', (share, text) => {
     expect(percent(share)).toBe(text);
   });

@@ -11,7 +11,7 @@ import type { Operation } from '../../../src/history/operation.js';
 import type { RunRecord } from '../../../src/run/record.js';
 import { sampleRun } from '../sample-run.js';
 
-test('answer speaks of a required level of isolation although a weaker one is violated, too', () => {
+test('verdictSummary reports a required isolation level even if a weaker one is also violated', () => {
   const guarantee = 'strong-session-snapshot-isolation';
   const claim = { guarantee, because: 'this run requires it', required: true } as const;
   const checked = (name: string, more: object): GuaranteeResult =>
@@ -34,35 +34,33 @@ const shown: readonly (readonly [string, (run: RunRecord) => string])[] = [
   ['JUnit', renderRunJunit],
 ];
 
-describe('where nothing promised was broken, but other guarantees were violated', () => {
+describe('when no claim is violated, but other guarantees are', () => {
   const run = sampleRun({ claims: [{ guarantee: 'integrity', because: 'nobody invents values' }] });
 
-  test.each(shown)('%s says both first, and does not say that every promise held', (_where, render) => {
+  test.each(shown)('%s reports both first, and does not report that all claims hold', (_where, render) => {
     expect(run.verdict.valid).toBe(true);
     const text = plain(render(run));
-    expect(text).toMatch(/Nothing promised was broken\. Not promised, and violated: read your writes, /);
-    expect(text).not.toContain('Every promise held');
+    expect(text).toMatch(/No claim is violated\. Violated but not claimed: read your writes, /);
+    expect(text).not.toContain('All claims hold');
     expect(text).not.toContain('✅');
   });
 
   test('the headline names a few guarantees and counts the others', () => {
     const beside = unclaimedViolations(run.verdict).length;
-    const named = /violated: (.*) and (\d+) others\.$/.exec(headline(run, { maxNames: 2 }));
+    const named = /violated: (.*) and (\d+) more\.$/.exec(headline(run, { maxNames: 2 }));
     expect(named?.[1]?.split(', ')).toHaveLength(2);
     expect(Number(named?.[2])).toBe(beside - 2);
   });
 });
 
-test.each(shown)('%s says that nothing was promised', (_where, render) => {
+test.each(shown)('%s reports that the target makes no claims', (_where, render) => {
   const text = render(sampleRun({ claims: [] }));
-  expect(text).toContain('Nothing was promised under these options');
+  expect(text).toContain('The target makes no claims with these options');
 });
 
-test.each(shown)('%s says why no promise counts, if all were suspended', (_where, render) => {
+test.each(shown)('%s explains why no claim applies, if all were suspended', (_where, render) => {
   const run = sampleRun({ claims: [] });
-  const suspended = [
-    { fault: 'standstill', guarantees: ['convergence'], because: 'the machine was too busy' },
-  ];
+  const suspended = [{ fault: 'stall', guarantees: ['convergence'], because: 'the machine was too busy' }];
   const verdict = checkClaims(run.history, {
     claims: [],
     suspended,
@@ -71,12 +69,12 @@ test.each(shown)('%s says why no promise counts, if all were suspended', (_where
     maxAnomalies: 1,
   });
   const text = render({ ...run, verdict });
-  expect(text).toContain('No promise counts in this run');
-  expect(text).not.toContain('Nothing was promised');
+  expect(text).toContain('No claim applies to this run');
+  expect(text).not.toContain('The target makes no claims');
   expect(verdict.reasons).toEqual(['All claims are suspended because the machine was too busy.']);
 });
 
-test.each(shown)('%s distinguishes required guarantees from promises', (_where, render) => {
+test.each(shown)('%s distinguishes required guarantees from claims', (_where, render) => {
   const required = {
     guarantee: 'read-your-writes',
     because: 'this run requires it',
@@ -84,7 +82,7 @@ test.each(shown)('%s distinguishes required guarantees from promises', (_where, 
   } as const;
   const text = plain(render(sampleRun({ claims: [required] })));
   expect(text).toContain('A required guarantee is violated');
-  expect(text).not.toMatch(/promise was broken|Promised because/);
+  expect(text).not.toMatch(/claim is violated|Claimed because/);
 });
 
 describe('where most operations were not served', () => {
@@ -103,15 +101,15 @@ describe('where most operations were not served', () => {
   const history = { ...sample.history, operations: sample.history.operations.map(refuse) };
   const run: RunRecord = { ...sample, history, verdict: { ...sample.verdict, valid: 'unknown' } };
 
-  test.each(shown)('%s says so first, with the reasons', (where, render) => {
+  test.each(shown)('%s starts with a warning and lists the errors', (where, render) => {
     const text = plain(render(run));
-    expect(text).toMatch(/Most operations were not served \(\d+ of \d+\)\. (Not enough|No broken promise)/);
+    expect(text).toMatch(/Most operations were not served \(\d+ of \d+\)\. (Not enough|No violation)/);
     if (where === 'JUnit') return;
-    expect(text).toMatch(/Why: too few replicas answered \(\d+×\), no answer came in time \(\d+×\)/);
+    expect(text).toMatch(/Errors: too few replicas answered \(\d+×\), timed out \(\d+×\)/);
     expect(text).toContain('(--faults, --fault-duration)');
   });
 
-  test('the headline does not say so if the others tested all that was promised, and there were enough', () => {
+  test('the headline has no warning if enough operations were served to test every claim', () => {
     const tested: RunRecord = { ...run, verdict: { ...run.verdict, valid: true } };
     expect(headline(tested)).not.toContain('not served');
     const refuseMost = (operation: Operation, at: number): Operation =>
@@ -123,17 +121,17 @@ describe('where most operations were not served', () => {
     expect(headline(busy)).toContain('Most operations were not served');
   });
 
-  test('the reasons include a busy machine, if that was measured', () => {
-    const stood = (longestMs: number) => ({ longestMs, totalMs: longestMs });
-    const stalls = { controller: stood(1_500), nodes: { n2: stood(3_200), n3: stood(4) } };
+  test('the reasons include an overloaded machine if stalls were measured', () => {
+    const stall = (longestMs: number) => ({ longestMs, totalMs: longestMs });
+    const stalls = { controller: stall(1_500), nodes: { n2: stall(3_200), n3: stall(4) } };
     const real = renderVerdict({ ...run, clusterKind: 'docker', environment: { stalls } }, { color: false });
     expect(plain(real)).toContain(
-      'The machine was too busy: n2 for 3.2 s, the controller for 1.5 s stood still.',
+      'The machine was overloaded: n2 stalled for 3.2 s and the controller stalled for 1.5 s.',
     );
     expect(plain(real)).toContain('--operation-timeout');
   });
 
-  test.each(shown)('%s says that no operation of one name succeeded', (where, render) => {
+  test.each(shown)('%s reports that no operation of one kind succeeded', (where, render) => {
     const { operations } = sample.history;
     const broken = operations.map((operation): Operation =>
       operation.f !== 'write' || operation.final
@@ -142,11 +140,11 @@ describe('where most operations were not served', () => {
     );
     const text = plain(render({ ...run, history: { ...sample.history, operations: broken } }));
     expect(text).toMatch(/None of the \d+ write operations succeeded\./);
-    if (where !== 'JUnit') expect(text).toMatch(/Why: url is not defined \(\d+×\)/);
+    if (where !== 'JUnit') expect(text).toMatch(/Errors: url is not defined \(\d+×\)/);
     expect(plain(render(sample))).not.toContain('None of');
   });
 
-  test('operations that were refused for a reason count as served', () => {
+  test('operations that were rejected on their merits count as served', () => {
     const held = (operation: Operation): Operation => ({
       ...operation,
       type: 'fail',

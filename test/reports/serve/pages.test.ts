@@ -92,7 +92,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
       ['live', (await campaigns())[0]?.replace('/files/', '/live/').replace('/index.html', '') ?? ''],
     ] as const;
 
-  it('render in light and dark mode and on a phone, without errors or serious findings of axe', async () => {
+  it('render in light and dark mode and on a phone, without errors or serious accessibility violations', async () => {
     for (const [name, path] of await views()) {
       const { page, complaints, close } = await open(path);
       for (const colorScheme of ['light', 'dark'] as const) {
@@ -139,21 +139,21 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     await context.close();
   });
 
-  it('compare the two runs that are ticked', async () => {
-    const { page, complaints, close } = await open('/?origin=alone&target=leaderless');
+  it('compare the two runs that are selected', async () => {
+    const { page, complaints, close } = await open('/?origin=standalone&target=leaderless');
     const boxes = page.getByRole('checkbox');
     expect(await page.getByRole('button', { name: /^Compare/ }).isVisible()).toBe(false);
     await boxes.nth(0).focus();
     await page.keyboard.press('Space');
     await boxes.nth(1).check();
     await page.getByRole('button', { name: /^Compare/ }).click();
-    await page.waitForSelector('#measures');
+    await page.waitForSelector('#performance');
     const differing = await page.locator('#options tr.differs th').allInnerTexts();
     expect(differing.map((name) => name.replace(/\s*≠$/, ''))).toEqual(
       expect.arrayContaining(['workload', 'seed', 'planted bugs', 'option w']),
     );
-    expect(await page.locator('#guarantees td.broken').count()).toBeGreaterThan(0);
-    expect(await page.locator('#measures svg .quantile').count()).toBe(6);
+    expect(await page.locator('#guarantees td.failed').count()).toBeGreaterThan(0);
+    expect(await page.locator('#performance svg .quantile').count()).toBe(6);
     expect(complaints).toEqual([]);
     await close();
   });
@@ -162,7 +162,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     const { page, complaints, close } = await open('/?words=kept');
     await page.locator('.run .name a').first().click();
     await page.waitForSelector('html[data-ready]');
-    expect(await page.locator('#explorer canvas').count()).toBeGreaterThan(2);
+    expect(await page.locator('#explorer .panel').count()).toBeGreaterThan(2);
     expect(await page.evaluate('origin')).toBe('null');
     await page.getByRole('button', { name: 'Zoom in' }).click();
     await expect.poll(() => page.url()).toContain('#timeline?from=');
@@ -238,7 +238,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     for (let at = 0; at + 1 < count; at += 2) {
       const pair = paths.slice(at, at + 2).map((path): [string, string] => ['run', path]);
       await page.goto(new URL(`/compare?${new URLSearchParams(pair).toString()}`, other.url).href);
-      expect(await page.locator('#measures').count(), pair.join(' ').slice(0, 200)).toBe(1);
+      expect(await page.locator('#performance').count(), pair.join(' ').slice(0, 200)).toBe(1);
       const strangers = await page.locator('img, iframe, object, main script, body style').count();
       expect([await page.evaluate('window.pwned'), strangers]).toEqual([undefined, 0]);
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(1280);
@@ -268,7 +268,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     for (const file of ['history.jsonl', 'environment.json']) writeInto(folder, file, read(file));
   }
 
-  it('follow a running campaign, and say when it has ended', async () => {
+  it('follow a running campaign, and report when it has finished', async () => {
     let child: ChildProcess | undefined;
     const args = [
       '--workload',
@@ -289,20 +289,20 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     await expect.poll(running, { timeout: 120_000 }).toBeDefined();
     const { page, complaints, close } = await open((await running()) ?? '');
     const seeds = async (): Promise<number> =>
-      Number((await page.locator('.figures dd').first().innerText()).split('\n')[0]?.replace(',', ''));
+      Number((await page.locator('.stats dd').first().innerText()).split('\n')[0]?.replace(',', ''));
     const first = await seeds();
     await expect.poll(seeds, { timeout: 120_000 }).toBeGreaterThan(first);
     await page.screenshot({ path: join(artefacts, 'store-live-running.png'), fullPage: true });
     expect(await page.locator('#cells tbody tr').count()).toBe(1);
-    expect(await page.locator('h1').innerText()).toMatch(/^Under way, \d+ failure/);
+    expect(await page.locator('h1').innerText()).toMatch(/^Running, \d+ failure/);
     child?.kill('SIGINT');
     await ended;
     await expect
       .poll(() => page.locator('#live').getAttribute('data-ended'), { timeout: 120_000 })
       .toBe('true');
     expect(await page.locator('h1').innerText()).toMatch(/^[\d,]+ of [\d,]+ seeds failed\.$/);
-    expect(await page.locator('.verdict').innerText()).toContain('It was cut off.');
-    await page.getByRole('link', { name: 'See the campaign’s report' }).click();
+    expect(await page.locator('.verdict').innerText()).toContain('The campaign was interrupted.');
+    await page.getByRole('link', { name: 'Open the report' }).click();
     await page.waitForSelector('#failures article');
     expect(complaints).toEqual([]);
     await close();

@@ -23,7 +23,7 @@ export interface SampleStore {
   readonly broken: string;
 }
 
-/** Creates a store with two runs: one that keeps its promises, and one that breaks some because of a planted bug. */
+/** Creates a store with two runs: one that passes, and one that fails because of a planted bug. */
 export async function sampleStore(path: string): Promise<SampleStore> {
   const kept = 'leaderless/register/20260102-030405-kept';
   const broken = 'leaderless/session/20260103-030405-broken';

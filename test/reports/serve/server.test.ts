@@ -47,7 +47,7 @@ describe('serveStore', () => {
       onError: (error) => errors.push(error),
     });
 
-  /** Sends a request with exactly this path and these headers; `fetch` would normalise them. */
+  /** Sends a request with exactly this path and these headers; `fetch` would normalize them. */
   function get(path: string, { method = 'GET', headers = {} } = {}): Promise<Got> {
     const { hostname, port } = new URL(served.url);
     return new Promise((resolve, reject) => {
@@ -103,7 +103,7 @@ describe('serveStore', () => {
     const { status, body } = await get(`/compare?run=${store.kept}&run=${store.broken}`);
     expect(status).toBe(200);
     expect(body).toMatch(/<tr class="differs">\s*<th scope="row">\s*workload/);
-    expect(body).toContain('half answered within');
+    expect(body).toContain('p50 latency');
     expect((await get(`/compare?run=${store.kept}`)).status).toBe(400);
     expect((await get('/compare?run=../..&run=x')).status).toBe(404);
   });
@@ -156,7 +156,7 @@ describe('serveStore', () => {
     'http://127.0.0.1/files/out.txt',
     '*',
     '',
-  ])('never leaves its folder: %s', async (path) => {
+  ])('never serves a path outside the store: %s', async (path) => {
     const { status, body } = await get(path === '' ? '/files/../../secret.txt' : path);
     expect([400, 404, 503]).toContain(status);
     expect(body).not.toContain('secret\n');
@@ -268,13 +268,13 @@ describe('serveStore', () => {
       onError: (error) => errors.push(error),
     });
     const text = async (): Promise<string> => (await fetch(other.url)).text();
-    expect(await text()).toContain('There is no run here yet');
+    expect(await text()).toContain('No runs yet');
     mkdirSync(join(root, 'later'));
-    expect(await text()).toContain('There is no run here yet');
+    expect(await text()).toContain('No runs yet');
     await other.close();
   });
 
-  it('throws when the port is taken', async () => {
+  it('throws if the port is in use', async () => {
     const port = Number(new URL(served.url).port);
     const again = serveStore({
       catalog: builtIn,
@@ -284,6 +284,8 @@ describe('serveStore', () => {
       onError: () => {},
     });
     await expect(again).rejects.toThrow(PortError);
-    await expect(again).rejects.toThrow(`Port ${port} of 127.0.0.1 is taken. Name another with --port, or 0`);
+    await expect(again).rejects.toThrow(
+      `Port ${port} on 127.0.0.1 is already in use. Choose another with --port`,
+    );
   });
 });

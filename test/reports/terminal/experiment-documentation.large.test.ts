@@ -22,14 +22,14 @@ describe('the chapter on replication', () => {
 
   const redraw = 'make it again: npm run build && node scripts/draw-replication.js';
 
-  test.each(blocks)('the text and the picture of %s are up to date', async (id, text) => {
+  test.each(blocks)('the text and the diagram of %s are up to date', async (id, text) => {
     const experiment = experimentNamed(id);
     const run = await runExperiment(experiment, scriptedPlan(experiment, builtIn) as Plan, builtIn);
     const diagram = await experimentDiagram(experiment, run, await recordSimulation(run.plan, builtIn));
     expect(text, redraw).toBe(experimentBlock(experiment, run, diagram !== undefined));
-    const file = join(folder, 'pictures', diagramFile(id));
+    const file = join(folder, 'diagrams', diagramFile(id));
     expect(existsSync(file), redraw).toBe(diagram !== undefined);
-    // Without the style, which comes from the report and may change without drawing all pictures again.
+    // Without the style, which comes from the report and may change without drawing all diagrams again.
     const drawn = (svg: string): string => svg.replace(/<style>.*?<\/style>/s, '');
     if (diagram !== undefined) expect(drawn(readFileSync(file, 'utf8')), redraw).toBe(drawn(diagram));
   });

@@ -5,18 +5,18 @@ import { hostileRun } from '../hostile-run.js';
 import { hostileStrings } from '../hostile-strings.js';
 import { sampleRun } from '../sample-run.js';
 
-// Control characters and marks of direction must not reach a terminal, except line ends.
+// Control characters and bidirectional marks must not reach a terminal, except line ends.
 const control = /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;
 
 describe('renderVerdict', () => {
-  it('prints the answer first, then the proof, then the next steps', () => {
+  it('prints the verdict first, then the anomalies, then the next steps', () => {
     const text = renderVerdict(sampleRun(), { color: false });
-    const regions = [
-      'A promise was broken.',
+    const landmarks = [
+      'A claim is violated.',
       'seed 42',
-      'Promised',
+      'Claimed',
       'Read your writes',
-      'Not promised, but looked for',
+      'Checked but not claimed',
       '✗ Read-your-writes violation on',
       'did not see its own write.',
       'Faults and operations',
@@ -24,8 +24,8 @@ describe('renderVerdict', () => {
       'Reproduce  npx splitbrain replay store/latest',
       'Report     store/sample/register/20261123-031200-42/index.html',
     ].map((words) => text.indexOf(words));
-    expect(regions).not.toContain(-1);
-    expect(regions).toEqual([...regions].sort((a, b) => a - b));
+    expect(landmarks).not.toContain(-1);
+    expect(landmarks).toEqual([...landmarks].sort((a, b) => a - b));
   });
 
   it.each([80, 100, 110])('keeps within %i columns, except for tables of wide values', (width) => {
@@ -43,15 +43,15 @@ describe('renderVerdict', () => {
     for (const bar of bars) expect(bar).toMatch(/^ {4}(client|final|replica) \S+.* ├─ .* ─+[┤?]/);
   });
 
-  it('says when every promise held', () => {
+  it('reports that all claims hold', () => {
     const calm = sampleRun({ staleEvery: 0 });
     const text = renderVerdict(calm, { color: false });
     expect(calm.verdict.valid).toBe(true);
-    expect(text).toContain(' TRUE   Every promise held, with enough chances to fail.');
-    expect(text).toMatch(/✓ {2}Read your writes +kept +\d+ reads after/);
+    expect(text).toContain(' PASS   All claims hold, with sufficient evidence.');
+    expect(text).toMatch(/✓ {2}Read your writes +holds +checked \d+ reads after/);
   });
 
-  it('prints the same words with colours', () => {
+  it('prints the same text with colors', () => {
     const [plain, colored] = [false, true].map((color) => renderVerdict(sampleRun(), { color }));
     expect(stripVTControlCharacters(colored as string)).toBe(plain);
     expect(colored).not.toBe(plain);
@@ -70,9 +70,9 @@ const details = 'npx splitbrain check store/latest --verbose';
 const summary = (run = sampleRun()): string => summarizeVerdict(run, { color: false }, details);
 
 describe('the summary of a verdict', () => {
-  test('gives the answer, the most telling anomaly with its picture, and the next steps', () => {
-    const regions = [
-      'A promise was broken.',
+  test('prints the verdict, the main anomaly with its diagram, and the next steps', () => {
+    const landmarks = [
+      'A claim is violated.',
       'seed 42',
       'faults: ',
       '✗ Read-your-writes violation on',
@@ -82,8 +82,8 @@ describe('the summary of a verdict', () => {
       'Report     store/sample/',
       `Details    ${details}`,
     ].map((words) => summary().indexOf(words));
-    expect(regions).not.toContain(-1);
-    expect(regions).toEqual([...regions].sort((a, b) => a - b));
+    expect(landmarks).not.toContain(-1);
+    expect(landmarks).toEqual([...landmarks].sort((a, b) => a - b));
   });
 
   test('takes less than a screen, however much was found', () => {
@@ -92,7 +92,7 @@ describe('the summary of a verdict', () => {
     expect(summary(sampleRun({ staleEvery: 0 })).split('\n').length).toBeLessThan(12);
   });
 
-  test('lets no control character of the tested system reach the terminal', () => {
+  test('escapes control characters from the system under test', () => {
     const control = /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;
     for (const text of hostileStrings) expect(summary(hostileRun(text))).not.toMatch(control);
   });

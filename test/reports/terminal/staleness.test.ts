@@ -15,12 +15,12 @@ describe('stalenessLines', () => {
     ]);
   });
 
-  test('says how stale reads were, how often, and when', () => {
+  test('reports how stale reads were, how often, and when', () => {
     const text = section(9);
-    expect(text).toMatch(/^ {2}k = 3 +every read returned one of the 3 latest values/m);
+    expect(text).toMatch(/^ {2}k = 3 +k-atomicity: every read returned one of the 3 latest values/m);
     expect(text).toMatch(/^ {2}Δ = \d+ ms/m);
     expect(text).toMatch(/^ {2}Γ = \d+ ms/m);
-    expect(text).toMatch(/\d+ of \d+ reads \([\d.]+ %\) missed newer writes/);
-    expect(text).toMatch(/^ {4}10–20 ms +█+·+ +\d+ % +of \d+ reads$/m);
+    expect(text).toMatch(/\d+ of \d+ reads \([\d.]+%\) missed writes/);
+    expect(text).toMatch(/^ {4}10–20 ms +█+·+ +\d+% +of \d+ reads$/m);
   });
 });

@@ -25,7 +25,7 @@ const last = (all: readonly Backlog[]) =>
     all.map(({ node, count, since }) => [node, count === 0 ? 0 : `${count} since ${since}`]),
   );
 
-describe('behindByPositions and behindByTruth', () => {
+describe('backlogByPosition and backlogByKey', () => {
   test('positions give the time since another node has had the next entry', () => {
     const metrics = [
       position(0, 'n1', 0),
@@ -37,7 +37,7 @@ describe('behindByPositions and behindByTruth', () => {
     expect(last(backlogByPosition([...metrics, position(25, 'n2', 1)]))).toEqual({ n1: 0, n2: '1 since 20' });
   });
 
-  test('an entry that its only holder took back is ignored', () => {
+  test('an entry that was rolled back by the only replica that had it is ignored', () => {
     const metrics = [
       position(0, 'n1', 3),
       position(0, 'n2', 1),
@@ -47,7 +47,7 @@ describe('behindByPositions and behindByTruth', () => {
     expect(last(backlogByPosition(metrics))).toEqual({ n1: '1 since 20', n2: 0 });
   });
 
-  test('revealed versions give the same result as a slow search', () => {
+  test('the backlog from ground truth matches a brute-force search', () => {
     const arrivals = fc.array(
       fc.tuple(fc.constantFrom(...nodes), fc.constantFrom('x', 'y'), fc.integer({ min: 1, max: 6 })),
       { maxLength: 30 },
@@ -56,7 +56,7 @@ describe('behindByPositions and behindByTruth', () => {
       fc.property(arrivals, (drawn) => {
         const groundTruth = drawn.map(([node, key, version], index) => applied(index, node, key, version));
         const found = last(backlogByKey(groundTruth));
-        for (const node of new Set(groundTruth.map((one) => one.node))) {
+        for (const node of new Set(groundTruth.map((item) => item.node))) {
           expect(found[node] ?? 0, `${node} of ${JSON.stringify(drawn)}`).toBe(
             backlogByBruteForce(groundTruth, node),
           );
@@ -97,7 +97,7 @@ test('differences in several logs are added up, and the earliest time counts', (
   expect([times, owners]).toEqual([[30], [1]]);
 });
 
-it('replicationLag measures the time from the first replica that received a write to each other one', () => {
+it('lagByKey measures the time from the first replica that received a write to each other one', () => {
   const applied = (at: number, node: string, version: number, life = 1): GroundTruthEvent => ({
     at,
     node,
@@ -128,7 +128,7 @@ const reported = (at: number, node: string, value: number | null): ReplicaMetric
   value,
 });
 
-it('lagOfPositions measures how much later than the first node others reach a position', () => {
+it('lagByPosition measures how much later than the first node others reach a position', () => {
   const metrics = [
     reported(10, 'n1', 2),
     reported(15, 'n2', 1),
@@ -145,7 +145,7 @@ it('lagOfPositions measures how much later than the first node others reach a po
   });
 });
 
-it('lagOfPositions ignores an entry that its only holder took back', () => {
+it('lagByPosition ignores an entry that was rolled back by the only replica that had it', () => {
   const metrics = [
     reported(10, 'n1', 2),
     reported(20, 'n1', 1),
@@ -155,7 +155,7 @@ it('lagOfPositions ignores an entry that its only holder took back', () => {
   expect(lagByPosition(metrics, nodes)).toEqual({ times: [50], durations: [20], owners: [0], every: 1 });
 });
 
-it('lagOfPositions agrees with a slow search for logs that only grow', () => {
+it('lagByPosition agrees with a brute-force search for logs that only grow', () => {
   const step = fc.record({ gap: fc.nat(9), node: fc.constantFrom(...nodes), more: fc.nat(3) });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
@@ -218,7 +218,7 @@ describe('staleReads', () => {
     expect(staleReads(operations).times).toEqual([]);
   });
 
-  it('agrees with a slow search', () => {
+  it('agrees with a brute-force search', () => {
     const span = fc.record({
       from: fc.integer({ min: 0, max: 60 }),
       length: fc.integer({ min: 1, max: 20 }),

@@ -46,7 +46,7 @@ describe('lanesOf', () => {
     );
   });
 
-  it('gives quorum readers rows of their own', async () => {
+  it('gives quorum readers separate rows', async () => {
     const plan = drawPlan(
       {
         ...defaultSettings,

@@ -104,7 +104,7 @@ describe('explainRun', () => {
     expect(step?.before.failed).toBeLessThan(15);
     expect(step?.after).toEqual({ failed: 50, of: 50 });
     expect(text).toMatch(
-      /^It became likely at 0\.1\d\d s, when n1 sent copy to n2 \(for client 0’s write x=1\), which was lost\. Until then \d+ of 50 forks failed in this way by \d\.\d+ s, from then on 50 of 50\./,
+      /^The failure became likely at 0\.1\d\d s, when n1 sent copy to n2 \(for client 0’s write x=1\), and the message was lost\. Before that point, \d+ of 50 forks failed the same way by \d\.\d+ s, from then on 50 of 50\./,
     );
   });
 
@@ -118,7 +118,7 @@ describe('explainRun', () => {
     const { explanation, words: text } = await explainFirst('never');
     expect(explanation.steps).toEqual([]);
     expect(text).toMatch(
-      /^It was likely from the start: the plan brings it about, and no moment of it\. 50 of 50 runs of the same operations and faults failed/,
+      /^The failure was likely from the start: the plan causes it, not any single event\. 50 of 50 runs with the same operations and faults failed/,
     );
   });
 
@@ -137,7 +137,7 @@ describe('explainRun', () => {
     expect(explanation.stoppedBy).toBe('interrupt');
     expect(explanation.curve.length).toBeGreaterThan(1);
     expect(text).toMatch(
-      /^It became likely between 0\.\d+ s and .* The search ended early \(interrupted\), after 12 forks\.$/,
+      /^The failure became likely between 0\.\d+ s and .* The search was interrupted after 12 forks\.$/,
     );
   });
 });

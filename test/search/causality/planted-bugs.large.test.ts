@@ -17,7 +17,7 @@ test.each([
     'ack-before-replication',
     'partition',
     '101',
-    /when n1 sent append to n5 \(.*\), which was lost/,
+    /when n1 sent append to n5 \(.*\), and the message was lost/,
   ],
   [
     'single-leader',

@@ -51,10 +51,10 @@ describe('modelCheck', () => {
       { catalog: builtIn, crashes: 1 },
     );
     expect(scheduleLines(describeSchedule(system, violation)).slice(0, 4)).toEqual([
-      'client 0 begins write x=1 at n1; client 0 is told write x=1',
+      'client 0 invokes write x=1 at n1; client 0 completes write x=1',
       'n1 crashes',
       'the nodes are left alone for 2 s',
-      'client 1 begins read x at n2',
+      'client 1 invokes read x at n2',
     ]);
   });
 
@@ -65,12 +65,12 @@ describe('modelCheck', () => {
     });
     expect(scheduleLines(describeSchedule(system, violation))).toMatchInlineSnapshot(`
       [
-        "client 0 begins write x=1 at n1",
+        "client 0 invokes write x=1 at n1",
         "n2 receives query from n1: {"key":"x","epoch":0}",
-        "n1 receives query_ok from n2: {"cell":{"value":null,"version":[0,""]},"epoch":0}; client 0 is told write x=1",
-        "client 1 begins read x at n2",
+        "n1 receives query_ok from n2: {"cell":{"value":null,"version":[0,""]},"epoch":0}; client 0 completes write x=1",
+        "client 1 invokes read x at n2",
         "n3 receives query from n2: {"key":"x","epoch":0}",
-        "n2 receives query_ok from n3: {"cell":{"value":null,"version":[0,""]},"epoch":0}; client 1 is told read x=null",
+        "n2 receives query_ok from n3: {"cell":{"value":null,"version":[0,""]},"epoch":0}; client 1 completes read x=null",
       ]
     `);
   });

@@ -8,7 +8,7 @@ export const axePath: string | undefined = (() => {
     return createRequire(import.meta.url).resolve('axe-core/axe.min.js');
   } catch {
     console.warn(
-      '\nSKIPPED: axe did not look at the report, because it is not installed. Install it with: npm install\n',
+      '\nSKIPPED: the report was not checked with axe, because it is not installed. Install it with: npm install\n',
     );
     return undefined;
   }

@@ -74,7 +74,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     return { page, complaints, go, close: () => context.close() };
   }
 
-  const lanes = (page: Page) => page.locator('#explorer canvas').nth(1);
+  const lanes = (page: Page) => page.locator('#explorer .panel').nth(1);
 
   const diagram = (page: Page): Promise<string> =>
     lanes(page).evaluate(
@@ -105,8 +105,8 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     'opens from disk in %s mode without errors or warnings',
     async (colorScheme) => {
       const { page, complaints, close } = await open(file, { colorScheme });
-      expect(await page.title()).toBe('A promise was broken · sample · register · splitbrain');
-      expect(await page.locator('#explorer canvas').count()).toBe(6);
+      expect(await page.title()).toBe('A claim is violated · sample · register · splitbrain');
+      expect(await page.locator('#explorer .panel').count()).toBe(6);
       await page.screenshot({ path: join(artefacts, `report-${colorScheme}.png`), fullPage: true });
       expect(complaints).toEqual([]);
       await close();
@@ -145,30 +145,32 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     await close();
   });
 
-  it('is ready when the visible pictures are drawn, and draws the others later', async () => {
+  it('is ready when the visible diagrams are drawn, and draws the others later', async () => {
     const { page, close } = await open(file, { viewport: { width: 1280, height: 600 } });
     const drawn = (): Promise<boolean[]> =>
-      page.locator('#explorer canvas').evaluateAll((canvases) =>
-        canvases.map((canvas) => {
-          const { width, height } = canvas as HTMLCanvasElement;
-          const pixels = (canvas as HTMLCanvasElement).getContext('2d')?.getImageData(0, 0, width, height);
+      page.locator('#explorer .panel').evaluateAll((canvases) =>
+        canvases.map((panel) => {
+          const canvas = panel.querySelector('canvas') ?? panel;
+          if (!(canvas instanceof HTMLCanvasElement)) return false;
+          const { width, height } = canvas;
+          const pixels = canvas.getContext('2d')?.getImageData(0, 0, width, height);
           return pixels?.data.some((part) => part > 0) ?? false;
         }),
       );
     await expect.poll(drawn).toEqual([true, true, true, true, true, true]);
-    // A link to the timeline opens there. Without idle callbacks, pictures out of sight are drawn only when they come
+    // A link to the timeline opens there. Without idle callbacks, diagrams out of sight are drawn only when they come
     // near.
     await page.addInitScript(() => Object.assign(window, { requestIdleCallback: () => 0 }));
     await page.goto('about:blank');
     await page.goto(`${pathToFileURL(file).href}#timeline`);
     await page.waitForSelector('html[data-ready]');
     expect(await drawn()).toMatchObject({ 0: true, 1: true, 5: false });
-    await page.locator('#explorer canvas').last().scrollIntoViewIfNeeded();
+    await page.locator('#explorer .panel').last().scrollIntoViewIfNeeded();
     await expect.poll(async () => (await drawn())[5]).toBe(true);
     await close();
   });
 
-  it('prints in light colours, without interactive elements', async () => {
+  it('prints in light colors, without interactive elements', async () => {
     const { page, complaints, close } = await open(small, { colorScheme: 'dark' });
     const ground = (): Promise<string> =>
       page.evaluate(() => getComputedStyle(document.body).backgroundColor);
@@ -185,7 +187,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     // Paper cannot be scrolled, so what does not fit is lost.
     await page.setViewportSize({ width: 718, height: 900 });
     const wider = page
-      .locator('#anomalies .scroll, #promises .scroll')
+      .locator('#anomalies .scroll, #claims .scroll')
       .evaluateAll((boxes) => boxes.filter((box) => box.scrollWidth > box.clientWidth).length);
     expect(await wider).toBe(0);
     expect(complaints).toEqual([]);
@@ -263,7 +265,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     await expect.poll(() => page.locator('.details').innerText()).toMatch(/^3 operations of one anomaly/);
     // It is drawn when it becomes visible.
     await expect.poll(() => diagram(page)).not.toBe(before);
-    await page.locator('.story a.value').first().click();
+    await page.locator('.narrative a.value').first().click();
     await expect.poll(() => page.locator('.details').innerText()).toMatch(/^write /);
     expect(complaints).toEqual([]);
     await close();
@@ -272,10 +274,10 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
   it('steps through the operations of an anomaly, and highlights an operation everywhere when pointed at', async () => {
     const { page, complaints, close } = await open(file);
     const anomaly = page.locator('article.anomaly').first();
-    const bars = anomaly.locator('.picture .bar');
+    const bars = anomaly.locator('.space-time .bar');
     const count = await bars.count();
     expect(count).toBeGreaterThan(1);
-    await anomaly.locator('.picture').focus();
+    await anomaly.locator('.space-time').focus();
     await page.keyboard.press('ArrowRight');
     expect(await anomaly.locator('.steps').innerText()).toContain(`1 of ${count}: client`);
     expect(await anomaly.locator('.bar.now').count()).toBe(1);
@@ -284,10 +286,10 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     expect(await anomaly.locator('.bar.later').count()).toBe(0);
     await page.keyboard.press('ArrowRight');
     expect(await anomaly.locator('.steps').innerText()).toContain(`All ${count} operations`);
-    await anomaly.locator('.story a.value').first().hover();
-    expect(await anomaly.locator('.picture .bar.lit').count()).toBe(1);
+    await anomaly.locator('.narrative a.value').first().hover();
+    expect(await anomaly.locator('.space-time .bar.highlighted').count()).toBe(1);
     await bars.last().hover();
-    expect(await anomaly.locator('a.op.lit').count()).toBe(1);
+    expect(await anomaly.locator('a.op.highlighted').count()).toBe(1);
     expect(complaints).toEqual([]);
     await close();
   });
@@ -295,7 +297,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
   it('keeps its view in the address, so that a link restores it', async () => {
     const { page, complaints, close } = await open(small);
     await lanes(page).scrollIntoViewIfNeeded();
-    await page.getByLabel('A row for each').selectOption('key');
+    await page.getByLabel('Rows by').selectOption('key');
     await page.getByLabel('Search', { exact: true }).fill('kind:write');
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'Zoom in' }).click();
@@ -312,7 +314,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     expect(await other.getByLabel('Search', { exact: true }).inputValue()).toBe('kind:write');
     await other.getByRole('button', { name: 'Clear selection' }).click();
     await other.getByRole('button', { name: 'Whole run' }).click();
-    await other.getByLabel('A row for each').selectOption('client');
+    await other.getByLabel('Rows by').selectOption('client');
     await expect.poll(() => other.url()).toMatch(/#timeline$/);
     expect(complaints).toEqual([]);
     await close();
@@ -320,7 +322,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
 
   it('lists the operations on the same key before and after the selected one', async () => {
     const { page, complaints, close } = await open(small);
-    await page.locator('.story a.value').first().click();
+    await page.locator('.narrative a.value').first().click();
     const current = page.locator('.nearby [aria-current]');
     await expect.poll(() => current.count()).toBe(1);
     const before = await current.innerText();
@@ -356,13 +358,13 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     if (!partition || !clock || !kill) throw new Error('The sample has lost its faults.');
     expect(await wordsAt((partition.from + clock.from) / 2)).toEqual([
       expect.stringMatching(/^n1: 2 entries behind for [\d.]+ ms, position 2$/),
-      'n2: leads, term 3, position 4, hints 7',
+      'n2: leader, term 3, position 4, hints 7',
       'n3: position 4',
-      'Nothing gets through: n1 ↔ n2, n1 ↔ n3',
+      'Partitioned: n1 ↔ n2, n1 ↔ n3',
     ]);
     expect(await wordsAt((partition.to + clock.to) / 2)).toEqual([
       expect.stringMatching(/^n1: 2 entries behind for [\d.]+ ms, clock −500 ms, position 2$/),
-      'n2: leads, term 3, position 4, hints 7',
+      'n2: leader, term 3, position 4, hints 7',
       'n3: position 4',
     ]);
     expect(await wordsAt((kill.from + kill.to) / 2)).toEqual([
@@ -423,7 +425,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     await close();
   });
 
-  it('opens what is folded when a link leads there', async () => {
+  it('expands a collapsed block when a link points into it', async () => {
     const { page, close } = await open(file);
     const folded = page.locator('details.folded .group').first();
     expect(await folded.isVisible()).toBe(false);
@@ -474,7 +476,8 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     expect(focused.filter((one) => one.endsWith(' none'))).toEqual([]);
     const names = focused.map((one) => one.split(' ')[0]);
     expect(new Set(names)).toEqual(new Set(['a', 'button', 'input', 'select', 'canvas', 'summary', 'div']));
-    expect(names.filter((name) => name === 'canvas')).toHaveLength(6);
+    expect(names.filter((name) => name === 'canvas')).toHaveLength(2);
+    expect(await page.locator('#explorer .plot[tabindex="0"]').count()).toBe(4);
     await close();
   });
 
@@ -497,12 +500,12 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
           return (high + 0.05) / (low + 0.05);
         };
         const pairs = [
-          ...['text', 'muted', 'accent', 'good', 'bad', 'doubt'].flatMap((text) =>
+          ...['text', 'muted', 'accent', 'good', 'bad', 'warn'].flatMap((text) =>
             ['background', 'surface', 'raised'].map((ground) => [text, ground]),
           ),
           ['good', 'good-tint'],
           ['bad', 'bad-tint'],
-          ['doubt', 'doubt-tint'],
+          ['warn', 'warn-tint'],
           ...['read', 'write', 'other'].map((bar) => ['on-bar', bar]),
         ] as [string, string][];
         return pairs.map(([a, b]) => ({ a, b, ratio: contrast(a, b) })).filter(({ ratio }) => ratio < 4.5);
@@ -515,7 +518,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
   });
 
   it.skipIf(axePath === undefined)(
-    'has no serious findings of axe in light and dark mode and on a phone',
+    'has no serious accessibility violations in light and dark mode and on a phone',
     async () => {
       const logs = [{ node: 'n1', text: '100.000 leads in term 1\nno time here\n' }];
       // A run with a few anomalies has the same parts as one with many.
@@ -524,7 +527,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
       await page.evaluate(() => {
         for (const details of document.querySelectorAll('details')) details.open = true;
       });
-      await page.locator('.story a.value').first().click();
+      await page.locator('.narrative a.value').first().click();
       await page.getByLabel('Search', { exact: true }).fill('kind:write');
       for (const look of ['light', 'dark', 'phone'] as const) {
         await page.emulateMedia({ colorScheme: look === 'dark' ? 'dark' : 'light' });

@@ -13,7 +13,7 @@ import { chromiumPath, launchChromium } from './chromium.js';
 
 const artefacts = join(import.meta.dirname, '..', '..', '..', '..', 'artefacts', 'views');
 
-/** Address of a part of the run in which faults strike. */
+/** Address of a part of the run with active faults. */
 const zoomed = '#timeline?from=1900000000&to=2500000000';
 
 const go = (page: Page, fragment: string): Promise<void> =>
@@ -27,12 +27,12 @@ const views: readonly {
 }[] = [
   { name: 'answer' },
   { name: 'evidence', part: '#evidence' },
-  { name: 'promises', part: '#promises' },
+  { name: 'claims', part: '#claims' },
   { name: 'anomaly', part: 'article.anomaly' },
   {
     name: 'anomaly-step',
     come: async (page) => {
-      await page.locator('.picture').first().focus();
+      await page.locator('.space-time').first().focus();
       await page.keyboard.press('ArrowRight');
     },
     part: 'article.anomaly',
@@ -44,14 +44,14 @@ const views: readonly {
   { name: 'timeline-keys', come: (page) => go(page, `${zoomed}&rows=key`), part: '#timeline' },
   {
     name: 'selected',
-    come: (page) => page.locator('.story a.value').first().click(),
+    come: (page) => page.locator('.narrative a.value').first().click(),
     part: '#timeline',
   },
   { name: 'search', come: (page) => go(page, `${zoomed}&find=kind:write`), part: '#timeline' },
   {
     name: 'cluster',
     come: async (page) => {
-      const box = await page.locator('#explorer canvas').nth(1).boundingBox();
+      const box = await page.locator('#explorer .panel').nth(1).boundingBox();
       await page.mouse.move((box?.x ?? 0) + (box?.width ?? 0) * 0.27, (box?.y ?? 0) + 150);
     },
     part: '.cluster',
@@ -127,7 +127,7 @@ describe.skipIf(chromiumPath === undefined)('the views of a report', { timeout: 
     await page.evaluate("document.querySelector('nav').style.position = 'static'");
     for (const { name, come, part } of views) {
       await come?.(page);
-      // Animations end, and pictures are drawn.
+      // Animations end, and diagrams are drawn.
       if (come) await page.waitForTimeout(700);
       for (const colorScheme of ['light', 'dark'] as const) {
         await page.emulateMedia({ colorScheme });

@@ -33,7 +33,7 @@ test('plantedBugRows counts the seeds of a bug’s own cell until the first one 
   const kept = Object.values(tally.failures).map((failure) => ({
     failure,
     command: '',
-    shrunk: { size, report: '', command: '' },
+    counterexample: { size, report: '', command: '' },
   }));
   const rows = plantedBugRows({
     campaign: { seed: 's', cells, swarm: true },

@@ -21,21 +21,21 @@ function slowLength(relations: readonly Relation[]): number | undefined {
   return lengths.length > 0 ? Math.min(...lengths) : undefined;
 }
 
-describe('shortestCircle', () => {
+describe('shortestCycle', () => {
   it('finds one of the shortest cycles, with each relation beginning where the last one ended', () => {
     const end = fc.integer({ min: 0, max: 5 });
     fc.assert(
       fc.property(fc.array(fc.tuple(end, end), { maxLength: 9 }), (pairs) => {
         const relations = pairs.filter(([a, b]) => a !== b).map(([a, b]) => relation(a, b));
-        const circle = shortestCycle(relations);
-        expect(circle?.length).toBe(slowLength(relations));
-        circle?.forEach(({ to }, index) => expect(circle[(index + 1) % circle.length]?.from).toBe(to));
+        const cycle = shortestCycle(relations);
+        expect(cycle?.length).toBe(slowLength(relations));
+        cycle?.forEach(({ to }, index) => expect(cycle[(index + 1) % cycle.length]?.from).toBe(to));
       }),
     );
   });
 });
 
-describe('cyclePicture', () => {
+describe('cycleDiagram', () => {
   const history = makeHistory(w(1, 'x', 9, 100, 200), r(1, 'x', null, 300, 400));
   const [write = 0, read = 0] = history.operations.map(({ index }) => index);
   const anomaly: Anomaly = {
@@ -53,7 +53,7 @@ describe('cyclePicture', () => {
   it('names every operation, and the reason on every edge', () => {
     const diagram = cycleDiagram(anomaly, history);
     expect(diagram).not.toBe(false);
-    for (const words of ['write x=9', 'read x=null', '>real time<', '>older version<'])
+    for (const words of ['write x=9', 'read x=null', '>real time<', '>rw<'])
       expect((diagram as { text: string }).text.replace(/\s*\n\s*/g, '')).toContain(words);
   });
 

@@ -5,7 +5,7 @@ import { linearizationDiagram } from '../../../../reports/html/diagram/lineariza
 import { timeFormat } from '../../../../src/base/format.js';
 import { type Draft, makeHistory, r, w } from '../../../check/make-history.js';
 
-/** Reads the bars of a picture by operation, and the positions of its numbers and crosses. */
+/** Reads the bars of a diagram by operation, and the positions of its numbers and crosses. */
 function read(text: string) {
   const number = (pattern: RegExp) => [...text.matchAll(pattern)].map((found) => found.slice(1).map(Number));
   const bars = new Map(
@@ -33,8 +33,8 @@ const drafts = fc.array(
   { minLength: 1, maxLength: 7 },
 );
 
-describe('linearizationPicture', () => {
-  test('draws each operation’s effect within its bar, in order, and a cross for each that cannot come next', () => {
+describe('linearizationDiagram', () => {
+  test('draws each linearization point within its bar, in order, and a cross for each that cannot come next', () => {
     fc.assert(
       fc.property(drafts, (all) => {
         const history = makeHistory(
@@ -68,6 +68,6 @@ describe('linearizationPicture', () => {
     if (!longest) throw new Error('It fits.');
     const { text } = linearizationDiagram(longest, timeFormat([40]));
     expect(text).toContain('class="cross"');
-    expect(text).not.toContain('class="way"');
+    expect(text).not.toContain('class="dead-end"');
   });
 });

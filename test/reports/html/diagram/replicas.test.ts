@@ -40,7 +40,7 @@ const request = message({
 const reply = message({ kind: 'reply', from: 'n1', to: 'c1', type: 'write_ok', sentAt: 180, arrivedAt: 200 });
 const step = { node: 'n3', time: 350, text: 'x=9', reverts: false };
 
-describe('shownMessages', () => {
+describe('selectMessages', () => {
   test('connects the rows of clients and replicas', () => {
     const rows = selectMessages(operations, [], [request, message(), reply]).shown.map(({ from, to }) => [
       from,
@@ -53,24 +53,24 @@ describe('shownMessages', () => {
     ]);
   });
 
-  test('includes messages of the operations, and those that brought the writes in the picture', () => {
+  test('includes messages of the operations, and those that delivered the writes in the diagram', () => {
     const { operation: _, ...nobodys } = message({ to: 'n3', brought: [350] });
     const { shown } = selectMessages(
       operations,
       [step],
       [message({ operation: 77 }), nobodys, { ...nobodys, brought: [351] }, { ...nobodys, to: 'n2' }],
     );
-    expect(shown.map((one) => one.message)).toEqual([nobodys]);
+    expect(shown.map((item) => item.message)).toEqual([nobodys]);
   });
 
   test('leaves out messages about other keys', () => {
     const about = ['x', 'y'].map((key) => message({ key }));
     const { shown: sent } = selectMessages(operations, [], [...about, message()], new Set(['x']));
-    expect(sent.map((one) => one.message)).toEqual([about[0], message()]);
+    expect(sent.map((item) => item.message)).toEqual([about[0], message()]);
     expect(selectMessages(operations, [], about).shown).toHaveLength(2);
   });
 
-  test('prefers requests, replies and messages that brought writes, then lost ones, where there are too many', () => {
+  test('prefers requests, replies and messages that delivered writes, then lost ones, where there are too many', () => {
     const many = (count: number, over: Partial<TracedMessage>) =>
       Array.from({ length: count }, (_, index) => message({ sentAt: 120 + index / 10, ...over }));
     const bringing = message({ to: 'n3', brought: [350], sentAt: 190 });
@@ -81,7 +81,7 @@ describe('shownMessages', () => {
     );
     expect(sent).toHaveLength(60);
     expect(omitted).toBe(93);
-    const shown = sent.map((one) => one.message);
+    const shown = sent.map((item) => item.message);
     for (const one of [request, reply, bringing]) expect(shown).toContain(one);
     expect(shown.filter(({ lost }) => lost === 'cut')).toHaveLength(50);
     expect(shown.map(({ sentAt }) => sentAt)).toEqual(
@@ -97,7 +97,7 @@ const drawn = (messages: readonly TracedMessage[]) => {
   return drawAnomaly(anomaly, history, { groundTruth, messages });
 };
 
-describe('a picture', () => {
+describe('a diagram', () => {
   test('has an arrow for each message, highlighted with its operation, and a row for each replica involved', () => {
     const { text = '' } = drawn([request, message({ to: 'n4' }), reply])?.svg ?? {};
     expect(text.match(/class="message/g)).toHaveLength(3);
@@ -110,14 +110,16 @@ describe('a picture', () => {
     const { svg, legend } = drawn([message({ lost: 'down' })]) ?? {};
     expect(svg?.text).toContain('class="cross"');
     expect(svg?.text).not.toContain('<polygon points=');
-    expect(svg?.text).toMatch(/n1 → n2: store, sent at [\d.]+ .?s, not heard: the receiver was down/);
-    expect(html`${legend}`.text).toContain('a message that was lost');
+    expect(svg?.text).toMatch(
+      /n1 → n2: store, sent at [\d.]+ .?s, not delivered because the receiver was down/,
+    );
+    expect(html`${legend}`.text).toContain('lost message');
   });
 
   test('connects a message with a write that took effect later by a single line along the row', () => {
     const bringing = message({ to: 'n3', brought: [350] });
-    expect(drawn([bringing])?.svg.text).toContain('class="wait"');
-    const dotted = /class="holding new"[^>]*><title>[^<]*<\/title><path/;
+    expect(drawn([bringing])?.svg.text).toContain('class="delay"');
+    const dotted = /class="state applied"[^>]*><title>[^<]*<\/title><path/;
     expect(drawn([bringing])?.svg.text).not.toMatch(dotted);
     expect(drawn([])?.svg.text).toMatch(dotted);
   });
@@ -125,8 +127,8 @@ describe('a picture', () => {
   test('draws a waiting message without a head, and counts messages that are left out', () => {
     const { arrivedAt: _, ...waiting } = message();
     const { svg, legend } = drawn([waiting, ...Array.from({ length: 70 }, () => message())]) ?? {};
-    expect(svg?.text).toMatch(/class="message message waits"/);
-    expect(html`${legend}`.text).toContain('11 more messages left out');
+    expect(svg?.text).toMatch(/class="message message in-flight"/);
+    expect(html`${legend}`.text).toContain('11 more messages omitted');
   });
 
   test('ends arrows at their dots, also when two replicas receive writes at the same time', () => {
@@ -148,7 +150,7 @@ describe('a picture', () => {
       const [tipX = NaN, tipY = NaN] = tips[index] ?? [];
       expect(Math.hypot(tipX - x, tipY - y)).toBeCloseTo(6, 0);
     }
-    expect(text).not.toContain('class="wait"');
+    expect(text).not.toContain('class="delay"');
   });
 
   test('leaves out messages of replicas without a row, and does not count them', () => {

@@ -5,13 +5,13 @@ import { sampleRun } from '../../sample-run.js';
 const { verdict, history } = sampleRun();
 const anomalies = verdict.results.flatMap((result) => result.anomalies);
 
-test('the narrow picture has each operation once, one below the other, and stays within its width', () => {
+test('the narrow diagram has each operation once, one below the other, and stays within its width', () => {
   expect(anomalies.length).toBeGreaterThan(3);
   for (const anomaly of anomalies) {
     const { text } = drawAnomaly(anomaly, history)?.narrow ?? { text: '' };
     const [, width = ''] = /viewBox="0 0 (\d+) /.exec(text) ?? [];
     const numbers = (pattern: RegExp): number[] => [...text.matchAll(pattern)].map(([, one]) => Number(one));
-    const words = numbers(/<text x="[\d.]+" y="([\d.]+)"/g);
+    const words = numbers(/<\/rect><text x="[\d.]+" y="([\d.]+)"/g);
     expect(new Set(numbers(/data-operation="(\d+)"/g))).toEqual(new Set(anomaly.operations));
     expect(words).toHaveLength(anomaly.operations.length);
     for (const [index, y] of words.slice(1).entries())

@@ -50,15 +50,15 @@ describe.skipIf(chromiumPath === undefined)('the reports of five failures', { ti
         if (look === 'light') {
           const first = page.locator('article.anomaly').first();
           // Everything important is on the first screen, in this order, and the documentation quotes it.
-          const told = [
+          const described = [
             'header h1',
-            'header .breaches p',
+            'header .violations p',
             '#anomalies h3',
-            '#anomalies .story',
-            '#anomalies .during',
+            '#anomalies .narrative',
+            '#anomalies .note',
           ];
           const tops: number[] = [];
-          for (const selector of told) {
+          for (const selector of described) {
             const element = page.locator(selector).first();
             tops.push((await element.boundingBox())?.y ?? NaN);
             const text = (await element.innerText())
@@ -69,7 +69,7 @@ describe.skipIf(chromiumPath === undefined)('the reports of five failures', { ti
             if (text.length < 300) expect(words, selector).toContain(text);
           }
           expect(tops).toEqual([...tops].sort((a, b) => a - b));
-          const diagram = await first.locator('.picture').boundingBox();
+          const diagram = await first.locator('.space-time').boundingBox();
           expect(diagram?.y).toBeLessThan(900);
           expect(await first.locator('.bar').count()).toBeGreaterThan(1);
           // A partition stopped the message that would have prevented the anomaly.

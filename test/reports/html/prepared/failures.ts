@@ -27,8 +27,8 @@ export interface PreparedFailure {
 const staleRead: Experiment = {
   topic: 'Prepared failures',
   id: 'stale-read',
-  design: 'quorums that need not meet: w = 1, r = 1 of 3 replicas',
-  description: 'A write is acknowledged by a replica that is cut off; a read asks another.',
+  design: 'non-overlapping quorums: w = 1, r = 1 of 3 replicas',
+  description: 'A partitioned replica acknowledges a write, and a read goes to another replica.',
   target: 'leaderless',
   workload: 'register',
   nodes: 3,
@@ -47,8 +47,9 @@ const staleRead: Experiment = {
 const effectWithoutCause: Experiment = {
   topic: 'Prepared failures',
   id: 'effect-without-cause',
-  design: 'replicas that take in writes as they come: w = 1, r = 1 of 3 replicas',
-  description: 'Who answers has read the question; who reads the answer does not find it.',
+  design: 'replicas that apply writes in arrival order: w = 1, r = 1 of 3 replicas',
+  description:
+    'A client reads a question and answers it. Another client sees the answer but not the question.',
   target: 'leaderless',
   workload: 'register',
   nodes: 3,
@@ -70,12 +71,12 @@ const effectWithoutCause: Experiment = {
   campaign: { seeds: 1 },
 };
 
-/** A read does not repair outdated replicas, so the next read asks others and returns the old value. */
+/** A read does not repair outdated replicas, so the next read goes to other replicas and returns the old value. */
 const forgottenRepair: Experiment = {
   topic: 'Prepared failures',
   id: 'forgotten-repair',
-  design: 'a read answers without repairing the replicas that are behind',
-  description: 'A write reaches one replica and is cut off. One read sees it, the next does not.',
+  design: 'reads without read repair',
+  description: 'A write reaches only one replica. One read sees it, but the next does not.',
   target: 'leaderless',
   workload: 'register',
   nodes: 3,
@@ -88,7 +89,7 @@ const forgottenRepair: Experiment = {
       [read(1_900, 'n1', 'x'), read(2_400, 'n3', 'x')],
     ],
     faults: [
-      // The writer has learned the next version number; now only the node that the client asked stores the write.
+      // The writer has learned the next version number; now only the node that the client contacted stores the write.
       partition(1_003.5, 1_700, ['n1'], ['n2', 'n3']),
       partition(1_800, 2_200, ['n3'], ['n1', 'n2']),
       partition(2_300, 2_800, ['n1'], ['n2', 'n3']),
@@ -124,7 +125,7 @@ async function runScript(experiment: Experiment, path: string): Promise<RunRecor
   return { ...record, title: experiment.design };
 }
 
-/** Runs a planted bug and judges it by what the target promises, not by an experiment. */
+/** Runs a planted bug and checks it against the claims of the target instead of an experiment. */
 async function plantedBug(path: string): Promise<RunRecord> {
   const plan = scriptedPlan(forgottenRepair, builtIn);
   if (!plan) throw new Error('It has no script.');

@@ -15,7 +15,7 @@ describe('stalenessSection', () => {
     expect(stalenessSection(undefined)).toBe(false);
   });
 
-  test('has no picture when no read was stale', () => {
+  test('has no diagram when no read was stale', () => {
     const text = sectionOf(sampleRun({ staleEvery: 0 }).verdict.staleness);
     expect(text).toContain('every read returned the latest value');
     expect(text).not.toContain('<svg');
@@ -32,8 +32,8 @@ describe('stalenessSection', () => {
     expect(count('class="observed"')).toBe(staleness.visibility.length);
     expect(count('class="predicted"')).toBe(staleness.visibility.length);
     expect(text).toContain('the 2 worst of 3');
-    expect(text).toMatch(/Predicted for n = 3, w = 1, r = 1: at most 67 % of reads miss the latest write/);
-    expect(text).toMatch(/reads stale \([\d.]+ %\), predicted [<\d. ]+%/);
+    expect(text).toMatch(/Predicted for n = 3, w = 1, r = 1: at most 67% of reads miss the latest write/);
+    expect(text).toMatch(/reads stale \([\d.]+%\), predicted [<\d. ]+%/);
     expect(text).not.toMatch(/NaN|Infinity|undefined/);
   });
 

@@ -16,12 +16,12 @@ const diagram = (...guarantees: Guarantee[]): string => {
 };
 const count = (text: string, what: RegExp): number => text.match(what)?.length ?? 0;
 
-describe('latticePicture', () => {
+describe('latticeDiagram', () => {
   test('draws nothing for a single guarantee', () => {
     expect(diagram('read-your-writes')).toBe('');
   });
 
-  test('leaves out the guarantee about users where it was not checked, and connects its neighbours', () => {
+  test('leaves out the guarantee about users where it was not checked, and connects its neighbors', () => {
     const without = diagram('regular-register', 'read-your-writes');
     expect(without).not.toContain('all devices');
     const withUsers = diagram('regular-register', 'user-read-your-writes', 'read-your-writes');
@@ -37,7 +37,7 @@ describe('latticePicture', () => {
     expect(long).toMatch(/<tspan[^>]*>Regular register<\/tspan/);
   });
 
-  test('says nothing of promises where guarantees were only asked for', () => {
+  test('does not mention claims if the user required the guarantees', () => {
     const standing = { checked: 1, anomalies: [], claim: { because: 'it was asked for' } };
     const results = (['regular-register', 'read-your-writes'] as const).map((guarantee) => ({
       ...standing,
@@ -46,8 +46,8 @@ describe('latticePicture', () => {
     }));
     const legend = (asked?: boolean): string =>
       String((latticeDiagram(results as never, asked) as { text: string }).text);
-    expect(legend()).toContain('held, as promised');
-    expect(legend(true)).toMatch(/<\/i\s*>held</);
-    expect(legend(true)).not.toContain('promised');
+    expect(legend()).toContain('holds as claimed');
+    expect(legend(true)).toMatch(/<\/i\s*>holds</);
+    expect(legend(true)).not.toContain('claimed');
   });
 });

@@ -19,39 +19,39 @@ function tags(page: string): string[] {
   return page.match(/<[a-z!/][^>]*>/gi) ?? [];
 }
 
-/** Characters that must not stand in a page. */
+/** Characters that must not appear in a page. */
 const neverInAPage = /(?![\t\n])[\p{Cc}\u202a-\u202e\u2066-\u2069\p{Cs}]/u;
 
 describe('renderReport', () => {
   const page = renderReport(sampleRun());
 
-  it('does not call a guarantee a promise that was only required', () => {
+  it('does not call a required guarantee a claim', () => {
     const run = sampleRun();
     const results = run.verdict.results.map((result) =>
       result.claim ? { ...result, claim: { ...result.claim, required: true as const } } : result,
     );
     const required = renderReport({ ...run, verdict: { ...run.verdict, results } });
-    expect(page).toContain('>Promise broken<');
-    expect(required).not.toContain('>Promise broken<');
-    expect(required).toContain('>Required, not promised<');
+    expect(page).toContain('>Claim violated<');
+    expect(required).not.toContain('>Claim violated<');
+    expect(required).toContain('>Required but not claimed<');
   });
 
-  it('begins with the answer', () => {
-    const regions = [
-      'A promise was broken</',
+  it('starts with the verdict', () => {
+    const landmarks = [
+      'A claim is violated</',
       'npx splitbrain replay',
       'id="anomalies"',
       'id="evidence"',
-      'id="promises"',
+      'id="claims"',
       'id="timeline"',
       'id="run"',
     ];
-    const found = regions.map((words) => page.indexOf(words));
+    const found = landmarks.map((words) => page.indexOf(words));
     expect(found).not.toContain(-1);
     expect(found).toEqual([...found].sort((a, b) => a - b));
   });
 
-  it('says how many nodes are in each place', () => {
+  it('reports the number of nodes in each region', () => {
     const run = sampleRun();
     const plan = run.plan && { ...run.plan, regions: regionsWith({ eu: 2, us: 1 }, 3) };
     expect(renderReport({ ...run, ...(plan && { plan }) })).toContain('2 in eu, 1 in us');
@@ -119,8 +119,8 @@ describe('renderReport', () => {
   it('works without a plan, faults or anything optional', () => {
     const { title, history, verdict } = sampleRun({ staleEvery: 0 });
     const bare = renderReport({ title, history: { ...history, faults: [] }, verdict });
-    expect(bare).toContain('Every promise held');
-    expect(bare).toContain('No contradiction was found.');
+    expect(bare).toContain('All claims hold');
+    expect(bare).toContain('No anomalies were found.');
     expect(bare).not.toContain('Reproduce');
   });
 
@@ -129,7 +129,7 @@ describe('renderReport', () => {
     const empty = { operations: [], faults: [], endedAt: 0, events: 0 };
     expect(
       renderReport({ title: 'nothing', history: empty, verdict: { ...verdict, results: [] } }),
-    ).toContain('Nothing was promised');
+    ).toContain('The target makes no claims');
   });
 
   it.each(hostileStrings.map((text) => [text.slice(0, 24), text]))(

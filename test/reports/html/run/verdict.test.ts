@@ -3,8 +3,10 @@ import { evidenceSection } from '../../../../reports/html/run/verdict.js';
 import type { GuaranteeResult } from '../../../../src/api/verdict.js';
 import { sampleRun } from '../../sample-run.js';
 
-/** Returns the report's texts about the chances that promises had to fail. */
-function said(claimed: readonly (readonly [GuaranteeResult['guarantee'], number, string?])[]): string[] {
+/** Returns the report's description of the evidence for each claim. */
+function casesChecked(
+  claimed: readonly (readonly [GuaranteeResult['guarantee'], number, string?])[],
+): string[] {
   const run = sampleRun({ staleEvery: 0 });
   const results = claimed.map(([guarantee, checked, what = 'reads of a key']) => ({
     ...(run.verdict.results[0] as GuaranteeResult),
@@ -14,23 +16,23 @@ function said(claimed: readonly (readonly [GuaranteeResult['guarantee'], number,
     ...(what === 'unsupported' && { reason: { kind: 'unsupported' } as const }),
   }));
   const { text } = evidenceSection({ ...run, verdict: { ...run.verdict, results } });
-  const [, row = ''] = /Chances to fail<\/dt>([\s\S]*?)<\/dd>/.exec(text) ?? [];
+  const [, row = ''] = /Cases checked<\/dt>([\s\S]*?)<\/dd>/.exec(text) ?? [];
   return [...row.matchAll(/<span>([^<]*)<\/span>/g)].map(([, words = '']) => words);
 }
 
-describe('the chances that promises had to fail', () => {
-  test('are described in words for a few promises, the thinnest evidence first', () => {
+describe('the cases checked', () => {
+  test('are described for a few claims, least evidence first', () => {
     expect(
-      said([
+      casesChecked([
         ['durability', 12],
         ['liveness', 3],
       ]),
-    ).toEqual(['Liveness: 3 reads of a key', 'Durability: 12 reads of a key']);
+    ).toEqual(['Liveness: checked 3 reads of a key', 'Durability: checked 12 reads of a key']);
   });
 
-  test('are listed as numbers for many promises', () => {
+  test('are listed as numbers for many claims', () => {
     expect(
-      said([
+      casesChecked([
         ['durability', 12],
         ['liveness', 3],
         ['consistent-prefix', 0, 'unsupported'],
