@@ -109,7 +109,7 @@ describe('a plan that is hostile', () => {
 test('regressions that are hostile', async () => {
   mkdirSync(inFolder('corpus'));
   const failure = { guarantee: 'durability', kind: 'lost-write' };
-  const rest = { seen: { failed: 1, of: 1 }, hash: hostile, commit: hostile, addedAt: hostile };
+  const rest = { failureRate: { failed: 1, of: 1 }, hash: hostile, commit: hostile, addedAt: hostile };
   write('corpus/one.json', { version: 1, name: 'EVIL', failure, ...rest, plan });
   write('corpus/two.json', { version: 1, name: hostile, failure, ...rest, plan });
   await harmless('corpus', 'list');

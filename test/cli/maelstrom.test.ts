@@ -34,10 +34,10 @@ test('a node runs as it is, and its plan remembers it', async () => {
   const { code, out, err } = await splitbrain(['test', '--bin', "./'my node.js'", ...brief], { cwd });
   expect(code, err).toBe(0);
   expect(out).toMatch(/messages 2 per operation: 0 between servers, 2 with clients/);
-  const { figures } = JSON.parse(readFileSync(join(cwd, 'store/latest/environment.json'), 'utf8')) as {
-    figures: object;
+  const { statistics } = JSON.parse(readFileSync(join(cwd, 'store/latest/environment.json'), 'utf8')) as {
+    statistics: object;
   };
-  expect(figures).toMatchObject({ availability: 1, messagesPerOperation: { all: 2 } });
+  expect(statistics).toMatchObject({ availability: 1, messagesPerOperation: { all: 2 } });
   expect((await splitbrain(['replay', 'store/latest', '--bin', "./'my node.js'"], { cwd })).code).toBe(0);
 });
 

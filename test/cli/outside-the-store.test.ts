@@ -111,7 +111,7 @@ describe('a plan', () => {
 test('a regression cannot write elsewhere', async () => {
   const regression = {
     ...{ version: 1, name: 'r', failure: { guarantee: 'durability', kind: 'lost-write' }, hash: '' },
-    ...{ seen: { failed: 1, of: 1 }, addedAt: '2026-01-01T00:00:00Z' },
+    ...{ failureRate: { failed: 1, of: 1 }, addedAt: '2026-01-01T00:00:00Z' },
   };
   const replaced = [
     { ...regression, name: '../outside/x', plan },

@@ -95,7 +95,7 @@ beforeAll(async () => {
     version: 1,
     name: 'r',
     failure,
-    seen: { failed: 1, of: 1 },
+    failureRate: { failed: 1, of: 1 },
     hash: '',
     addedAt: '',
     plan,

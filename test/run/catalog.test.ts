@@ -32,7 +32,7 @@ test.each([
   ['no-such-package-here', 'Package "no-such-package-here" not found. Install it, or pass a file path'],
   ['data:text/javascript,export default 1', /^Package .* not found/],
   ['https://example.org/store.js', /^(Package|Module) .* not found/],
-  [pathOf('nothing.js'), 'exports no target, workload, fault, checker or reporter'],
+  [pathOf('nothing.js'), 'exports no target, workload, fault, checker, reporter or experiment'],
   [pathOf('broken.js'), /^Failed to load .*: no luck/],
   [pathOf('again.js'), 'Duplicate target "leaderless"'],
   [pathOf('no-name.js'), 'The name of a target in'],

@@ -13,7 +13,7 @@ test('a verdict that contradicts the ground truth is an error that names the see
   const checking = () => checkRun(history, plan, lies, { catalog: builtIn });
   expect(checking).toThrow(ContradictionError);
   expect(checking).toThrow(
-    /^Seed contradicted \(leaderless, register\): The verdict contradicts .* n\d said/,
+    /^Seed contradicted \(leaderless, register\): The verdict contradicts .* n\d reported/,
   );
 });
 

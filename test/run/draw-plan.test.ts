@@ -41,7 +41,7 @@ test('a version stays in the plan, and must be one that the target offers', () =
 });
 
 test.each<[Parameters<typeof resolveSettings>[0], string]>([
-  [{ target: 'postgres', targetVersion: '16' }, 'name an --image'],
+  [{ target: 'postgres', targetVersion: '16' }, 'use an --image'],
   [{ target: 'kafka', options: { replicationFactor: 1 } }, '-o minInsyncReplicas=1'],
   [{ target: 'kafka', options: { producer: 'idempotent', acks: 'leader' } }, 'only with acks=all'],
   [{ target: 'rabbitmq', options: { queues: 'stream' } }, '--workload append-log'],

@@ -51,7 +51,7 @@ describe('a guarantee that a run requires', () => {
     if (!failure) throw new Error('no failure');
     const plan = drawPlan(required, builtIn);
     expect(await reproduce({ plan, failure, perturbations: [0] }, builtIn)).toEqual({
-      neighbor: 0,
+      perturbation: 0,
       hash: report.hash,
     });
     expect(await reproduce({ plan: drawn({}), failure, perturbations: [0] }, builtIn)).toBeUndefined();

@@ -73,9 +73,9 @@ test('exactly one of several processes acquires the lock', async () => {
   const module = pathToFileURL(
     compiledFile(new URL('../../../src/search/campaign/lock.ts', import.meta.url)),
   ).href;
-  const script = `import { takeCampaign } from '${module}';
+  const script = `import { acquireLock } from '${module}';
     await new Promise((resolve) => process.stdin.once('data', resolve));
-    console.log(takeCampaign(${JSON.stringify(folder)}, ${JSON.stringify(session)}));
+    console.log(acquireLock(${JSON.stringify(folder)}, ${JSON.stringify(session)}));
     await new Promise((resolve) => process.stdin.once('data', resolve));
     process.exit();`;
   const children = Array.from({ length: 6 }, () =>

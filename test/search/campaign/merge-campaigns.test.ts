@@ -58,9 +58,9 @@ test('merged shards give the same bytes as one campaign with all of their seeds'
   const all = mergeCampaigns([...folders, shard(3, 3, { numbers: [5, 2] })]);
   expect(JSON.stringify(all.tally)).toBe(JSON.stringify(sortTally(tallyOf([0, 1, 2, 3, 4, 5].map(report)))));
   expect(all).toMatchObject({ complete: true, wallMs: 30 });
-  expect(all).not.toHaveProperty('lacking');
-  const lacking = { count: 3, missing: [3], cutOff: [] };
-  expect(mergeCampaigns(folders)).toMatchObject({ complete: false, lacking });
+  expect(all).not.toHaveProperty('incompleteShards');
+  const incompleteShards = { count: 3, missing: [3], interrupted: [] };
+  expect(mergeCampaigns(folders)).toMatchObject({ complete: false, incompleteShards });
 });
 
 test('a killed shard counts with the seeds that it finished', () => {
@@ -68,7 +68,10 @@ test('a killed shard counts with the seeds that it finished', () => {
   const journal = join(killed.path, 'journal.jsonl');
   writeFileSync(journal, `${readFileSync(journal, 'utf8')}{"number":5,"ce`);
   const blob = mergeCampaigns([shard(1, 2, { numbers: [0, 2] }), killed]);
-  expect(blob).toMatchObject({ complete: false, lacking: { count: 2, missing: [], cutOff: [2] } });
+  expect(blob).toMatchObject({
+    complete: false,
+    incompleteShards: { count: 2, missing: [], interrupted: [2] },
+  });
   expect(blob.tally).toEqual(tallyOf([0, 1, 2, 3].map(report)));
 });
 

@@ -62,7 +62,7 @@ describe('shrink', () => {
       expect(stored).toEqual(least);
       expect((await simulate(stored, builtIn.target(stored.target))).hash).toBe(shrunk?.hash);
       expect(await reproduce({ plan: stored, failure, perturbations: [0] }, builtIn)).toEqual({
-        neighbor: 0,
+        perturbation: 0,
         hash: shrunk?.hash,
       });
     },
