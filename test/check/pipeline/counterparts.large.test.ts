@@ -49,9 +49,9 @@ test.each(dataTypes.map(({ name }) => name))('no requested name is dropped for d
     .slice(0, 1)
     .map(({ guarantee }) => guarantee);
   for (const name of [...guarantees, ...Object.keys(guaranteeGroups)]) {
-    const { valid, results: judgements, causes } = check(history, { as, guarantees: [...holding, name] });
+    const { valid, results: all, causes } = check(history, { as, guarantees: [...holding, name] });
     for (const member of guaranteeGroups[name] ?? [name]) {
-      const results = judgements.filter(
+      const results = all.filter(
         ({ guarantee, claim }) =>
           guarantee === member || claim?.mappedFrom?.some((from) => from === member || from === name),
       );

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { check as judge, type CheckOptions } from '../../../src/check/pipeline/pipeline.js';
+import { check as checkOperations, type CheckOptions } from '../../../src/check/pipeline/pipeline.js';
 import { parseShare } from '../../../src/cli/options.js';
 import { isServed } from '../../../src/history/operation.js';
 import { type Draft, makeHistory, r, w } from '../make-history.js';
@@ -17,7 +17,7 @@ function operations(count: number, succeeds: (index: number) => boolean): Draft[
 }
 
 const check = (drafts: readonly Draft[], options: CheckOptions = {}) =>
-  judge(makeHistory(...drafts), { guarantees: ['linearizability'], ...options });
+  checkOperations(makeHistory(...drafts), { guarantees: ['linearizability'], ...options });
 
 describe('a history without a plan', () => {
   const nearlyEmpty = operations(5_666, (index) => index % 92 < 2);
