@@ -33,7 +33,7 @@ const brief = ['--workload', 'echo', '--time-limit', '500ms', '--faults', 'none'
 test('a node runs as it is, and its plan remembers it', async () => {
   const { code, out, err } = await splitbrain(['test', '--bin', "./'my node.js'", ...brief], { cwd });
   expect(code, err).toBe(0);
-  expect(out).toMatch(/messages 2 per operation: 0 between servers, 2 with clients/);
+  expect(out).toMatch(/Messages: 2 per operation: 0 between servers, 2 with clients/);
   const { statistics } = JSON.parse(readFileSync(join(cwd, 'store/latest/environment.json'), 'utf8')) as {
     statistics: object;
   };
