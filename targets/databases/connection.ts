@@ -52,7 +52,11 @@ export class Connection<Driver> {
       isLost = true;
       if (this.#driver === driver) this.#driver = undefined;
     };
-    driver = await this.#connector.open(onLost).catch(refuse('No connection'));
+    try {
+      driver = await this.#connector.open(onLost);
+    } catch (error) {
+      throw new Refused('No connection', { cause: error });
+    }
     if (!isLost) this.#driver = driver;
     if (this.#hasEnded) await this.close();
     return driver;

@@ -31,8 +31,12 @@ const hasJoined = (node: ServerContext): Promise<boolean> =>
     };
     if (isFirst) await createTable(driver, dataCenterSizes(node.nodes.length, options));
     await setReadRepair('BLOCKING');
-    // The read may fail during a rolling restart, while clients are running.
-    await select(driver, 'all').finally(() => setReadRepair('NONE'));
+    try {
+      await select(driver, 'all');
+    } finally {
+      // The read may fail during a rolling restart, while clients are running.
+      await setReadRepair('NONE');
+    }
     return true;
   });
 

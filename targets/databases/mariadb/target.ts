@@ -56,7 +56,11 @@ async function fence(
   } catch {
     // An unresponsive primary is killed too.
   }
-  await kill().finally(() => connection.close());
+  try {
+    await kill();
+  } finally {
+    await connection.close();
+  }
 }
 
 /** Stops a replica's I/O thread and waits until it has applied its relay log. */

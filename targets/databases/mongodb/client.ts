@@ -105,10 +105,12 @@ export const openClient: OpenClient = ({ node, nodes, options }) => {
       const driver = await primary();
       const session = driver.startSession({ causalConsistency: false });
       const txn = statements(session, documentsOf(driver), transactionReads === 'locking');
-      // If the rollback fails, ending the session aborts the transaction.
-      return transact(txn, value as unknown as readonly MicroOp[], () => Promise.resolve()).finally(() =>
-        session.endSession(),
-      );
+      try {
+        // If the rollback fails, ending the session aborts the transaction.
+        return await transact(txn, value as unknown as readonly MicroOp[], () => Promise.resolve());
+      } finally {
+        await session.endSession();
+      }
     },
     async inspect() {
       const documents = await documentsOf(await local.open(), 'local')

@@ -138,6 +138,10 @@ test('a poll omits the records of aborted transactions, and no other records of 
     return { producerId: BigInt(id), firstOffset: BigInt(offset), attributes, records } as RecordsBatch;
   });
   const abortedTransactions = [2n, 9n].map((firstOffset) => ({ producerId: 1n, firstOffset }));
-  expect(visibleMessages({ records, abortedTransactions }).join(' ')).toBe('0,a 3,c 7,e');
+  expect(visibleMessages({ records, abortedTransactions })).toEqual([
+    [0, 'a'],
+    [3, 'c'],
+    [7, 'e'],
+  ]);
   expect(visibleMessages({ records, abortedTransactions: [] })).toHaveLength(6);
 });
