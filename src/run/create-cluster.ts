@@ -90,7 +90,14 @@ async function clusterOf(request: ClusterRequest): Promise<Cluster> {
     : import('../cluster/docker/docker-cluster.js').then(({ createDockerCluster }) =>
         createDockerCluster({ ...replicas, ...inContainers }),
       ));
-  return { ...cluster, stop: () => cluster.stop().finally(remove) };
+  async function stop(): Promise<void> {
+    try {
+      await cluster.stop();
+    } finally {
+      await remove();
+    }
+  }
+  return { ...cluster, stop };
 }
 
 function maelstromCluster({ plan, dir, onMessage }: ClusterRequest): Cluster {

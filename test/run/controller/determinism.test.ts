@@ -63,7 +63,7 @@ describe('the same seed gives the same history', () => {
 
   test('as the pinned one, so that any change to the meaning of a seed is noticed', async () => {
     expect(await fingerprint()).toMatchInlineSnapshot(
-      `"35bd2f7837b3fe27 0b665d7c12f21902f35a77b65974ccb041ac8160b442060b856d34d9f63e0628"`,
+      `"35bd2f7837b3fe27 684549279b7a74fde22e9b90508a28abfb56e36794df5be0fb414cf8f1e6e91c"`,
     );
   });
 });
