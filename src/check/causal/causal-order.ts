@@ -88,7 +88,7 @@ export function causalEdges({ events, session, source, isWrite, firstOfOperation
 }
 
 /** The causal past and future of each write, as rows of two matrices with one column per session. */
-export class CausalOrder {
+class CausalOrder {
   readonly sessions: number;
   /** The number of writes before each event. For a write, this is its row. */
   readonly writesBefore: Int32Array;
@@ -262,7 +262,7 @@ export class VectorClocks {
 }
 
 /** A read that returned an old version although a newer write of the key was in its causal past. */
-export interface MissedWrite {
+interface MissedWrite {
   readonly read: number;
   /** The write whose value it returned, or `INITIAL`. */
   readonly returned: number;

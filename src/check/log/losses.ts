@@ -16,7 +16,7 @@ import type { Send } from './log-history.js';
 import type { LogIndex } from './log-index.js';
 
 /** The outcome of the committed messages of a history. */
-export interface Losses {
+interface Losses {
   readonly anomalies: readonly LogAnomaly[];
   /** Number of acknowledged messages that were polled. */
   readonly delivered: number;

@@ -34,7 +34,7 @@ export interface ModelCheckResult extends SearchResult {
 }
 
 /** Options of `modelCheck`. */
-export interface ModelCheckOptions extends Omit<SearchOptions, 'violates'> {
+interface ModelCheckOptions extends Omit<SearchOptions, 'violates'> {
   /** Maximum number of crashes in a schedule. */
   readonly crashes: number;
   readonly catalog: Catalog;
@@ -87,7 +87,7 @@ export async function modelCheck(given: Plan, options: ModelCheckOptions): Promi
 }
 
 /** The estimated size of a search. */
-export interface Estimate {
+interface Estimate {
   /** Number of schedules. */
   readonly schedules: number;
   /** Mean number of steps in a random schedule. */

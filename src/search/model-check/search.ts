@@ -12,7 +12,7 @@ export interface Transition extends Outcome {
 }
 
 /** Progress of a search. */
-export interface SearchProgress {
+interface SearchProgress {
   /** The depth reached so far. */
   readonly steps: number;
   /** Number of distinct states explored. */

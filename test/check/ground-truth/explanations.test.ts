@@ -69,7 +69,5 @@ test('mentions that the version order comes from the replicas', () => {
     r(1, 'x', 1, 20 * ms, 25 * ms),
   );
   const { order } = explained('terry-monotonic-reads', history, got(1, 'n1', 'x', 1), got(2, 'n1', 'x', 2));
-  expect(order).toBe(
-    'The order of versions is the one in which the replicas themselves keep them, as the simulation recorded it.',
-  );
+  expect(order).toBe('The version order is that of the replicas, as recorded by the simulation.');
 });

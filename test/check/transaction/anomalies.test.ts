@@ -96,6 +96,6 @@ describe('the explanation of two long lists names the element that differs', () 
       value: [...prefix, last],
     }));
     const { text } = explain('log-prefix', reads);
-    expect(text).toMatch(/\b201\b.*\b901\b.*\b902\b/);
+    expect(text).toMatch(/has 901 as entry 201\. .* has 902 there/);
   });
 });

@@ -111,7 +111,7 @@ describe('explainRun', () => {
   test('names the random delay that was too long', async () => {
     const { explanation, words: text } = await explainFirst('after a random pause');
     expect(explanation.steps[0]?.decision).toMatchObject({ kind: 'timer', node: 'n1' });
-    expect(text).toMatch(/when n1 drew at random how long to wait: \d+ ms\./);
+    expect(text).toMatch(/when n1 chose a random timeout of \d+ ms\./);
   });
 
   test('reports a failure that needs no luck as likely from the start', async () => {

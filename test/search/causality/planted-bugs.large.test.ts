@@ -24,16 +24,10 @@ test.each([
     'ack-before-replication',
     'partition',
     '20',
-    /when n1 sent append to n2 \(.*\), which arrived 55\.2 ms later/,
+    /when n1 sent append to n2 \(.*\), and the message arrived 55\.2 ms later/,
   ],
   // A follower that starts an election just after a crash.
-  [
-    'single-leader',
-    'ack-before-replication',
-    'kill',
-    '404',
-    /when n3 drew at random how long to wait: 329 ms/,
-  ],
+  ['single-leader', 'ack-before-replication', 'kill', '404', /when n3 chose a random timeout of 329 ms/],
   // A node that crashes after forwarding a write and before its own fsync.
   [
     'multi-leader',

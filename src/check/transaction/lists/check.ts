@@ -179,7 +179,7 @@ interface Guess {
  * @param graph returns a fresh graph of the known dependencies
  * @param cyclesOf returns the forbidden cycles of a graph
  */
-export function cyclesInAllOrders(
+function cyclesInAllOrders(
   unread: readonly (readonly Writer[])[],
   graph: () => Dependencies,
   cyclesOf: (graph: Dependencies) => readonly Cycle[],

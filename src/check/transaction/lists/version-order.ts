@@ -17,7 +17,7 @@ import {
 } from '../model/transactions.js';
 
 /** The version orders, dependencies and read anomalies of a list history. */
-export interface ListAnalysis {
+interface ListAnalysis {
   readonly dependencies: Dependencies;
   readonly readAnomalies: readonly ReadAnomaly[];
   /** For each list, the appends that were read, in version order. Undefined if an element was appended twice. */

@@ -133,7 +133,7 @@ export type Level = keyof typeof isolationLevels;
 export const levels = Object.keys(isolationLevels) as readonly Level[];
 
 /** The name of an isolation guarantee. */
-export type IsolationGuarantee =
+type IsolationGuarantee =
   | `${'' | 'strong-' | 'strong-session-'}${(typeof isolationLevels)[Level]['name']}`
   | 'strict-serializability';
 

@@ -12,7 +12,7 @@ import { stepsOf, type Transactions } from '../model/transactions.js';
 import { INITIAL, readsFrom } from './reads-from.js';
 
 /** A read of a version of a register. */
-export interface VersionRead {
+interface VersionRead {
   /** The member that read it. */
   readonly member: number;
   readonly step: number;

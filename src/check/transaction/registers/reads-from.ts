@@ -27,7 +27,7 @@ const AMBIGUOUS = -3;
 const NO_READ = -4;
 
 /** The reads-from relation of a register history. */
-export interface ReadsFrom {
+interface ReadsFrom {
   /** For each read, the step that wrote its value, or `INITIAL`, `UNWRITTEN` or `AMBIGUOUS`. */
   readonly source: Int32Array;
   /** For each step, 1 if it is its transaction's last write to the register. */

@@ -141,7 +141,7 @@ function blockerFrom(
 }
 
 /** A transaction in the wait-for chain. */
-export interface Waiting {
+interface Waiting {
   readonly txn: number;
   readonly blocker: LearnedBlocker;
 }
@@ -150,7 +150,7 @@ export interface Waiting {
  * Shortens a wait-for cycle. Two transactions that would overwrite the same version wait for the same readers, so
  * they are interchangeable, and the part of the cycle between them is a cycle too.
  */
-export function shorten(cycle: readonly Waiting[]): readonly Waiting[] {
+function shorten(cycle: readonly Waiting[]): readonly Waiting[] {
   const pair = firstInterchangeable(cycle);
   if (!pair) return cycle;
   const [index, next] = pair;
@@ -176,7 +176,7 @@ function firstInterchangeable(cycle: readonly Waiting[]): readonly [index: numbe
 }
 
 /** Returns the decisions and transactions that a wait-for cycle depends on. */
-export function conflictOf(cycle: readonly Waiting[]): Conflict {
+function conflictOf(cycle: readonly Waiting[]): Conflict {
   const decisions = cycle.flatMap(({ blocker }) => blocker.decisions);
   const byPair = new Map(decisions.map((decision) => [`${decision.earlier} ${decision.later}`, decision]));
   return {
