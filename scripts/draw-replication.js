@@ -8,7 +8,7 @@ import { recordSimulation, runExperiment } from '../dist/src/search/experiment/r
 import { scriptedPlan } from '../dist/src/search/experiment/script.js';
 
 const folder = join(import.meta.dirname, '..', 'docs', 'replication');
-const diagrams = join(folder, 'pictures');
+const diagrams = join(folder, 'diagrams');
 rmSync(diagrams, { recursive: true, force: true });
 mkdirSync(diagrams, { recursive: true });
 

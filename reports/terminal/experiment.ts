@@ -142,7 +142,7 @@ export function experimentBlock(experiment: Experiment, run: ExperimentRun, hasD
     `\`\`\`console\n$ npx splitbrain experiment ${shellQuote(id)} --exact --seeds 0`,
     experimentLines(experiment, options),
     `${scriptLines(experiment, run, { report }, options)}\n\`\`\``,
-    hasDiagram && `![${id}: ${design}](pictures/${diagramFile(id)})`,
+    hasDiagram && `![${id}: ${design}](diagrams/${diagramFile(id)})`,
   ]).join('\n\n');
 }
 
