@@ -5,7 +5,7 @@ import { checksOf } from './guarantees-cases.js';
 import { laggingHistory } from './histories/lagging-history.js';
 import { objectHistory } from './histories/object-history.js';
 import { timed } from './measure.js';
-import { peakMemoryMb } from './own-process.js';
+import { peakMemoryMb } from './subprocess.js';
 
 /** Measurements of one case. */
 export interface Measured {

@@ -2,7 +2,7 @@ import type { Group, Measurement } from './group.js';
 import type { Measured } from './guarantees-case.js';
 import { guaranteesCases } from './guarantees-cases.js';
 import { median, ms } from './measure.js';
-import { inOwnProcess } from './own-process.js';
+import { inSubprocess } from './subprocess.js';
 
 const SIZES = [10_000, 100_000, 1_000_000];
 
@@ -32,7 +32,7 @@ export const guaranteesGroup: Group = {
       for (const operations of SIZES) {
         const goal = goalMs !== undefined && operations === 1_000_000 ? goalMs : undefined;
         try {
-          const measured = await inOwnProcess<Measured>('guarantees-case.js', `${name} × ${operations}`);
+          const measured = await inSubprocess<Measured>('guarantees-case.js', `${name} × ${operations}`);
           table.push(rowOf(name, operations, measured, goal));
         } catch (error) {
           failures.push(`${name}, ${operations} operations: ${(error as Error).message}`);

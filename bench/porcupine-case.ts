@@ -2,8 +2,8 @@
 // JSON.
 import { checkOperations } from 'porcupine-ts';
 import { timed } from './measure.js';
-import { peakMemoryMb } from './own-process.js';
 import { cases } from './porcupine-cases.js';
+import { peakMemoryMb } from './subprocess.js';
 
 /** Measurements of one case. */
 export interface Measured {

@@ -1,8 +1,8 @@
 import type { Group, Measurement } from './group.js';
 import { median, middleHalf, ms } from './measure.js';
-import { inOwnProcess } from './own-process.js';
 import type { Measured } from './porcupine-case.js';
 import { type Case, cases } from './porcupine-cases.js';
+import { inSubprocess } from './subprocess.js';
 
 const columns = [
   'porcupine',
@@ -25,7 +25,7 @@ export const porcupineGroup: Group = {
     const [table, failures]: [string[][], string[]] = [[columns], []];
     for (const one of cases.filter(({ name }) => isWanted(name))) {
       try {
-        const measured = await inOwnProcess<Measured>('porcupine-case.js', one.name);
+        const measured = await inSubprocess<Measured>('porcupine-case.js', one.name);
         table.push(rowOf(one, measured));
         const { verdict } = measured;
         if (verdict !== one.verdict)

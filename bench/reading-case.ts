@@ -4,7 +4,7 @@ import { checkOperations } from 'porcupine-ts';
 import { type ObjectHistory, objectHistory } from '../src/check/object/object-history.js';
 import { readHistory } from '../src/history/formats/jsonl.js';
 import { timed } from './measure.js';
-import { peakMemoryMb } from './own-process.js';
+import { peakMemoryMb } from './subprocess.js';
 
 /** Measurements of one file. */
 export interface Measured {

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { Group, Measurement } from './group.js';
 import { longShape, writeLongHistory } from './histories/long-file.js';
 import { median, ms, range } from './measure.js';
-import { inOwnProcess } from './own-process.js';
 import type { Measured } from './reading-case.js';
+import { inSubprocess } from './subprocess.js';
 
 const name = longShape.seed;
 const GOAL_MS = 2_000;
@@ -30,7 +30,7 @@ export const readingGroup: Group = {
     try {
       const path = join(folder, 'history.jsonl');
       writeLongHistory(path);
-      const measured = await inOwnProcess<Measured>('reading-case.js', path);
+      const measured = await inSubprocess<Measured>('reading-case.js', path);
       const { verdict } = measured;
       const failures = verdict === true ? [] : [`${name}: expected the verdict true, found ${verdict}.`];
       return { table: [columns, rowOf(measured)], failures };

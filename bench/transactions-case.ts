@@ -2,7 +2,7 @@
 import { checkerOf } from '../src/check/pipeline/registry.js';
 import type { Measured } from './guarantees-case.js';
 import { timed } from './measure.js';
-import { peakMemoryMb } from './own-process.js';
+import { peakMemoryMb } from './subprocess.js';
 import { transactionsCases } from './transactions-cases.js';
 
 const RUNS = 3;

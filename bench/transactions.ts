@@ -1,7 +1,7 @@
 import type { Group, Measurement } from './group.js';
 import type { Measured } from './guarantees-case.js';
 import { median, ms } from './measure.js';
-import { inOwnProcess } from './own-process.js';
+import { inSubprocess } from './subprocess.js';
 import { transactionsCases } from './transactions-cases.js';
 
 const columns = ['transactions', 'number', 'cold', 'warm', 'goal', 'met', 'peak memory', 'goal', 'met'];
@@ -19,7 +19,7 @@ export const transactionsGroup: Group = {
     ] of transactionsCases.entries()) {
       if (!isWanted(name)) continue;
       try {
-        const { holds, coldMs, warmMs, peakMb } = await inOwnProcess<Measured>(
+        const { holds, coldMs, warmMs, peakMb } = await inSubprocess<Measured>(
           'transactions-case.js',
           String(index),
         );

@@ -23,4 +23,4 @@ jobs:
         if: always()
         with:
           name: artifacts-node-${{ matrix.node }}
-          path: artefacts
+          path: artifacts

@@ -20,7 +20,7 @@ import { capitalize, listAll, present } from './phrases.js';
 /** The final values of a key, each with the replicas that store it. There are several if the replicas diverged. */
 export interface FinalKey {
   readonly key: string;
-  readonly held: readonly { readonly value: Value; readonly nodes: readonly string[] }[];
+  readonly finalValues: readonly { readonly value: Value; readonly nodes: readonly string[] }[];
 }
 
 /** The final values of a few keys. */
@@ -36,12 +36,12 @@ export interface PerformedExperiment {
   readonly run: ExperimentRun;
   /** Path of the report in the store. */
   readonly report: string;
-  readonly tries: number;
+  readonly attempts: number;
   readonly slowness: number;
   readonly cluster: ClusterKind;
   readonly nodes: number;
   readonly campaign: CampaignOutcome | undefined;
-  readonly asSaid: boolean;
+  readonly asExpected: boolean;
 }
 
 const MAX_DESCRIBED_OPERATIONS = 3;
@@ -61,9 +61,12 @@ export function describeInvariant(never: Never): string {
 }
 
 /** Returns the anomaly that best illustrates a run: one that must never occur, or else the expected one. */
-export function mainAnomaly({ shows }: Experiment, { verdict, broken }: ExperimentRun): Anomaly | undefined {
+export function mainAnomaly(
+  { shows }: Experiment,
+  { verdict, violated }: ExperimentRun,
+): Anomaly | undefined {
   const anomalies = verdict.results.flatMap((result) => result.anomalies);
-  if (broken.length > 0) return anomalies.find(({ guarantee }) => broken.includes(guarantee));
+  if (violated.length > 0) return anomalies.find(({ guarantee }) => violated.includes(guarantee));
   if (!shows) return undefined;
   if ('kinds' in shows) return anomalies.find(({ kind }) => shows.kinds.includes(kind));
   // The operations behind an observation are more informative than the anomalies that it is derived from.
@@ -90,14 +93,14 @@ export function explainExperiment(experiment: Experiment, run: ExperimentRun): S
 /** Returns the operations behind an observation or, for diverged replicas, the writes of their values. */
 function illustrativeOperations(
   { shows }: Experiment,
-  { history, verdict, shown, broken }: ExperimentRun,
+  { history, verdict, shown, violated }: ExperimentRun,
   anomaly: Anomaly | undefined,
 ): readonly Operation[] {
   if (anomaly?.kind === 'diverged-replicas') {
     return history.operations.filter(({ index, f }) => f !== 'inspect' && anomaly.operations.includes(index));
   }
   if (anomaly) return [];
-  const invariant = broken.find((never) => typeof never !== 'string');
+  const invariant = violated.find((never) => typeof never !== 'string');
   const observation = invariant ?? (shown && shows && 'what' in shows ? shows : undefined);
   return observation?.shownBy?.(history, { verdict, logs: [] }) ?? [];
 }
@@ -110,18 +113,18 @@ export function finalState({ operations }: History): FinalState {
     const replicas = inspections
       .filter(({ elsewhere }) => !elsewhere.has(key))
       .map(({ node = '', values }) => ({ node, value: values.get(key) ?? null }));
-    const held = [...groupBy(replicas, ({ value }) => JSON.stringify(value))].map(([json, group]) => {
+    const finalValues = [...groupBy(replicas, ({ value }) => JSON.stringify(value))].map(([json, group]) => {
       const value = group[0]?.value ?? null;
       return {
         value: json.length <= MAX_VALUE_LENGTH ? value : showValue(value, MAX_VALUE_LENGTH),
         nodes: group.map(({ node }) => node),
       };
     });
-    return { key, held };
+    return { key, finalValues };
   });
   const shown = [
-    ...keys.filter(({ held }) => held.length > 1),
-    ...keys.filter(({ held }) => held.length === 1),
+    ...keys.filter(({ finalValues }) => finalValues.length > 1),
+    ...keys.filter(({ finalValues }) => finalValues.length === 1),
   ].slice(0, MAX_KEYS);
   return { keys: shown, more: keys.length - shown.length };
 }
@@ -133,18 +136,18 @@ export function finalState({ operations }: History): FinalState {
 export function describeFinalState({ keys, more }: FinalState): Sentence | undefined {
   const [first] = keys;
   if (!first) return undefined;
-  const replicas = first.held.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  const replicas = first.finalValues.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const entry = (key: string, value: Value): Part => valuePart(formatKeyValue(key, value, MAX_VALUE_LENGTH));
   const clauses = keys
-    .filter(({ held }) => held.length > 1)
-    .map(({ key, held }) => {
-      const versions = held.map(
+    .filter(({ finalValues }) => finalValues.length > 1)
+    .map(({ key, finalValues }) => {
+      const versions = finalValues.map(
         ({ value, nodes }) =>
           say`${listAll(nodes.map((node) => showName(node)))} ${nodes.length === 1 ? 'has' : 'have'} ${entry(key, value)}`,
       );
       return joinClauses(versions, ', ', ', but ');
     });
-  const agreed = keys.flatMap(({ key, held: [only, second] }) =>
+  const agreed = keys.flatMap(({ key, finalValues: [only, second] }) =>
     only && !second ? [entry(key, only.value)] : [],
   );
   if (agreed.length > 0) clauses.push(say`all ${pluralize(replicas, 'replica')} have ${enumerate(agreed)}`);
@@ -164,7 +167,7 @@ export function listedExperiment(experiment: Experiment) {
   return {
     id,
     design,
-    explanation: description,
+    description,
     ...(shows && { shows: describeExpectation(shows) }),
     never: never.map(describeInvariant),
     ...{ target, workload, nodes, options, bugs },
@@ -174,33 +177,36 @@ export function listedExperiment(experiment: Experiment) {
 /** Returns the outcome of an experiment for `splitbrain experiment SL1 --json`. */
 export function experimentOutcome(
   experiment: Experiment,
-  { run, report, tries, slowness, cluster, nodes, campaign, asSaid }: PerformedExperiment,
+  { run, report, attempts, slowness, cluster, nodes, campaign, asExpected }: PerformedExperiment,
 ): ExperimentOutcome {
   const anomaly = mainAnomaly(experiment, run);
   return {
     ...listedExperiment(experiment),
     nodes,
     cluster,
-    asSaid,
+    asExpected,
     witness: {
       shown: run.shown,
-      broken: run.broken.map(describeInvariant),
-      unproven: run.unproven.map(describeInvariant),
+      violated: run.violated.map(describeInvariant),
+      unexercised: run.unexercised.map(describeInvariant),
       report,
       ...(anomaly && { anomaly: plainText(explainAnomaly(anomaly, run.history).sentence) }),
       explanation: explainExperiment(experiment, run).map(plainText),
-      held: finalState(run.history),
-      tries,
+      finalState: finalState(run.history),
+      attempts,
       slowness,
     },
     ...(campaign && {
       random: {
         seeds: campaign.seeds,
         shown: campaign.shown,
-        unproven: campaign.unproven.map(describeInvariant),
+        unexercised: campaign.unexercised.map(describeInvariant),
         ...(campaign.first !== undefined && { first: campaign.first }),
-        ...(campaign.broken && {
-          broken: { seed: campaign.broken.plan.seed, what: campaign.broken.broken.map(describeInvariant) },
+        ...(campaign.violated && {
+          violated: {
+            seed: campaign.violated.plan.seed,
+            what: campaign.violated.violated.map(describeInvariant),
+          },
         }),
       },
     }),

@@ -21,7 +21,7 @@ const clusterNames: Readonly<Record<ClusterKind, string>> = {
 export function experimentList(groups: readonly ExperimentGroup[], options: TerminalOptions): string {
   const terminal = new Terminal(options);
   const { bold, underline, green, cyan, yellow } = terminal.palette;
-  const blocks = groups.map(({ about, experiments }) => {
+  const blocks = groups.map(({ topic, experiments }) => {
     const rows = experiments.flatMap(({ id, design, shows }) => [
       [bold(id), design],
       [
@@ -29,7 +29,7 @@ export function experimentList(groups: readonly ExperimentGroup[], options: Term
         shows ? ('what' in shows ? cyan : yellow)(`→ ${describeExpectation(shows)}`) : green('→ no anomaly'),
       ],
     ]);
-    return [...wrap(about, terminal.width).map(underline), ...terminal.table(rows)];
+    return [...wrap(topic, terminal.width).map(underline), ...terminal.table(rows)];
   });
   return joinBlocks([...blocks, ['To run an experiment and its variants: npx splitbrain experiment SL1']]);
 }
@@ -58,11 +58,11 @@ export function clusterLine(cluster: ClusterKind, nodes: number, options: Termin
 
 /** Reports that an attempt did not reproduce the anomaly, which happens because timing on a real cluster is inexact. */
 export function retryLine(
-  { tries, of, slowness, report }: { tries: number; of: number; slowness: number; report: string },
+  { attempts, of, slowness, report }: { attempts: number; of: number; slowness: number; report: string },
   options: TerminalOptions,
 ): string {
   const { yellow, dim } = new Terminal(options).palette;
-  return `  ${yellow('!')} Attempt ${tries} of ${of}, with all times ×${slowness}, did not reproduce the anomaly. Retrying more slowly.\n${dim(`    ${report}`)}`;
+  return `  ${yellow('!')} Attempt ${attempts} of ${of}, with all times ×${slowness}, did not reproduce the anomaly. Retrying more slowly.\n${dim(`    ${report}`)}`;
 }
 
 /** Prints the result of an experiment's scripted schedule. */
@@ -73,20 +73,21 @@ export function scriptLines(
   options: TerminalOptions,
 ): string {
   const { shows, never } = experiment;
-  const { shown, broken, unproven } = run;
+  const { shown, violated, unexercised } = run;
   const terminal = new Terminal(options);
-  const satisfied = broken.length === 0 ? never.filter((invariant) => !unproven.includes(invariant)) : [];
+  const satisfied =
+    violated.length === 0 ? never.filter((invariant) => !unexercised.includes(invariant)) : [];
   const expected = shows && describeExpectation(shows);
   const results = present<readonly [Tone, string]>([
     expected !== undefined &&
       (shown
         ? ['passed', `Reproduced: ${expected}`]
         : ['failed', `Not reproduced by the scripted schedule: ${expected}`]),
-    broken.length > 0 && ['failed', `Unexpectedly violated: ${listInvariants(broken)}`],
+    violated.length > 0 && ['failed', `Unexpectedly violated: ${listInvariants(violated)}`],
     satisfied.length > 0 && ['passed', `Satisfied: ${listInvariants(satisfied)}`],
-    unproven.length > 0 && [
+    unexercised.length > 0 && [
       'failed',
-      `No evidence, because no operation could have violated it: ${listInvariants(unproven)}`,
+      `No evidence, because no operation could have violated it: ${listInvariants(unexercised)}`,
     ],
   ]);
   return [
@@ -99,25 +100,25 @@ export function scriptLines(
 /** Prints the results of an experiment's random plans. */
 export function randomPlanLines(
   { shows, never }: Experiment,
-  { seeds, shown, first, broken, unproven }: CampaignOutcome,
+  { seeds, shown, first, violated, unexercised }: CampaignOutcome,
   options: TerminalOptions,
 ): string {
   const terminal = new Terminal(options);
-  if (broken) {
-    const text = `Random plan ${formatCount(seeds)} (seed ${broken.plan.seed}) unexpectedly violated ${listInvariants(broken.broken)}`;
+  if (violated) {
+    const text = `Random plan ${formatCount(seeds)} (seed ${violated.plan.seed}) unexpectedly violated ${listInvariants(violated.violated)}`;
     return bullet(terminal.symbol('failed'), text, terminal).join('\n');
   }
   const plans = pluralize(seeds, 'random plan');
-  const satisfied = never.filter((invariant) => !unproven.includes(invariant));
+  const satisfied = never.filter((invariant) => !unexercised.includes(invariant));
   const clauses = present([
     shows &&
       (first === undefined
         ? `none of ${plans} reproduced it`
         : `${formatCount(shown)} of ${plans} reproduced it, starting with number ${formatCount(first)}`),
     satisfied.length > 0 && `none of ${plans} violated ${listInvariants(satisfied)}`,
-    unproven.length > 0 && `none of ${plans} could have violated ${listInvariants(unproven)}`,
+    unexercised.length > 0 && `none of ${plans} could have violated ${listInvariants(unexercised)}`,
   ]);
-  const isWeak = (shows && first === undefined) || unproven.length > 0;
+  const isWeak = (shows && first === undefined) || unexercised.length > 0;
   const symbol = isWeak ? terminal.palette.yellow('!') : terminal.symbol('passed');
   return bullet(symbol, capitalize(clauses.join('; ')), terminal).join('\n');
 }

@@ -113,7 +113,7 @@ export function defineExperiment(definition: ExperimentDefinition): Experiment {
 /** Experiments with the same topic. */
 export interface ExperimentGroup {
   /** The topic. */
-  readonly about: string;
+  readonly topic: string;
   readonly experiments: readonly Experiment[];
 }
 

@@ -47,7 +47,7 @@ export interface ExperimentOptions {
   /** The number of nodes, if greater than an experiment's. */
   readonly nodes?: number | undefined;
   /** The maximum number of attempts on a real cluster, where an anomaly does not always occur. */
-  readonly tries: number;
+  readonly attempts: number;
   /** The number of random plans; undefined for each experiment's own number. */
   readonly seeds: number | undefined;
   /** Stop the random plans of an experiment after this many, once its anomaly has been found. */
@@ -87,7 +87,7 @@ export async function runExperiments(
     ...(commit !== undefined && { commit }),
     seed,
     cluster,
-    asked: runnable.length,
+    total: runnable.length,
   } as const;
   const pool = workerPool(catalog, { workers: availableParallelism(), timeoutMs: 600_000 });
   await interruptible(async (signal) => {
@@ -104,7 +104,7 @@ export async function runExperiments(
   if (folder) print(`\n${shortPath(folder)}/index.html`);
   const skipped = chosen.filter((experiment) => !runnable.includes(experiment)).map(({ id }) => id);
   if (skipped.length > 0) process.stderr.write(`\nSkipped on ${cluster}: ${skipped.join(', ')}.\n`);
-  process.exitCode = exitCodeOf(outcomes.every((outcome) => outcome.asSaid));
+  process.exitCode = exitCodeOf(outcomes.every((outcome) => outcome.asExpected));
 }
 
 const relativeUrl = (from: string, to: string): string => relative(from, to).split(sep).join('/');
@@ -136,14 +136,14 @@ async function runOne(defined: Experiment, context: Context): Promise<Experiment
   print(`\n${experimentLines(experiment, printing)}`);
   if (cluster !== 'simulation' || nodes !== defined.nodes) print(clusterLine(cluster, nodes, printing));
   print('');
-  const { run, report, tries, slowness } = await runScriptUntilShown(experiment, context);
+  const { run, report, attempts, slowness } = await runScriptUntilShown(experiment, context);
   print(scriptLines(experiment, run, { report: shortPath(report) }, printing));
   const campaign = cluster === 'simulation' ? await runRandomPlans(defined, context) : undefined;
   if (campaign) print(randomPlanLines(experiment, campaign, printing));
   return experimentOutcome(experiment, {
-    ...{ run, tries, slowness, cluster, nodes, campaign },
+    ...{ run, attempts, slowness, cluster, nodes, campaign },
     report: relativeUrl(store, report),
-    asSaid: isAsExpected(experiment, run) && !campaign?.broken && !isInconclusive(experiment, campaign),
+    asExpected: isAsExpected(experiment, run) && !campaign?.violated && !isInconclusive(experiment, campaign),
   });
 }
 
@@ -168,12 +168,14 @@ async function runRandomPlans(
 async function runScriptUntilShown(experiment: Experiment, context: Context) {
   const plan = scriptedPlan(experiment, context.catalog, context) as Plan;
   const isReal = context.cluster !== 'simulation';
-  for (let tries = 1; ; tries++) {
-    const slowness = isReal ? tries + 1 : 1;
+  for (let attempts = 1; ; attempts++) {
+    const slowness = isReal ? attempts + 1 : 1;
     const { run, report } = await runScript(experiment, isReal ? slowMotion(plan, slowness) : plan, context);
-    const isDone = isAsExpected(experiment, run) || run.broken.length > 0;
-    if (isDone || !isReal || tries === context.tries) return { run, report, tries, slowness };
-    context.print(retryLine({ tries, of: context.tries, slowness, report: shortPath(report) }, printing));
+    const isDone = isAsExpected(experiment, run) || run.violated.length > 0;
+    if (isDone || !isReal || attempts === context.attempts) return { run, report, attempts, slowness };
+    context.print(
+      retryLine({ attempts, of: context.attempts, slowness, report: shortPath(report) }, printing),
+    );
   }
 }
 
@@ -211,8 +213,8 @@ async function runScript(experiment: Experiment, plan: Plan, context: Context) {
 }
 
 /** Returns whether a script showed its anomaly, violated no rule, and provided evidence for every rule. */
-function isAsExpected({ shows }: Experiment, { shown, broken, unproven }: ExperimentRun): boolean {
-  return broken.length === 0 && unproven.length === 0 && shown === (shows !== undefined);
+function isAsExpected({ shows }: Experiment, { shown, violated, unexercised }: ExperimentRun): boolean {
+  return violated.length === 0 && unexercised.length === 0 && shown === (shows !== undefined);
 }
 
 /** Returns whether the full number of random plans missed the anomaly, or provided no evidence for some rule. */
@@ -221,5 +223,5 @@ function isInconclusive(
   outcome: CampaignOutcome | undefined,
 ): boolean {
   if (outcome === undefined || outcome.seeds < seeds) return false;
-  return (shows !== undefined && outcome.shown === 0) || outcome.unproven.length > 0;
+  return (shows !== undefined && outcome.shown === 0) || outcome.unexercised.length > 0;
 }

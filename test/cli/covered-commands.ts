@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { cutDown } from './cut-down.js';
-import { commandsIn, textOf } from './documented-commands.js';
 import { enterDocumentationFolder, leaveDocumentationFolder } from './documentation-folder.js';
+import { commandsIn, textOf } from './documented-commands.js';
 import { runInProcess } from './run-in-process.js';
+import { scaleDown } from './scale-down.js';
 
 /** The commands of docs/replication/coverage.md, each once. */
 const commands = [
@@ -21,7 +21,7 @@ export function runCoverage(every: number): void {
   describe('commands that show what a text on replication says', () => {
     test.each(commands.filter((_, index) => index % every === 0))('%s', async (command) => {
       const words = command.split(' ');
-      const { code, out, err } = await runInProcess(cutDown(words));
+      const { code, out, err } = await runInProcess(scaleDown(words));
       const right = words[0] === 'experiment' || words[0] === 'list' ? [0] : [0, 1, 2];
       expect(right, `${out.slice(-2_000)}\n${err}`).toContain(code);
     });

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { cutDown } from './cut-down.js';
 import { enterDocumentationFolder, leaveDocumentationFolder, withRealNames } from './documentation-folder.js';
 import { commandsIn, filesIn, textOf } from './documented-commands.js';
 import { documentedOutcomes } from './documented-outcomes.js';
 import { runInProcess } from './run-in-process.js';
+import { scaleDown } from './scale-down.js';
 
 /**
  * Where commands are documented. The page about torture makes the regression that others speak of; the one about a system of
@@ -49,7 +49,7 @@ describe('every documented command ends and shows as the text says', () => {
     '%s: splitbrain %s',
     async (_place, command, words) => {
       const { exit = [0], shows = '' } = documentedOutcomes[command] ?? {};
-      const real = withRealNames(cutDown(words));
+      const real = withRealNames(scaleDown(words));
       const { code, out, err } = await runInProcess(
         real,
         words.includes('--serve') ? endWhenServed() : undefined,

@@ -48,10 +48,10 @@ describe('splitbrain experiment', () => {
       id: 'SL9d',
       nodes: 5,
       cluster: 'simulation',
-      asSaid: true,
+      asExpected: true,
       random: { seeds: 2, shown: 0 },
     });
-    expect(witness).toMatchObject({ shown: false, broken: [], tries: 1, slowness: 1 });
+    expect(witness).toMatchObject({ shown: false, violated: [], attempts: 1, slowness: 1 });
     expect(existsSync(join(cwd, 'store', (witness as { report: string }).report))).toBe(true);
   });
 
@@ -72,7 +72,7 @@ describe('splitbrain experiment', () => {
     [['CR1', '--nodes', '5'], 'CR1 needs exactly 3 nodes'],
     [['SL1', '--cluster', 'docker', '--seeds', '5'], 'random plans of an experiment run only in simulation'],
     [['SL1', '--all'], 'Use either --all or experiment names'],
-    [['SL1', '--tries', '0'], 'positive integer'],
+    [['SL1', '--attempts', '0'], 'positive integer'],
   ])('%j is refused with what would do', async (args, words) => {
     const { code, out, err } = await run(...args);
     expect(code).toBe(254);
@@ -102,8 +102,8 @@ describe('splitbrain experiment', () => {
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(lines).toMatchObject([
-      { id: 'SL1', cluster: 'processes', asSaid: true, witness: { shown: true, broken: [] } },
-      { id: 'SL9d', cluster: 'processes', asSaid: true, witness: { shown: false, broken: [] } },
+      { id: 'SL1', cluster: 'processes', asExpected: true, witness: { shown: true, violated: [] } },
+      { id: 'SL9d', cluster: 'processes', asExpected: true, witness: { shown: false, violated: [] } },
     ]);
   }, 300_000);
 });

@@ -32,7 +32,7 @@ const run = (experiments: readonly Experiment[], json = false, seeds = 0) =>
   runExperiments(experiments, {
     catalog: builtIn,
     cluster: 'simulation',
-    tries: 1,
+    attempts: 1,
     seeds,
     seed: 'test',
     store,
@@ -63,10 +63,12 @@ describe('an experiment whose remedy has no evidence', () => {
     const [fine, thin] = printed
       .trim()
       .split('\n')
-      .map((line) => JSON.parse(line) as { asSaid: boolean; witness: { unproven: string[] } });
-    expect(fine).toMatchObject({ asSaid: true, witness: { unproven: [] } });
-    expect(thin?.asSaid).toBe(false);
-    expect(thin?.witness.unproven).toEqual(expect.arrayContaining(['read your writes', 'monotonic reads']));
+      .map((line) => JSON.parse(line) as { asExpected: boolean; witness: { unexercised: string[] } });
+    expect(fine).toMatchObject({ asExpected: true, witness: { unexercised: [] } });
+    expect(thin?.asExpected).toBe(false);
+    expect(thin?.witness.unexercised).toEqual(
+      expect.arrayContaining(['read your writes', 'monotonic reads']),
+    );
   });
 
   test('fails where random plans, as many as the table gives, had no chance to break it', async () => {
@@ -89,11 +91,14 @@ describe('the values that tell of an experiment', () => {
   test('stand in the JSON and in the report', async () => {
     await run([experimentNamed('RL1')], true);
     const { witness } = JSON.parse(printed) as {
-      witness: { report: string; held: { keys: { key: string; held: { nodes: string[] }[] }[] } };
+      witness: {
+        report: string;
+        finalState: { keys: { key: string; finalValues: { nodes: string[] }[] }[] };
+      };
     };
-    const [number] = witness.held.keys;
+    const [number] = witness.finalState.keys;
     expect(number?.key).toBe('number');
-    expect(number?.held.flatMap(({ nodes }) => nodes).sort()).toEqual(['n1', 'n2', 'n3']);
+    expect(number?.finalValues.flatMap(({ nodes }) => nodes).sort()).toEqual(['n1', 'n2', 'n3']);
     const page = readFileSync(join(store, witness.report), 'utf8');
     expect(page).toMatch(/Final state: n1 has number=/);
   });

@@ -17,15 +17,19 @@ afterAll(() => {
 
 interface Line {
   readonly id: string;
-  readonly asSaid: boolean;
+  readonly asExpected: boolean;
   readonly shows?: string;
   readonly nodes: number;
-  readonly witness: { readonly shown: boolean; readonly broken: readonly string[]; readonly tries: number };
+  readonly witness: {
+    readonly shown: boolean;
+    readonly violated: readonly string[];
+    readonly attempts: number;
+  };
 }
 
 /**
- * Runs experiments in containers with the command that a user would type. An anomaly has five tries, each slower than the
- * last, because times are not exact on a busy machine. What must never be broken is broken in none of them.
+ * Runs experiments in containers with the command that a user would type. An anomaly has five attempts, each slower than the
+ * last, because times are not exact on a busy machine. What must never be violated is violated in none of them.
  */
 async function expectResults(names: readonly string[], nodes: number): Promise<void> {
   const { code, out, err } = await splitbrain(
@@ -37,7 +41,7 @@ async function expectResults(names: readonly string[], nodes: number): Promise<v
       'docker',
       '--nodes',
       String(nodes),
-      '--tries',
+      '--attempts',
       '5',
       '--json',
     ],
@@ -48,7 +52,7 @@ async function expectResults(names: readonly string[], nodes: number): Promise<v
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as Line);
   for (const line of lines) {
-    expect(line.witness.broken, line.id).toEqual([]);
+    expect(line.witness.violated, line.id).toEqual([]);
     expect(line.witness.shown, line.id).toBe(line.shows !== undefined);
     expect(line.nodes).toBe(nodes);
   }

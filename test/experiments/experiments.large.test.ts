@@ -27,9 +27,9 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
     const { shows, script } = experiment;
 
     async function isSeenIn(plan: Plan, hint?: string): Promise<void> {
-      const { shown, broken, unproven, verdict } = await runExperiment(experiment, plan, builtIn);
-      expect(broken, hint).toEqual([]);
-      expect(unproven, 'let the script give it a chance to break').toEqual([]);
+      const { shown, violated, unexercised, verdict } = await runExperiment(experiment, plan, builtIn);
+      expect(violated, hint).toEqual([]);
+      expect(unexercised, 'let the script give it a chance to break').toEqual([]);
       expect(verdict.valid, 'its report must not say unknown').not.toBe('unknown');
       expect(shown, hint).toBe(shows !== undefined);
     }
@@ -60,8 +60,8 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
     });
 
     test('random plans break nothing that must hold', async () => {
-      const { broken } = await runCampaign(experiment, `test ${experiment.id}`, builtIn, { seeds: SEEDS });
-      expect(broken?.broken ?? [], broken?.plan.seed).toEqual([]);
+      const { violated } = await runCampaign(experiment, `test ${experiment.id}`, builtIn, { seeds: SEEDS });
+      expect(violated?.violated ?? [], violated?.plan.seed).toEqual([]);
     });
   },
 );

@@ -19,7 +19,7 @@ import { hostileStrings } from './hostile-strings.js';
 import { seriousViolations } from './html/app/axe.js';
 import { chromiumPath, launchChromium } from './html/app/chromium.js';
 
-const artefacts = join(import.meta.dirname, '..', '..', 'artefacts');
+const artifacts = join(import.meta.dirname, '..', '..', 'artifacts');
 
 const report = (more: Partial<SeedReport>): SeedReport => ({
   number: 0,
@@ -279,7 +279,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', { timeout: 120_000 }
   let folder: string;
   beforeAll(async () => {
     browser = await launchChromium();
-    mkdirSync(artefacts, { recursive: true });
+    mkdirSync(artifacts, { recursive: true });
     folder = mkdtempSync(join(tmpdir(), 'splitbrain-campaign-page-'));
   });
   afterAll(async () => {
@@ -302,12 +302,12 @@ describe.skipIf(chromiumPath === undefined)('in a browser', { timeout: 120_000 }
     expect(await page.locator('#trend tbody tr').count()).toBe(9);
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: join(artefacts, `campaign-full-${colorScheme}.png`), fullPage: true });
+      await page.screenshot({ path: join(artifacts, `campaign-full-${colorScheme}.png`), fullPage: true });
       expect(await seriousViolations(page), colorScheme).toEqual([]);
     }
     await page.setViewportSize({ width: 390, height: 800 });
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
-    await page.screenshot({ path: join(artefacts, 'campaign-full-phone.png'), fullPage: true });
+    await page.screenshot({ path: join(artifacts, 'campaign-full-phone.png'), fullPage: true });
     expect(wrong).toEqual([]);
     await page.close();
   });
@@ -332,7 +332,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', { timeout: 120_000 }
     await page.goto(`file://${file}`);
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: join(artefacts, `campaign-${name}-${colorScheme}.png`) });
+      await page.screenshot({ path: join(artifacts, `campaign-${name}-${colorScheme}.png`) });
     }
     const xml = JSON.stringify(renderJunit(record));
     const parsed = `new DOMParser().parseFromString(${xml}, 'application/xml')`;

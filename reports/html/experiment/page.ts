@@ -28,8 +28,8 @@ export function renderExperimentTable(batch: ExperimentTable, toStore: string): 
 }
 
 /** States whether all experiments had the expected result. */
-export function experimentsSummary({ outcomes, asked: planned }: ExperimentTable): string {
-  const unexpected = outcomes.filter(({ asSaid }) => !asSaid).length;
+export function experimentsSummary({ outcomes, total: planned }: ExperimentTable): string {
+  const unexpected = outcomes.filter(({ asExpected }) => !asExpected).length;
   const experiments = pluralize(outcomes.length, 'experiment');
   if (unexpected > 0) return `${formatCount(unexpected)} of ${experiments} did not give the expected result.`;
   if (outcomes.length >= planned) return `All ${experiments} gave the expected result.`;
@@ -45,8 +45,8 @@ export const expectationStatus = (isExpected: boolean): Pick<ResultRow, 'tone' |
  * @param base prefix for links to paths in the store
  */
 export function experimentsMarkup(batch: ExperimentTable, base: string): Content {
-  const { outcomes, startedAt, seed, cluster, commit, asked: planned } = batch;
-  const expected = outcomes.filter(({ asSaid }) => asSaid).length;
+  const { outcomes, startedAt, seed, cluster, commit, total: planned } = batch;
+  const expected = outcomes.filter(({ asExpected }) => asExpected).length;
   const isIncomplete = outcomes.length < planned;
   const plans = outcomes.reduce((sum, { random }) => sum + (random?.seeds ?? 0), 0);
   const numbers = stats([
@@ -62,7 +62,7 @@ export function experimentsMarkup(batch: ExperimentTable, base: string): Content
   ]);
   const tone = expected < outcomes.length ? 'failed' : toneOf(!isIncomplete || 'unknown');
   const rows = outcomes
-    .toSorted((a, b) => Number(a.asSaid) - Number(b.asSaid))
+    .toSorted((a, b) => Number(a.asExpected) - Number(b.asExpected))
     .map((outcome) => outcomeRow(outcome, base));
   return [
     verdictHeader(tone, 'Experiments', experimentsSummary(batch), numbers),
@@ -71,12 +71,12 @@ export function experimentsMarkup(batch: ExperimentTable, base: string): Content
 }
 
 function outcomeRow(outcome: ExperimentOutcome, base: string): ResultRow {
-  const { id, design, explanation, asSaid, witness } = outcome;
+  const { id, design, description, asExpected, witness } = outcome;
   return {
-    ...expectationStatus(asSaid),
+    ...expectationStatus(asExpected),
     title: html`<span class="row-id">${showText(id, 20)}</span> ${showText(design, 200)}`,
     description: [
-      showText(explanation, 600),
+      showText(description, 600),
       ...(witness?.explanation.map((sentence) => showText(sentence, 800)) ?? []),
       witness && link(base + encodePath(witness.report), 'Report of the scripted schedule', 'link'),
     ],
@@ -98,14 +98,14 @@ function invariantLines({ never, witness, random }: ExperimentOutcome): Content[
   if (never.length === 0) return [];
   const names = (...lists: (readonly string[] | undefined)[]): string =>
     [...new Set(present(lists).flat())].map((name) => showText(name, 80)).join(', ');
-  const violated = names(witness?.broken, random?.broken?.what);
-  const untested = names(witness?.unproven, random?.unproven);
+  const violated = names(witness?.violated, random?.violated?.what);
+  const untested = names(witness?.unexercised, random?.unexercised);
   return [
     tag('span', { class: 'requirement' }, `Must hold: ${names(never)}`),
     violated
       ? [
           tag('b', { class: 'wrong' }, `violated: ${violated}`),
-          random?.broken && ` (seed ${showText(random.broken.seed, 60)})`,
+          random?.violated && ` (seed ${showText(random.violated.seed, 60)})`,
         ]
       : ['not violated', random && ` by any of ${pluralize(random.seeds, 'random plan')}`],
     untested &&

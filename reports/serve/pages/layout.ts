@@ -94,7 +94,7 @@ export function filesPage(path: string, names: readonly string[]): StorePage {
 /** Returns the page with the latest batch of experiments and links to earlier ones. */
 export function experimentsPage({ experiments: [latest, ...earlier] }: StoreListing): StorePage {
   const rows = earlier.map(({ path, table: batch }): ResultRow => ({
-    ...expectationStatus(batch.outcomes.every(({ asSaid }) => asSaid)),
+    ...expectationStatus(batch.outcomes.every(({ asExpected }) => asExpected)),
     className: 'campaign',
     title: link(`${fileUrl(path)}/index.html`, experimentsSummary(batch)),
     description: [showText(basename(path), 80)],

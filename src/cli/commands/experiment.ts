@@ -34,7 +34,7 @@ export function experimentCommand() {
     )
     .option('-n, --nodes <count>', 'number of nodes, if more than the experiment defines', parsePositiveCount)
     .option(
-      '--tries <count>',
+      '--attempts <count>',
       'on real clusters: maximum number of attempts to reproduce the anomaly, each slower than the last',
       parsePositiveCount,
       3,
@@ -87,7 +87,7 @@ Exit codes: 0 all results are as expected, 1 some are not, 130 interrupted, 254 
         const topics = [...groupBy(experiments, ({ topic }) => topic)];
         process.stdout.write(
           `${experimentList(
-            topics.map(([about, group]) => ({ about, experiments: group })),
+            topics.map(([topic, group]) => ({ topic, experiments: group })),
             printing,
           )}\n`,
         );

@@ -34,9 +34,9 @@ export interface ExperimentRun {
   /** True if the run showed the expected anomaly. */
   readonly shown: boolean;
   /** The guarantees and rules in `never` that the run violated. */
-  readonly broken: readonly Never[];
+  readonly violated: readonly Never[];
   /** The guarantees and rules in `never` for which the run provides no evidence. */
-  readonly unproven: readonly Never[];
+  readonly unexercised: readonly Never[];
 }
 
 /** The data recorded during a run. */
@@ -93,7 +93,7 @@ export function checkExperiment(
     ...(groundTruth && { groundTruth }),
   });
   const traces: Traces = { verdict, logs };
-  const broken = never.filter((rule) =>
+  const violated = never.filter((rule) =>
     typeof rule === 'string' ? resultOf(verdict, rule)?.holds === false : rule.isSeen(history, traces),
   );
   return {
@@ -101,10 +101,10 @@ export function checkExperiment(
     history,
     verdict,
     shown: shows !== undefined && isShown(shows, history, traces),
-    broken,
-    unproven: never.filter(
+    violated,
+    unexercised: never.filter(
       (rule) =>
-        !broken.includes(rule) &&
+        !violated.includes(rule) &&
         (typeof rule === 'string'
           ? resultOf(verdict, rule)?.holds !== true
           : rule.checked(history, traces) < 1),
@@ -129,16 +129,16 @@ export interface CampaignOutcome {
   /** The number of the first such plan, starting at 1. */
   readonly first?: number;
   /** The first run that violated a rule, after which the campaign stopped. */
-  readonly broken?: ExperimentRun;
+  readonly violated?: ExperimentRun;
   /** The guarantees and rules for which no run provided evidence. */
-  readonly unproven: readonly Never[];
+  readonly unexercised: readonly Never[];
 }
 
 /** The result of a random plan in a form that can cross threads: rules are indexes into `never`. */
 export interface PlanResult {
   readonly shown: boolean;
-  readonly broken: readonly number[];
-  readonly unproven: readonly number[];
+  readonly violated: readonly number[];
+  readonly unexercised: readonly number[];
 }
 
 /** Runs a random plan of an experiment and summarizes the result. */
@@ -147,14 +147,14 @@ export async function runRandomPlan(
   seed: string,
   catalog: Catalog,
 ): Promise<PlanResult> {
-  const { shown, broken, unproven } = await runExperiment(
+  const { shown, violated, unexercised } = await runExperiment(
     experiment,
     randomPlan(experiment, seed, catalog),
     catalog,
   );
   const indexesOf = (rules: readonly Never[]): number[] =>
     rules.map((rule) => experiment.never.indexOf(rule));
-  return { shown, broken: indexesOf(broken), unproven: indexesOf(unproven) };
+  return { shown, violated: indexesOf(violated), unexercised: indexesOf(unexercised) };
 }
 
 /** The options of `runCampaign`. */
@@ -186,7 +186,7 @@ export async function runCampaign(
   const started: Promise<PlanResult>[] = [];
   let shown = 0;
   let first: number | undefined;
-  let unproven = experiment.never;
+  let unexercised = experiment.never;
   let number = 0;
   for (; number < seeds; number++) {
     if (number >= enough && (shown > 0 || !experiment.shows)) break;
@@ -202,15 +202,15 @@ export async function runCampaign(
       shown++;
       first ??= number + 1;
     }
-    unproven = unproven.filter((rule) => result.unproven.includes(experiment.never.indexOf(rule)));
-    const outcome = { seeds: number + 1, shown, unproven, ...(first !== undefined && { first }) };
-    if (result.broken.length > 0) {
+    unexercised = unexercised.filter((rule) => result.unexercised.includes(experiment.never.indexOf(rule)));
+    const outcome = { seeds: number + 1, shown, unexercised, ...(first !== undefined && { first }) };
+    if (result.violated.length > 0) {
       const plan = randomPlan(experiment, seedOf(number), catalog);
-      return { ...outcome, broken: await runExperiment(experiment, plan, catalog) };
+      return { ...outcome, violated: await runExperiment(experiment, plan, catalog) };
     }
     onSeed?.(outcome);
   }
-  return { seeds: number, shown, unproven, ...(first !== undefined && { first }) };
+  return { seeds: number, shown, unexercised, ...(first !== undefined && { first }) };
 }
 
 /** Generates a random plan of an experiment. */

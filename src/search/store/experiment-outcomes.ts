@@ -9,13 +9,13 @@ const outcomeSchema = z.looseObject({
   id: z.string(),
   /** The design under test, in one line. */
   design: z.string(),
-  explanation: z.string(),
+  description: z.string(),
   /** The anomaly that the experiment must produce. Absent if the design is sound. */
   shows: z.string().optional(),
   /** The anomalies that it must never produce. */
   never: z.array(z.string()),
   /** Whether the outcome was as expected. */
-  asSaid: z.boolean(),
+  asExpected: z.boolean(),
   /**
    * The scripted run: whether it produced the anomaly, the rules that it violated or did not exercise, its
    * explanation, and the path of its report in the store.
@@ -23,8 +23,8 @@ const outcomeSchema = z.looseObject({
   witness: z
     .looseObject({
       shown: z.boolean(),
-      broken: z.array(z.string()),
-      unproven: z.array(z.string()).default([]),
+      violated: z.array(z.string()),
+      unexercised: z.array(z.string()).default([]),
       explanation: z.array(z.string()).default([]),
       report: z.string().refine(isSafeRelativePath, 'must be a path inside the store'),
     })
@@ -38,8 +38,8 @@ const outcomeSchema = z.looseObject({
       seeds: z.number(),
       shown: z.number(),
       first: z.number().optional(),
-      unproven: z.array(z.string()).default([]),
-      broken: z.looseObject({ seed: z.string(), what: z.array(z.string()) }).optional(),
+      unexercised: z.array(z.string()).default([]),
+      violated: z.looseObject({ seed: z.string(), what: z.array(z.string()) }).optional(),
     })
     .optional(),
 });
@@ -56,7 +56,7 @@ const tableSchema = z.looseObject({
   seed: z.string(),
   cluster: z.string(),
   /** The number of experiments that were requested. */
-  asked: z.number(),
+  total: z.number(),
   outcomes: z.array(outcomeSchema),
 });
 
@@ -84,6 +84,8 @@ export function readExperimentTable(folder: string): ExperimentTable {
     return tableSchema.parse(parseJson(readFileSync(fileIn(folder), 'utf8')));
   } catch (error) {
     const why = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
-    throw new ExperimentTableError(`${fileIn(folder)} is not a table of experiments of version 1: ${why}`);
+    throw new ExperimentTableError(
+      `${fileIn(folder)} is invalid or was written by an older version of splitbrain: ${why}`,
+    );
   }
 }

@@ -13,7 +13,7 @@ import { seriousViolations } from '../html/app/axe.js';
 import { chromiumPath, launchChromium } from '../html/app/chromium.js';
 import { type SampleStore, sampleStore, writeInto } from './sample-store.js';
 
-const artefacts = join(import.meta.dirname, '..', '..', '..', 'artefacts');
+const artifacts = join(import.meta.dirname, '..', '..', '..', 'artifacts');
 
 // A browser may be slow on a busy machine.
 describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser', { timeout: 300_000 }, () => {
@@ -24,7 +24,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
   const errors: unknown[] = [];
 
   beforeAll(async () => {
-    mkdirSync(artefacts, { recursive: true });
+    mkdirSync(artifacts, { recursive: true });
     root = mkdtempSync(join(tmpdir(), 'splitbrain-pages-'));
     store = await sampleStore(join(root, 'store'));
     const torture = ['torture', '--workload', 'session', '--bug', 'local-counter', '--time-limit', '500ms'];
@@ -97,11 +97,11 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
       const { page, complaints, close } = await open(path);
       for (const colorScheme of ['light', 'dark'] as const) {
         await page.emulateMedia({ colorScheme });
-        await page.screenshot({ path: join(artefacts, `store-${name}-${colorScheme}.png`), fullPage: true });
+        await page.screenshot({ path: join(artifacts, `store-${name}-${colorScheme}.png`), fullPage: true });
         expect(await seriousViolations(page), `${name} ${colorScheme}`).toEqual([]);
       }
       await page.setViewportSize({ width: 390, height: 800 });
-      await page.screenshot({ path: join(artefacts, `store-${name}-phone.png`), fullPage: true });
+      await page.screenshot({ path: join(artifacts, `store-${name}-phone.png`), fullPage: true });
       expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBe(390);
       expect(complaints, name).toEqual([]);
       await close();
@@ -292,7 +292,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
       Number((await page.locator('.stats dd').first().innerText()).split('\n')[0]?.replace(',', ''));
     const first = await seeds();
     await expect.poll(seeds, { timeout: 120_000 }).toBeGreaterThan(first);
-    await page.screenshot({ path: join(artefacts, 'store-live-running.png'), fullPage: true });
+    await page.screenshot({ path: join(artifacts, 'store-live-running.png'), fullPage: true });
     expect(await page.locator('#cells tbody tr').count()).toBe(1);
     expect(await page.locator('h1').innerText()).toMatch(/^Running, \d+ failure/);
     child?.kill('SIGINT');

@@ -4,8 +4,8 @@ import { experimentList } from '../../../reports/terminal/experiment.js';
 import { widthOf } from '../../../reports/terminal/text.js';
 import { groupBy } from '../../../src/base/collections.js';
 
-const experimentGroups = [...groupBy(experiments, ({ topic }) => topic)].map(([about, group]) => ({
-  about,
+const experimentGroups = [...groupBy(experiments, ({ topic }) => topic)].map(([topic, group]) => ({
+  topic,
   experiments: group,
 }));
 

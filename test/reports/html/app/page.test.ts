@@ -11,7 +11,7 @@ import { sampleRun } from '../../sample-run.js';
 import { axePath, seriousViolations } from './axe.js';
 import { chromiumPath, launchChromium } from './chromium.js';
 
-const artefacts = join(import.meta.dirname, '..', '..', '..', '..', 'artefacts');
+const artifacts = join(import.meta.dirname, '..', '..', '..', '..', 'artifacts');
 
 if (chromiumPath === undefined) {
   console.warn(
@@ -29,7 +29,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
   beforeAll(async () => {
     browser = await launchChromium();
     folder = mkdtempSync(join(tmpdir(), 'splitbrain-report-'));
-    mkdirSync(artefacts, { recursive: true });
+    mkdirSync(artifacts, { recursive: true });
     file = write('report', renderReport(sampleRun()));
     small = write('small', renderReport(sampleRun({ staleEvery: 40 })));
   });
@@ -107,7 +107,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
       const { page, complaints, close } = await open(file, { colorScheme });
       expect(await page.title()).toBe('A claim is violated · sample · register · splitbrain');
       expect(await page.locator('#explorer .panel').count()).toBe(6);
-      await page.screenshot({ path: join(artefacts, `report-${colorScheme}.png`), fullPage: true });
+      await page.screenshot({ path: join(artifacts, `report-${colorScheme}.png`), fullPage: true });
       expect(complaints).toEqual([]);
       await close();
     },
@@ -140,7 +140,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     );
     expect(drawn?.width).toBeGreaterThan(280);
     expect(drawn?.width).toBeLessThan(article?.width ?? 0);
-    await page.screenshot({ path: join(artefacts, 'report-phone.png'), fullPage: true });
+    await page.screenshot({ path: join(artifacts, 'report-phone.png'), fullPage: true });
     expect(complaints).toEqual([]);
     await close();
   });
@@ -203,7 +203,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     await page.mouse.click(x, y);
     expect(await diagram(page)).not.toBe(before);
     expect(await page.locator('.details').innerText()).toContain(words.split('\n')[0]);
-    await page.screenshot({ path: join(artefacts, 'report-selected.png') });
+    await page.screenshot({ path: join(artifacts, 'report-selected.png') });
     await page.getByRole('button', { name: 'Clear selection' }).click();
     expect(await page.locator('.details').innerText()).toContain('Drag to pan');
     expect(complaints).toEqual([]);
@@ -306,7 +306,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     expect(await page.locator('.found').innerText()).toMatch(/^\d+ found$/);
     const there = await diagram(page);
     const link = page.url();
-    await page.screenshot({ path: join(artefacts, 'report-search.png') });
+    await page.screenshot({ path: join(artifacts, 'report-search.png') });
     const other = await page.context().newPage();
     await other.goto(link);
     await other.waitForSelector('html[data-ready]');
@@ -588,7 +588,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     // Only finds pages that have become useless, with room for a busy machine; `npm run bench` measures the time.
     expect(ready).toBeLessThan(60_000);
     expect(frame).toBeLessThan(300);
-    await page.screenshot({ path: join(artefacts, 'report-large.png') });
+    await page.screenshot({ path: join(artifacts, 'report-large.png') });
     expect(complaints).toEqual([]);
     await close();
   });

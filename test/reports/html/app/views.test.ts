@@ -11,7 +11,7 @@ import { defaultSettings } from '../../../../src/run/settings.js';
 import { saveRun } from '../../../../src/run/stages.js';
 import { chromiumPath, launchChromium } from './chromium.js';
 
-const artefacts = join(import.meta.dirname, '..', '..', '..', '..', 'artefacts', 'views');
+const artifacts = join(import.meta.dirname, '..', '..', '..', '..', 'artifacts', 'views');
 
 /** Address of a part of the run with active faults. */
 const zoomed = '#timeline?from=1900000000&to=2500000000';
@@ -89,7 +89,7 @@ describe.skipIf(chromiumPath === undefined)('the views of a report', { timeout: 
   beforeAll(async () => {
     browser = await launchChromium();
     folder = mkdtempSync(join(tmpdir(), 'splitbrain-views-'));
-    mkdirSync(artefacts, { recursive: true });
+    mkdirSync(artifacts, { recursive: true });
     const run = new RunFolder(folder);
     const plan = drawPlan(
       {
@@ -131,7 +131,7 @@ describe.skipIf(chromiumPath === undefined)('the views of a report', { timeout: 
       if (come) await page.waitForTimeout(700);
       for (const colorScheme of ['light', 'dark'] as const) {
         await page.emulateMedia({ colorScheme });
-        const path = join(artefacts, `${name}-${colorScheme}.png`);
+        const path = join(artifacts, `${name}-${colorScheme}.png`);
         if (part === undefined) await page.screenshot({ path });
         else await page.locator(part).first().screenshot({ path });
       }

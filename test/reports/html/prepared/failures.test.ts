@@ -9,7 +9,7 @@ import { chromiumPath, launchChromium } from '../app/chromium.js';
 import { preparedFailures } from './failures.js';
 
 const root = join(import.meta.dirname, '..', '..', '..', '..');
-const artefacts = join(root, 'artefacts', 'prepared');
+const artifacts = join(root, 'artifacts', 'prepared');
 const words = readFileSync(join(root, 'docs', 'report.md'), 'utf8').replace(/\s+(> )?/g, ' ');
 
 const looks: Readonly<Record<string, BrowserContextOptions>> = {
@@ -25,7 +25,7 @@ describe.skipIf(chromiumPath === undefined)('the reports of five failures', { ti
   beforeAll(async () => {
     browser = await launchChromium();
     folder = mkdtempSync(join(tmpdir(), 'splitbrain-prepared-'));
-    mkdirSync(artefacts, { recursive: true });
+    mkdirSync(artifacts, { recursive: true });
   });
 
   afterAll(async () => {
@@ -46,7 +46,7 @@ describe.skipIf(chromiumPath === undefined)('the reports of five failures', { ti
         expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(
           page.viewportSize()?.width,
         );
-        await page.screenshot({ path: join(artefacts, `${name}-${look}.png`) });
+        await page.screenshot({ path: join(artifacts, `${name}-${look}.png`) });
         if (look === 'light') {
           const first = page.locator('article.anomaly').first();
           // Everything important is on the first screen, in this order, and the documentation quotes it.
@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('the reports of five failures', { ti
           expect(await first.locator('.message.lost').count()).toBeGreaterThan(0);
           expect(await first.locator('.message:not(.lost)').count()).toBeGreaterThan(1);
           expect(await page.locator('#replay').innerText()).toMatch(/^npx splitbrain /);
-          await first.screenshot({ path: join(artefacts, `${name}-proof.png`) });
+          await first.screenshot({ path: join(artifacts, `${name}-proof.png`) });
         }
         await context.close();
       }

@@ -11,7 +11,7 @@ const LIMIT_MS = 120_000;
  * Runs a script of this folder in a process of its own, without warming up, and reads the JSON that it prints.
  * @throws Error when it fails, takes two minutes or runs out of memory
  */
-export async function inOwnProcess<Result>(script: string, argument: string): Promise<Result> {
+export async function inSubprocess<Result>(script: string, argument: string): Promise<Result> {
   const path = fileURLToPath(new URL(script, import.meta.url));
   const flags = ['--max-old-space-size=8192'];
   const { stdout } = await run(process.execPath, [...flags, path, argument], { timeout: LIMIT_MS });

@@ -8,7 +8,7 @@ const quick = ['--time-limit', '500ms', '--shrink-budget', '0s'];
  * are not made smaller, and with no random plans for experiments; what counts over many plans has few. What has no seed gets
  * one, so that it comes to the same each time. `clean` would look for containers of others, so it only explains itself. All else stays as it is in the text.
  */
-export function cutDown(words: readonly string[]): string[] {
+export function scaleDown(words: readonly string[]): string[] {
   const [command = ''] = words;
   const kept = words.filter(
     (word, place) => !leftOut.includes(word) && !leftOut.includes(words[place - 1] ?? ''),

@@ -10,17 +10,17 @@ const rows = [
   ...textOf('docs/modeled-systems.md').matchAll(/^\| .*? \| `([\w-]+)` +\|.*?: `(--faults .*?)`/gm),
 ];
 const home = process.cwd();
-const cwd = mkdtempSync(join(tmpdir(), 'splitbrain-modelled-'));
+const cwd = mkdtempSync(join(tmpdir(), 'splitbrain-modeled-'));
 process.chdir(cwd);
 afterAll(() => {
   process.chdir(home);
   rmSync(cwd, { recursive: true });
 });
 
-test('the page has each system that is modelled after its documentation', () => {
-  const modelled = builtIn.targets.flatMap(({ presets = [] }) => presets.filter(({ source }) => source));
+test('the page has each system that is modeled after its documentation', () => {
+  const modeled = builtIn.targets.flatMap(({ presets = [] }) => presets.filter(({ source }) => source));
   const text = textOf('docs/modeled-systems.md');
-  for (const { name } of modelled) expect(text).toContain(`\`${name}\``);
+  for (const { name } of modeled) expect(text).toContain(`\`${name}\``);
   expect(rows.length).toBeGreaterThan(8);
 });
 
