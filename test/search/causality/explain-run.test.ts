@@ -104,7 +104,7 @@ describe('explainRun', () => {
     expect(step?.before.failed).toBeLessThan(15);
     expect(step?.after).toEqual({ failed: 50, of: 50 });
     expect(text).toMatch(
-      /^The failure became likely at 0\.1\d\d s, when n1 sent copy to n2 \(for client 0’s write x=1\), and the message was lost\. Before that point, \d+ of 50 forks failed the same way by \d\.\d+ s, from then on 50 of 50\./,
+      /^The failure became likely at 0\.1\d\d s, when n1 sent copy to n2 \(for client 0’s write x=1\), and the message was lost\. Before that point, \d+ of 50 forks failed the same way by \d\.\d+ s; after it, 50 of 50 did\./,
     );
   });
 
