@@ -89,9 +89,10 @@ describe('junit.xml', () => {
       "<?xml version="1.0" encoding="UTF-8"?>
       <testsuite name="splitbrain torture, seeds s-…" tests="2" failures="1" skipped="0" time="2.000">
         <testcase classname="splitbrain torture" name="w=3, register">
-          <failure type="lost-write" message="lost-write (durability)">lost-write (durability) in w=3, register: 1 seed, the smallest s-3.
+          <failure type="lost-write" message="lost-write (durability)">Failed in 1 seed of w=3, register, first in seed number 3. Counterexample: 1 write by 1 (seed s-3, 500 operations).
+      Shrunk to 2 operations by 1 client, 1 fault, 3 nodes.
       It was lost.
-      Shrunk to 2 operations by 1 client, 1 fault, 3 nodes: npx splitbrain replay failures/seed-1-durability-lost-write
+      npx splitbrain replay failures/seed-1-durability-lost-write
       npx splitbrain test --seed s-1</failure>
         </testcase>
         <testcase classname="splitbrain torture" name="w=1, session"/>
@@ -111,29 +112,31 @@ describe('junit.xml', () => {
 describe('summary.md', () => {
   test('contains the results, and the commands that reproduce failures', () => {
     expect(renderMarkdown(recordOf(tallyOf(bad), 'It was *lost*.'))).toMatchInlineSnapshot(`
-      "## ❌ 1 of 4 seeds failed.
+      "## ❌ FAIL 1 of 4 seeds failed.
 
       4 seeds · 2,000 operations · 40 s simulated · 2.0 seeds per second; seeds <code>s-…</code>
 
       ### lost-write (durability)
 
-      w=3, register: 1 seed, the smallest <code>s-3</code>.
+      Failed in 1 seed of w=3, register, first in seed number 3. Counterexample: 1 write by 1 (seed s-3, 500 operations).
 
-      Shrunk to 2 operations by 1 client, 1 fault, 3 nodes. It was &#42;lost&#42;.
+      Shrunk to 2 operations by 1 client, 1 fault, 3 nodes.
+
+      It was &#42;lost&#42;.
 
       \`\`\`
       npx splitbrain replay failures/seed-1-durability-lost-write
       npx splitbrain test --seed s-1
       \`\`\`
 
-      | cell | kept | failed | unknown |
+      | cell | passed | failed | unknown |
       | --- | ---: | ---: | ---: |
       | w=3, register | 2 | 1 | 0 |
       | w=1, session | 1 | 0 | 0 |
 
       Faults: kill 8×.
 
-      | promise | chances to fail | fewest in a cell | needed in each |
+      | claim | cases checked | fewest in a cell | required per cell |
       | --- | ---: | ---: | ---: |
       | durability | 400 | 100 | 10 |
       "
@@ -219,7 +222,7 @@ describe('annotations', () => {
     ]);
     expect(githubAnnotations(recordOf(tallyOf(bad), 'It was\nlost: 100%.'))).toMatchInlineSnapshot(`
       [
-        "::error title=lost-write (durability)::lost-write (durability) in w=3, register: 1 seed, the smallest s-3.%0AIt was%0Alost: 100%25.%0AShrunk to 2 operations by 1 client, 1 fault, 3 nodes: npx splitbrain replay failures/seed-1-durability-lost-write%0Anpx splitbrain test --seed s-1",
+        "::error title=lost-write (durability)::Failed in 1 seed of w=3, register, first in seed number 3. Counterexample: 1 write by 1 (seed s-3, 500 operations).%0AShrunk to 2 operations by 1 client, 1 fault, 3 nodes.%0AIt was%0Alost: 100%25.%0Anpx splitbrain replay failures/seed-1-durability-lost-write%0Anpx splitbrain test --seed s-1",
       ]
     `);
     for (const line of githubAnnotations(recordOf(tallyOf(hostile)))) {
