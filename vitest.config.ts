@@ -32,7 +32,7 @@ const shortRealTime = [
 /** CPU-bound tests that take more than a few seconds: campaigns, large histories, thousands of random ones. */
 const large = ['{packages/*/,}test/**/*.large.test.ts'];
 
-// On a machine that is busy with something else a deadline may pass for no reason of ours.
+// On a loaded CI machine, real-time tests can time out spuriously.
 const retry = process.env['CI'] ? 2 : 0;
 
 export default defineConfig({
@@ -44,19 +44,19 @@ export default defineConfig({
     })),
   },
   test: {
-    // They end what hangs, and say nothing about speed: machines that others slow down take several times as long.
+    // These timeouts only catch hangs. They are generous because a loaded machine can be several times slower.
     testTimeout: 120_000,
     hookTimeout: 300_000,
     pool: 'forks',
-    // Where CI is set, commands that run within a test would print colours.
-    // Faults that tests leave unhealed are not recorded in the user's home folder.
+    // NO_COLOR keeps commands from printing colors when CI is set. XDG_STATE_HOME keeps records of unhealed faults
+    // out of the user's home directory.
     env: { NO_COLOR: '1', XDG_STATE_HOME: join(tmpdir(), `splitbrain-test-state-${process.pid}`) },
-    // One more than there are processors, because some tests mostly wait.
+    // One more than the number of cores, because some tests mostly wait.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: MixedOrder },
-    // Pure code is the same for all files of a process, and is loaded once, which takes half the time. Files that replace a module
-    // (`vi.mock`) need a process of their own, as those with real time have.
-    // `npm test` runs the first two, which take two minutes together; `npm run test:all` runs all.
+    // Without isolation, modules are loaded once per process, which halves the run time. Real-time tests and files
+    // that use `vi.mock` need isolation. `npm test` runs the first two projects, in about two minutes; `npm run
+    // test:all` runs all four.
     projects: [
       {
         extends: true,
@@ -71,7 +71,7 @@ export default defineConfig({
       { extends: true, test: { name: 'large', include: large, exclude: realTime, isolate: false } },
       { extends: true, test: { name: 'long real time', include: realTime, exclude: shortRealTime, retry } },
     ],
-    // `.ci/run` reads the counts from there.
+    // `.ci/run` reads the test counts from this file.
     ...(results === undefined
       ? { reporters: ['default'] }
       : { reporters: ['default', 'json'], outputFile: { json: results } }),

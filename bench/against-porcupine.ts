@@ -23,35 +23,35 @@ interface Checked {
 }
 
 const NAME = 'against-porcupine';
-/** Folder of the Go program; this file runs in `dist/bench`. */
+/** The directory of the Go program. This file runs from `dist/bench`. */
 const folder = join(import.meta.dirname, '..', '..', 'bench', NAME);
 const PORCUPINE = 'github.com/anishathalye/porcupine';
-/** Number of histories of each generated kind. */
+/** Number of histories generated per shape. */
 const HISTORIES = 30;
-/** Milliseconds for which short checks are repeated. */
+/** How long to repeat short checks, in milliseconds. */
 const REPEAT_MS = 250;
 
 const verdicts = { Ok: true, Illegal: false, Unknown: 'unknown' } as const;
 
 /**
- * Measures how long `porcupine-ts` and Porcupine take for the same histories of a register. This needs Go. Both are
- * measured in one process each, after warming up.
+ * Compares `porcupine-ts` with Porcupine on the same register histories. Requires Go. Each runs in a single process,
+ * after warming up.
  */
 export const againstPorcupineGroup: Group = {
   names: [NAME],
-  onlyWhenAsked: true,
+  optIn: true,
   isMarkdown: true,
   async measure(): Promise<Measurement> {
-    const columns = ['histories', 'number', 'porcupine-ts', 'Porcupine', 'slower by at most'];
+    const columns = ['histories', 'count', 'porcupine-ts', 'Porcupine', 'max slowdown'];
     const [table, failures]: [string[][], string[]] = [[columns], []];
     const kinds = {
-      'logs of etcd that come with Porcupine': await logsOfEtcd(),
+      'etcd logs from Porcupine’s test data': await etcdHistories(),
       '70 to 90 operations on 5 values': fewValues(70, 90, 5, 5).map(withoutKeys),
       '300 to 500 operations on 5 values': fewValues(300, 500, 5, 10).map(withoutKeys),
-      '500 operations on 5 values, one read is stale': cases
+      '500 operations on 5 values, one stale read': cases
         .filter(({ name }) => /^jep-c1.-n500 stale$/.test(name))
         .map(({ make }) => make() as Operation[]),
-      '1,000 reads and writes of 10 clients, values unique': [
+      '1,000 reads and writes by 10 clients, unique values': [
         registerHistory({ seed: NAME, operations: 1_000, clients: 10, reads: 0.5, writes: 0.5 }),
       ].map(withoutKeys),
     };
@@ -61,9 +61,9 @@ export const againstPorcupineGroup: Group = {
       const ours: Checked[] = [];
       for (const history of histories) ours.push(await check(history));
       for (const [index, { verdict }] of ours.entries()) {
-        const other = verdicts[(theirs[index] as PorcupineResult).verdict];
-        if (other !== 'unknown' && other !== verdict)
-          failures.push(`${name}, ${index}: porcupine-ts found ${verdict}, Porcupine ${other}.`);
+        const expected = verdicts[(theirs[index] as PorcupineResult).verdict];
+        if (expected !== 'unknown' && expected !== verdict)
+          failures.push(`${name}, ${index}: porcupine-ts found ${verdict}, Porcupine ${expected}.`);
       }
       const behind = Math.max(...ours.map((our, index) => our.ms - (theirs[index] as PorcupineResult).ms));
       table.push([
@@ -78,26 +78,26 @@ export const againstPorcupineGroup: Group = {
   },
 };
 
-/** Returns histories of the kind that Jepsen records: few values, and some outcomes unknown. */
+/** Returns Jepsen-style histories: few distinct values, and some indeterminate operations. */
 function fewValues(
-  least: number,
-  most: number,
-  fewestClients: number,
-  mostClients: number,
+  minOperations: number,
+  maxOperations: number,
+  minClients: number,
+  maxClients: number,
 ): RegisterOperation[][] {
   return Array.from({ length: HISTORIES }, (_, index) => {
     const share = index / (HISTORIES - 1);
-    const operations = Math.round(least + share * (most - least));
-    const clients = fewestClients + (index % (mostClients - fewestClients + 1));
+    const operations = Math.round(minOperations + share * (maxOperations - minOperations));
+    const clients = minClients + (index % (maxClients - minClients + 1));
     const unknown = Math.round((operations * (index % 3) * 0.1) / 2);
     const shape = { reads: 0.4, writes: 0.3, values: 5, operations, clients, unknown };
     return registerHistory({ seed: `${NAME} ${index}`, ...shape });
   });
 }
 
-/** Returns the histories of etcd on which Porcupine is tested; they come with its source code. */
-async function logsOfEtcd(): Promise<Operation[][]> {
-  // Before it has been downloaded, it has no folder.
+/** Returns the etcd histories from Porcupine's test data. */
+async function etcdHistories(): Promise<Operation[][]> {
+  // The module has no directory until it is downloaded.
   go(['mod', 'download']);
   const source = go(['list', '-m', '-f', '{{.Dir}}', PORCUPINE]).trim();
   const logs = join(source, 'test_data', 'jepsen');
@@ -116,12 +116,12 @@ async function check(history: readonly Operation[]): Promise<Checked> {
   for (const began = performance.now(); runsMs.length < 3 || performance.now() - began < REPEAT_MS;) {
     runsMs.push(await timed(() => ({ verdict } = checkOperations(register<Value>(null), history))));
   }
-  // The first half warms up.
+  // Discard the first half as warm-up.
   return { verdict, ms: median(runsMs.slice(runsMs.length >> 1)) };
 }
 
 function checkWithPorcupine(histories: readonly (readonly Operation[])[]): PorcupineResult[] {
-  const lines = histories.map((history) => JSON.stringify(history.filter(isSeen).map(forGo)));
+  const lines = histories.map((history) => JSON.stringify(history.filter(isRelevant).map(forGo)));
   const output = go(['run', '.'], lines.join('\n'));
   return output
     .trim()
@@ -129,10 +129,10 @@ function checkWithPorcupine(histories: readonly (readonly Operation[])[]): Porcu
     .map((line) => JSON.parse(line) as PorcupineResult);
 }
 
-const isSeen = ({ input, outcome }: Operation): boolean =>
+const isRelevant = ({ input, outcome }: Operation): boolean =>
   outcome === 'ok' || (outcome === 'info' && input.f !== 'read');
 
-/** Returns an operation with the fields that the Go program reads. */
+/** Converts an operation to the format that the Go program reads. */
 function forGo({ input, output, outcome, call, return: end }: Operation): object {
   const number = (value: unknown): number => (typeof value === 'number' ? value : -1);
   return {
@@ -146,14 +146,12 @@ function forGo({ input, output, outcome, call, return: end }: Operation): object
   };
 }
 
-function go(words: readonly string[], input = ''): string {
-  return execFileSync('go', words, { cwd: folder, input, encoding: 'utf8', maxBuffer: 2 ** 30 });
+function go(args: readonly string[], input = ''): string {
+  return execFileSync('go', args, { cwd: folder, input, encoding: 'utf8', maxBuffer: 2 ** 30 });
 }
 
-/** Returns the median and the longest time. */
+/** Formats the median and maximum time. */
 function summary(results: readonly { readonly ms: number }[]): string {
   const times = results.map((result) => result.ms);
-  return times.length === 1
-    ? ms(times[0] as number)
-    : `${ms(median(times))}, at most ${ms(Math.max(...times))}`;
+  return times.length === 1 ? ms(times[0] as number) : `${ms(median(times))}, max ${ms(Math.max(...times))}`;
 }

@@ -7,13 +7,10 @@ import { findBugs } from './find-bugs.js';
 import type { Group, Measurement } from './group.js';
 import { median } from './measure.js';
 
-/** Number of campaigns for each bug, each with seeds of its own, and the number of their finds that are shrunk. */
+/** Number of campaigns per bug, each with different seeds, and how many of their failures are shrunk. */
 const CAMPAIGNS = 5;
 const SHRUNK = 3;
-/**
- * Goals for a shrunk failure: maximum numbers of operations and faults, as medians over all bugs, and the time that
- * shrinking may take.
- */
+/** Goals for counterexamples: the median number of operations and faults across all bugs, and the time to shrink. */
 const GOAL = { operations: 6, faults: 2, seconds: 30 } as const;
 
 /** Number of processes. More than two would slow each other down. */
@@ -30,57 +27,57 @@ const bugs: readonly Bug[] = targets.flatMap(({ name: target, bugs: planted }) =
 
 const nameOf = ({ target, bug }: Bug): string => `${target} ${bug}`;
 
-/** Measurements of shrunk failures. */
-const figures: readonly {
+/** The metrics of a counterexample. */
+const metrics: readonly {
   readonly name: string;
   readonly of: (shrunk: NonNullable<Find['shrunk']>) => number;
-  readonly words: (figure: number) => string;
+  readonly format: (value: number) => string;
 }[] = [
-  { name: 'operations', of: ({ operations }) => operations, words: String },
-  { name: 'faults', of: ({ faults }) => faults, words: String },
-  { name: 'shrinking took', of: ({ seconds }) => seconds, words: (seconds) => `${seconds.toFixed(1)} s` },
+  { name: 'operations', of: ({ operations }) => operations, format: String },
+  { name: 'faults', of: ({ faults }) => faults, format: String },
+  { name: 'shrink time', of: ({ seconds }) => seconds, format: (seconds) => `${seconds.toFixed(1)} s` },
 ];
 
 const columns = [
   'bug',
   'found',
-  'seeds to find it',
-  ...figures.map(({ name }) => name),
-  'finds shrunk',
-  'seen as',
+  'seeds to find',
+  ...metrics.map(({ name }) => name),
+  'failures shrunk',
+  'anomalies',
 ];
 
-const middleAndMost = (numbers: readonly number[], words: (figure: number) => string): string =>
-  numbers.length === 0 ? '–' : `${words(median(numbers))}, most ${words(Math.max(...numbers))}`;
+const medianAndMax = (numbers: readonly number[], format: (value: number) => string): string =>
+  numbers.length === 0 ? '–' : `${format(median(numbers))}, max ${format(Math.max(...numbers))}`;
 
 const shrunkOf = (finds: readonly Find[]) => finds.flatMap(({ shrunk }) => shrunk ?? []);
 
-function rowOf(bug: Bug, ended: readonly (Find | null)[]): string[] {
-  const finds = findsIn(ended);
+function rowOf(bug: Bug, results: readonly (Find | null)[]): string[] {
+  const finds = findsIn(results);
   const shrunk = shrunkOf(finds);
   return [
     nameOf(bug),
-    `${finds.length} of ${ended.length}`,
-    middleAndMost(
+    `${finds.length} of ${results.length}`,
+    medianAndMax(
       finds.map(({ seeds }) => seeds),
       String,
     ),
-    ...figures.map(({ of, words }) => middleAndMost(shrunk.map(of), words)),
+    ...metrics.map(({ of, format }) => medianAndMax(shrunk.map(of), format)),
     String(shrunk.length),
     [...new Set(finds.map(({ kind }) => kind))].sort().join(', '),
   ];
 }
 
-/** Lists the goals that were missed. Each bug counts with the median of its finds. */
+/** Lists the missed goals. Each bug is represented by the median of its counterexamples. */
 function shortfalls(findsByBug: ReadonlyMap<Bug, readonly Find[]>): string[] {
   const shrunk = [...findsByBug].filter(([, finds]) => shrunkOf(finds).length > 0);
   if (shrunk.length === 0) return [];
-  const middle = (finds: readonly Find[], index: number): number =>
-    median(shrunkOf(finds).map((figures[index] as (typeof figures)[number]).of));
-  const [operations = 0, faults = 0] = [0, 1].map((at) =>
-    median(shrunk.map(([, finds]) => middle(finds, at))),
+  const medianOf = (finds: readonly Find[], index: number): number =>
+    median(shrunkOf(finds).map((metrics[index] as (typeof metrics)[number]).of));
+  const [operations = 0, faults = 0] = [0, 1].map((index) =>
+    median(shrunk.map(([, finds]) => medianOf(finds, index))),
   );
-  const slow = shrunk.filter(([, finds]) => middle(finds, 2) >= GOAL.seconds).map(([bug]) => nameOf(bug));
+  const slow = shrunk.filter(([, finds]) => medianOf(finds, 2) >= GOAL.seconds).map(([bug]) => nameOf(bug));
   const unsound = shrunk.flatMap(([bug, finds]) =>
     shrunkOf(finds)
       .filter(({ withoutBug }) => withoutBug.length > 0)
@@ -91,49 +88,47 @@ function shortfalls(findsByBug: ReadonlyMap<Bug, readonly Find[]>): string[] {
   return [
     ...unsound,
     ...(operations > GOAL.operations || faults > GOAL.faults
-      ? [`the minima have ${operations} operations and ${faults} faults, in the median over bugs`]
+      ? [`the median counterexample has ${operations} operations and ${faults} faults`]
       : []),
-    ...(slow.length > 0
-      ? [`${slow.join(', ')}: ${GOAL.seconds} s or more to shrink, in the median of the finds`]
-      : []),
+    ...(slow.length > 0 ? [`${slow.join(', ')}: the median shrink time is ${GOAL.seconds} s or more`] : []),
   ];
 }
 
 /**
- * Measures how soon campaigns find each planted bug, and how small its failures become, as a table for
- * `docs/planted-bugs.md`. It takes long, so it runs only when asked for. Results are kept for the commit and not measured
- * again; Ctrl-C prints those that there are.
+ * Measures how quickly campaigns find each planted bug and how far its failures shrink, for the table in
+ * `docs/planted-bugs.md`. It is slow, so it runs only on request. Results are cached per commit, and Ctrl-C prints
+ * those collected so far.
  */
 export const bugsGroup: Group = {
   names: bugs.map(nameOf),
-  onlyWhenAsked: true,
+  optIn: true,
   isMarkdown: true,
   async measure(isWanted): Promise<Measurement> {
     const wanted = bugs.filter((bug) => isWanted(nameOf(bug)));
-    // One campaign of each bug first, so that an interrupted measurement has something on all of them.
+    // Run one campaign per bug first, so that an interrupted benchmark still covers every bug.
     const searches = Array.from({ length: CAMPAIGNS }, (_, campaign) =>
-      wanted.map((one): Search => ({ ...one, campaign, shrinks: campaign < SHRUNK })),
+      wanted.map((bug): Search => ({ ...bug, campaign, shrinks: campaign < SHRUNK })),
     ).flat();
-    const ended = new Map<string, (Find | null)[]>(wanted.map((bug) => [nameOf(bug), []]));
-    const endedOf = (bug: Bug): (Find | null)[] => ended.get(nameOf(bug)) ?? [];
+    const results = new Map<string, (Find | null)[]>(wanted.map((bug) => [nameOf(bug), []]));
+    const resultsOf = (bug: Bug): (Find | null)[] => results.get(nameOf(bug)) ?? [];
     const file = `store/bench/bugs-${currentCommit()?.slice(0, 12) ?? 'no-commit'}.jsonl`;
     await interruptible((signal) =>
       findBugs(searches, { workers: WORKERS, file, signal }, (search, found) => {
-        endedOf(search).push(found);
-        // Printed at once, because the whole measurement takes long.
-        process.stderr.write(`${rowOf(search, endedOf(search)).join('  ')}\n`);
+        resultsOf(search).push(found);
+        // Print each result immediately, because the full benchmark is slow.
+        process.stderr.write(`${rowOf(search, resultsOf(search)).join('  ')}\n`);
       }),
     );
     const missed = wanted.flatMap((bug) => {
-      const all = endedOf(bug);
+      const all = resultsOf(bug);
       const count = all.length - findsIn(all).length;
       if (all.length < CAMPAIGNS) return [`${nameOf(bug)}: ${all.length} of ${CAMPAIGNS} campaigns were run`];
       return count > 0 ? [`${nameOf(bug)}: ${count} campaigns did not find it in ${MAX_SEEDS} seeds`] : [];
     });
-    const found = new Map(wanted.map((bug) => [bug, findsIn(endedOf(bug))]));
-    const table = [columns, ...wanted.map((bug) => rowOf(bug, endedOf(bug)))];
+    const found = new Map(wanted.map((bug) => [bug, findsIn(resultsOf(bug))]));
+    const table = [columns, ...wanted.map((bug) => rowOf(bug, resultsOf(bug)))];
     return { table, failures: [...missed, ...shortfalls(found)] };
   },
 };
 
-const findsIn = (ended: readonly (Find | null)[]): Find[] => ended.flatMap((found) => found ?? []);
+const findsIn = (results: readonly (Find | null)[]): Find[] => results.flatMap((found) => found ?? []);

@@ -1,4 +1,4 @@
-// Measures one case of campaigns, in a thread like theirs.
+// Measures one campaign benchmark on a worker thread, as campaigns run.
 import { builtIn } from '../src/cli/builtins.js';
 import { EventQueue, type Scheduled } from '../src/cluster/simulation/event-queue.js';
 import { pair } from '../src/history/pair.js';
@@ -9,7 +9,7 @@ import { defaultSettings, type RunSettings } from '../src/run/settings.js';
 import { defaultFaults } from '../src/run/supported-faults.js';
 import { measure, median, RUNS } from './measure.js';
 
-/** Seeds of one target and one size. */
+/** A batch of seeds for one target and run size. */
 export interface Seeds {
   readonly name: string;
   readonly target: string;
@@ -21,22 +21,22 @@ export interface Seeds {
 /** Measurements of one case. */
 export interface Measured {
   readonly passes: readonly Pass[];
-  /** Milliseconds that the events of a pass would take if they did nothing. */
+  /** The time in milliseconds to process the same number of no-op events. */
   readonly bareMs: number;
 }
 
-/** Number of passes before the measurement. V8 still compiles during them, which counts little in a night. */
+/** Number of warm-up passes. JIT compilation is negligible in a nightly run, so it is excluded. */
 const WARM_UPS = 5;
 
-/** Runs the seeds again and again. */
-export default async function measureSeeds(one: Seeds): Promise<Measured> {
+/** Runs the batch repeatedly. */
+export default async function measureSeeds(batch: Seeds): Promise<Measured> {
   const all: Pass[] = [];
-  while (all.length < WARM_UPS + RUNS) all.push(await pass(one));
+  while (all.length < WARM_UPS + RUNS) all.push(await pass(batch));
   const { events } = all[0] as Pass;
   return { passes: all.slice(WARM_UPS), bareMs: median(await measure(() => bareEvents(events))) };
 }
 
-/** Results of a pass through the seeds of a case. Times are in milliseconds for all seeds together. */
+/** The results of one pass over the batch. Times are totals, in milliseconds. */
 export interface Pass {
   readonly drawMs: number;
   readonly simulateMs: number;
@@ -44,7 +44,7 @@ export interface Pass {
   readonly totalMs: number;
   readonly operations: number;
   readonly events: number;
-  /** Seeds that broke a promise, which must not happen. */
+  /** Seeds that violated a claim. There should be none. */
   readonly failed: readonly string[];
 }
 
@@ -58,11 +58,11 @@ const settingsOf = ({ settings, name, target, workload }: Seeds, number: number)
   seed: `${name} ${number}`,
 });
 
-async function pass(one: Seeds): Promise<Pass> {
+async function pass(batch: Seeds): Promise<Pass> {
   let [drawMs, simulateMs, checkMs, operations, events] = [0, 0, 0, 0, 0];
   const failed: string[] = [];
-  for (let number = 0; number < one.seeds; number++) {
-    const settings = settingsOf(one, number);
+  for (let number = 0; number < batch.seeds; number++) {
+    const settings = settingsOf(batch, number);
     const began = performance.now();
     const plan = drawPlan(settings, builtIn);
     const drawn = performance.now();
@@ -84,7 +84,7 @@ interface BareEvent extends Scheduled<BareEvent> {
   readonly action: () => void;
 }
 
-/** Runs a number of events that do nothing: the minimum time of a simulation on this machine at this hour. */
+/** Processes no-op events, which gives a lower bound on simulation time under the machine's current load. */
 function bareEvents(count: number): void {
   const queue = new EventQueue<BareEvent>();
   let sequence = 0;

@@ -5,7 +5,7 @@ import type { Measured, Pass, Seeds } from './campaign-case.js';
 import type { Group, Measurement } from './group.js';
 import { median, ms } from './measure.js';
 
-/** Seeds of one size, run as in a campaign, and the rate that one core should reach. */
+/** A batch of seeds, and the throughput that one core should reach. */
 interface Case extends Seeds {
   readonly goal: { readonly perSecond: number; readonly of: 'seeds' | 'operations' };
 }
@@ -25,7 +25,7 @@ const sizes = [
   },
 ] as const;
 
-/** Goals of the two oldest stores: twice the rates that were first measured. */
+/** Goals for the two oldest stores: twice their first measured throughput. */
 const higherGoals: Readonly<Record<string, Record<Case['goal']['of'], number>>> = {
   leaderless: { seeds: 186, operations: 128_000 },
   'single-leader': { seeds: 150, operations: 152_000 },
@@ -33,12 +33,15 @@ const higherGoals: Readonly<Record<string, Record<Case['goal']['of'], number>>> 
 
 const cases: readonly Case[] = targets
   .filter(({ start }) => start !== undefined)
-  .flatMap(({ name: target, defaults: usual }) =>
-    sizes.map(({ size, ...one }) => ({
-      ...one,
-      goal: { ...one.goal, perSecond: higherGoals[target]?.[one.goal.of] ?? one.goal.perSecond },
+  .flatMap(({ name: target, defaults: defaults }) =>
+    sizes.map(({ size, ...benchmark }) => ({
+      ...benchmark,
+      goal: {
+        ...benchmark.goal,
+        perSecond: higherGoals[target]?.[benchmark.goal.of] ?? benchmark.goal.perSecond,
+      },
       target,
-      workload: usual?.workload ?? defaultSettings.workload,
+      workload: defaults?.workload ?? defaultSettings.workload,
       name: `campaign of ${target}, ${size}`,
     })),
   );
@@ -49,26 +52,26 @@ const columns = [
   'goal',
   'met',
   'operations',
-  'a seed takes',
-  'draw',
+  'time per seed',
+  'plan',
   'simulate',
-  'judge',
-  '× bare events',
+  'check',
+  '× no-op events',
 ];
 
-async function rowOf(one: Case): Promise<{ row: string[]; failures: string[] }> {
-  const { name, seeds, goal } = one;
+async function rowOf(benchmark: Case): Promise<{ row: string[]; failures: string[] }> {
+  const { name, seeds, goal } = benchmark;
   const pool = startThreads<Seeds, Measured>({
     module: new URL('campaign-case.js', import.meta.url),
     count: 1,
   });
-  const { passes, bareMs } = await pool.run(one);
+  const { passes, bareMs } = await pool.run(benchmark);
   await pool.destroy();
   const { operations, failed } = passes[0] as Pass;
   const of = (milliseconds: (pass: Pass) => number): number => median(passes.map(milliseconds));
-  const totalMs = of((each) => each.totalMs);
+  const totalMs = of((pass) => pass.totalMs);
   const share = (milliseconds: (pass: Pass) => number): string =>
-    `${Math.round((of(milliseconds) / totalMs) * 100)} %`;
+    `${Math.round((of(milliseconds) / totalMs) * 100)}%`;
   const perSecond = ((goal.of === 'seeds' ? seeds : operations) / totalMs) * 1000;
   const row = [
     name,
@@ -77,22 +80,22 @@ async function rowOf(one: Case): Promise<{ row: string[]; failures: string[] }> 
     perSecond >= goal.perSecond ? 'yes' : 'no',
     Math.round(operations / seeds).toLocaleString('en'),
     ms(totalMs / seeds),
-    share((each) => each.drawMs),
-    share((each) => each.simulateMs),
-    share((each) => each.checkMs),
+    share((pass) => pass.drawMs),
+    share((pass) => pass.simulateMs),
+    share((pass) => pass.checkMs),
     (totalMs / bareMs).toFixed(1),
   ];
-  return { row, failures: failed.map((seed) => `seed ${seed} breaks a promise that the target keeps`) };
+  return { row, failures: failed.map((seed) => `seed ${seed} violates a claim of the target`) };
 }
 
-/** Measures how fast seeds are drawn, simulated and judged, as in a campaign: on one thread, after warming up. */
+/** Measures single-threaded campaign throughput (planning, simulation and checking), after warming up. */
 export const campaignGroup: Group = {
   names: cases.map(({ name }) => name),
   async measure(isWanted): Promise<Measurement> {
     const table: string[][] = [columns];
     const failures: string[] = [];
-    for (const one of cases.filter(({ name }) => isWanted(name))) {
-      const measured = await rowOf(one);
+    for (const benchmark of cases.filter(({ name }) => isWanted(name))) {
+      const measured = await rowOf(benchmark);
       table.push(measured.row);
       failures.push(...measured.failures);
     }

@@ -1,6 +1,7 @@
-// `npm run configurations -- --from 0 --to 2000 --seeds 50`: runs random legal configurations of the reference stores, and
-// prints a command for each failure. Ranges are independent, so a measurement can be sharded and resumed.
-// Some configurations cost a thousand times as much as others: --cpu-ms starts no further seed of one that has used that much CPU time.
+// `npm run configurations -- --from 0 --to 2000 --seeds 50` runs random valid configurations of the reference stores
+// and prints a command that reproduces each failure. Ranges are independent, so the work can be sharded and resumed.
+// Some configurations are a thousand times more expensive than others; --cpu-ms stops starting seeds for a
+// configuration once it has used that much CPU time.
 import { parseArgs } from 'node:util';
 import { drawConfiguration, runConfiguration } from './random-configurations.js';
 
@@ -19,9 +20,7 @@ const { values } = parseArgs({
 const [from, to, seeds] = [values.from, values.to, values.seeds].map(Number) as [number, number, number];
 const budgetMs = Number(values['cpu-ms']);
 if (![from, to, seeds].every(Number.isInteger) || from >= to || seeds < 1 || !(budgetMs > 0)) {
-  console.error(
-    'Expected whole numbers with --from below --to (exclusive), and positive --seeds and --cpu-ms.',
-  );
+  console.error('Expected integers with --from below --to (exclusive), and positive --seeds and --cpu-ms.');
   process.exit(254);
 }
 

@@ -1,4 +1,4 @@
-// Runs searches for planted bugs, one at a time, in a process of its own, because CPU time is measured for each process.
+// Searches for planted bugs, one at a time. It is a separate process because CPU time is measured per process.
 import { find, type Search } from './find-bug.js';
 
 process.on('message', (search: Search) => {

@@ -19,18 +19,18 @@ export const MAX_SEEDS = 2_000;
 /** Maximum number of runs for shrinking a failure. */
 export const MAX_RUNS = 5_000;
 
-/** A search for a planted bug, by a campaign with seeds of its own. */
+/** One campaign's search for a planted bug. */
 export interface Search {
   readonly target: string;
   readonly bug: string;
   readonly campaign: number;
-  /** True if the failure that is found is also shrunk. */
+  /** Whether to shrink the failure. */
   readonly shrinks: boolean;
   /** Number of the first seed to try, from 0. */
   readonly firstSeed?: number;
   /** Maximum number of runs for shrinking. */
   readonly maxRuns?: number;
-  /** Settings that aim at a rare bug. They replace the swarm and the rotation through all workloads. */
+  /** Settings that target a rare bug. They replace swarm testing and the rotation through all workloads. */
   readonly aimed?: Partial<RunSettings> | undefined;
 }
 
@@ -64,15 +64,15 @@ function campaignOf({ target, bug, campaign, aimed }: Search): Campaign {
       cells: cellsOf({ ...settings, faults: [], ...aimed }, {}),
       swarm: false,
     };
-  const served = workloads.filter((workload) => supportsWorkload(builtIn.target(target), workload));
+  const supported = workloads.filter((workload) => supportsWorkload(builtIn.target(target), workload));
   const cells = cellsOf(
     { ...settings, faults: defaultFaultsWith(settings, builtIn) },
-    { workloads: served.map((workload) => workload.name) },
+    { workloads: supported.map((workload) => workload.name) },
   );
   return { seed: `planted ${campaign}`, cells, swarm: true };
 }
 
-/** Returns the first seed that breaks a promise, with the number of seeds until then. */
+/** Returns the first seed that violates a claim, and the number of seeds that it took. */
 async function firstFailure(
   campaign: Campaign,
   firstSeed = 0,
@@ -102,11 +102,11 @@ export async function find(search: Search): Promise<Find | null> {
     runner: inline,
     maxRuns: search.maxRuns ?? MAX_RUNS,
   });
-  if (!shrunk) throw new Error(`${search.bug}: seed ${plan.seed} did not fail a second time`);
+  if (!shrunk) throw new Error(`${search.bug}: seed ${plan.seed} did not fail when rerun`);
   const { user, system } = process.cpuUsage(began);
   const { operations, faults } = planSize(shrunk.plan);
   if (!(await reproduce({ plan: shrunk.plan, failure, perturbations: [0] }, builtIn))) {
-    throw new Error(`${search.bug}: the shrunk plan of seed ${plan.seed} does not show ${failure.kind}`);
+    throw new Error(`${search.bug}: the shrunk plan of seed ${plan.seed} does not reproduce ${failure.kind}`);
   }
   const { verdict } = await checkSimulated(
     { ...shrunk.plan, bugs: [] },

@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Find, Search } from './find-bug.js';
 
-/** A finished search; `null` if it found nothing. */
-interface Ended {
+/** A completed search. `found` is `null` if it missed the bug. */
+interface SearchResult {
   readonly search: Search;
   readonly found: Find | null;
 }
@@ -13,10 +13,10 @@ interface Ended {
 const nameOf = (search: Search): string => JSON.stringify(search);
 
 /**
- * Runs searches in their order, in `workers` processes at the same time, until the signal is aborted. Each result is
- * written to the file at once, one on each line, and searches that are already in the file are not run again.
- * @param onEnd called for each finished search, first for those in the file
- * @throws Error when a search fails
+ * Runs searches in order on `workers` processes until the signal is aborted. Each result is appended to the file
+ * immediately, and searches that are already in the file are skipped.
+ * @param onEnd called for each completed search, starting with those in the file
+ * @throws Error if a search fails
  */
 export async function findBugs(
   searches: readonly Search[],
@@ -30,39 +30,39 @@ export async function findBugs(
   mkdirSync(dirname(file), { recursive: true });
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
   const known = new Map(
-    lines.map((line) => JSON.parse(line) as Ended).map(({ search, found }) => [nameOf(search), found]),
+    lines.map((line) => JSON.parse(line) as SearchResult).map(({ search, found }) => [nameOf(search), found]),
   );
-  const left = searches.filter((search) => {
+  const pending = searches.filter((search) => {
     const found = known.get(nameOf(search));
     if (found !== undefined) onEnd(search, found);
     return found === undefined;
   });
   const work = async (): Promise<void> => {
     const child = fork(fileURLToPath(new URL('find-bug-worker.js', import.meta.url)));
-    const end = (): void => void child.kill();
-    signal.addEventListener('abort', end);
+    const kill = (): void => void child.kill();
+    signal.addEventListener('abort', kill);
     try {
-      for (let search = left.shift(); search; search = left.shift()) {
+      for (let search = pending.shift(); search; search = pending.shift()) {
         const found = await new Promise<Find | null>((resolve, reject) => {
-          const ended = (code: number | null): void =>
-            reject(new Error(`${nameOf(search)}: the process ended with code ${code}.`));
-          child.once('exit', ended);
-          child.once('message', (answer: { found: Find | null } | { error: string }) => {
-            child.off('exit', ended);
-            if ('error' in answer) reject(new Error(answer.error));
-            else resolve(answer.found);
+          const onExit = (code: number | null): void =>
+            reject(new Error(`${nameOf(search)}: the process exited with code ${code}.`));
+          child.once('exit', onExit);
+          child.once('message', (response: { found: Find | null } | { error: string }) => {
+            child.off('exit', onExit);
+            if ('error' in response) reject(new Error(response.error));
+            else resolve(response.found);
           });
           child.send(search);
         });
-        appendFileSync(file, `${JSON.stringify({ search, found } satisfies Ended)}\n`);
+        appendFileSync(file, `${JSON.stringify({ search, found } satisfies SearchResult)}\n`);
         onEnd(search, found);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
     } finally {
-      signal.removeEventListener('abort', end);
+      signal.removeEventListener('abort', kill);
       child.kill();
     }
   };
-  await Promise.all(Array.from({ length: Math.min(workers, left.length) }, work));
+  await Promise.all(Array.from({ length: Math.min(workers, pending.length) }, work));
 }

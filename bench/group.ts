@@ -2,10 +2,10 @@ import type { Table } from './table.js';
 
 /** Benchmarks that share a table. */
 export interface Group {
-  /** Names by which users choose benchmarks; each stands for some rows. */
+  /** The names that select benchmarks. Each covers one or more rows. */
   readonly names: readonly string[];
-  /** Present when the group takes minutes and runs only if asked for. */
-  readonly onlyWhenAsked?: true;
+  /** Set if the group takes minutes and runs only on request. */
+  readonly optIn?: true;
   /** Present when the table is printed as Markdown, for the documentation. */
   readonly isMarkdown?: true;
   readonly measure: (isWanted: (name: string) => boolean) => Promise<Measurement>;
@@ -13,6 +13,6 @@ export interface Group {
 
 export interface Measurement {
   readonly table: Table;
-  /** Errors that make the measurements worthless: wrong verdicts or crashes. */
+  /** Errors that invalidate the measurements, such as wrong verdicts or crashes. */
   readonly failures: readonly string[];
 }

@@ -1,4 +1,4 @@
-// Measures the checkers of guarantees on one history, in a process of its own, and prints JSON.
+// Benchmarks checkers on one history in a subprocess, and prints the result as JSON.
 import { checkerOf, guaranteesNamed } from '../src/check/pipeline/registry.js';
 import { measureStaleness } from '../src/check/staleness/measure.js';
 import { checksOf } from './guarantees-cases.js';
@@ -27,15 +27,15 @@ const history = laggingHistory({
   sessions: 50,
   maxLag: 50,
 });
-// Each guarantee about objects other than registers has a history of its own; together they have the full length.
+// Each non-register guarantee gets its own history. Their lengths add up to the requested size.
 const share = Math.floor(Number(count) / guarantees.length);
 const objects = guarantees.map((guarantee) => objectHistory(guarantee, share));
 // Each check gets a copy of the history, because intermediate results are cached with it.
 const check = () => {
-  const again = { ...history };
-  if (guarantees.length === 0) return [measureStaleness(again, { maxKeys: 20 })?.k.atMost === 1];
+  const copy = { ...history };
+  if (guarantees.length === 0) return [measureStaleness(copy, { maxKeys: 20 })?.k.atMost === 1];
   return guarantees.map(
-    (guarantee, index) => checkerOf(guarantee).check(objects[index] ?? again, SETTINGS).holds,
+    (guarantee, index) => checkerOf(guarantee).check(objects[index] ?? copy, SETTINGS).holds,
   );
 };
 

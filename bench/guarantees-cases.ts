@@ -2,7 +2,10 @@
 export interface GuaranteesCase {
   readonly name: string;
   readonly guarantees: readonly string[];
-  /** Maximum milliseconds for a million operations after warming up; absent where theory allows no such promise. */
+  /**
+   * The goal for a million operations after warming up, in milliseconds. Absent if the problem's complexity rules one
+   * out.
+   */
   readonly goalMs?: number;
 }
 
@@ -34,6 +37,6 @@ export const guaranteesCases: readonly GuaranteesCase[] = [
  */
 export function checksOf(name: string): readonly string[] {
   const found = guaranteesCases.find((guaranteesCase) => guaranteesCase.name === name);
-  if (!found) throw new Error(`There is no case ${name}.`);
+  if (!found) throw new Error(`Unknown benchmark "${name}".`);
   return found.guarantees;
 }

@@ -18,8 +18,7 @@ const columns = [
 ];
 
 /**
- * Measures how fast guarantees are checked, and how the time grows with the history: 100 keys, and 50 sessions that read
- * from lagging copies.
+ * Measures how checking time scales with history length, on 100 keys and 50 sessions that read from lagging replicas.
  */
 export const guaranteesGroup: Group = {
   names: guaranteesCases.map(({ name }) => name),

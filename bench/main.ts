@@ -29,22 +29,22 @@ const groups: Readonly<Record<string, Group>> = {
   bugs: bugsGroup,
 };
 
-const asked = process.argv.slice(2);
+const filters = process.argv.slice(2);
 const known = Object.entries(groups).flatMap(([group, { names }]) => [group, ...names]);
-const pointless = asked.filter((part) => !known.some((name) => name.includes(part)));
-if (pointless.length > 0) {
+const unmatched = filters.filter((part) => !known.some((name) => name.includes(part)));
+if (unmatched.length > 0) {
   console.error(
-    `There is nothing named ${pointless.join(', ')} to measure. Groups: ${Object.keys(groups).join(', ')}. Or name rows, or parts of their names, such as jep or reg-c20.`,
+    `Unknown benchmark ${unmatched.join(', ')}. Available groups: ${Object.keys(groups).join(', ')}. You can also select rows by part of their name, such as jep or reg-c20.`,
   );
   process.exit(254);
 }
 
 console.log(`Node ${process.version}, one thread\n`);
-for (const [group, { names, measure, isMarkdown = false, onlyWhenAsked = false }] of Object.entries(groups)) {
+for (const [group, { names, measure, isMarkdown = false, optIn = false }] of Object.entries(groups)) {
   const isWanted = (name: string): boolean =>
-    (asked.length === 0 && !onlyWhenAsked) ||
-    asked.includes(group) ||
-    asked.some((part) => !(part in groups) && name.includes(part));
+    (filters.length === 0 && !optIn) ||
+    filters.includes(group) ||
+    filters.some((part) => !(part in groups) && name.includes(part));
   if (!names.some(isWanted)) continue;
   const { table, failures } = await measure(isWanted);
   if (isMarkdown) printMarkdown(table);

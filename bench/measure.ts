@@ -1,7 +1,7 @@
 /** Number of runs of each measurement. */
 export const RUNS = 7;
 
-/** Returns the milliseconds of several runs, after one to warm up. */
+/** Returns the durations of several runs in milliseconds, after one warm-up run. */
 export async function measure(action: () => unknown): Promise<number[]> {
   await action();
   const runsMs: number[] = [];
@@ -9,7 +9,7 @@ export async function measure(action: () => unknown): Promise<number[]> {
   return runsMs;
 }
 
-/** Returns the milliseconds that an action takes. */
+/** Returns the duration of an action in milliseconds. */
 export async function timed(action: () => unknown): Promise<number> {
   const began = performance.now();
   await action();
@@ -29,10 +29,10 @@ const digits = (milliseconds: number): string => milliseconds.toFixed(millisecon
 /** Formats milliseconds for a table. */
 export const ms = (milliseconds: number): string => `${digits(milliseconds)} ms`;
 
-/** Formats the shortest and the longest of some runs. */
+/** Formats the minimum and maximum duration. */
 export const range = (runsMs: readonly number[]): string =>
   `${digits(Math.min(...runsMs))}–${digits(Math.max(...runsMs))} ms`;
 
-/** Formats the range in which the middle half of some runs lies. */
-export const middleHalf = (runsMs: readonly number[]): string =>
+/** Formats the interquartile range. */
+export const interquartileRange = (runsMs: readonly number[]): string =>
   `${digits(quantile(runsMs, 0.25))}–${digits(quantile(runsMs, 0.75))} ms`;

@@ -1,5 +1,5 @@
-// Measures one case of `porcupine-cases.ts` in a process of its own, so that the first check is not warmed up, and prints
-// JSON.
+// Runs one benchmark from `porcupine-cases.ts` and prints JSON. It runs in a subprocess so that the first check is
+// cold.
 import { checkOperations } from 'porcupine-ts';
 import { timed } from './measure.js';
 import { cases } from './porcupine-cases.js';
@@ -12,18 +12,18 @@ export interface Measured {
   readonly method: string;
   readonly coldMs: number;
   readonly warmMs: readonly number[];
-  /** Milliseconds for only sorting the calls and counting the inputs, the minimum work of any check. */
+  /** The baseline in milliseconds: sorting the calls and counting the inputs, which any check must do. */
   readonly passMs: readonly number[];
   /** Peak memory in mebibytes up to the end of the first check. */
   readonly peakMb: number;
 }
 
 const TIMEOUT_MS = 10_000;
-/** Milliseconds for which short checks are repeated, to warm up and to be independent of the clock's precision. */
+/** How long to repeat short checks, in milliseconds, to warm up and to average out clock resolution. */
 const WARM_MS = 1_500;
 const MAX_RUNS = 101;
 
-/** Repeats an action while there is time, at least three times. */
+/** Repeats an action until the time is up, and at least three times. */
 async function repeated(action: () => unknown): Promise<number[]> {
   const runs: number[] = [];
   for (const began = performance.now(); runs.length < MAX_RUNS;) {
@@ -34,7 +34,7 @@ async function repeated(action: () => unknown): Promise<number[]> {
 }
 
 const found = cases.find(({ name }) => name === process.argv[2]);
-if (!found) throw new Error(`There is no case ${process.argv[2]}.`);
+if (!found) throw new Error(`Unknown benchmark "${process.argv[2]}".`);
 const { model, make } = found;
 const operations = make();
 let result = { verdict: 'unknown' as boolean | 'unknown', method: '' };

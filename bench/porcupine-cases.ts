@@ -18,7 +18,7 @@ import {
 export interface Case {
   readonly name: string;
   readonly verdict: boolean;
-  /** Maximum milliseconds from operations in memory to the verdict, after warming up. */
+  /** The goal for checking an in-memory history after warming up, in milliseconds. */
   readonly goalMs: number;
   /** Maximum peak memory in mebibytes of the process during its first check. */
   readonly goalMb: number;
@@ -31,7 +31,7 @@ const withCas = { reads: 0.4, writes: 0.2 };
 const someCas = { reads: 0.4, writes: 0.3 };
 const fewValues = { ...someCas, values: 5 };
 
-function ofRegister(
+function registerCases(
   name: string,
   goals: readonly number[],
   shape: Omit<RegisterShape, 'seed'>,
@@ -48,7 +48,7 @@ function ofRegister(
   return [valid, { ...valid, ...stale, make: () => plain(withStaleRead(history())) }];
 }
 
-function ofContainer(name: string, goalMs: number, operations: number, kind: ContainerKind): Case[] {
+function containerCases(name: string, goalMs: number, operations: number, kind: ContainerKind): Case[] {
   const model = (kind === queueKind ? queue() : stack()) as Model<unknown, unknown, unknown>;
   const history = () => containerHistory({ seed: name, operations, clients: 10 }, kind);
   const valid: Case = { name, verdict: true, goalMs, goalMb: Infinity, model, make: history };
@@ -56,10 +56,10 @@ function ofContainer(name: string, goalMs: number, operations: number, kind: Con
 }
 
 /**
- * Returns concurrent additions to one key, and a read of a sum that is within their reach but would need two additions of
- * 1.
+ * Returns concurrent additions to one key, and a read of a sum that is within bounds but would require adding 1
+ * twice.
  */
-function sumOfNoOrder(key: string, adds: number): TimedOperation<unknown, unknown>[] {
+function impossibleSum(key: string, adds: number): TimedOperation<unknown, unknown>[] {
   const time = { call: 0, return: 10, outcome: 'ok' } as const;
   return [
     ...Array.from({ length: adds }, (_, index) => ({
@@ -71,7 +71,7 @@ function sumOfNoOrder(key: string, adds: number): TimedOperation<unknown, unknow
   ];
 }
 
-/** Ten keys: three whose search does not end, one that is quickly found to be illegal, and six that are legal. */
+/** Ten keys: three intractable, one that is quickly found non-linearizable, and six linearizable. */
 const tenKeys: Case = {
   name: 'ten-keys-three-hard',
   verdict: false,
@@ -79,47 +79,57 @@ const tenKeys: Case = {
   goalMb: Infinity,
   model: keyed(counter),
   make: () => [
-    ...['a', 'b', 'c'].flatMap((key) => sumOfNoOrder(key, 24)),
-    ...sumOfNoOrder('d', 11),
-    ...['e', 'f', 'g', 'h', 'i', 'j'].flatMap((key) => sumOfNoOrder(key, 11).slice(0, -1)),
+    ...['a', 'b', 'c'].flatMap((key) => impossibleSum(key, 24)),
+    ...impossibleSum('d', 11),
+    ...['e', 'f', 'g', 'h', 'i', 'j'].flatMap((key) => impossibleSum(key, 11).slice(0, -1)),
   ],
 };
 
 /** The cases, one for each requirement on the checker. */
 export const cases: readonly Case[] = [
-  ...ofRegister('reg-c10-n1000', [3, 3], { ...half, clients: 10, operations: 1_000 }),
-  ...ofRegister('reg-c10-n10000', [15, 15], { ...half, clients: 10, operations: 10_000 }),
-  ...ofRegister('reg-c20-n1000', [3, 3], { ...half, clients: 20, operations: 1_000 }),
-  ...ofRegister('reg-c40-n1000', [3, 3], { ...half, clients: 40, operations: 1_000 }),
-  ...ofRegister('reg-c20-n100000', [150, 150], { ...half, clients: 20, operations: 100_000 }, 200),
-  ...ofRegister('reg-c20-n1000000', [1_500], { ...half, clients: 20, operations: 1_000_000 }, 1_024),
-  ...ofRegister('regt-c20-n10000', [30, 30], { ...half, clients: 20, operations: 10_000, slow: 0.02 }),
-  ...ofRegister('cas-c10-n10000', [20, 20], { ...withCas, clients: 10, operations: 10_000 }),
-  ...ofRegister('cas-c20-n1000', [5, 5], { ...withCas, clients: 20, operations: 1_000 }),
-  ...ofRegister('cas-c20-n10000', [40, 40], { ...withCas, clients: 20, operations: 10_000 }),
-  ...ofRegister('cas-c40-n1000', [20, 20], { ...withCas, clients: 40, operations: 1_000 }),
-  ...ofRegister('rmw-c20-n10000', [20, 20], { reads: 0.4, writes: 0, clients: 20, operations: 10_000 }),
-  ...ofRegister('kv-k10-c20-n10000', [10, 10], { ...someCas, keys: 10, clients: 20, operations: 10_000 }),
-  ...ofRegister('kv-k100-c20-n100000', [60, 60], { ...someCas, keys: 100, clients: 20, operations: 100_000 }),
-  ...ofRegister('kv-k1000-c20-n1000000', [800], {
+  ...registerCases('reg-c10-n1000', [3, 3], { ...half, clients: 10, operations: 1_000 }),
+  ...registerCases('reg-c10-n10000', [15, 15], { ...half, clients: 10, operations: 10_000 }),
+  ...registerCases('reg-c20-n1000', [3, 3], { ...half, clients: 20, operations: 1_000 }),
+  ...registerCases('reg-c40-n1000', [3, 3], { ...half, clients: 40, operations: 1_000 }),
+  ...registerCases('reg-c20-n100000', [150, 150], { ...half, clients: 20, operations: 100_000 }, 200),
+  ...registerCases('reg-c20-n1000000', [1_500], { ...half, clients: 20, operations: 1_000_000 }, 1_024),
+  ...registerCases('regt-c20-n10000', [30, 30], { ...half, clients: 20, operations: 10_000, slow: 0.02 }),
+  ...registerCases('cas-c10-n10000', [20, 20], { ...withCas, clients: 10, operations: 10_000 }),
+  ...registerCases('cas-c20-n1000', [5, 5], { ...withCas, clients: 20, operations: 1_000 }),
+  ...registerCases('cas-c20-n10000', [40, 40], { ...withCas, clients: 20, operations: 10_000 }),
+  ...registerCases('cas-c40-n1000', [20, 20], { ...withCas, clients: 40, operations: 1_000 }),
+  ...registerCases('rmw-c20-n10000', [20, 20], { reads: 0.4, writes: 0, clients: 20, operations: 10_000 }),
+  ...registerCases('kv-k10-c20-n10000', [10, 10], { ...someCas, keys: 10, clients: 20, operations: 10_000 }),
+  ...registerCases('kv-k100-c20-n100000', [60, 60], {
+    ...someCas,
+    keys: 100,
+    clients: 20,
+    operations: 100_000,
+  }),
+  ...registerCases('kv-k1000-c20-n1000000', [800], {
     ...someCas,
     keys: 1_000,
     clients: 20,
     operations: 1_000_000,
   }),
-  ...ofRegister('info-c10-n1000-i8', [10, 10], { ...half, clients: 10, operations: 1_000, unknown: 8 }),
-  ...ofRegister('info-c10-n1000-i20', [10, 10], { ...half, clients: 10, operations: 1_000, unknown: 20 }),
-  ...ofRegister('info-c10-n10000-i50', [100, 100], { ...half, clients: 10, operations: 10_000, unknown: 50 }),
-  ...ofRegister('jep-c10-n500', [5, 10], { ...fewValues, clients: 10, operations: 500 }),
-  ...ofRegister('jep-c15-n500', [20, 100], { ...fewValues, clients: 15, operations: 500 }),
-  ...ofRegister('jep-c10-n5000', [30, 100], { ...fewValues, clients: 10, operations: 5_000 }),
-  ...ofRegister('jep-c5-n300-i10', [5, 100], { ...fewValues, clients: 5, operations: 300, unknown: 10 }),
-  ...ofRegister('jep-c5-n300-i24', [2], { ...fewValues, clients: 5, operations: 300, unknown: 24 }),
-  ...ofRegister('few-c5-n70-i6', [2], { ...fewValues, clients: 5, operations: 70, unknown: 6 }),
-  ...ofRegister('few-c5-n90-i18', [2], { ...fewValues, clients: 5, operations: 90, unknown: 18 }),
+  ...registerCases('info-c10-n1000-i8', [10, 10], { ...half, clients: 10, operations: 1_000, unknown: 8 }),
+  ...registerCases('info-c10-n1000-i20', [10, 10], { ...half, clients: 10, operations: 1_000, unknown: 20 }),
+  ...registerCases('info-c10-n10000-i50', [100, 100], {
+    ...half,
+    clients: 10,
+    operations: 10_000,
+    unknown: 50,
+  }),
+  ...registerCases('jep-c10-n500', [5, 10], { ...fewValues, clients: 10, operations: 500 }),
+  ...registerCases('jep-c15-n500', [20, 100], { ...fewValues, clients: 15, operations: 500 }),
+  ...registerCases('jep-c10-n5000', [30, 100], { ...fewValues, clients: 10, operations: 5_000 }),
+  ...registerCases('jep-c5-n300-i10', [5, 100], { ...fewValues, clients: 5, operations: 300, unknown: 10 }),
+  ...registerCases('jep-c5-n300-i24', [2], { ...fewValues, clients: 5, operations: 300, unknown: 24 }),
+  ...registerCases('few-c5-n70-i6', [2], { ...fewValues, clients: 5, operations: 70, unknown: 6 }),
+  ...registerCases('few-c5-n90-i18', [2], { ...fewValues, clients: 5, operations: 90, unknown: 18 }),
   tenKeys,
-  ...ofRegister('jep-c30-n500', [200], { ...fewValues, clients: 30, operations: 500 }),
-  ...ofContainer('queue-c10-n1000', 5, 1_000, queueKind),
-  ...ofContainer('queue-c10-n10000', 30, 10_000, queueKind),
-  ...ofContainer('stack-c10-n1000', 50, 1_000, stackKind),
+  ...registerCases('jep-c30-n500', [200], { ...fewValues, clients: 30, operations: 500 }),
+  ...containerCases('queue-c10-n1000', 5, 1_000, queueKind),
+  ...containerCases('queue-c10-n10000', 30, 10_000, queueKind),
+  ...containerCases('stack-c10-n1000', 50, 1_000, stackKind),
 ];

@@ -1,5 +1,5 @@
 import type { Group, Measurement } from './group.js';
-import { median, middleHalf, ms } from './measure.js';
+import { median, interquartileRange, ms } from './measure.js';
 import type { Measured } from './porcupine-case.js';
 import { type Case, cases } from './porcupine-cases.js';
 import { inSubprocess } from './subprocess.js';
@@ -11,28 +11,28 @@ const columns = [
   'method',
   'cold',
   'warm',
-  'middle half',
+  'IQR',
   'goal',
   'met',
-  '× plain pass',
+  '× baseline',
   'peak memory',
 ];
 
-/** Measures how fast `porcupine-ts` is, compared with its goals. Each case runs in a process of its own. */
+/** Measures `porcupine-ts` against its performance goals. Each case runs in a subprocess. */
 export const porcupineGroup: Group = {
   names: cases.map(({ name }) => name),
   async measure(isWanted): Promise<Measurement> {
     const [table, failures]: [string[][], string[]] = [[columns], []];
-    for (const one of cases.filter(({ name }) => isWanted(name))) {
+    for (const benchmark of cases.filter(({ name }) => isWanted(name))) {
       try {
-        const measured = await inSubprocess<Measured>('porcupine-case.js', one.name);
-        table.push(rowOf(one, measured));
+        const measured = await inSubprocess<Measured>('porcupine-case.js', benchmark.name);
+        table.push(rowOf(benchmark, measured));
         const { verdict } = measured;
-        if (verdict !== one.verdict)
-          failures.push(`${one.name}: expected the verdict ${one.verdict}, found ${verdict}.`);
+        if (verdict !== benchmark.verdict)
+          failures.push(`${benchmark.name}: expected the verdict ${benchmark.verdict}, found ${verdict}.`);
       } catch (error) {
-        table.push([one.name, '', 'none']);
-        failures.push(`${one.name}: ${(error as Error).message}`);
+        table.push([benchmark.name, '', 'none']);
+        failures.push(`${benchmark.name}: ${(error as Error).message}`);
       }
     }
     return { table, failures };
@@ -50,7 +50,7 @@ function rowOf({ name, verdict: expected, goalMs, goalMb }: Case, measured: Meas
     method,
     ms(coldMs),
     ms(warm),
-    middleHalf(warmMs),
+    interquartileRange(warmMs),
     `${goalMs} ms${goalMb < Infinity ? `, ${goalMb} MB` : ''}`,
     isMet ? 'yes' : 'no',
     (warm / median(passMs)).toFixed(1),

@@ -1,5 +1,5 @@
-// Random legal configurations of the reference stores. No bug is planted, so every failure is a mistake in a store, in one of
-// its claims, or in a checker. Options and workload options come from their schemas, so new ones are covered automatically.
+// Generates random valid configurations of the reference stores. No bug is planted, so every failure is a real bug in
+// a store, a claim or a checker. Options are generated from their schemas, so new ones are covered automatically.
 import { z, type ZodType } from 'zod';
 import { regionNames } from '../src/api/regions.js';
 import type { Target } from '../src/api/target.js';
@@ -48,7 +48,7 @@ class Dice {
   }
 }
 
-/** Returns the values worth trying for a property of a schema. Those that the schema rejects are filtered out later. */
+/** Returns candidate values for a schema property. Invalid ones are filtered out later. */
 function candidatesFor(name: string, property: z.core.JSONSchema.JSONSchema): readonly Value[] {
   if (property.enum) return property.enum;
   if (property.type === 'boolean') return [true, false];
@@ -59,7 +59,10 @@ function candidatesFor(name: string, property: z.core.JSONSchema.JSONSchema): re
   return maximum <= 8 ? Array.from({ length: maximum + 1 }, (_, count) => count) : COUNTS;
 }
 
-/** Draws values for some properties of a schema, on top of `base`, keeping only those that leave the whole valid. */
+/**
+ * Generates values for a random subset of a schema's properties, keeping only those that are valid together with
+ * `base`.
+ */
 function drawProperties(
   dice: Dice,
   schema: ZodType,
@@ -81,11 +84,15 @@ function drawRegions(dice: Dice): Record<string, number> {
   return Object.fromEntries(regions.map((region) => [region, dice.between(1, 2)]));
 }
 
-/** Draws kinds of faults. Those that suspend claims are rare, because little can fail under them. */
-function drawFaults(dice: Dice, { adminCommands: orders = [] }: Target, hasRegions: boolean): string[] {
+/** Selects fault kinds. Faults that suspend claims are rare, because little can fail under them. */
+function drawFaults(
+  dice: Dice,
+  { adminCommands: adminCommands = [] }: Target,
+  hasRegions: boolean,
+): string[] {
   const possible = builtIn.faults.filter(
-    ({ adminCommand: order, needsRegions, mayBreak }) =>
-      (order === undefined || orders.includes(order)) &&
+    ({ adminCommand: adminCommand, needsRegions, mayBreak }) =>
+      (adminCommand === undefined || adminCommands.includes(adminCommand)) &&
       (hasRegions || !needsRegions) &&
       (mayBreak?.guarantees !== 'all' || dice.chance(0.15)),
   );
@@ -95,9 +102,9 @@ function drawFaults(dice: Dice, { adminCommands: orders = [] }: Target, hasRegio
 
 function drawSettings(dice: Dice, target: Target): GivenSettings {
   const preset = target.presets && dice.chance(0.2) ? dice.pick(target.presets) : undefined;
-  const served = builtIn.workloads.filter((workload) => supportsWorkload(target, workload));
+  const supported = builtIn.workloads.filter((workload) => supportsWorkload(target, workload));
   const workload =
-    preset?.workload && dice.chance(0.5) ? builtIn.workload(preset.workload) : dice.pick(served);
+    preset?.workload && dice.chance(0.5) ? builtIn.workload(preset.workload) : dice.pick(supported);
   const regions = preset?.regions ?? (!preset && dice.chance(0.2) ? drawRegions(dice) : undefined);
   const nodes = regions
     ? Object.values(regions).reduce((sum, count) => sum + count)
@@ -127,7 +134,7 @@ function drawSettings(dice: Dice, target: Target): GivenSettings {
   };
 }
 
-/** Returns the legal configuration with this number. The same seed and number always give the same one. */
+/** Returns a valid configuration, determined by the seed and the number. */
 export function drawConfiguration(seed: string, number: number): RunSettings {
   const name = `${seed}${number}`;
   const dice = new Dice(name);
@@ -159,6 +166,6 @@ export async function runConfiguration(configuration: RunSettings, index: number
     builtIn,
   );
   if (valid !== false) return { valid };
-  const what = crash ?? failures.map(({ guarantee, kind }) => `${kind} (${guarantee})`).join(', ');
-  return { valid, failure: `${what}\n  ${commandLine('test', settings, builtIn)}` };
+  const summary = crash ?? failures.map(({ guarantee, kind }) => `${kind} (${guarantee})`).join(', ');
+  return { valid, failure: `${summary}\n  ${commandLine('test', settings, builtIn)}` };
 }

@@ -1,4 +1,4 @@
-// Measures how long it takes to read a history file, in a process of its own, and prints JSON.
+// Benchmarks reading a history file in a subprocess, and prints the result as JSON.
 import { readFileSync } from 'node:fs';
 import { checkOperations } from 'porcupine-ts';
 import { type ObjectHistory, objectHistory } from '../src/check/object/object-history.js';
@@ -11,9 +11,9 @@ export interface Measured {
   readonly verdict: boolean | 'unknown';
   readonly coldMs: number;
   readonly warmMs: readonly number[];
-  /** Milliseconds for only parsing each line as JSON, the minimum work of any reader. */
+  /** The baseline in milliseconds: parsing each line as JSON, which any reader must do. */
   readonly passMs: readonly number[];
-  /** Peak memory in mebibytes up to the end of the first reading. */
+  /** Peak memory in MiB during the first read. */
   readonly peakMb: number;
 }
 
@@ -28,8 +28,8 @@ async function repeated(action: () => unknown): Promise<number[]> {
 
 const read = async (): Promise<ObjectHistory> => objectHistory(await readHistory(path), 'register');
 
-/** Reads the file for the first time. The result can be freed afterwards, because it would slow down later readings. */
-async function firstReading(): Promise<Pick<Measured, 'verdict' | 'coldMs' | 'peakMb'>> {
+/** Performs the cold read. Its result goes out of scope afterward, so that it does not slow down later reads. */
+async function coldRead(): Promise<Pick<Measured, 'verdict' | 'coldMs' | 'peakMb'>> {
   const began = performance.now();
   const { model, operations } = await read();
   const coldMs = performance.now() - began;
@@ -38,7 +38,7 @@ async function firstReading(): Promise<Pick<Measured, 'verdict' | 'coldMs' | 'pe
 }
 
 const measured: Measured = {
-  ...(await firstReading()),
+  ...(await coldRead()),
   warmMs: await repeated(read),
   passMs: await repeated(() => {
     for (const line of readFileSync(path, 'utf8').split('\n')) if (line !== '') JSON.parse(line);

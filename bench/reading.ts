@@ -11,7 +11,7 @@ const name = longShape.seed;
 const GOAL_MS = 2_000;
 
 const columns = [
-  'reading JSONL, up to what the model is asked',
+  'reading JSONL into model operations',
   'operations',
   'cold',
   'warm',
@@ -22,7 +22,7 @@ const columns = [
   'peak memory',
 ];
 
-/** Measures how long it takes from a history file to the operations that `porcupine-ts` judges. */
+/** Measures the time to convert a history file to the operations that `porcupine-ts` checks. */
 export const readingGroup: Group = {
   names: [name],
   async measure(): Promise<Measurement> {

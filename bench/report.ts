@@ -15,22 +15,22 @@ const sizes = [
   { name: 'report 100,000', operations: 100_000, goalMs: 1_500, goalFps: 50 },
   { name: 'report 1,000,000', operations: 1_000_000, goalMs: 6_000, goalFps: 0 },
 ];
-const OPENINGS = 5;
+const PAGE_LOADS = 5;
 const GOAL_MB = 5;
 
 const columns = [
-  'report in Chromium: from opening the file to a usable page',
+  'report in Chromium: time to interactive',
   'operations',
   'file',
-  'usable after',
+  'interactive after',
   'range',
   'goal',
   'zooming and panning, median',
-  'slowest twentieth',
+  'p95 frame time',
   'met',
 ];
 
-/** Measures how soon the report of a long run can be used, and how smoothly its timeline moves. */
+/** Measures the time to interactive of a long run's report, and the frame rate of its timeline. */
 export const reportGroup: Group = {
   names: sizes.map(({ name }) => name),
   async measure(isWanted): Promise<Measurement> {
@@ -40,7 +40,7 @@ export const reportGroup: Group = {
       '/usr/bin/google-chrome',
     ].find((path) => path !== undefined && existsSync(path));
     if (executablePath === undefined) {
-      return { table: [columns, ['no Chromium here: name one in SPLITBRAIN_CHROMIUM']], failures: [] };
+      return { table: [columns, ['Chromium not found; set SPLITBRAIN_CHROMIUM']], failures: [] };
     }
     const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
     const browser = await chromium.launch({ executablePath, args });
@@ -70,13 +70,13 @@ async function rowOf(
   writeFileSync(file, text);
   const openedMs: number[] = [];
   let frames: number[] = [];
-  for (let opening = 0; opening < OPENINGS; opening++) {
+  for (let load = 0; load < PAGE_LOADS; load++) {
     const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
     const began = performance.now();
     await page.goto(pathToFileURL(file).href);
     await page.waitForSelector('html[data-ready]');
     openedMs.push(performance.now() - began);
-    if (opening === OPENINGS - 1) frames = await page.evaluate<number[]>(FRAMES);
+    if (load === PAGE_LOADS - 1) frames = await page.evaluate<number[]>(FRAMES);
     await page.close();
   }
   const megabytes = text.length / 1e6;
@@ -98,8 +98,8 @@ async function rowOf(
 }
 
 /**
- * Measures the milliseconds of each frame while the timeline zooms in, pans and zooms out. It is a text because it runs
- * in the page, which has other types.
+ * Measures each frame in milliseconds while the timeline zooms in, pans and zooms out. It is a string because it runs
+ * in the browser, whose types are not available here.
  */
 const FRAMES = `(async () => {
   const canvas = document.querySelectorAll('#explorer canvas')[1];

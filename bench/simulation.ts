@@ -18,7 +18,7 @@ interface Row {
   readonly runsMs: readonly number[];
 }
 
-/** Returns the settings of a long run with partitions and wrong clocks, and otherwise as usual for the target. */
+/** Returns the target's default settings for a long run with partitions and clock skew. */
 const longRun = (target: string): RunSettings =>
   resolveSettings(
     { target, faults: ['partition', 'clock'], seed: 'bench', timeLimitMs: 20_000, rate: 2_000 },
@@ -45,13 +45,13 @@ async function rowsOf(target: string): Promise<Row[]> {
       runsMs: await measure(() => simulate(plan, builtIn.target(target))),
     },
     {
-      name: `${target}: join and check only`,
+      name: `${target}: pair and check only`,
       amount,
       unit: 'operations',
       runsMs: await measure(() => checkRun(pair(run.events), plan, undefined, { catalog: builtIn })),
     },
     {
-      name: `${target}: events of the simulation`,
+      name: `${target}: simulation events`,
       amount: run.eventCount,
       unit: 'events',
       runsMs: await measure(() => simulate(plan, builtIn.target(target))),

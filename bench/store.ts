@@ -20,12 +20,12 @@ const settings = {
   faults: ['partition', 'kill'],
   seed: 'bench',
 };
-/** Milliseconds after which an index looks at the store again. */
+/** How long to wait for the index's cached listing to expire, in milliseconds. */
 const FRESH_MS = 600;
 
 const name = 'store r10000';
 
-/** Measures how long it takes to list a store with many runs: for the first time, and again when nothing has changed. */
+/** Measures the time to list a store with many runs, both cold and when nothing has changed. */
 export const storeGroup: Group = {
   names: [name],
   async measure(): Promise<Measurement> {
@@ -43,7 +43,7 @@ export const storeGroup: Group = {
       const isRight = runs.length === RUNS && runs.every(({ verdict }) => verdict?.valid === false);
       const row = [name, ms(first), ms(again), ms(GOAL_MS), first <= GOAL_MS ? 'yes' : 'no'];
       return {
-        table: [['listing a store', 'first', 'again', 'goal', 'met'], row],
+        table: [['listing a store', 'cold', 'warm', 'goal', 'met'], row],
         failures: isRight ? [] : [`${name}: expected ${RUNS} failed runs, found ${runs.length} runs.`],
       };
     } finally {

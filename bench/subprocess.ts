@@ -4,12 +4,12 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** Milliseconds after which a process is ended. Every valid measurement is faster. */
+/** The timeout of a subprocess in milliseconds. Every valid benchmark finishes sooner. */
 const LIMIT_MS = 120_000;
 
 /**
- * Runs a script of this folder in a process of its own, without warming up, and reads the JSON that it prints.
- * @throws Error when it fails, takes two minutes or runs out of memory
+ * Runs a script from this directory in a fresh process and parses the JSON that it prints.
+ * @throws Error if it fails, times out or runs out of memory
  */
 export async function inSubprocess<Result>(script: string, argument: string): Promise<Result> {
   const path = fileURLToPath(new URL(script, import.meta.url));
@@ -19,7 +19,7 @@ export async function inSubprocess<Result>(script: string, argument: string): Pr
 }
 
 /**
- * Returns the peak memory of this process in mebibytes, including Node and the history. The memory of a check alone
- * cannot be measured, because it reuses what was freed after the history was made.
+ * Returns the peak memory of this process in MiB, including Node and the history. A check cannot be measured in
+ * isolation, because it reuses memory that was freed after the history was generated.
  */
 export const peakMemoryMb = (): number => process.resourceUsage().maxRSS / 1024;

@@ -1,4 +1,4 @@
-// Judges the transactions of one case by levels of isolation, in a process of its own, and prints JSON.
+// Benchmarks isolation checkers on one history in a subprocess, and prints the result as JSON.
 import { checkerOf } from '../src/check/pipeline/registry.js';
 import type { Measured } from './guarantees-case.js';
 import { timed } from './measure.js';
@@ -7,14 +7,14 @@ import { transactionsCases } from './transactions-cases.js';
 
 const RUNS = 3;
 
-const one = transactionsCases[Number(process.argv[2])];
-if (!one) throw new Error(`There is no case ${process.argv[2]}.`);
-const history = one.history(one.transactions);
+const benchmark = transactionsCases[Number(process.argv[2])];
+if (!benchmark) throw new Error(`Unknown benchmark "${process.argv[2]}".`);
+const history = benchmark.history(benchmark.transactions);
 // Each check gets a copy of the history, because intermediate results are cached with it.
 const check = () => {
-  const again = { ...history };
-  return one.guarantees.map(
-    (guarantee) => checkerOf(guarantee).check(again, { minEvidence: 1, maxAnomalies: 20 }).holds,
+  const copy = { ...history };
+  return benchmark.guarantees.map(
+    (guarantee) => checkerOf(guarantee).check(copy, { minEvidence: 1, maxAnomalies: 20 }).holds,
   );
 };
 

@@ -4,12 +4,12 @@ import { listHistory } from './histories/list-history.js';
 import { longCycleHistory, longCycles } from './histories/long-cycle-history.js';
 import { transactionHistory } from './histories/transaction-history.js';
 
-/** Transactions that are judged by levels of isolation. */
+/** A transactional history and the isolation levels to check. */
 export interface TransactionsCase {
   readonly name: string;
   readonly transactions: number;
   readonly guarantees: readonly string[];
-  /** Maximum milliseconds after warming up, and maximum mebibytes. */
+  /** The goals for time after warming up, in milliseconds, and for peak memory, in MiB. */
   readonly goalMs: number;
   readonly goalMb?: number;
   /** True if some of the guarantees must fail. */

@@ -4,9 +4,9 @@ import { median, ms } from './measure.js';
 import { inSubprocess } from './subprocess.js';
 import { transactionsCases } from './transactions-cases.js';
 
-const columns = ['transactions', 'number', 'cold', 'warm', 'goal', 'met', 'peak memory', 'goal', 'met'];
+const columns = ['transactions', 'count', 'cold', 'warm', 'goal', 'met', 'peak memory', 'goal', 'met'];
 
-/** Measures how fast transactions are judged by levels of isolation, from parsed operations. */
+/** Measures the isolation checkers on parsed histories. */
 export const transactionsGroup: Group = {
   names: [...new Set(transactionsCases.map(({ name }) => name))],
   async measure(isWanted): Promise<Measurement> {

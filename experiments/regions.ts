@@ -243,7 +243,7 @@ export const dataCenterExperiments: readonly ExperimentDefinition[] = [
     design: 'all reads go to the leader, which is overloaded',
     description: 'Each node handles 400 messages per second. More readers only lengthen the queue.',
     shows: {
-      what: `clients offer more than ${OFFERED_LOAD} operations  per second, but throughput stays below that`,
+      what: `clients offer more than ${OFFERED_LOAD} operations per second, but throughput stays below that`,
       isSeen: (history) => throughput(history) < OFFERED_LOAD,
     },
     never: ['integrity'],

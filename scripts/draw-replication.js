@@ -1,4 +1,4 @@
-// Runs the experiments that docs/replication speaks of, and writes there what each prints and its picture. Needs a build.
+// Runs the experiments cited in docs/replication and updates their output and diagrams there. Requires a build.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { experimentDiagram } from '../dist/reports/html/experiment/diagram.js';

@@ -1,5 +1,5 @@
-// Makes a clone ready: installs the packages that package-lock.json names, then builds what changed.
-// Plain JavaScript without imports from node_modules, because it runs before they exist.
+// Sets up a clone: installs the packages in package-lock.json, then builds. It imports nothing from node_modules,
+// which may not exist yet.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
@@ -9,8 +9,8 @@ const root = join(import.meta.dirname, '..');
 const run = (command, args) =>
   execFileSync(command, args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
 const npm = process.platform === 'win32' ? 'npm.cmd' : 'npm';
-// Not `npm ci`: it insists on every platform's optional packages, even where a registry lacks one. `--no-save` leaves the
-// lockfile, whose versions are obeyed, as it is.
+// `npm ci` requires the optional packages of every platform, which some registries lack. `--no-save` installs the
+// locked versions without modifying the lockfile.
 const flags = ['--no-save', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
 
 const [major, minor] = process.versions.node.split('.').map(Number);
@@ -27,7 +27,7 @@ const lock = createHash('sha256')
 const installed = existsSync(stamp) && readFileSync(stamp, 'utf8') === lock;
 if (!installed) {
   console.log('Installing packages…');
-  // Not only overwritten: clones may share the file by hard links.
+  // Remove the file instead of overwriting it, because clones may share it through hard links.
   rmSync(stamp, { force: true });
   run(npm, ['install', ...flags]);
   writeFileSync(stamp, lock);

@@ -1,4 +1,4 @@
-/** Names that would lead out of a folder, name something else, or cannot be that of a file on every system. */
+/** Names that would escape a directory, refer to something else, or are not valid file names on every system. */
 export const hostileNames: readonly string[] = [
   '',
   '.',

@@ -15,16 +15,16 @@ const packed = execFileSync(npm, ['pack', '--dry-run', '--json'], {
   stdio: ['ignore', 'pipe', 'ignore'],
 });
 
-test('the package brings porcupine-ts along, so that it installs from its own file alone', () => {
+test('the package bundles porcupine-ts, so that it installs from a single tarball', () => {
   for (const file of ['dist/src/porcupine.js', 'node_modules/porcupine-ts/dist/index.js'])
     expect(packed).toContain(`"${file}"`);
 });
 
-test('the package has no cache of bytecode, which fits one version of Node only', () => {
+test('the package has no bytecode cache, which is specific to one Node version', () => {
   expect(packed).not.toContain('.cache"');
 });
 
-test('the package has the Dockerfile of each database, and what it copies', () => {
+test('the package includes each database’s Dockerfile and the files that it copies', () => {
   const files = builtIn.targets.flatMap(({ nodes }) =>
     isServer(nodes) && nodes.definition.dockerfile !== undefined
       ? [`${nodes.definition.cwd ?? ''}/${nodes.definition.dockerfile}`]

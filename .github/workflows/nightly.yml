@@ -5,7 +5,7 @@ on:
   workflow_dispatch:
     inputs:
       seed:
-        description: Seed of the campaign (default is the run's number)
+        description: Campaign seed (defaults to the run number)
         required: false
 
 env:

@@ -1,4 +1,4 @@
-// Checks histories of a register with Porcupine: one as JSON on each line of the input, one result on each line of the output.
+// Checks register histories with Porcupine. Reads one JSON history per line and writes one result per line.
 package main
 
 import (
@@ -12,13 +12,13 @@ import (
 )
 
 const (
-	// Longest time for one check.
+	// Timeout of a single check.
 	limit = 5 * time.Second
-	// Time for which short checks are repeated.
+	// How long to repeat short checks.
 	repeat = 100 * time.Millisecond
 )
 
-// Operation of a register; -1 stands for null.
+// An operation on a register; -1 represents null.
 type operation struct {
 	F        string `json:"f"`
 	Expected int    `json:"expected"`
@@ -27,7 +27,7 @@ type operation struct {
 	Return   int64  `json:"return"`
 	// True if the outcome is unknown.
 	Unknown bool `json:"unknown"`
-	// True for a compare-and-set that found another value than it expected.
+	// True for a compare-and-set whose comparison failed.
 	Failed bool `json:"failed"`
 }
 
@@ -39,28 +39,28 @@ type result struct {
 var register = porcupine.Model{
 	Init: func() interface{} { return -1 },
 	Step: func(state, input, _ interface{}) (bool, interface{}) {
-		switch one := input.(operation); one.F {
+		switch op := input.(operation); op.F {
 		case "read":
-			return state == one.Value, state
+			return state == op.Value, state
 		case "write":
-			return true, one.Value
+			return true, op.Value
 		default:
-			if state == one.Expected {
-				return !one.Failed, one.Value
+			if state == op.Expected {
+				return !op.Failed, op.Value
 			}
-			return one.Failed || one.Unknown, state
+			return op.Failed || op.Unknown, state
 		}
 	},
 }
 
 func check(history []operation) result {
 	operations := make([]porcupine.Operation, len(history))
-	for at, one := range history {
-		end := one.Return
-		if one.Unknown {
+	for i, op := range history {
+		end := op.Return
+		if op.Unknown {
 			end = math.MaxInt64
 		}
-		operations[at] = porcupine.Operation{ClientId: at, Input: one, Call: one.Call, Return: end}
+		operations[i] = porcupine.Operation{ClientId: i, Input: op, Call: op.Call, Return: end}
 	}
 	var verdict porcupine.CheckResult
 	var times []float64

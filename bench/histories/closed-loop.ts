@@ -1,24 +1,25 @@
 import type { TimedOperation } from 'porcupine-ts';
 import { stream } from '../../src/base/random.js';
 
-/** The number and behaviour of clients. Each invokes its next operation soon after the last one has returned. */
+/**
+ * The parameters of a closed loop, in which each client invokes its next operation shortly after the previous one
+ * returns.
+ */
 export interface LoopShape {
   readonly seed: string;
   readonly operations: number;
   readonly clients: number;
-  /** Share of the operations that take thirty times longer. */
+  /** Fraction of operations that take thirty times longer. */
   readonly slow?: number;
 }
 
-/** The behaviour of clients and of the object that they use. */
+/** The behavior of clients and of the object that they use. */
 export interface LoopActions<Input, Output> {
   /** Returns a client's next input. */
   readonly call: (client: number) => Input;
   /** Applies an operation to the object and returns its output; undefined when it fails. */
   readonly apply: (input: Input, client: number) => Output | undefined;
-  /**
-   * Decides whether an operation has an unknown outcome, and if so, whether it takes effect; undefined for all others.
-   */
+  /** Decides whether an operation is indeterminate and, if so, whether it takes effect. Returns undefined otherwise. */
   readonly isUnknown?: (input: Input, position: number) => { readonly happens: boolean } | undefined;
 }
 
@@ -42,11 +43,11 @@ interface Draft<Input, Output> {
 const SLOW = 30;
 
 /**
- * Shortest duration of an operation, and longest pause before the next one. The unit is the mean duration. As in real
- * systems no operation is much faster than the mean, and some take several times as long.
+ * The minimum latency and the maximum think time, relative to the mean latency. As in real systems, no operation is
+ * much faster than the mean, and some are several times slower.
  */
-const LASTS_AT_LEAST = 0.2;
-const MAX_REST = 0.1;
+const MIN_LATENCY = 0.2;
+const MAX_THINK_TIME = 0.1;
 
 /**
  * Simulates clients in a closed loop on a real object. Each operation takes effect at one point between its call and its
@@ -86,10 +87,10 @@ export function closedLoop<Input, Output>(
       };
       history.push(client.operation);
       const exponential = -Math.log(1 - unit());
-      const usual = LASTS_AT_LEAST + (1 - LASTS_AT_LEAST) * exponential;
-      const lasts = usual * (unit() < slow ? SLOW : 1);
-      client.end = client.next + lasts;
-      client.next += unit() * lasts;
+      const baseLatency = MIN_LATENCY + (1 - MIN_LATENCY) * exponential;
+      const latency = baseLatency * (unit() < slow ? SLOW : 1);
+      client.end = client.next + latency;
+      client.next += unit() * latency;
       client.phase = 'effect';
     } else if (client.phase === 'effect') {
       const draft = operation as Draft<Input, Output>;
@@ -101,7 +102,7 @@ export function closedLoop<Input, Output>(
       client.phase = 'return';
     } else {
       (operation as Draft<Input, Output>).return = tick++;
-      client.next += unit() * MAX_REST;
+      client.next += unit() * MAX_THINK_TIME;
       client.phase = 'call';
     }
   }

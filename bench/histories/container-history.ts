@@ -44,9 +44,9 @@ export function containerHistory(
 }
 
 /**
- * Swaps two outputs so that the history is not linearizable: those of the last two values that were put in one after the
- * other, and taken out in the same order (queue) or in reverse (stack), all without overlap.
- * @throws Error when there are no such values
+ * Makes a history non-linearizable by swapping two outputs. It picks the last two values that were inserted and
+ * removed without overlap, in FIFO order for a queue or LIFO order for a stack.
+ * @throws Error if there are no such values
  */
 export function withSwap(
   history: readonly ContainerOperation[],
@@ -55,21 +55,21 @@ export function withSwap(
   const takes = history.filter(({ input, output }) => input.f !== put && typeof output === 'number');
   const putOf = new Map(history.map((operation) => [operation.input.value, operation]));
   for (let i = takes.length - 1; i > takes.length / 2; i--) {
-    for (let other = i - 1; other >= Math.max(0, i - 200); other--) {
-      const [early, late] = [takes[other], takes[i]] as [ContainerOperation, ContainerOperation];
+    for (let j = i - 1; j >= Math.max(0, i - 200); j--) {
+      const [early, late] = [takes[j], takes[i]] as [ContainerOperation, ContainerOperation];
       if ((early.return as number) >= late.call) continue;
       const [putEarly, putLate] = [putOf.get(early.output as number), putOf.get(late.output as number)];
       if (!putEarly || !putLate) continue;
       const [first, second] = order === 'first in, first out' ? [putEarly, putLate] : [putLate, putEarly];
       if ((first.return as number) >= second.call || (second.return as number) >= early.call) continue;
-      return history.map((one) =>
-        one === early
-          ? { ...one, output: late.output }
-          : one === late
-            ? { ...one, output: early.output }
-            : one,
+      return history.map((operation) =>
+        operation === early
+          ? { ...operation, output: late.output }
+          : operation === late
+            ? { ...operation, output: early.output }
+            : operation,
       );
     }
   }
-  throw new Error('No two takes of this history can be swapped.');
+  throw new Error('This history has no two removals that can be swapped.');
 }

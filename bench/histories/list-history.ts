@@ -2,7 +2,7 @@ import { stream } from '../../src/base/random.js';
 import type { History, Operation } from '../../src/history/operation.js';
 import { closedLoop } from './closed-loop.js';
 
-/** Transactions of several clients on lists. */
+/** The parameters of a list-append history. */
 export interface ListShape {
   readonly seed: string;
   readonly transactions: number;
@@ -17,18 +17,18 @@ export interface ListShape {
 
 type Step = [name: 'r' | 'append', list: number, value: number | readonly number[]];
 
-/** Returns a history of transactions on lists, each of which took effect at one moment while it ran. */
+/** Returns a strictly serializable list-append history. */
 export function listHistory({ seed, transactions, clients, lists, longest, steps }: ListShape): History {
   const { unit } = stream(seed, 'lists');
   /** Lists in use, with their elements. */
   const active = Array.from({ length: lists }, (_, list) => ({ list, elements: [] as number[] }));
   let newest = lists;
   const step = (): Step => {
-    const place = Math.floor(lists * unit());
-    const { list, elements } = active[place] as (typeof active)[number];
+    const slot = Math.floor(lists * unit());
+    const { list, elements } = active[slot] as (typeof active)[number];
     if (unit() < 0.5) return ['r', list, [...elements]];
     const element = elements.push(elements.length + 1);
-    if (element === longest) active[place] = { list: newest++, elements: [] };
+    if (element === longest) active[slot] = { list: newest++, elements: [] };
     return ['append', list, element];
   };
   const done = closedLoop<number, Step[]>(

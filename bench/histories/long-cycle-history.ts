@@ -5,11 +5,11 @@ type Txn = readonly [process: number, ...steps: readonly Value[]];
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
-/** Transactions each of which reads one key and writes the next, and the last one the first. */
+/** Returns transactions that each read one key and write the next, wrapping around at the end. */
 const ring = (length: number, write: string, result: Value): readonly Txn[] =>
   upTo(length).map((key) => [key % 7, ['r', key, result], [write, (key + 1) % length, 1]]);
 
-/** One client appends to a list again and again; its last transaction misses another write of its first. */
+/** One client appends to a list repeatedly. Its last transaction misses another write made by its first. */
 const chain = (length: number): readonly Txn[] => [
   ...upTo(length).map((index): Txn => [
     0,
@@ -19,7 +19,7 @@ const chain = (length: number): readonly Txn[] => [
   [1, ['r', 'chain', upTo(length)]],
 ];
 
-/** Histories whose shortest dependency cycle goes through all their transactions, by the kind of its edges. */
+/** Histories whose shortest dependency cycle includes every transaction, by edge type. */
 export const longCycles = {
   'ww on one list': chain,
   'ww on one list, with stale readers': (length) => [

@@ -2,7 +2,7 @@ import { HistoryWriter } from '../../src/history/formats/jsonl.js';
 import { recordedEvents } from './recorded-events.js';
 import { registerHistory } from './register-history.js';
 
-/** Shape of the long history: reads, writes and compare-and-sets of many registers. It is linearizable. */
+/** The shape of a long, linearizable history of reads, writes and compare-and-sets on many registers. */
 export const longShape = {
   seed: 'read kv-k1000-c20-n1000000',
   reads: 0.4,

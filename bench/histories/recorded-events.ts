@@ -2,8 +2,8 @@ import type { HistoryEvent } from '../../src/history/event.js';
 import type { RegisterOperation } from './register-history.js';
 
 /**
- * Generates the events that a recorder would have written for a history whose times are distinct. A client that does not
- * learn an outcome stops, and another one takes its place.
+ * Generates the events of a history whose timestamps are distinct. After an indeterminate operation, its process is
+ * replaced by a new one.
  */
 export function* recordedEvents(history: readonly RegisterOperation[]): Generator<HistoryEvent> {
   const ends = history
@@ -20,8 +20,8 @@ export function* recordedEvents(history: readonly RegisterOperation[]): Generato
       processOf.delete(operation);
       free.push(process);
       const { input, output, outcome } = operation;
-      const isAnswer = outcome === 'ok' && input.input.f === 'read';
-      const value = isAnswer ? (output as number | null) : argumentOf(operation);
+      const isReadResult = outcome === 'ok' && input.input.f === 'read';
+      const value = isReadResult ? (output as number | null) : argumentOf(operation);
       const { f } = input.input;
       yield { index, process, type: outcome, f, key: input.key, value, time: index++ };
     }

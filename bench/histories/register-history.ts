@@ -10,34 +10,32 @@ export type RegisterOperation = TimedOperation<
   RegisterOutput<Value>
 >;
 
-/** The behaviour of clients of registers whose initial value is `null`. */
+/** The parameters of a history of registers that are initially `null`. */
 export interface RegisterShape extends LoopShape {
   /**
-   * Shares of reads and of writes; the rest are compare-and-sets. These mostly expect the current value, otherwise the
-   * one that their client saw last; where `values` is given, they expect any value.
+   * The fractions of reads and writes; the rest are compare-and-sets. A compare-and-set usually expects the current
+   * value, and otherwise the last one that its client saw. If `values` is set, it expects a random value.
    */
   readonly reads: number;
   readonly writes: number;
   readonly keys?: number;
-  /** Number of different values. Without it each written value is unique. */
+  /** Number of distinct values. If absent, every written value is unique. */
   readonly values?: number;
-  /**
-   * Number of writes with an unknown outcome. They are not among the last operations, and about half of them take effect.
-   */
+  /** Number of indeterminate writes. None is near the end of the history, and about half take effect. */
   readonly unknown?: number;
 }
 
 /** Probability that a compare-and-set expects the current value. */
-const WELL_INFORMED = 0.7;
+const CAS_HIT_RATE = 0.7;
 
 /**
- * Range of the history in which outcomes may be unknown, as shares of its length. Reads must follow that may have seen
- * these writes.
+ * The part of the history that may contain indeterminate writes, as fractions of its length. It leaves room for later
+ * reads to observe them.
  */
 const UNKNOWN_FROM = 0.05;
 const UNKNOWN_TO = 0.6;
 
-/** Returns a history of registers. It is linearizable, because it was recorded from real registers. */
+/** Returns a register history that is linearizable by construction. */
 export function registerHistory(shape: RegisterShape): RegisterOperation[] {
   const { seed, operations, clients, reads, writes, keys = 1, values, unknown = 0 } = shape;
   const { unit } = stream(seed, 'registers');
@@ -59,7 +57,7 @@ export function registerHistory(shape: RegisterShape): RegisterOperation[] {
       const expected =
         values !== undefined
           ? newValue()
-          : ((unit() < WELL_INFORMED ? content : seenBy(client)).get(key) ?? null);
+          : ((unit() < CAS_HIT_RATE ? content : seenBy(client)).get(key) ?? null);
       return { key, input: { f: 'cas', expected, value: newValue() } };
     },
     apply({ key, input }, client) {
@@ -83,7 +81,7 @@ export function registerHistory(shape: RegisterShape): RegisterOperation[] {
 export function withoutKeys(
   history: readonly RegisterOperation[],
 ): TimedOperation<RegisterInput<Value>, RegisterOutput<Value>>[] {
-  // Field by field, as in histories that are read from files: copies made by spreading are slower to read.
+  // Copy field by field, as the importers do. Objects created by spreading are slower to read.
   return history.map(({ input: { input }, output, call, return: end, outcome }) => ({
     input,
     output,
@@ -94,9 +92,9 @@ export function withoutKeys(
 }
 
 /**
- * Changes one late read so that it returns a value that had certainly been overwritten before the read began, whatever
- * the order of the other operations. It is the last such read, with the value that was overwritten last.
- * @throws Error when the history has no such read
+ * Makes a read near the end of the history stale: it returns the latest value that was definitely overwritten before
+ * the read started.
+ * @throws Error if the history has no suitable read
  */
 export function withStaleRead(history: readonly RegisterOperation[]): RegisterOperation[] {
   const byReturn = history
@@ -115,12 +113,12 @@ export function withStaleRead(history: readonly RegisterOperation[]): RegisterOp
         return !mayHaveBeenWrittenSince(history, input.key, input.input.value, overwriter.call, read);
       });
       if (!stale || stale.input.input.f === 'read') continue;
-      return history.map((one, place) =>
-        place === i ? { ...read, output: (stale.input.input as { value: Value }).value } : one,
+      return history.map((operation, index) =>
+        index === i ? { ...read, output: (stale.input.input as { value: Value }).value } : operation,
       );
     }
   }
-  throw new Error('No read of this history is late enough to be stale.');
+  throw new Error('This history has no read that can be made stale.');
 }
 
 /** Returns whether a value may have been written between a time and the return of a read. */
@@ -128,7 +126,7 @@ function mayHaveBeenWrittenSince(
   history: readonly RegisterOperation[],
   key: string,
   value: Value,
-  moment: number,
+  time: number,
   read: RegisterOperation,
 ): boolean {
   return history.some(
@@ -137,7 +135,7 @@ function mayHaveBeenWrittenSince(
       input.key === key &&
       input.input.f !== 'read' &&
       input.input.value === value &&
-      end >= moment &&
+      end >= time &&
       call <= (read.return as number),
   );
 }

@@ -2,21 +2,21 @@ import { stream } from '../../src/base/random.js';
 import type { Value } from '../../src/history/event.js';
 import type { History, Operation } from '../../src/history/operation.js';
 
-/** The clients of a store of registers. Each invokes its next transaction soon after the last one has returned. */
+/** The parameters of a closed-loop history of transactions on registers. */
 export interface TransactionShape {
   readonly seed: string;
   readonly transactions: number;
   readonly clients: number;
   readonly registers: number;
   /** Smallest and largest number of steps of a transaction. Half of the steps are reads. */
-  readonly steps: readonly [least: number, most: number];
+  readonly steps: readonly [min: number, max: number];
   /**
-   * Moments at which a transaction sees and changes the store:
-   * - `serial`: one
-   * - `snapshot`: one for all reads, and a later one for all writes, unless somebody has written the same in between
-   * - `prefix`: one for all reads, and a later one for all writes
-   * - `committed`: one for each read, and one for all writes
-   * - `causal`: one, at one of three replicas; the others get what it wrote later, after all that it had seen
+   * When a transaction reads and writes the store:
+   * - `serial`: at a single point
+   * - `snapshot`: reads at one point and writes at a later one; the first committer wins
+   * - `prefix`: reads at one point and writes at a later one
+   * - `committed`: each read at its own point, and all writes at one
+   * - `causal`: at a single point on one of three replicas, with causal delivery to the others
    */
   readonly isolation: 'serial' | 'snapshot' | 'prefix' | 'committed' | 'causal';
 }
@@ -25,7 +25,7 @@ type Step = [name: 'r' | 'w', register: number, value: number | null];
 
 const REPLICAS = 3;
 
-/** Mean time until another replica has a transaction. Transactions take 1 on average. */
+/** The mean replication lag, relative to the mean duration of a transaction. */
 const LAG = 5;
 
 /** Returns a history of transactions on registers whose initial value is 0. */
@@ -39,55 +39,56 @@ export function transactionHistory(shape: TransactionShape): History {
   const operations: Operation[] = [];
   let [tick, written, commits] = [0, 0, 0];
 
-  /** Runs one transaction after the other, and yields the time of its next event before each. */
+  /** Runs one client's transactions in sequence, yielding the time of each event before it occurs. */
   function* run(process: number): Generator<number, void> {
     const replica = replicas[process % replicas.length] as Replica;
     for (let now = unit(); ; now += 0.1 * unit()) {
       yield now;
       if (operations.length === transactions) return;
-      const [least, most] = steps;
-      const output = Array.from({ length: least + Math.floor((most - least + 1) * unit()) }, (): Step => {
+      const [min, max] = steps;
+      const output = Array.from({ length: min + Math.floor((max - min + 1) * unit()) }, (): Step => {
         const register = Math.floor(registers * unit());
         return unit() < 0.5 ? ['r', register, null] : ['w', register, ++written];
       });
       const index = tick++;
       const input = output.map((step) => [...step]);
-      const place = operations.push(transactionOf(process, input, output, 'info', index, Infinity)) - 1;
+      const slot = operations.push(transactionOf(process, input, output, 'info', index, Infinity)) - 1;
       const end = now + 0.2 - 0.8 * Math.log(1 - unit());
-      const isOneByOne = isolation === 'committed';
+      const readsSeparately = isolation === 'committed';
       const moments = Array.from(
-        { length: isOneByOne ? output.length : 1 },
+        { length: readsSeparately ? output.length : 1 },
         () => now + (end - now) * unit(),
       );
       moments.sort((a, b) => a - b);
-      const own = new Map<number, number | null>();
+      const writeSet = new Map<number, number | null>();
       for (const [index, step] of output.entries()) {
         const moment = moments[index];
         if (moment !== undefined) yield (now = moment);
         replica.receive(now);
         const [name, register, value] = step;
-        if (name === 'w') own.set(register, value);
-        else step[2] = own.get(register) ?? (replica.values[register] as number);
+        if (name === 'w') writeSet.set(register, value);
+        else step[2] = writeSet.get(register) ?? (replica.values[register] as number);
       }
       const seen = commits;
       if (isolation !== 'serial' && isolation !== 'causal') yield (now += (end - now) * unit());
-      const isLost =
-        isolation === 'snapshot' && [...own.keys()].some((one) => (replica.stamps[one] as number) > seen);
-      if (!isLost) {
+      const isAborted =
+        isolation === 'snapshot' &&
+        [...writeSet.keys()].some((register) => (replica.stamps[register] as number) > seen);
+      if (!isAborted) {
         const change = {
-          writes: own,
+          writes: writeSet,
           stamp: ++commits,
           at: now,
           after: replica.received.slice(),
           by: process % REPLICAS,
         };
-        for (const one of replicas) {
-          one.expect({ ...change, at: one === replica ? now : now - LAG * Math.log(1 - unit()) });
+        for (const peer of replicas) {
+          peer.expect({ ...change, at: peer === replica ? now : now - LAG * Math.log(1 - unit()) });
         }
         replica.receive(now);
       }
       yield (now = end);
-      operations[place] = transactionOf(process, input, output, isLost ? 'fail' : 'ok', index, tick++);
+      operations[slot] = transactionOf(process, input, output, isAborted ? 'fail' : 'ok', index, tick++);
     }
   }
 
@@ -96,7 +97,7 @@ export function transactionHistory(shape: TransactionShape): History {
     return { events, next: events.next().value ?? Infinity };
   });
   for (;;) {
-    const first = running.reduce((one, other) => (other.next < one.next ? other : one));
+    const first = running.reduce((earliest, client) => (client.next < earliest.next ? client : earliest));
     if (first.next === Infinity) break;
     first.next = first.events.next().value ?? Infinity;
   }
@@ -105,8 +106,8 @@ export function transactionHistory(shape: TransactionShape): History {
 }
 
 /**
- * Returns a transaction. All are made here, field by field, as those of a file are: objects that are spread get a shape of their own
- * each, and whoever reads them takes thirty times as long.
+ * Creates a transaction field by field, as the importers do. Objects created by spreading each get their own hidden
+ * class, which makes reading them thirty times slower.
  */
 const transactionOf = (
   process: number,
@@ -128,24 +129,24 @@ const transactionOf = (
   endedAt: completedIndex,
 });
 
-/** The writes of a transaction, on their way to a replica. */
+/** The writes of a transaction, in flight to a replica. */
 interface Change {
   readonly writes: ReadonlyMap<number, number | null>;
   readonly stamp: number;
   readonly at: number;
   readonly by: number;
-  /** Number of transactions of each replica that must be there before. */
+  /** The version vector of its dependencies. */
   readonly after: readonly number[];
 }
 
 class Replica {
   readonly values: Int32Array;
-  /** For each register the number of the transaction that wrote it last. */
+  /** The last transaction that wrote each register. */
   readonly stamps: Int32Array;
-  /** Number of transactions of each replica that are here. */
+  /** The number of transactions applied from each replica. */
   readonly received = Array.from({ length: REPLICAS }, () => 0);
-  /** For each replica its transactions that are not here, the next one last. */
-  readonly #coming = Array.from({ length: REPLICAS }, (): Change[] => []);
+  /** The pending transactions from each replica, newest first. */
+  readonly #pending = Array.from({ length: REPLICAS }, (): Change[] => []);
 
   constructor(registers: number) {
     this.values = new Int32Array(registers);
@@ -153,19 +154,19 @@ class Replica {
   }
 
   expect(change: Change): void {
-    this.#coming[change.by]?.unshift(change);
+    this.#pending[change.by]?.unshift(change);
   }
 
-  /** Applies all that has come by now, in an order in which nothing is there before what it depends on. */
+  /** Applies the changes that have arrived by `now`, in causal order. */
   receive(now: number): void {
     const isReady = (change: Change | undefined): change is Change =>
       change !== undefined &&
       change.at <= now &&
-      change.after.every((count, one) => (this.received[one] as number) >= count);
+      change.after.every((count, origin) => (this.received[origin] as number) >= count);
     for (
-      let ready = this.#coming.find((some) => isReady(some.at(-1)));
+      let ready = this.#pending.find((queue) => isReady(queue.at(-1)));
       ready;
-      ready = this.#coming.find((some) => isReady(some.at(-1)))
+      ready = this.#pending.find((queue) => isReady(queue.at(-1)))
     ) {
       const { writes, stamp, by } = ready.pop() as Change;
       (this.received[by] as number)++;

@@ -164,7 +164,7 @@ export interface CheckedInput extends VerdictOutput {
 export const checksClaims = (path: string, { require: required, model }: GivenChecking): boolean =>
   !required && model === undefined && existsSync(join(path, 'plan.json'));
 
-/** Checks a run directory or a history file as the options say. */
+/** Checks a run directory or a history file according to the options. */
 export async function checkInput(path: string, given: GivenChecking): Promise<CheckedInput> {
   if (checksClaims(path, given)) return checkRun(path, given);
   const inFolder = join(path, 'history.jsonl');

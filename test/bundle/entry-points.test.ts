@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-/** Returns what a module prints that imports the package by its name, as a project does. */
+/** Returns the output of a module that imports the package by name, as a user's project does. */
 const printed = (code: string): unknown =>
   JSON.parse(
     execFileSync(process.execPath, ['--input-type=module', '-e', code], {
@@ -25,7 +25,7 @@ test.each([
   expect(bundled).toEqual(compiled);
 });
 
-test('entries share their modules', () => {
+test('entry points share their modules', () => {
   const code = `
     const [one, other] = [await import('splitbrain/runner'), await import('splitbrain/checkers')];
     console.log(JSON.stringify(Object.keys(other).filter((key) => key in one).map((key) => one[key] === other[key])));`;

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { projectFolder } from '../examples/project-folder.js';
 
 const cwd = projectFolder({
-  // States are compared by their class, which is another one in each context of `node:vm`.
+  // States are compared by class, and each `node:vm` context has its own classes.
   'set.test.mjs': `import { checkOperations } from 'splitbrain/porcupine';
 const model = {
   name: 'set',
@@ -27,7 +27,7 @@ console.log(check([]).valid, typeof checkOperations);`,
 const printed = (...words: readonly string[]): string =>
   execFileSync(process.execPath, words, { cwd, encoding: 'utf8' });
 
-test('the package works in a context of its own, as some pools of vitest make', () => {
+test('the package works in a separate VM context, as used by some vitest pools', () => {
   const vitest = join(import.meta.dirname, '..', '..', 'node_modules', 'vitest', 'vitest.mjs');
   expect(printed(vitest, 'run', '--globals', '--pool', 'vmThreads')).toMatch(/Tests +2 passed/);
 });

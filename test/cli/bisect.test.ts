@@ -22,7 +22,7 @@ function git(...args: readonly string[]): string {
   return stdout;
 }
 
-test('git bisect finds the commit that brought a bug in, over one that cannot be told', async () => {
+test('git bisect finds the commit that introduced a bug, skipping an untestable one', async () => {
   const args = [
     'torture',
     '--bug',
@@ -40,7 +40,7 @@ test('git bisect finds the commit that brought a bug in, over one that cannot be
   await splitbrain([...args, '--workload', 'session', '--shrink-budget', '5s'], { cwd });
   const [campaign = ''] = readdirSync(join(cwd, 'store/campaigns'));
   const failures = join(cwd, 'store/campaigns', campaign, 'failures');
-  const name = readdirSync(failures).find((one) => one.endsWith('lost-write')) ?? '';
+  const name = readdirSync(failures).find((entry) => entry.endsWith('lost-write')) ?? '';
   await splitbrain(['corpus', 'add', join(failures, name), '--name', 'lost', '--seeds', '10'], { cwd });
   const plan = readFileSync(join(cwd, 'corpus', 'lost.json'), 'utf8');
   expect(plan).toContain('"amnesia"');
@@ -57,6 +57,6 @@ test('git bisect finds the commit that brought a bug in, over one that cannot be
     return git('rev-parse', 'HEAD').trim();
   });
   git('bisect', 'start', commits[4] as string, commits[0] as string);
-  const told = git('bisect', 'run', process.execPath, bin, 'replay', '--bisect', 'regression/lost.json');
-  expect(told).toContain(`${commits[3]} is the first bad commit`);
+  const output = git('bisect', 'run', process.execPath, bin, 'replay', '--bisect', 'regression/lost.json');
+  expect(output).toContain(`${commits[3]} is the first bad commit`);
 });

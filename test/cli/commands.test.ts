@@ -22,8 +22,8 @@ const splitbrain = (args: readonly string[], during?: SpawnOptions['during']): P
 
 const short = ['--time-limit', '2s', '--seed', '7', '--workload', 'session'];
 
-describe('the road', () => {
-  test('test runs it all, and replay gives the same history, byte for byte', async () => {
+describe('the basic workflow', () => {
+  test('test runs every stage, and replay reproduces the history byte for byte', async () => {
     const first = await splitbrain(['test', ...short]);
     expect(first.code, first.err).toBe(0);
     expect(first.out).toMatch(/PASS/);
@@ -49,7 +49,7 @@ describe('the road', () => {
     expect(readFileSync(join(folder, 'history.jsonl'), 'utf8')).toBe(history);
   });
 
-  test('stage by stage: plan, run, check, report', async () => {
+  test('the stages can run separately: plan, run, check, report', async () => {
     expect((await splitbrain(['test', '--dry-run', ...short, '--out', 'plan.json'])).code).toBe(0);
     const run = await splitbrain(['replay', '--no-check', 'plan.json']);
     expect(run.code, run.err).toBe(0);
@@ -61,7 +61,7 @@ describe('the road', () => {
     expect(existsSync(join(cwd, report.out.trim()))).toBe(true);
   });
 
-  test('a broken promise exits with 1 and says what proves it', async () => {
+  test('a violated claim exits with 1 and prints the evidence', async () => {
     const { code, out } = await splitbrain(['test', ...short, '--bug', 'local-counter']);
     expect(code).toBe(1);
     expect(out).toContain('FAIL');
@@ -81,13 +81,13 @@ describe('the road', () => {
     expect(out).toContain('Determinism verified');
   });
 
-  test('many seeds', async () => {
+  test('runs many seeds', async () => {
     const { code, out } = await splitbrain(['torture', ...short, '--seeds', '5']);
     expect(code).toBe(0);
     expect(out).toContain('All 5 seeds passed');
   });
 
-  test('local processes run the same plan for real', async () => {
+  test('the same plan runs on local processes', async () => {
     const { code, out, err } = await splitbrain(['test', ...short, '--cluster', 'processes', '--nodes', '3']);
     expect(code, `${out}\n${err}`).toBe(0);
     expect(err).toContain('3 nodes ready');
@@ -108,24 +108,24 @@ describe('check', () => {
     return splitbrain(['check', 'history.jsonl', ...more]);
   };
 
-  test('accepts a history that keeps the guarantees', async () => {
+  test('accepts a history that satisfies the guarantees', async () => {
     const { code, out } = await check(write(1, 0) + read(1, 5), '--require', 'session,linearizability');
     expect(out).toContain('All checked guarantees hold');
     expect(out).not.toContain('romise');
-    // Nobody read twice, but monotonic reads follow from linearizability, whether that was asked for or not.
+    // No client read twice, but linearizability implies monotonic reads even if it was not requested.
     expect(code, out).toBe(0);
     expect((await check(write(1, 0) + read(1, 5), '--require', 'monotonic-reads')).code).toBe(0);
     expect((await check(write(1, 0) + read(1, 5))).code).toBe(0);
     expect((await check(write(1, 0), '--require', 'monotonic-reads')).code).toBe(2);
   });
 
-  test('rejects one that does not', async () => {
+  test('rejects a history that violates them', async () => {
     const { code, out } = await check(write(1, 0) + read(null, 5), '--require', 'read-your-writes');
     expect(code).toBe(1);
     expect(out).toContain('Read your writes violated');
   });
 
-  test('says what holds for each key or session by itself', async () => {
+  test('reports results per key or session', async () => {
     const other = (text: string) => text.replaceAll('"x"', '"y"').replaceAll('"process":0', '"process":1');
     const history = write(1, 0) + read(null, 5) + other(write(2, 10) + read(2, 15) + read(2, 20));
     const { code, out } = await check(history, '--by', 'key');
@@ -147,20 +147,20 @@ describe('check', () => {
   test.each([
     ['a malformed line', `${write(1, 0)}{"process":\n${read(1, 9)}`, /Line 3/],
     [
-      'an end without a beginning',
+      'a completion without an invocation',
       line({ process: 0, type: 'ok', f: 'read', key: 'x', value: 1, time: 1 }),
       /Line 1/,
     ],
-    ['time that runs backwards', write(1, 10) + read(1, 2), /line 3: timestamps decrease/],
-    ['two operations of a process at once', `${write(1, 0).split('\n')[0]}\n${read(1, 3)}`, /Line 2/],
-  ])('%s is an error with its line', async (_what, text, message) => {
+    ['a decreasing timestamp', write(1, 10) + read(1, 2), /line 3: timestamps decrease/],
+    ['concurrent operations in one process', `${write(1, 0).split('\n')[0]}\n${read(1, 3)}`, /Line 2/],
+  ])('%s is rejected with its line number', async (_what, text, message) => {
     const { code, err } = await check(text);
     expect(code).toBe(254);
     expect(err).toMatch(message);
   });
 });
 
-describe('mistakes get a clear word and exit code 254', () => {
+describe('usage errors print a clear message and exit with 254', () => {
   test.each([
     [['test', '--target', 'leader'], /Unknown target "leader"\. Available targets: leaderless/],
     [['test', '--faults', 'meteor'], /partition, outage, clog, /],
@@ -182,7 +182,7 @@ describe('mistakes get a clear word and exit code 254', () => {
   });
 });
 
-describe('what there is', () => {
+describe('list and help', () => {
   test.each(['targets', 'workloads', 'faults', 'guarantees', 'models', 'formats', 'bugs'])(
     'list %s',
     async (what) => {
@@ -192,12 +192,12 @@ describe('what there is', () => {
     },
   );
 
-  test('a target and a workload are shown in full by name', async () => {
+  test('list shows a named target or workload in detail', async () => {
     const all = await splitbrain(['list', 'targets']);
     expect(all.out.split('\n').length).toBeLessThan(25);
-    const one = await splitbrain(['list', 'targets', 'leaderless']);
-    expect(one.out).toMatch(/^leaderless .*\n +options \(-o[^]*\n +w +.*replicas .*default 0/);
-    expect(one.out).not.toContain('single-leader');
+    const detail = await splitbrain(['list', 'targets', 'leaderless']);
+    expect(detail.out).toMatch(/^leaderless .*\n +options \(-o[^]*\n +w +.*replicas .*default 0/);
+    expect(detail.out).not.toContain('single-leader');
     const two = await splitbrain(['list', 'workloads', 'session', 'echo']);
     expect(two.out).toMatch(/^session .*\n +options \(-O[^]*snapshots[^]*\n\necho /);
     expect(await splitbrain(['list', 'targets', 'none'])).toMatchObject({ code: 254, out: '' });
@@ -223,7 +223,7 @@ describe('what there is', () => {
     const { code, out } = await splitbrain([command, '--help']);
     expect(code).toBe(0);
     expect(out).toContain('$ npx splitbrain');
-    // As they would be typed: a bare number of a duration means seconds.
+    // Defaults must appear as they would be typed, since a bare duration means seconds.
     expect(out).not.toMatch(/<duration>[^(<]*\(default: \d+\)/);
   });
 });
@@ -275,7 +275,7 @@ describe('the commands', () => {
 });
 
 describe('the config file', () => {
-  test('gives the same options in a file, and the command line wins', async () => {
+  test('accepts the same options, and the command line takes precedence', async () => {
     writeFileSync(
       join(cwd, 'splitbrain.config.ts'),
       "const nodes: number = 3;\nexport default { nodes, workload: 'session', timeLimitMs: 1000, seed: 'from file', options: { w: 1, r: 1 } };\n",
@@ -287,7 +287,7 @@ describe('the config file', () => {
     expect(plan.options).toMatchObject({ w: 2, r: 1 });
   });
 
-  test('that holds what is no option is refused', async () => {
+  test('is rejected if it contains an unknown option', async () => {
     writeFileSync(join(cwd, 'splitbrain.config.js'), 'export default { nodez: 3 };\n');
     const { code, err } = await splitbrain(['test', '--dry-run']);
     expect(code).toBe(254);
@@ -295,12 +295,12 @@ describe('the config file', () => {
   });
 });
 
-test('a reader that has had enough of the output does no harm', async () => {
+test('a closed output pipe is harmless', async () => {
   const { code, err } = await splitbrain(['check', '--help'], ({ stdout }) => stdout?.destroy());
   expect({ code, err }).toEqual({ code: 0, err: '' });
 });
 
-test('Ctrl-C ends a run cleanly, and what was recorded can be judged', async () => {
+test('Ctrl-C stops a run cleanly, and the partial history can be checked', async () => {
   const long = ['test', '--cluster', 'processes', '--nodes', '3', '--time-limit', '60s', '--faults', 'none'];
   const { code, err } = await splitbrain(long, (child) => {
     child.stderr?.on('data', (chunk: Buffer) => {

@@ -22,7 +22,7 @@ const tallyIn = (folder: string) =>
 const pidIn = (folder: string): unknown =>
   (JSON.parse(readFileSync(join(folder, 'running.json'), 'utf8')) as { pid: number }).pid;
 
-test('the same command three times at once is three campaigns, each whole, and accuses nobody', async () => {
+test('three concurrent invocations run three complete campaigns without false failures', async () => {
   const ended = await Promise.all([1, 2, 3].map(() => splitbrain(args, { cwd })));
   for (const { code, out, err } of ended) {
     expect(out).not.toContain('ended');
@@ -36,7 +36,7 @@ test('the same command three times at once is three campaigns, each whole, and a
   expect(tallyIn(campaigns()[0] as string).seeds).toBe(12);
 });
 
-test('killed with -9 again and again while the same seeds run, it accuses none of them', async () => {
+test('repeated kill -9 during the same seeds does not report them as crashes', async () => {
   for (let session = 0; session < 3; session++) {
     const killed = await splitbrain(args, {
       cwd,

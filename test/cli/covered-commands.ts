@@ -4,21 +4,21 @@ import { commandsIn, textOf } from './documented-commands.js';
 import { runInProcess } from './run-in-process.js';
 import { scaleDown } from './scale-down.js';
 
-/** The commands of docs/replication/coverage.md, each once. */
+/** The distinct commands in docs/replication/coverage.md. */
 const commands = [
   ...new Set(commandsIn(textOf('docs/replication/coverage.md')).map((words) => words.join(' '))),
 ];
 
 /**
- * Runs commands of the page about coverage, cut down as all documented ones are. A command may find something (exit code 1)
- * or have too little time for an answer (2), but must not fail.
- * @param every distance between two of the commands that are run
+ * Runs scaled-down commands from the coverage page. A command may exit with FAIL (1) or UNKNOWN (2), but not with an
+ * error.
+ * @param every the sampling interval; 1 runs every command
  */
 export function runCoverage(every: number): void {
   beforeAll(enterDocumentationFolder);
   afterAll(leaveDocumentationFolder);
 
-  describe('commands that show what a text on replication says', () => {
+  describe('commands on the replication coverage page', () => {
     test.each(commands.filter((_, index) => index % every === 0))('%s', async (command) => {
       const words = command.split(' ');
       const { code, out, err } = await runInProcess(scaleDown(words));

@@ -31,17 +31,17 @@ test.each([
   '--require ./polite.ts',
   '--load ./polite.ts --require polite',
   '--config own.config.ts --require polite',
-  // Nobody else knows these operations.
+  // No built-in checker supports these operations.
   '--config own.config.ts',
-])('any history is judged by a checker of a project: check %s', async (words) => {
-  const asked = ['check', 'greetings.jsonl', '--verbose', ...words.split(' ')];
-  const { out, err, code } = await splitbrain(asked, { cwd });
+])('a custom checker can check any history: check %s', async (words) => {
+  const args = ['check', 'greetings.jsonl', '--verbose', ...words.split(' ')];
+  const { out, err, code } = await splitbrain(args, { cwd });
   expect(out, err).toContain('Bob was called by another name.');
   expect(out).toMatch(/Polite +violated 1×/);
   expect(code).toBe(1);
 });
 
-test('its anomaly stands in the report of a history, too', async () => {
+test('its anomaly also appears in the report of a history', async () => {
   const { err, code } = await splitbrain(['report', 'greetings.jsonl', '--require', './polite.ts'], { cwd });
   expect(code, err).toBe(0);
 });
@@ -49,14 +49,14 @@ test('its anomaly stands in the report of a history, too', async () => {
 test.each([
   ['no-answer', /checker of no-answer returned invalid findings: expected an object, got undefined/],
   ['thrower', /checker of thrower threw an error: TypeError: .*\n +at .*thrower\.ts:3/],
-])('what is wrong with a checker is said with a right one: %s', async (name, why) => {
+])('an invalid checker is reported with a valid example: %s', async (name, why) => {
   const { err, code } = await splitbrain(['check', 'greetings.jsonl', '--require', `./${name}.ts`], { cwd });
   expect(err).toMatch(why);
   expect(err).toContain('must return an object like');
   expect(code).toBe(254);
 });
 
-test('a guarantee without a checker is not known, before anything runs', async () => {
+test('a guarantee without a checker is rejected before the run', async () => {
   const { err, code } = await splitbrain(['test', '--require', 'polite'], { cwd });
   expect(err).toMatch(/Unknown guarantee "polite"\. .*read-your-writes/);
   expect(code).toBe(254);

@@ -39,7 +39,7 @@ export default { ...target, timeouts: ['timeoutMs'] };`,
 });
 const underTest = ['test', '--seed', '1', '--time-limit', '10s', '--target'];
 
-test('a wrong call of the host ends a run with the name of the target and a right call', async () => {
+test('an invalid host call stops the run, naming the target and the correct usage', async () => {
   const { err, code } = await splitbrain([...underTest, './wrong.ts', '--faults', 'none'], { cwd });
   expect(err).toMatch(/target kv called host\.record incorrectly: .*Example: host\.record\(\{ key/);
   expect(code).toBe(254);
@@ -48,7 +48,7 @@ test('a wrong call of the host ends a run with the name of the target and a righ
 test.each([
   ['async-inject', 'inject returned a promise'],
   ['async-heal', 'the heal function returned a promise'],
-])('a fault that must be waited for is refused in simulation: %s', async (name, why) => {
+])('an asynchronous fault is rejected in simulation: %s', async (name, why) => {
   const { err, code } = await splitbrain([...underTest, './right.ts', '--faults', `./${name}.ts`], { cwd });
   expect(err).toContain(`Fault "own" cannot be simulated: ${why}`);
   expect(err).toContain('--cluster processes');

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { root, textOf } from './documented-commands.js';
 import { runInProcess } from './run-in-process.js';
 
-/** The matrix of docs/torture.md, which has to be one that `torture` takes. */
+/** The matrix in docs/torture.md, which `torture` must accept. */
 const matrix = /```js\n(\/\/ nightly\.config\.js\n[^]*?)```/;
 
-/** A run that breaks a promise, for what is said of failures. */
+/** A run that violates a claim, for the commands that need a failure. */
 const failure = 'failure';
 
 /**
- * Makes the working directory a new folder with what the documentation speaks of: the sample histories, where a clone and where a
- * project has them, a matrix, and a run that failed, which is also `store/latest`.
+ * Changes to a temporary directory with the files that the documentation refers to: the sample histories (at their
+ * paths in a clone and in a project), a matrix, and a failed run at `store/latest`.
  */
 export async function enterDocumentationFolder(): Promise<void> {
   process.chdir(mkdtempSync(join(tmpdir(), 'splitbrain-documentation-')));
@@ -38,26 +38,26 @@ export async function enterDocumentationFolder(): Promise<void> {
   cpSync(realpathSync('store/latest'), failure, { recursive: true });
 }
 
-/** Leaves that folder and removes it. */
+/** Restores the working directory and removes the temporary one. */
 export function leaveDocumentationFolder(): void {
   const folder = process.cwd();
   process.chdir(root);
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** A documented command with the names that this folder has for what the text can only hint at. */
+/** Replaces the placeholders in a documented command with real paths. */
 export function withRealNames(words: readonly string[]): string[] {
   const [command = ''] = words;
   return words.map((word) => {
     if (word.includes('…') || (command === 'corpus' && word === 'store/latest')) return failure;
-    // Any campaign of the same matrix will do for an earlier night, and any part for the parts of one.
+    // Any campaign with the same matrix can serve as an earlier nightly run, and any shard as its shards.
     if (word === 'nights/') return 'store/campaigns';
     if (/^shards?[-/]/.test(word)) return part();
     return word.replace(/^\/tmp\//, 'corpus/');
   });
 }
 
-/** The folder of a part of a campaign. */
+/** Returns the directory of a campaign's shard. */
 function part(): string {
   const name = readdirSync('store/campaigns').find((each) => each.includes('-nightly'));
   return `store/campaigns/${name}`;

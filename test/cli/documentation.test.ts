@@ -6,25 +6,25 @@ import { runInProcess } from './run-in-process.js';
 import { scaleDown } from './scale-down.js';
 
 /**
- * Where commands are documented. The page about torture makes the regression that others speak of; the one about a system of
- * one's own is a project by itself, which `test/examples` runs.
+ * The pages with commands. The torture page creates the regression that other pages use. The page on custom systems
+ * is a separate project, which `test/examples` runs.
  */
 const pages = [
   ...new Set(['docs/torture.md', 'README.md', ...filesIn('docs', /\.md$/), 'examples/histories/README.md']),
 ].filter((page) => !/your-own-system|maelstrom|servers/.test(page));
 const texts = pages.map((page) => [page, textOf(page)] as const);
-// Their other examples are those of the pages with other numbers, and are held to be understood elsewhere.
+// The remaining examples repeat those on the pages with different numbers. Another test checks that they parse.
 for (const command of ['check', 'report']) {
   const { out } = await runInProcess([command, '--help']);
   texts.push([`${command} --help`, out]);
 }
 
-/** Each command once, with the first text that has it. */
+/** Each distinct command, with the first page that contains it. */
 const commands = new Map<string, { readonly place: string; readonly words: readonly string[] }>();
-for (const [place, text] of texts) {
-  for (const words of commandsIn(text)) {
-    const command = words.join(' ');
-    if (!commands.has(command)) commands.set(command, { place, words });
+for (const [page, text] of texts) {
+  for (const args of commandsIn(text)) {
+    const command = args.join(' ');
+    if (!commands.has(command)) commands.set(command, { place: page, words: args });
   }
 }
 
@@ -38,33 +38,33 @@ function endWhenServed(): (out: string) => void {
   };
 }
 
-/** Texts compare equal however their lines are broken. */
+/** Normalizes whitespace, so that line wrapping does not affect comparisons. */
 const inOneLine = (text: string): string => text.replace(/\s+/g, ' ').trim();
 
 beforeAll(enterDocumentationFolder);
 afterAll(leaveDocumentationFolder);
 
-describe('every documented command ends and shows as the text says', () => {
-  test.each([...commands].map(([command, { place, words }]) => [place, command, words] as const))(
+describe('every documented command has the documented exit code and output', () => {
+  test.each([...commands].map(([command, { place: page, words: args }]) => [page, command, args] as const))(
     '%s: splitbrain %s',
-    async (_place, command, words) => {
+    async (_place, command, args) => {
       const { exit = [0], shows = '' } = documentedOutcomes[command] ?? {};
-      const real = withRealNames(scaleDown(words));
+      const real = withRealNames(scaleDown(args));
       const { code, out, err } = await runInProcess(
         real,
-        words.includes('--serve') ? endWhenServed() : undefined,
+        args.includes('--serve') ? endWhenServed() : undefined,
       );
       expect(exit, `${real.join(' ')}\n${out.slice(0, 2000)}\n${err}`).toContain(code);
       expect(inOneLine(out)).toContain(shows);
     },
   );
 
-  test('no outcome is written down for a command that is documented no more', () => {
+  test('every expected outcome belongs to a documented command', () => {
     expect(Object.keys(documentedOutcomes).filter((command) => !commands.has(command))).toEqual([]);
   });
 });
 
-describe('what a page quotes is what the command prints', () => {
+describe('quoted output matches the actual output', () => {
   test.each([
     ['README.md', '✗ Read-your-writes violation on', 'demo'],
     ['docs/histories.md', ' FAIL   2 guarantees', 'check examples/histories/bank.edn'],

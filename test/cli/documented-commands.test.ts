@@ -3,7 +3,8 @@ import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { commandsIn, filesIn, textOf } from './documented-commands.js';
 import { runInProcess } from './run-in-process.js';
 
-// documentation.test.ts runs those of the documentation; here they are held to be understood as they stand, uncut.
+// documentation.test.ts runs scaled-down versions of the documented commands. These tests check that the originals
+// parse.
 const files = [
   'README.md',
   'CONTRIBUTING.md',
@@ -33,7 +34,7 @@ const commands = texts.flatMap(([place, text]) =>
   commandsIn(text).map((words) => [place, words.join(' '), words] as const),
 );
 
-test('there are some', () => {
+test('commands are found', () => {
   expect(commands.length).toBeGreaterThan(40);
 });
 
@@ -41,7 +42,7 @@ test.each(commands)('%s: splitbrain %s', async (_file, _text, words) => {
   await parse(words);
 });
 
-test('what the command line does not know is refused', async () => {
+test('an invalid command line is rejected', async () => {
   await expect(parse(['torture', '--sed', '1'])).rejects.toThrow('unknown option');
   await expect(parse(['tortur'])).rejects.toThrow();
   await expect(parse(['torture', '--shard', '17/16'])).rejects.toThrow('3/16');

@@ -1,26 +1,26 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The folder of the repository. */
+/** The repository root. */
 export const root = join(import.meta.dirname, '..', '..');
 
-/** The text of a file of the repository. */
+/** Reads a file in the repository. */
 export function textOf(file: string): string {
   return readFileSync(join(root, file), 'utf8');
 }
 
-/** The files in a folder of the repository whose names match, named from the repository's own folder on. */
+/** Lists the matching files in a directory, relative to the repository root. */
 export function filesIn(folder: string, name: RegExp): string[] {
   return readdirSync(join(root, folder))
     .filter((file) => name.test(file))
     .map((file) => `${folder}/${file}`);
 }
 
-/** The command lines of splitbrain in a text, each as its words without `npx splitbrain`. */
+/** Extracts the splitbrain commands from a text, as argument lists without `npx splitbrain`. */
 export function commandsIn(text: string): string[][] {
   const joined = text
     .replace(/\\\n\s*/g, ' ')
-    // A line of folded YAML that goes on with another option.
+    // Join the continuation lines of folded YAML.
     .replace(/(npx splitbrain [^\n`]*)\n\s+(?=--|\$(?! ))/g, '$1 ')
     .replace(/\$\{\{[^}]*\}\}/g, '1');
   return [...joined.matchAll(/npx splitbrain ([^\n`]*)/g)].map(([, line = '']) => {

@@ -1,8 +1,8 @@
-/** How a documented command ends and what it shows, where it does not simply end with 0. */
+/** The expected outcome of a documented command. The default is exit code 0. */
 export interface DocumentedOutcome {
-  /** Exit codes that are right. */
+  /** The acceptable exit codes. */
   readonly exit?: readonly number[];
-  /** Words of the output that the text around the command promises, in one line. */
+  /** Text that the output must contain, on one line. */
   readonly shows?: string;
 }
 
@@ -57,7 +57,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
     violated('Weakest violated: Strong session serializability.'),
   'check examples/histories/sessions.txt': { exit: [1] },
   'report examples/histories/write-skew.edn': { exit: [0, 1] },
-  // The run before may have broken a promise.
+  // The preceding run may have violated a claim.
   'check store/latest --by session --json': { exit: [0, 1] },
   'check examples/histories/initial-value.edn --initial null': violated('Garbage read'),
   [`${registerCsv} --model register --time-unit ms --columns process=client,type=event,f=op,value=arg,time=at --aliases invoke=call,ok=return`]:
@@ -87,17 +87,17 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
     violated('Replica divergence'),
   'experiment LL14': { shows: '✓ Reproduced: stale-read (regular register)' },
 
-  // The regression is there: nobody has mended the bug.
+  // The regression still reproduces, because the bug has not been fixed.
   'corpus run': violated('✗ FAIL lost-on-restart'),
   'torture --confirm corpus/lost-on-restart.json --seeds 2000': violated('Reproduced:'),
   'replay store/campaigns/…/failures/seed-7-durability-lost-write': violated('claims are violated'),
   'replay …/failures/seed-1-safe-register-stale-read': violated('claims are violated'),
   'replay corpus/lost-on-restart.json --bisect': { exit: [1] },
   'replay /tmp/lost-on-restart.json --bisect': { exit: [1] },
-  // Of the run before, which had to require what was not promised.
+  // These use the preceding run, which required an unclaimed guarantee.
   'replay store/latest': { exit: [0, 1] },
 
-  // Two days are cut down to seconds, in which little happens.
+  // Two days are scaled down to seconds, so little happens.
   'test --target multi-leader --regions eu=3,us=2 --faults outage --fault-duration 5h --fault-interval 10h --time-limit 48h --rate 0.05':
     { exit: [0, 2] },
   'torture --config nightly.config.js --budget 30m': fewSeeds,

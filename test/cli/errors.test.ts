@@ -10,7 +10,7 @@ const errorOf = (path: string): unknown => {
   }
 };
 
-test('a missing file is told without the words of the operating system', () => {
+test('a missing file is reported without the raw system error', () => {
   const text = (path: string): string => describeError(errorOf(path)).text;
   expect(describeError(errorOf('nowhere.json'))).toEqual({
     text: 'There is no file nowhere.json.',
@@ -19,7 +19,7 @@ test('a missing file is told without the words of the operating system', () => {
   expect(text('nowhere/history.jsonl')).toBe('There is no folder nowhere.');
 });
 
-test('samples of the documentation are found in the package', () => {
+test('a missing sample file is located in the package', () => {
   const before = process.cwd();
   process.chdir('/');
   try {

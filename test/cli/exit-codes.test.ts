@@ -21,12 +21,12 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 const short = ['--seed', 'a', '--nodes', '3', '--time-limit', '1s', '--quiescence', '500ms'];
 const check = ['check', 'stale.jsonl', '--model', 'register'];
 
-describe('a reader that has gone', () => {
+describe('a closed pipe', () => {
   test.each([
     { args: check, code: 1 },
     { args: ['list', 'targets'], code: 0 },
     { args: ['check', 'nothing.jsonl'], code: 254 },
-  ])('leaves the exit code of $args as it is', async ({ args, code }) => {
+  ])('does not change the exit code of $args', async ({ args, code }) => {
     const ended = await splitbrain(args, {
       cwd,
       during(child) {
@@ -37,13 +37,13 @@ describe('a reader that has gone', () => {
     expect(ended.code).toBe(code);
   });
 
-  test('is no news to the other', async () => {
+  test('does not affect the other stream', async () => {
     const { code, err } = await splitbrain(check, { cwd, during: (child) => child.stdout?.destroy() });
     expect([code, err]).toEqual([1, '']);
   });
 });
 
-test.runIf(existsSync('/dev/full'))('output that finds no room is no verdict', () => {
+test.runIf(existsSync('/dev/full'))('a failure to write the output is not reported as a verdict', () => {
   const full = openSync('/dev/full', 'w');
   const { status, stderr } = spawnSync(process.execPath, [bin, ...check], {
     cwd,
@@ -55,7 +55,7 @@ test.runIf(existsSync('/dev/full'))('output that finds no room is no verdict', (
   expect(status).toBe(255);
 });
 
-test('a store that cannot be written is a mistake of whoever named it', async () => {
+test('an unwritable store is a usage error', async () => {
   writeFileSync(join(cwd, 'file'), '');
   const { code, err } = await splitbrain(['test', ...short, '--store', 'file/store'], { cwd });
   expect(err).toMatch(/error: ENOTDIR/);
@@ -68,12 +68,12 @@ describe('Ctrl-C and SIGTERM', () => {
     return existsSync(root) ? readdirSync(root).map((name) => join(root, name)) : [];
   };
 
-  // The last thing that a stage writes is the sign that the next one is under way.
+  // The last file that a stage writes indicates that the next stage has started.
   test.each([
     { signal: 'SIGINT', file: 'plan.json', code: 130 },
     { signal: 'SIGINT', file: 'environment.json', code: 130 },
     { signal: 'SIGTERM', file: 'verdict.json', code: 143 },
-  ] as const)('$signal is the exit code once there is a $file', async ({ signal, file, code }) => {
+  ] as const)('$signal determines the exit code after $file is written', async ({ signal, file, code }) => {
     const store = `${signal}-${file}`;
     const ended = await splitbrain(['test', ...short, '--time-limit', '4s', '--store', store], {
       cwd,

@@ -18,7 +18,7 @@ afterAll(() => {
 const run = (...args: string[]) => splitbrain(['experiment', ...args], { cwd });
 
 describe('splitbrain experiment', () => {
-  test('a name stands for itself and its variants, not for longer numbers', async () => {
+  test('a name selects its variants, but not longer numbers', async () => {
     const { code, out, err } = await run('LA1', '--seeds', '0');
     expect(code, err).toBe(0);
     const names = out.split('\n').filter((line) => /^LA/.test(line));
@@ -26,7 +26,7 @@ describe('splitbrain experiment', () => {
     expect(out).toContain('✓ Reproduced: read-your-writes-violation');
   });
 
-  test('a whole name stands for itself alone where that is asked for', async () => {
+  test('--exact selects only the named experiment', async () => {
     const { code, out, err } = await run('SL9d', 'sl9D', '--exact', '--seeds', '0');
     expect(code, err).toBe(0);
     expect(out.match(/^SL\S+/gm)).toEqual(['SL9d']);
@@ -35,7 +35,7 @@ describe('splitbrain experiment', () => {
     expect(half.err).toContain('Unknown experiment "SL9"');
   });
 
-  test('--json prints a line for each', async () => {
+  test('--json prints one line per experiment', async () => {
     const { code, out, err } = await run('SL9d', '--seeds', '2', '--nodes', '5', '--json');
     expect(code, err).toBe(0);
     const lines = out
@@ -73,14 +73,14 @@ describe('splitbrain experiment', () => {
     [['SL1', '--cluster', 'docker', '--seeds', '5'], 'random plans of an experiment run only in simulation'],
     [['SL1', '--all'], 'Use either --all or experiment names'],
     [['SL1', '--attempts', '0'], 'positive integer'],
-  ])('%j is refused with what would do', async (args, words) => {
+  ])('%j is rejected with a suggestion', async (args, words) => {
     const { code, out, err } = await run(...args);
     expect(code).toBe(254);
     expect(err).toContain(words);
     expect(out).toBe('');
   });
 
-  test('Ctrl-C ends it between two plans', async () => {
+  test('Ctrl-C stops it between plans', async () => {
     const { code, out, err } = await splitbrain(['experiment', 'SL1', '--seeds', '100000'], {
       cwd,
       during(child) {
@@ -94,7 +94,7 @@ describe('splitbrain experiment', () => {
     expect(err).toContain('Interrupted by Ctrl-C.');
   });
 
-  test('on local processes a leader that is cut off loses what it alone has, and nothing that a quorum has', async () => {
+  test('on local processes, a partitioned leader loses unreplicated writes but no quorum writes', async () => {
     const { code, out, err } = await run('SL1', 'SL9d', '--exact', '--cluster', 'processes', '--json');
     expect(code, out + err).toBe(0);
     const lines = out

@@ -5,7 +5,7 @@ import type { Explanation } from '../../src/run/explanation.js';
 import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
 
-/** The store of docs/your-own-system.md: a lost copy is never sent again. */
+/** The store from docs/your-own-system.md, which never retransmits a lost replication message. */
 const store = `import { defineTarget } from 'splitbrain';
 export default defineTarget({
   name: 'notes',
@@ -55,19 +55,19 @@ describe('splitbrain explain', () => {
     expect(code).toBe(1);
   });
 
-  test('explains a failed run of a project’s own store, and adds the answer to its report', async () => {
+  test('explains a failed run of a custom store, and adds the explanation to its report', async () => {
     const { out, code, err } = await run('explain', 'store/latest', ...own, '--forks', '10', '--json');
     expect(code, err).toBe(0);
     const explanation = JSON.parse(out) as Explanation & { run: string };
     expect(explanation).toMatchObject({
       version: 1,
-      // The run itself: `latest` leads to another one tomorrow.
+      // The command names the run's directory, because `latest` will change.
       run: relative(realpathSync(cwd), realpathSync(join(cwd, 'store/latest'))),
     });
     expect(explanation.curve.at(-1)).toMatchObject({ failed: 10, of: 10 });
     const page = (): string => readFileSync(join(cwd, 'store/latest/index.html'), 'utf8');
     expect(page()).toContain('When was it too late?');
-    // A report that is written again still has it.
+    // The explanation survives regenerating the report.
     await run('report', 'store/latest');
     expect(page()).toContain('When was it too late?');
     expect((await run('explain', 'store/latest', ...own, '--forks', '10', '--json')).out).toBe(out);
@@ -96,13 +96,13 @@ describe('splitbrain explain', () => {
     [['store/latest', ...own, '--failure', 'lost'], 'Unknown failure of this run "lost". Available'],
     [['--seed', '1', '--faults', 'none', ...small], 'This run violates no claim in simulation'],
     [['nowhere'], 'No run found at nowhere'],
-  ])('refuses what has nothing to explain: %s', async (words, why) => {
+  ])('rejects input with no failure to explain: %s', async (words, why) => {
     const { err, code } = await run('explain', ...words);
     expect(err).toContain(why);
     expect(code).toBe(254);
   });
 
-  test('refuses a run that was not simulated, and says what to do', async () => {
+  test('rejects a run that was not simulated, and suggests an alternative', async () => {
     const file = join(cwd, 'store/latest/environment.json');
     const before = readFileSync(file, 'utf8');
     writeFileSync(file, before.replace('"simulation"', '"processes"'));

@@ -64,6 +64,6 @@ test('replay and check apply a pattern and a minimum availability to an earlier 
   expect((await runInProcess(['check', latest])).code).toBe(1);
 });
 
-test.each(['(', '', 'panic|'])('the pattern "%s" is refused', async (pattern) => {
+test.each(['(', '', 'panic|'])('the pattern "%s" is rejected', async (pattern) => {
   expect((await splitbrain('test', '--fail-on-log', pattern)).code).toBe(254);
 });

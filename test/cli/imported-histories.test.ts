@@ -48,7 +48,7 @@ describe('check --model', () => {
     );
   });
 
-  test('rejects one that is not, and says which operations contradict each other', () => {
+  test('rejects a non-linearizable history and names the conflicting operations', () => {
     const { code, out } = check(etcd.replaceAll('3 2', '1 2'), '--model', 'cas-register');
     expect(code).toBe(1);
     expect(out).toContain('FAIL   A guarantee is violated.');
@@ -56,13 +56,13 @@ describe('check --model', () => {
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'After write 1, the state is 1, in which cas [1, 2] → false cannot occur.',
     );
-    // An operation that did not happen has no answer, and here there is no other.
+    // A failed operation has no result, and this history has no others.
     expect(
       check(etcd.replaceAll('3 2', '1 2'), '--model', 'register', '--failed-cas', 'did-not-happen').code,
     ).toBe(2);
   });
 
-  test('judges each key by itself, and sums up many', () => {
+  test('checks each key separately and summarizes many keys', () => {
     const edn = (key: number, read: number) => `
 {:process 0 :type :invoke :f :write :value [${key} 1]} {:process 0 :type :ok :f :write :value [${key} 1]}
 {:process 1 :type :invoke :f :read :value [${key} nil]} {:process 1 :type :ok :f :read :value [${key} ${read}]}`;
@@ -76,9 +76,9 @@ describe('check --model', () => {
     expect(many.out).toContain('✗ Non-linearizable operations on 13');
   });
 
-  test('gives up in time, and says so', () => {
+  test('reports a timeout', () => {
     const events: string[] = [];
-    // Counters of which each read fits many orders: no method is fast on these.
+    // Each counter read is consistent with many orders, so every algorithm is slow.
     for (let process = 0; process < 40; process++)
       events.push(`${process} :invoke :add ${2 ** (process % 30)}`);
     for (let process = 40; process < 44; process++) events.push(`${process} :invoke :read nil`);
@@ -90,7 +90,7 @@ describe('check --model', () => {
     expect(out).toContain('--timeout, --max-memory');
   });
 
-  test('an initial value', () => {
+  test('accepts an initial value', () => {
     const text = log('0 :invoke :read nil', '0 :ok :read 7');
     expect(check(text, '--model', 'register', '--initial', '7').code).toBe(0);
     expect(check(text, '--model', 'register').code).toBe(1);
@@ -100,7 +100,7 @@ describe('check --model', () => {
     });
   });
 
-  test('says so when another initial value would do', () => {
+  test('suggests an initial value that would make the history linearizable', () => {
     const text = log('0 :invoke :read nil', '0 :ok :read 7');
     expect(check(text, '--model', 'register').out).toContain(
       'The history is linearizable if the initial value was 7. If so, use --initial 7.',
@@ -115,7 +115,7 @@ describe('check --model', () => {
     expect(check(pairs, '--model', 'register', '--independent').code).toBe(0);
   });
 
-  test('nil is what Knossos takes it for in EDN of an object that began with something', () => {
+  test('treats nil as unknown, like Knossos, in EDN with an initial value', () => {
     const read = (value: string) =>
       `{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value ${value}}`;
     const edn = read('0') + read('nil');
@@ -166,7 +166,7 @@ describe('check --model', () => {
     ).toBe(0);
   });
 
-  test('names the line and the index of what a model cannot judge, be it asked or answered', () => {
+  test('reports the line and index of an invocation or result that the model does not support', () => {
     const odd = (read: string, elements: string) =>
       `; a set\n\n{:index 20 :process 0 :type :invoke :f :${read} :value nil}\n{:index 31 :process 0 :type :ok :f :${read} :value ${elements}}\n{:index 40 :process 0 :type :invoke :f :add :value 1}`;
     expect(check(odd('peek', '1'), '--model', 'set').err).toMatch(
@@ -199,13 +199,13 @@ describe('check --model', () => {
     expect(err).toMatch(error);
   });
 
-  test('a file that is no history is an error with the formats that there are', () => {
+  test('rejects a file that is not a history, and lists the supported formats', () => {
     const { code, err } = check('once upon a time');
     expect(code).toBe(254);
     expect(err).toMatch(/history: cannot detect the format of this file\.\nSupported formats[^]*jepsen-log/);
   });
 
-  test('--help shows how', () => {
+  test('--help has examples', () => {
     const { code, out } = splitbrain('check', '--help');
     expect(code).toBe(0);
     expect(out).toContain('npx splitbrain check examples/histories/cas-register.edn --model cas-register');
@@ -214,7 +214,7 @@ describe('check --model', () => {
 });
 
 describe('check without a model', () => {
-  test('judges an imported register by the guarantees', () => {
+  test('checks an imported register history against the guarantees', () => {
     const read = (value: string) =>
       '{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write :value 1}' +
       `{:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value ${value}}`;
@@ -224,14 +224,14 @@ describe('check without a model', () => {
     expect(out).toContain('Read your writes violated');
   });
 
-  test('says what it was taken for, and how to say otherwise', () => {
+  test('reports the detected data type and how to override it', () => {
     const { code, out } = check(etcd);
     expect(code).toBe(0);
     expect(out).toContain('Detected data type: cas-register (override with --as).');
     expect(check(etcd, '--as', 'banks').err).toContain('Allowed choices are register, cas-register');
   });
 
-  test('asks what registers held at first, with the commands that answer', () => {
+  test('suggests commands when the initial value is ambiguous', () => {
     const { code, err } = check(
       log('0 :invoke :read nil', '0 :ok :read 0', '0 :invoke :write 1', '0 :ok :write 1'),
     );
@@ -239,7 +239,7 @@ describe('check without a model', () => {
     expect(err).toContain('npx splitbrain check history --initial 0 ');
   });
 
-  test('sees the faults of the file, and which operations met them', () => {
+  test('reports the faults in the file and the operations that overlapped them', () => {
     const nemesis = (f: string, value: string) => `{:process :nemesis :type :info :f ${f} :value ${value}}`;
     const write = (value: number) =>
       `{:process 0 :type :invoke :f :write :value ${value}} {:process 0 :type :ok :f :write :value ${value}}`;
@@ -269,7 +269,7 @@ describe('export', () => {
     '{"index":0,"process":0,"type":"invoke","f":"write","key":"x","value":1,"time":0}\n' +
     '{"index":1,"process":0,"type":"ok","f":"write","key":"x","value":1,"time":5}\n';
 
-  test('writes Jepsen EDN, which is read again', () => {
+  test('writes Jepsen EDN that can be imported again', () => {
     writeFileSync(join(cwd, 'ours.jsonl'), ours);
     const { code, out } = splitbrain('report', 'ours.jsonl', '--export', 'jepsen-edn');
     expect(code).toBe(0);
@@ -296,7 +296,7 @@ describe('export', () => {
     );
   });
 
-  test('refuses what is no history', () => {
+  test('rejects a file that is not a history', () => {
     writeFileSync(join(cwd, 'poem'), 'roses are red');
     expect(splitbrain('report', 'poem', '--export', 'jepsen-edn').code).toBe(254);
     expect(splitbrain('report', 'nowhere', '--export', 'jepsen-edn').code).toBe(254);

@@ -30,7 +30,7 @@ chmodSync(join(cwd, 'my node.js'), 0o755);
 
 const brief = ['--workload', 'echo', '--time-limit', '500ms', '--faults', 'none'];
 
-test('a node runs as it is, and its plan remembers it', async () => {
+test('an unmodified node runs, and its command is recorded in the plan', async () => {
   const { code, out, err } = await splitbrain(['test', '--bin', "./'my node.js'", ...brief], { cwd });
   expect(code, err).toBe(0);
   expect(out).toMatch(/Messages: 2 per operation: 0 between servers, 2 with clients/);
@@ -41,7 +41,7 @@ test('a node runs as it is, and its plan remembers it', async () => {
   expect((await splitbrain(['replay', 'store/latest', '--bin', "./'my node.js'"], { cwd })).code).toBe(0);
 });
 
-test('a line that is no message is said first, with its node and what was expected', async () => {
+test('a malformed message is reported first, with its node and the expected format', async () => {
   const { code, out } = await splitbrain(['test', '--bin', 'node noisy.js', ...brief], { cwd });
   expect(code).toBe(1);
   expect(out).toContain('A node violated the protocol');
@@ -50,7 +50,7 @@ test('a line that is no message is said first, with its node and what was expect
 });
 
 test.each(['txn-list-append', 'txn-rw-register'])(
-  'a node whose every read returns a value that nobody wrote fails read committed in %s',
+  'a node whose every read returns a value that was never written fails read committed in %s',
   async (workload) => {
     const options = ['--workload', workload, '--nodes', '1', '--time-limit', '500ms', '--faults', 'none'];
     const { code, out } = await splitbrain(

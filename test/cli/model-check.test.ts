@@ -4,10 +4,10 @@ import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
 
 const cwd = projectFolder({});
-const asked = ['model-check', '--operations', 'write x, read x'];
+const args = ['model-check', '--operations', 'write x, read x'];
 
-test('a schedule that breaks a promise is kept with a report, and replay repeats the search', async () => {
-  const { code, out } = await splitbrain([...asked, '--bug', 'read-one'], { cwd });
+test('a counterexample is saved with a report, and replay repeats the search', async () => {
+  const { code, out } = await splitbrain([...args, '--bug', 'read-one'], { cwd });
   const [, steps = ''] = /(The shortest schedule [^]*)/.exec(out) ?? [];
   expect(steps).toMatch(/client 1 completes read x=null\n$/);
   expect(code).toBe(1);
@@ -17,7 +17,7 @@ test('a schedule that breaks a promise is kept with a report, and replay repeats
   expect(again.code).toBe(1);
 });
 
-test('a search that is cut off says how far it came', async () => {
+test('an incomplete search reports its progress', async () => {
   const large = ['model-check', '--operations', 'write x, write x, write x, read x', '--crashes', '2'];
   const timed = await splitbrain([...large, '--budget', '500ms'], { cwd });
   expect(timed.out).toMatch(
@@ -35,7 +35,7 @@ test('a search that is cut off says how far it came', async () => {
   expect(interrupted.code).toBe(130);
 });
 
-test('operations that do not exist are refused', async () => {
+test('unknown operations are rejected', async () => {
   const { code, err } = await splitbrain(['model-check', '--operations', 'cas x'], { cwd });
   expect(err).toContain('Unknown operation "cas" in this workload. Available: read, write');
   expect(code).toBe(254);

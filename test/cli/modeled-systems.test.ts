@@ -17,7 +17,7 @@ afterAll(() => {
   rmSync(cwd, { recursive: true });
 });
 
-test('the page has each system that is modeled after its documentation', () => {
+test('the page lists every preset that models a real system', () => {
   const modeled = builtIn.targets.flatMap(({ presets = [] }) => presets.filter(({ source }) => source));
   const text = textOf('docs/modeled-systems.md');
   for (const { name } of modeled) expect(text).toContain(`\`${name}\``);
@@ -25,7 +25,7 @@ test('the page has each system that is modeled after its documentation', () => {
 });
 
 test.each(rows.map(([, preset = '', words = '']) => [preset, words] as const))(
-  '%s shows what its design allows: %s',
+  '%s shows the anomaly that its design allows: %s',
   async (preset, words) => {
     const { code, out } = await runInProcess(['test', '--preset', preset, ...words.split(' ')]);
     expect(code, out).toBe(1);

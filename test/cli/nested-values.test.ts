@@ -49,7 +49,7 @@ const writers: Readonly<Record<string, (value: string) => string>> = {
       .join('')}`,
 };
 
-const asked = [
+const invocations = [
   ['check', 'FILE'],
   ['check', 'FILE', '--model', 'register'],
   ['report', 'FILE', '--out', 'page.html'],
@@ -57,20 +57,20 @@ const asked = [
 ];
 
 describe.each(Object.keys(writers))('in %s', (format) => {
-  describe.each(Object.keys(shapes) as (keyof typeof shapes)[])('%s in each other', (shape) => {
+  describe.each(Object.keys(shapes) as (keyof typeof shapes)[])('nested %s', (shape) => {
     const write = (levels: number): string => {
       const file = `${shape}-${levels}.${format}`;
       writeFileSync(join(cwd, file), writers[format]?.(shapes[shape](levels)) ?? '');
       return file;
     };
 
-    test.each(asked)('are judged up to 200 levels: %s %s %s', async (...words) => {
+    test.each(invocations)('are checked up to 200 levels: %s %s %s', async (...words) => {
       const file = write(200);
       const { code, printed } = await commands.run(words.map((word) => word.replace('FILE', file)));
       expect(code, printed).toBe(0);
     });
 
-    test.each(asked)('are refused beyond, with the line: %s %s %s', async (...words) => {
+    test.each(invocations)('are rejected beyond that, with the line number: %s %s %s', async (...words) => {
       for (const levels of [201, 499, 600, 5_000, 200_000]) {
         const file = write(levels);
         const { code, printed } = await commands.run(words.map((word) => word.replace('FILE', file)));
@@ -81,7 +81,7 @@ describe.each(Object.keys(writers))('in %s', (format) => {
   });
 });
 
-test('a value of 200 levels is read again from what was exported', async () => {
+test('a value nested 200 levels deep survives export and import', async () => {
   writeFileSync(join(cwd, 'deepest.csv'), writers['csv']?.(shapes.lists(200)) ?? '');
   for (const [to, file] of [
     ['jepsen-edn', 'again.edn'],

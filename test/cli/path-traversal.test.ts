@@ -27,12 +27,12 @@ const plan = drawPlan(
   builtIn,
 );
 
-/** Holds a campaign with a failure, made once. */
+/** A directory with a failed campaign, created once. */
 let made: string;
-/** The folder of `made` with the campaign. */
+/** The campaign's directory within `made`. */
 let campaign: string;
 let root: string;
-/** Where commands run: what they may write is in `work/store`. */
+/** The working directory of commands. They may write only to `work/store`. */
 let work: string;
 
 beforeAll(async () => {
@@ -57,7 +57,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const splitbrain = (...args: readonly string[]): Promise<Ended> => run(args, { cwd: work });
 
-/** All that there is beside the store, with what is in it. */
+/** Returns every file outside the store, with its contents. */
 function surroundings(): Record<string, string> {
   const entries = readdirSync(root, { recursive: true, withFileTypes: true });
   return Object.fromEntries(
@@ -71,7 +71,7 @@ function surroundings(): Record<string, string> {
   );
 }
 
-/** Runs a command, which must change nothing beside the store. */
+/** Runs a command and asserts that it changes nothing outside the store. */
 async function contained(...args: readonly string[]): Promise<Ended> {
   const before = surroundings();
   const ended = await splitbrain(...args);
@@ -89,7 +89,7 @@ describe('a plan', () => {
     ['a node', 'n1', '../../../../../../outside/n1'],
     ['its target', plan.target, '../../outside'],
     ['its workload', plan.workload, '../../../outside'],
-  ])('cannot write elsewhere by the name of %s', async (_, from, to) => {
+  ])('cannot escape the store through the name of %s', async (_, from, to) => {
     writeJson(join(work, 'plan.json'), renamed(from, to));
     const { code, err } = await contained('run', 'plan.json', '--cluster', 'processes');
     expect(code).toBe(254);
@@ -97,7 +97,7 @@ describe('a plan', () => {
     expect(readdirSync(work)).toEqual(['plan.json']);
   });
 
-  test('of a target that there is not leaves nothing behind', async () => {
+  test('with an unknown target leaves nothing behind', async () => {
     writeJson(join(work, 'plan.json'), renamed(plan.target, 'unheard-of'));
     const { code, err } = await contained('run', 'plan.json');
     expect({ code, err }).toMatchObject({
@@ -108,7 +108,7 @@ describe('a plan', () => {
   });
 });
 
-test('a regression cannot write elsewhere', async () => {
+test('a regression cannot escape the store', async () => {
   const regression = {
     ...{ version: 1, name: 'r', failure: { guarantee: 'durability', kind: 'lost-write' }, hash: '' },
     ...{ failureRate: { failed: 1, of: 1 }, addedAt: '2026-01-01T00:00:00Z' },
@@ -118,8 +118,8 @@ test('a regression cannot write elsewhere', async () => {
     { ...regression, failure: { guarantee: 'durability', kind: '../outside/x' }, plan },
     { ...regression, plan: renamed('n1', '../../../../../../outside/n1') },
   ];
-  for (const one of replaced) {
-    writeJson(join(work, 'r.json'), one);
+  for (const regression of replaced) {
+    writeJson(join(work, 'r.json'), regression);
     const { code, err } = await contained('replay', 'r.json');
     expect(code).toBe(254);
     expect(err).toContain('is not a valid name: it must');
@@ -128,7 +128,7 @@ test('a regression cannot write elsewhere', async () => {
   expect((await contained('corpus', 'add', 'plan.json', '--name', '../outside/x')).code).toBe(254);
 });
 
-describe('a campaign from elsewhere', () => {
+describe('an untrusted campaign', () => {
   const shard = (): string => join(work, 'shard');
   beforeEach(() => cpSync(campaign, shard(), { recursive: true }));
 
@@ -143,7 +143,7 @@ describe('a campaign from elsewhere', () => {
   };
 
   test.each(['../../../../outside', '/../../../../../outside'])(
-    'cannot copy a folder by the kind of a failure: %s',
+    'cannot copy a directory through a failure’s kind: %s',
     async (kind) => {
       change('blob.json', /(?<="kind": )"[^"]+"/g, JSON.stringify(kind));
       const { code, err } = await contained('merge', 'shard', '--shrink-budget', '0');
@@ -152,13 +152,13 @@ describe('a campaign from elsewhere', () => {
     },
   );
 
-  test('cannot do so by its journal either', async () => {
+  test('cannot do so through its journal', async () => {
     rmSync(join(shard(), 'blob.json'));
     change('journal.jsonl', /(?<="kind":)"[^"]+"/g, JSON.stringify('../../../../outside'));
     await contained('merge', 'shard', '--shrink-budget', '0');
   });
 
-  test('cannot have files written or copied by links in it', async () => {
+  test('cannot write or copy files through symbolic links', async () => {
     const failures = join(shard(), 'failures');
     for (const name of readdirSync(failures)) {
       rmSync(join(failures, name), { recursive: true });
@@ -172,8 +172,8 @@ describe('a campaign from elsewhere', () => {
   });
 });
 
-describe('a link in a store', () => {
-  test('leads no new run out of it', async () => {
+describe('a symbolic link in a store', () => {
+  test('cannot redirect a new run outside it', async () => {
     mkdirSync(join(work, 'store'));
     symlinkSync(join(root, 'outside'), join(work, 'store', plan.target));
     writeJson(join(work, 'plan.json'), plan);
@@ -182,7 +182,7 @@ describe('a link in a store', () => {
     expect(err).toContain('is a link that leads out of');
   });
 
-  test('is replaced by what is written, not followed; and no log is read through one', async () => {
+  test('is replaced rather than followed on write, and is not followed when reading logs', async () => {
     writeJson(join(work, 'plan.json'), plan);
     expect((await contained('run', 'plan.json')).code).toBe(0);
     const folder = realpathSync(join(work, 'store', 'latest'));
@@ -195,7 +195,7 @@ describe('a link in a store', () => {
   });
 });
 
-test('whatever a seed is, its run is in the store', async () => {
+test('a run stays inside the store for any seed', async () => {
   for (const seed of hostileNames.filter((name) => !name.includes('\0')).slice(3, 5)) {
     const { code, err } = await contained('test', '--time-limit', '200ms', '--nodes', '3', `--seed=${seed}`);
     expect([0, 2], err).toContain(code);

@@ -29,7 +29,7 @@ export default defineFault({ kind: 'odd', inject: (port) => (port.pause(['n9']),
   'no-node.ts': workload(`fc.constant([{ f: 'read', node: 0 }, { f: 'read', node: 5 }])`),
 });
 
-// Each names the file, its line and what it threw, or what is right: never the insides of splitbrain.
+// Each message gives the file, line and error, or the expected usage. None exposes splitbrain's internals.
 test.concurrent.each([
   ['--target', 'start', /\.\/start\.ts threw an error: Error: boom\n +at .*start\.ts:2:/],
   ['--target', 'nothing', /start function of target own must return a replica/],
@@ -48,21 +48,21 @@ test.concurrent.each([
   ['--workload', 'no-draft', /drew undefined, but f must be one of its operations: read\./],
   ['--workload', 'no-operation', /drew .*"raed".*, but f must be one of its operations: read\./],
   ['--workload', 'no-node', /"node":5.*, but node must be a position from 0 to 4/],
-])('%s ./%s.ts is told what is wrong with it', async (option, name, words) => {
+])('%s ./%s.ts is rejected with an explanation', async (option, name, words) => {
   const { code, err } = await splitbrain(['test', option, `./${name}.ts`, '--time-limit', '500ms'], { cwd });
   expect(err).toMatch(words);
   expect(err).not.toMatch(/dist\/src|^ +at .*node_modules/m);
   expect(code, err).toBe(254);
 });
 
-test('a client that throws is no broken promise in a campaign either', async () => {
+test('in a campaign, a client that throws is not reported as a violation', async () => {
   const words = ['torture', '--target', './invoke.ts', '--seeds', '2', '--time-limit', '100ms'];
   const { code, err } = await splitbrain(words, { cwd });
   expect(err).toContain('Nothing was tested');
   expect(code).toBe(254);
 });
 
-test('a fault that throws is told with its error', async () => {
+test('a fault that throws is reported with its error', async () => {
   const words = ['test', '--faults', './fault.ts', '--time-limit', '3s', '--seed', '1'];
   const { out } = await splitbrain(words, { cwd });
   expect(out.replace(/\s+/g, ' ')).toMatch(
@@ -70,7 +70,7 @@ test('a fault that throws is told with its error', async () => {
   );
 });
 
-test('a command ends with its own exit code although a driver has left a timer behind', async () => {
+test('a command exits with the right code even if a driver leaves a timer running', async () => {
   const { code, out } = await splitbrain(['test', '--target', './timer.ts', '--time-limit', '500ms'], {
     cwd,
   });
@@ -78,7 +78,7 @@ test('a command ends with its own exit code although a driver has left a timer b
   expect(code).toBe(2);
 });
 
-test('a command that waits for what can never happen does not end as if all were well', async () => {
+test('a command that waits on a promise that never settles does not exit successfully', async () => {
   const { code, err } = await splitbrain(['test', '--target', './never.mjs'], { cwd });
   expect(code).toBe(255);
   expect(err).toContain('waiting for a promise that can never settle');

@@ -11,15 +11,15 @@ const folder = projectFolder({
   'two.js': `export const a = ${target('a')}; export const b = ${target('b')};`,
   'fault.js': `export default { kind: 'blink', inject() {} };`,
 });
-const at = (name: string): string => join(folder, name);
+const pathOf = (name: string): string => join(folder, name);
 const configured = projectFolder({
-  'own.config.js': `export default { target: 'b', targets: ['${at('two.js')}'], matrix: { targets: ['a', '${at('one.js')}'] },
-    faults: ['kill', '${at('fault.js')}', { kind: 'wink', inject() {} }] };`,
+  'own.config.js': `export default { target: 'b', targets: ['${pathOf('two.js')}'], matrix: { targets: ['a', '${pathOf('one.js')}'] },
+    faults: ['kill', '${pathOf('fault.js')}', { kind: 'wink', inject() {} }] };`,
 });
 
 test('modules on the command line become names, and are printed as modules again', async () => {
-  const asked = { target: at('one.js'), workload: at('one.js'), faults: ['kill', at('fault.js')] };
-  const { given, catalog } = await loadProject(asked);
+  const args = { target: pathOf('one.js'), workload: pathOf('one.js'), faults: ['kill', pathOf('fault.js')] };
+  const { given, catalog } = await loadProject(args);
   expect(given).toEqual({ target: 'one', workload: 'calm', faults: ['kill', 'blink'] });
   expect(argumentFor(catalog, catalog.target('one'))).toMatch(/one\.js$/);
   expect(argumentFor(catalog, catalog.workload('calm'))).toMatch(/one\.js$/);
@@ -37,9 +37,9 @@ test('a config file lists modules and values, and chooses by name', async () => 
 });
 
 test.each([
-  [{ target: at('two.js') }, 'exports several targets: a, b'],
-  [{ target: at('fault.js') }, 'exports no target'],
-  [{ workload: at('two.js') }, 'exports no workload'],
-])('%j is refused with a sentence', async (given, why) => {
+  [{ target: pathOf('two.js') }, 'exports several targets: a, b'],
+  [{ target: pathOf('fault.js') }, 'exports no target'],
+  [{ workload: pathOf('two.js') }, 'exports no workload'],
+])('%j is rejected with an explanation', async (given, why) => {
   await expect(loadProject(given)).rejects.toThrow(why);
 });

@@ -24,8 +24,8 @@ const register = `
 {:process 0 :type :invoke :f :write :value 2} {:process 0 :type :ok :f :write :value 2}
 {:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value 1}`;
 
-describe('report of a history from elsewhere', { timeout: 60_000 }, () => {
-  test('is one page in the current directory, with the answer of check', async () => {
+describe('report of an imported history', { timeout: 60_000 }, () => {
+  test('is a single page in the current directory, with the same verdict as check', async () => {
     writeFileSync(join(cwd, 'night.edn.gz'), gzipSync(register));
     writeFileSync(join(cwd, 'notes.txt'), 'Seen <b>twice</b>\nin May.\n\nAsk Ada.');
     const { code, out, err } = await splitbrain(
@@ -45,7 +45,7 @@ describe('report of a history from elsewhere', { timeout: 60_000 }, () => {
     expect(text).not.toMatch(/Cluster<|Simulated network|Workload |undefined/);
   });
 
-  test('takes words for notes, another place, and the options of check', async () => {
+  test('accepts notes, an output path and the options of check', async () => {
     writeFileSync(join(cwd, 'a.csv'), 'client,f,value,start,end\n0,write,1,0,1\n0,read,1,2,3\n');
     const { code, out } = await splitbrain(
       ...['report', 'a.csv', '--columns', 'process=client', '--require', 'read-your-writes'],
@@ -64,7 +64,7 @@ describe('report of a history from elsewhere', { timeout: 60_000 }, () => {
     expect(text).not.toMatch(/id="(timeline|promises|observed)"|<h3>Faults/);
   });
 
-  test('leaves nothing behind of what is no history', async () => {
+  test('writes nothing for a file that is not a history', async () => {
     writeFileSync(join(cwd, 'poem'), 'roses are red');
     expect((await splitbrain('report', 'poem')).code).toBe(254);
     expect((await splitbrain('report', 'nowhere')).code).toBe(254);

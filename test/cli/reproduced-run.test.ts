@@ -22,7 +22,7 @@ const all = {
   nodes: 3, rate: 50, minEvidence: 1, options: {}, seed: '7', timeLimitMs: 1000,
 };`;
 
-/** Runs a line that was printed to be pasted. */
+/** Runs a printed command as if it had been pasted into a shell. */
 const paste = (line: string, cwd: string) =>
   execa('sh', ['-c', line.replace(/^npx splitbrain/, `"${process.execPath}" "${bin}"`)], {
     cwd,
@@ -36,19 +36,23 @@ const hashIn = (cwd: string): unknown =>
 
 test.each([
   [
-    'the defaults are back',
+    'the defaults are restored',
     'splitbrain.config.ts',
     '--target leaderless --nodes 5 --rate 200 --faults kill,partition --workload register',
   ],
-  ['all comes from the file', 'splitbrain.config.ts', '--target inline --workload reading'],
-  ['a file of another name', 'other.config.ts', '--config other.config.ts --target a --workload reading'],
+  ['everything comes from the config file', 'splitbrain.config.ts', '--target inline --workload reading'],
+  [
+    'a config file with another name',
+    'other.config.ts',
+    '--config other.config.ts --target a --workload reading',
+  ],
   [
     'one of two targets in a module',
     'splitbrain.config.ts',
     '--config none --load ./stores.ts --target b --rate 100 --time-limit 1s',
   ],
   ['an option that looks like a number', 'splitbrain.config.ts', '--target leaderless -o w=1 --faults none'],
-])('the printed command makes the same run again: %s', async (_, config, words) => {
+])('the printed command reproduces the run: %s', async (_, config, words) => {
   const cwd = projectFolder({ 'stores.ts': stores, [config]: `${own}\nexport default all;` });
   const first = await paste(`npx splitbrain test ${words}`, cwd);
   const [, command = ''] = /^Reproduce +(.*)$/m.exec(first.stdout) ?? [];

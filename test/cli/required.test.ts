@@ -19,7 +19,7 @@ const splitbrain = (line: string) => run(line.split(' '), { cwd });
 const careless =
   '--nodes 3 --workload session -o w=1 -o r=1 --faults partition --time-limit 1500ms --quiescence 500ms --seed required';
 
-test('what a run requires fails it, and its replay, until nothing is required any more', async () => {
+test('a required guarantee fails a run and its replay until the requirement is removed', async () => {
   const first = await splitbrain(`test ${careless} --require safe-register,regular-register`);
   expect(first.code, first.err).toBe(1);
   expect(first.out).toContain('2 required guarantees are violated');

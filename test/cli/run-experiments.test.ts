@@ -49,15 +49,15 @@ function withoutReads(id: string): Experiment {
   return { ...experiment, script: { ...script, clients } };
 }
 
-describe('an experiment whose remedy has no evidence', () => {
-  test.each(['LA4a', 'LA5-central', 'LA7-tracked'])('%s fails, and says why', async (id) => {
+describe('an experiment whose guarantee was never exercised', () => {
+  test.each(['LA4a', 'LA5-central', 'LA7-tracked'])('%s fails with an explanation', async (id) => {
     await run([withoutReads(id)]);
     expect(process.exitCode).toBe(1);
     expect(flat()).toMatch(/✗ No evidence, because no operation could have violated it: .*read your writes/);
     expect(flat()).not.toMatch(/✓ Satisfied: [^✗]*read your writes/);
   });
 
-  test('fails among others, in JSON and in the table that is kept', async () => {
+  test('is reported as failed among others, in JSON and in the saved table', async () => {
     await run([experimentNamed('SL2-any'), withoutReads('LA4a')], true);
     expect(process.exitCode).toBe(1);
     const [fine, thin] = printed
@@ -71,7 +71,7 @@ describe('an experiment whose remedy has no evidence', () => {
     );
   });
 
-  test('fails where random plans, as many as the table gives, had no chance to break it', async () => {
+  test('fails if the full number of random plans never exercised it', async () => {
     const sound = experimentNamed('SL9d');
     const blind: Experiment = { ...sound, workload: 'register', campaign: { seeds: 2 } };
     await run([blind], false, 2);
@@ -80,15 +80,15 @@ describe('an experiment whose remedy has no evidence', () => {
   });
 });
 
-describe('the values that tell of an experiment', () => {
-  test('replicas that differ: the key, what each holds, and who wrote it', async () => {
+describe('the final values of an experiment', () => {
+  test('divergent replicas are shown with the key, each value and its writer', async () => {
     await run([experimentNamed('SL9a')]);
     const text = flat();
     expect(text).toContain('Final state: n1 and n3 have x=2, but n2 has x=3.');
     expect(text).toMatch(/Client 0 at n1: write x=2 \(ok, .*Client 1 at n2: write x=3 \(ok/);
   });
 
-  test('stand in the JSON and in the report', async () => {
+  test('appear in the JSON and in the report', async () => {
     await run([experimentNamed('RL1')], true);
     const { witness } = JSON.parse(printed) as {
       witness: {

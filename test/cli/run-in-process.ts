@@ -6,8 +6,8 @@ import { useNotations } from '../../src/history/describe.js';
 import type { Ended } from './splitbrain.js';
 
 /**
- * Runs a command in this process, which spares the start of another one, in the working directory.
- * @param onOutput hears all that was printed so far, whenever there is more
+ * Runs a command in this process and its working directory, avoiding the cost of starting another.
+ * @param onOutput called with all output so far after each write
  */
 export async function runInProcess(
   words: readonly string[],
@@ -22,7 +22,7 @@ export async function runInProcess(
     });
   const spies = [capture(process.stdout, 'out'), capture(process.stderr, 'err')];
   const { exitCode: exitCodeBefore, argv } = process;
-  // Some messages repeat what was typed.
+  // Some messages quote the command line.
   process.argv = [...argv.slice(0, 2), ...words];
   process.exitCode = undefined;
   try {

@@ -1,12 +1,12 @@
-/** Options that are left out with their values: they ask for a cluster, for much time or for many threads. */
+/** Options that are removed with their values, because they require a real cluster, a long time or many threads. */
 const leftOut = ['--cluster', '--seeds', '--budget', '--workers', '--time-limit'];
 
 const quick = ['--time-limit', '500ms', '--shrink-budget', '0s'];
 
 /**
- * A documented command as the tests run it: on the simulated cluster, with two short seeds instead of thousands, whose failures
- * are not made smaller, and with no random plans for experiments; what counts over many plans has few. What has no seed gets
- * one, so that it comes to the same each time. `clean` would look for containers of others, so it only explains itself. All else stays as it is in the text.
+ * Scales a documented command down for testing. It runs in simulation with two short seeds, no shrinking, no random
+ * plans for experiments, and small samples. A command without a seed gets a fixed one. `clean` only prints its help,
+ * because it would affect other runs' containers. Everything else is unchanged.
  */
 export function scaleDown(words: readonly string[]): string[] {
   const [command = ''] = words;
@@ -16,12 +16,12 @@ export function scaleDown(words: readonly string[]): string[] {
   const seed = words.includes('--seed') ? [] : ['--seed', 'documentation'];
   switch (command) {
     case 'test':
-      // Where a violation is to be seen, the run has its whole time for it.
+      // A run that must show a violation keeps its full duration.
       return [...kept, ...seed, ...(words.includes('--require') ? [] : ['--time-limit', '2s'])];
     case 'torture':
       if (words.includes('--compare-quorums')) return [...kept, '--seeds', '2'];
       if (words.includes('--confirm')) return [...kept, '--seeds', '20'];
-      // One of sixteen parts has one of sixteen seeds.
+      // With sixteen seeds, each of sixteen shards gets one.
       return [...kept, ...seed, '--seeds', words.includes('--shard') ? '16' : '2', ...quick];
     case 'experiment':
       if (words.includes('--all')) return ['experiment'];

@@ -12,25 +12,28 @@ describe('splitbrain report --serve', { timeout: 120_000 }, () => {
   beforeAll(() => (cwd = mkdtempSync(join(tmpdir(), 'splitbrain-serve-'))));
   afterAll(() => rmSync(cwd, { recursive: true }));
 
-  it.each(['SIGINT', 'SIGTERM'] as const)('says where it is, answers, and ends at %s', async (signal) => {
-    let page = '';
-    const use = async (child: ChildProcess, text: string): Promise<void> => {
-      const [address] = /^http:\/\/127\.0\.0\.1:\d+\/$/m.exec(text) ?? [];
-      if (address === undefined || page !== '') return;
-      page = 'asked';
-      page = await (await fetch(address)).text();
-      // A browser that looks on keeps its connection open; it must not keep the program.
-      child.kill(signal);
-    };
-    const { code, err } = await splitbrain(['report', '--serve', '--port', '0'], {
-      cwd,
-      during: (child) => {
-        child.stdout?.on('data', (chunk: Buffer) => void use(child, chunk.toString()));
-      },
-    });
-    expect(page).toContain('No runs yet');
-    expect([code, err]).toEqual([0, 'store does not exist yet. Runs will appear once it does.\n']);
-  });
+  it.each(['SIGINT', 'SIGTERM'] as const)(
+    'prints its address, serves requests, and exits on %s',
+    async (signal) => {
+      let page = '';
+      const use = async (child: ChildProcess, text: string): Promise<void> => {
+        const [address] = /^http:\/\/127\.0\.0\.1:\d+\/$/m.exec(text) ?? [];
+        if (address === undefined || page !== '') return;
+        page = 'asked';
+        page = await (await fetch(address)).text();
+        // A browser keeps its connection open, which must not prevent the server from exiting.
+        child.kill(signal);
+      };
+      const { code, err } = await splitbrain(['report', '--serve', '--port', '0'], {
+        cwd,
+        during: (child) => {
+          child.stdout?.on('data', (chunk: Buffer) => void use(child, chunk.toString()));
+        },
+      });
+      expect(page).toContain('No runs yet');
+      expect([code, err]).toEqual([0, 'store does not exist yet. Runs will appear once it does.\n']);
+    },
+  );
 
   it('compares runs of a custom target without its module', async () => {
     const store = readFileSync(join(import.meta.dirname, '../../examples/key-value/store.ts'), 'utf8');
@@ -56,7 +59,7 @@ describe('splitbrain report --serve', { timeout: 120_000 }, () => {
     expect(compared?.status).toBe(200);
   });
 
-  it('says so when the port is taken, or none', async () => {
+  it('reports a port that is in use or invalid', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as AddressInfo;

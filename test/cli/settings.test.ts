@@ -5,7 +5,7 @@ import { catalogOf } from '../../src/run/catalog.js';
 
 const catalog = catalogOf(builtIn);
 
-test('what the config file says about its target does not count for another', () => {
+test('target-specific settings in the config file do not apply to another target', () => {
   const config = {
     target: 'single-leader',
     nodes: 4,
@@ -28,12 +28,12 @@ test('what the config file says about its target does not count for another', ()
   });
 });
 
-test('options of a config file that names no target are for whatever is tested', () => {
+test('options in a config file without a target apply to any target', () => {
   const { options } = resolveSettings({ target: 'leaderless' }, { options: { w: 1 } }, catalog);
   expect(options).toEqual({ w: 1 });
 });
 
-test('a preset goes before the config file, and what is typed before both', () => {
+test('a preset overrides the config file, and the command line overrides both', () => {
   const config = { target: 'multi-leader', nodes: 4, options: { followers: 1, retryMs: 50 } };
   const preset = resolveSettings({ preset: 'data-centers' }, config, catalog);
   expect(preset).toMatchObject({

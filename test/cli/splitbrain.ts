@@ -2,12 +2,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 
-/** The command as a user has it, compiled. */
+/** The compiled CLI, as users run it. */
 export const bin = join(import.meta.dirname, '..', '..', 'bin', 'splitbrain.js');
 
-/** How a command ended. */
+/** The result of a command. */
 export interface Ended {
-  /** Null when a signal ended it. */
+  /** Null if the process was killed by a signal. */
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
@@ -16,20 +16,21 @@ export interface Ended {
 export interface SpawnOptions {
   readonly cwd: string;
   readonly env?: NodeJS.ProcessEnv;
-  /** The command to run; default: that of this clone. */
+  /** The executable to run; by default, this clone's. */
   readonly program?: string;
-  /** Hears of the process while it runs. */
+  /** Called with the process while it runs. */
   readonly during?: (child: ChildProcess) => void;
 }
 
 const running = new Set<ChildProcess>();
 
-// A test that has met its deadline leaves nothing that slows other files down. Tests of one file may run at once.
+// Kill processes left by timed-out tests, so that they do not slow down other files. Tests in one file may run
+// concurrently.
 afterAll(() => {
   for (const child of running) child.kill('SIGKILL');
 });
 
-/** Runs the command to its end, without colours, and as if no CI system were around. */
+/** Runs the command to completion, without color or CI environment variables. */
 export function splitbrain(
   args: readonly string[],
   { cwd, env = {}, program = bin, during }: SpawnOptions,

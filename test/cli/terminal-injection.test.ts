@@ -15,7 +15,10 @@ import { drawPlan } from '../../src/run/draw-plan.js';
 import { defaultSettings } from '../../src/run/settings.js';
 import { type Ended, splitbrain as run } from './splitbrain.js';
 
-/** All at once: colours, a cleared screen, a link, an overwritten line, a turned direction, commands of CI systems. */
+/**
+ * Every attack combined: colors, a screen clear, a hyperlink, a line overwrite, a bidirectional override and CI
+ * commands.
+ */
 const hostile =
   'A\u001b[31mEVIL\u001b[2J\u001b]8;;http://x\u0007\u009b31m\b\u202eB\r::error::EVIL\n::error::EVIL\n \t::add-mask::e\n' +
   '##[error]EVIL ##vso[task.complete]\nsection_start:1:a\r\u001b[0K\n--- EVIL\n';
@@ -30,17 +33,19 @@ const inFolder = (name: string): string => join(cwd, name);
 const write = (name: string, content: unknown): void =>
   writeFileSync(inFolder(name), typeof content === 'string' ? content : JSON.stringify(content));
 
-/** Runs a command in colour, as CI systems have it, and sees that nothing acts on a terminal or a CI system. */
+/**
+ * Runs a command with color enabled, as in CI, and asserts that its output cannot control a terminal or a CI system.
+ */
 async function harmless(...args: readonly string[]): Promise<Ended> {
   const ended = await run(args, { cwd, env: { NO_COLOR: '', CI: 'true' } });
   for (const text of [ended.out, ended.err]) {
     expect(text).not.toContain('\u001b[31mEVIL');
-    // oxlint-disable-next-line no-control-regex -- our own colours begin with one
+    // oxlint-disable-next-line no-control-regex -- the CLI's color sequences start with ESC
     const plain = text.replace(/\u001b\[\d+m/g, '');
     expect(plain).not.toMatch(/(?![\t\n])[\p{Cc}\u202a-\u202e\u2066-\u2069]/u);
     expect(plain).not.toMatch(/^\s*::|##\w*\[|section_start:|^--- /m);
   }
-  // It was there to be seen.
+  // The malicious text did reach the output.
   expect(ended.out + ended.err).toContain('EVIL');
   expect(ended.code, ended.err).not.toBe(255);
   return ended;
@@ -51,7 +56,7 @@ const event = (type: string, time: number, value: unknown): string =>
     ...{ process: 0, type, f: value === null ? 'read' : 'write', key: hostile, value, time, node: hostile },
     ...(type === 'info' && { error: { kind: hostile, text: hostile } }),
   });
-/** A stale read, and something else that went wrong. */
+/** A stale read and a failed operation. */
 const history = [
   ...[event('invoke', 1, hostile), event('ok', 2, hostile), event('invoke', 3, null)],
   JSON.stringify({ process: 0, type: 'ok', f: 'read', key: hostile, value: null, time: 4, node: hostile }),
@@ -67,7 +72,7 @@ const plan = drawPlan(
   builtIn,
 );
 
-describe('a history that is hostile', () => {
+describe('a malicious history', () => {
   beforeAll(() => write('history.jsonl', `${history}\n`));
 
   test.each([
@@ -79,7 +84,7 @@ describe('a history that is hostile', () => {
     expect((await harmless(...args.filter((arg) => arg !== undefined))).code).not.toBe(254);
   });
 
-  test('in other formats, and no history at all', async () => {
+  test('in other formats, or malformed', async () => {
     write('strange.jsonl', `{"process":0,"type":${JSON.stringify(hostile)},"f":"read"}\n`);
     write('broken.jsonl', hostile);
     for (const file of ['strange.jsonl', 'broken.jsonl']) {
@@ -88,15 +93,15 @@ describe('a history that is hostile', () => {
   });
 });
 
-describe('a plan that is hostile', () => {
+describe('a malicious plan', () => {
   beforeAll(() => write('plan.json', plan));
 
-  test('is run, judged and reported', async () => {
+  test('is run, checked and reported', async () => {
     expect((await harmless('replay', 'plan.json')).code).toBeLessThan(3);
     await harmless('check', 'store/latest');
   });
 
-  test('is refused', async () => {
+  test('is rejected', async () => {
     write('refused.json', { ...plan, nodes: [hostile], target: hostile, [hostile]: 1 });
     write('no-plan.json', hostile);
     for (const file of ['refused.json', 'no-plan.json']) {
@@ -106,7 +111,7 @@ describe('a plan that is hostile', () => {
   });
 });
 
-test('regressions that are hostile', async () => {
+test('malicious regressions', async () => {
   mkdirSync(inFolder('corpus'));
   const failure = { guarantee: 'durability', kind: 'lost-write' };
   const rest = { failureRate: { failed: 1, of: 1 }, hash: hostile, commit: hostile, addedAt: hostile };
@@ -116,14 +121,14 @@ test('regressions that are hostile', async () => {
   await harmless('corpus', 'run');
 });
 
-test('settings and arguments that are hostile', async () => {
+test('malicious settings and arguments', async () => {
   write('evil.config.mjs', `export default ${JSON.stringify({ workload: hostile, [hostile]: 1 })}`);
   await harmless('test', '--config', 'evil.config.mjs');
   await harmless('check', hostile);
   await harmless('test', `--${hostile}`);
 });
 
-test('a campaign that is hostile', async () => {
+test('a malicious campaign', async () => {
   const torture = 'torture --seeds 2 --bug ack-before-quorum --time-limit 1s --shrink-budget 0';
   await harmless(...torture.split(' '), '--seed', hostile);
   const folder = join('store', 'campaigns', readdirSync(inFolder('store/campaigns'))[0] as string);

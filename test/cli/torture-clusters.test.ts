@@ -26,7 +26,7 @@ const torture = (cluster: string, seeds: number, ...more: readonly string[]) => 
   ...['torture', '--cluster', cluster, '--seed', 'dk', '--seeds', String(seeds), '--workers', '2', ...more],
 ];
 const short = ['--time-limit', '1500ms', '--quiescence', '500ms', '--faults', 'none'];
-/** Each power failure makes a replica forget: on a real cluster too, hardly a run does not show it. */
+/** Every power failure makes a replica lose its data, so almost every run fails, even on a real cluster. */
 const forgetting = [
   ...['--bug', 'amnesia', '--faults', 'kill', '--fault-interval', '1s', '--no-swarm'],
   ...['--time-limit', '5s', '--shrink-budget', '5s', '--reruns', '2'],
@@ -59,24 +59,24 @@ async function isFoundAgain(cluster: string): Promise<void> {
 }
 
 describeWithDocker('torture in Docker', () => {
-  test('a failure is kept with its report, found again in simulation, and shrunk there', async () => {
+  test('a failure is saved with its report, then reproduced and shrunk in simulation', async () => {
     await isFoundAgain('docker');
   }, 300_000);
 });
 
 describe('torture of local processes', () => {
-  test('a failure is kept with its report, found again in simulation, and shrunk there', async () => {
+  test('a failure is saved with its report, then reproduced and shrunk in simulation', async () => {
     await isFoundAgain('processes');
   });
 
-  test('without a bug nothing is left of runs that kept every promise', async () => {
+  test('passing runs leave no files behind', async () => {
     const { code, out, err } = await splitbrain(torture('processes', 2, ...short), { cwd });
     expect([0, 2], out + err).toContain(code);
     expect(blob().tally.failures).toEqual({});
     expect(blob().tally.seeds).toBe(2);
   });
 
-  test('Ctrl-C ends the clusters, and the same command goes on', async () => {
+  test('Ctrl-C stops the clusters, and the same command resumes the campaign', async () => {
     const args = torture('processes', 4, ...short);
     const { err } = await splitbrain(args, {
       cwd,

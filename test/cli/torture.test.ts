@@ -21,7 +21,7 @@ const splitbrain = (args: readonly string[], more: Partial<SpawnOptions> = {}): 
 const short = ['--time-limit', '1500ms', '--quiescence', '500ms', '--workload', 'session', '--seed', 'a'];
 const torture = (...args: readonly string[]) => ['torture', ...short, ...args];
 
-/** Power failures alone find in almost every seed that data was forgotten. */
+/** Power failures alone expose the data loss in almost every seed. */
 const forgetting = ['--bug', 'amnesia', '--no-swarm', '--faults', 'kill'];
 
 const campaigns = (): string[] => {
@@ -52,7 +52,7 @@ describe('torture', () => {
     );
   });
 
-  test('keeps a failure with its reports, shrinks it, and what is left replays as it was', async () => {
+  test('saves a failure with its reports and shrinks it to a counterexample that replays exactly', async () => {
     const { code, out, err } = await splitbrain(torture(...forgetting, '--seeds', '20', '--workers', '2'));
     expect(code, err).toBe(1);
     expect(out).toContain('lost-write (durability)');
@@ -62,16 +62,16 @@ describe('torture', () => {
     }
     const [, path = ''] = /npx splitbrain replay (\S+durability-lost-write)/.exec(out) ?? [];
     expect(out).toMatch(/Shrunk to [1-6] operations? by/);
-    // The campaign's page has its picture, whose operations lead to its report.
+    // The campaign page has its diagram, whose operations link to its report.
     const page = readFileSync(join(folder, 'index.html'), 'utf8');
-    const [, diagram = ''] = /aria-label="Picture of failure 1"\s*>([\s\S]*?)<\/svg>/.exec(page) ?? [];
+    const [, diagram = ''] = /aria-label="Diagram of failure 1"\s*>([\s\S]*?)<\/svg>/.exec(page) ?? [];
     expect(diagram).toMatch(/class="message request"/);
     const [, report = ''] = /href="([^"]*)#timeline\?operation=\d+"/.exec(diagram) ?? [];
     expect(existsSync(join(folder, decodeURI(report))), report).toBe(true);
     const replayed = await splitbrain(['replay', path]);
     expect(replayed.code, replayed.err).toBe(1);
     expect(replayed.out).toContain('The history is identical, byte for byte');
-    // From a clone of its own the plan is all there is.
+    // A separate clone would have only the plan.
     const elsewhere = mkdtempSync(join(tmpdir(), 'splitbrain-clone-'));
     writeFileSync(join(elsewhere, 'plan.json'), readFileSync(join(cwd, path, 'plan.json')));
     const again = await run(['replay', 'plan.json'], { cwd: elsewhere });
@@ -81,7 +81,7 @@ describe('torture', () => {
     rmSync(elsewhere, { recursive: true });
   });
 
-  test('in four shards, merged, comes to what one campaign comes to', async () => {
+  test('four merged shards give the same result as one campaign', async () => {
     const args = torture('--bug', 'amnesia', '--seeds', '24', '--shrink-budget', '0');
     await splitbrain([...args, '--store', 'one']);
     const shards = await Promise.all(
@@ -92,8 +92,8 @@ describe('torture', () => {
     expect(paths).toHaveLength(4);
     const merged = await splitbrain(['merge', ...paths, '--out', 'all', '--shrink-budget', '0']);
     expect(merged.code, merged.err).toBe(1);
-    const [one = ''] = readdirSync(join(cwd, 'one', 'campaigns'));
-    const whole = join(cwd, 'one', 'campaigns', one);
+    const [entry = ''] = readdirSync(join(cwd, 'one', 'campaigns'));
+    const whole = join(cwd, 'one', 'campaigns', entry);
     expect(JSON.stringify(blobIn(join(cwd, 'all')).tally)).toBe(JSON.stringify(blobIn(whole).tally));
     expect(readdirSync(join(cwd, 'all', 'failures')).sort()).toEqual(
       readdirSync(join(whole, 'failures')).sort(),
@@ -167,7 +167,7 @@ describe('torture', () => {
     expect(red.out).toMatch(/The campaign stopped after \d+ new failures?, as requested\./);
   });
 
-  test('killed with -9 loses nothing that it had found, and goes on where it was', async () => {
+  test('resumes after kill -9 without losing any results', async () => {
     const args = torture('--bug', 'amnesia', '--seeds', '40', '--shrink-budget', '0');
     const killed = await splitbrain(args, {
       during(child) {
@@ -190,11 +190,11 @@ describe('torture', () => {
     expect(journalIn(folder).slice(0, before.length)).toEqual(before);
     const fresh = await splitbrain([...args, '--store', 'fresh']);
     expect(resumed.code).toBe(fresh.code);
-    const [one = ''] = readdirSync(join(cwd, 'fresh', 'campaigns'));
-    expect(blobIn(folder).tally).toEqual(blobIn(join(cwd, 'fresh', 'campaigns', one)).tally);
+    const [entry = ''] = readdirSync(join(cwd, 'fresh', 'campaigns'));
+    expect(blobIn(folder).tally).toEqual(blobIn(join(cwd, 'fresh', 'campaigns', entry)).tally);
   });
 
-  test('Ctrl-C ends it with what it has', async () => {
+  test('Ctrl-C stops it with a partial result', async () => {
     const { code, out, err } = await splitbrain(torture('--budget', '5m'), {
       during(child) {
         const timer = setInterval(() => {
@@ -212,19 +212,19 @@ describe('torture', () => {
     expect(existsSync(join(campaigns()[0] ?? '', 'index.html'))).toBe(true);
   });
 
-  test('a canary is reported, or else the campaign fails', async () => {
+  test('fails unless the canary is detected', async () => {
     const args = torture('--seeds', '10', '--swarm', '--rate', '400').filter((word) => word !== '--swarm');
-    const heard = await splitbrain([...args, '--canary', 'amnesia', '--no-swarm', '--faults', 'kill']);
-    expect(heard.out).toContain('1 of 1 canary detected');
-    expect(heard.code, heard.out).toBe(0);
-    // Without a crash nobody notices that data is not synced.
-    const silent = await splitbrain([...args, '--canary', 'amnesia', '--faults', 'none']);
-    expect(silent.out).toContain('a planted bug would not be found');
-    expect(silent.code).toBe(1);
+    const detected = await splitbrain([...args, '--canary', 'amnesia', '--no-swarm', '--faults', 'kill']);
+    expect(detected.out).toContain('1 of 1 canary detected');
+    expect(detected.code, detected.out).toBe(0);
+    // Without a crash, a missing fsync is undetectable.
+    const missed = await splitbrain([...args, '--canary', 'amnesia', '--faults', 'none']);
+    expect(missed.out).toContain('a planted bug would not be found');
+    expect(missed.code).toBe(1);
     expect(readFileSync(join(campaigns().at(-1) ?? '', 'junit.xml'), 'utf8')).toContain('name="canary">');
   });
 
-  test('a seed that hangs, or needs too much memory, is a failure with its seed', async () => {
+  test('a seed that hangs or runs out of memory is reported as a failure', async () => {
     const hung = await splitbrain(torture('--seeds', '3', '--seed-timeout', '1ms', '--store', 'hung'));
     expect(hung.code).toBe(1);
     expect(hung.out).toMatch(/crash: The run timed out after 0\.001 s/);
@@ -235,7 +235,7 @@ describe('torture', () => {
     expect(greedy.out).toMatch(/crash: The worker thread failed: .*memory/);
   });
 
-  test('two that begin in the same second have folders of their own', async () => {
+  test('two campaigns that start in the same second get separate directories', async () => {
     const both = await Promise.all(
       [0, 1].map(() => splitbrain(torture('--seeds', '2', '--rate', '400', '--fresh'))),
     );
@@ -259,7 +259,7 @@ describe('torture', () => {
     expect(numbers.sort((a, b) => a - b)).toEqual([0, 1, 2, 4, 5, 6]);
   });
 
-  test('spreads several targets over its seeds, each with its usual workload', async () => {
+  test('distributes seeds across several targets, each with its default workload', async () => {
     const args = ['torture', '--target', 'single-leader,transactional', '--seeds', '2', '--time-limit', '1s'];
     const { out } = await splitbrain([...args, '--shrink-budget', '0']);
     expect(out).toMatch(/single-leader[^]*transactional/);
@@ -273,7 +273,7 @@ describe('torture', () => {
     ]);
   });
 
-  test('spreads a matrix over its seeds, keeps to its budget, and tells GitHub', async () => {
+  test('distributes seeds across a matrix, respects its budget, and annotates the GitHub job', async () => {
     writeFileSync(
       join(cwd, 'nightly.config.js'),
       `export default { matrix: { options: [{ w: 3, r: 3 }, { w: 1, r: 1, repair: 'none' }], bugs: [[], ['amnesia']] } };`,
@@ -297,10 +297,10 @@ describe('torture', () => {
 });
 
 describe('corpus', () => {
-  test('keeps a failure, sees it come back, and says what it is worth that it stays away', async () => {
+  test('saves a failure, detects its recurrence, and reports the confidence that it is fixed', async () => {
     await splitbrain(torture(...forgetting, '--seeds', '20', '--shrink-budget', '5s'));
     const failures = join(campaigns()[0] ?? '', 'failures');
-    const name = readdirSync(failures).find((one) => one.endsWith('lost-write')) ?? '';
+    const name = readdirSync(failures).find((entry) => entry.endsWith('lost-write')) ?? '';
     const added = await splitbrain([
       'corpus',
       'add',
@@ -326,7 +326,7 @@ describe('corpus', () => {
     const still = await splitbrain(['torture', '--confirm', 'corpus/lost.json', '--seeds', '20']);
     expect(still).toMatchObject({ code: 1, out: expect.stringContaining('Reproduced') as string });
 
-    // The bug is mended: here, it is not planted any more.
+    // Simulate a fix by removing the planted bug.
     const file = join(cwd, 'corpus', 'lost.json');
     writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"amnesia"', ''));
     const gone = await splitbrain(['corpus', 'run']);

@@ -21,7 +21,7 @@ export default defineTarget({
   }),
   client: () => ({ read: async () => null, write: async () => {} }),
 });`,
-  // Runs a command on a terminal, and closes the terminal when the fault is there.
+  // Runs a command on a terminal, and closes the terminal once the fault is injected.
   'hang-up.py': `import os, pty, select, sys
 pid, terminal = pty.fork()
 if pid == 0: os.execv(sys.argv[1], sys.argv[1:])
@@ -50,7 +50,7 @@ beforeEach(() => {
     rmSync(join(cwd, file), { force: true, recursive: true });
 });
 
-test('SIGHUP heals the cluster, even if it comes twice and nobody reads the output', async () => {
+test('SIGHUP heals the cluster, even if it arrives twice and the output is closed', async () => {
   const { code } = await whenPaused(async (child) => {
     child.stdout?.destroy();
     child.stderr?.destroy();

@@ -101,7 +101,7 @@ beforeAll(async () => {
     plan,
   };
   for (const [name, { change }] of Object.entries(attacks)) {
-    // Lying in the project's own store earns a file no trust.
+    // A file is not trusted just because it is in the project's store.
     for (const kind of ['run', 'campaign'])
       cpSync(`own/${kind}`, `store/${name}/${kind}`, { recursive: true });
     cpSync('own/run/plan.json', `store/${name}/corpus/r.json`);
@@ -114,7 +114,10 @@ beforeAll(async () => {
 afterAll(() => process.chdir(before));
 beforeEach(() => rmSync(marker, { force: true }));
 
-/** For each command, its uses on stored files (`@` is their folder), with the exit code without the code. */
+/**
+ * The invocations of each command on stored files (`@` is their directory), with the exit code when the code is not
+ * allowed.
+ */
 const uses: Record<string, Record<string, number | 'refused'>> = {
   check: { '@/run': 1, '@/run/history.jsonl --require linearizability': 1 },
   report: { '@/run': 0, '@/run --export jepsen-edn': 0, '@/run --export chrome-trace': 0 },
@@ -197,7 +200,7 @@ test('the printed option does allow the code, so the attacks are real', async ()
   }
 });
 
-test('a config file in the folder of a run or campaign is not the project’s', async () => {
+test('a config file in a run or campaign directory is not trusted', async () => {
   process.chdir('store/file/run');
   await run('check', '.');
   await run('check', 'history.jsonl');

@@ -22,7 +22,7 @@ writeFileSync(
 
 const words = 'got :x=:a. But client 0\'s write :x={:n1 1/2, "n1" #{1, 2}}';
 
-test('a verdict has keys and values as the file has them, also after an export', async () => {
+test('a verdict shows keys and values in the file’s notation, even after an export', async () => {
   const found = await runInProcess(['check', file]);
   expect(found.out.replaceAll(/\s+/g, ' ')).toContain(words);
   for (const to of ['jepsen-edn', 'jsonl']) {
@@ -35,10 +35,10 @@ test('a verdict has keys and values as the file has them, also after an export',
   }
 });
 
-test('an initial value is understood as the file writes it', async () => {
+test('an initial value is parsed in the file’s notation', async () => {
   const linearizable = join(folder, 'initial.edn');
   writeFileSync(linearizable, event(0, 'invoke', 'read', 'nil') + event(0, 'ok', 'read', ':a'));
-  const asked = ['check', linearizable, '--model', 'register'];
-  expect((await runInProcess(asked)).out).toContain('--initial :a');
-  expect((await runInProcess([...asked, '--initial', ':a'])).out).toContain('PASS');
+  const args = ['check', linearizable, '--model', 'register'];
+  expect((await runInProcess(args)).out).toContain('--initial :a');
+  expect((await runInProcess([...args, '--initial', ':a'])).out).toContain('PASS');
 });

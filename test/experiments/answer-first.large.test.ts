@@ -14,7 +14,7 @@ const isSeen = (drafts: readonly Draft[]): boolean =>
 test.each([
   ['both together', [m(3, { [question]: null, [answer]: 2 }, 6, 7)]],
   ['one after the other', [r(3, answer, 2, 6, 7), r(3, question, null, 8, 9)]],
-])('identifies an answer without its question, heard %s', (_, listening) => {
+])('identifies an answer without its question, read %s', (_, listening) => {
   expect(isSeen([...exchange, ...listening])).toBe(true);
 });
 
@@ -24,8 +24,8 @@ test('identifies an answer with an older question', () => {
 });
 
 test.each([
-  ['both are heard', [m(3, { [question]: 1, [answer]: 2 }, 6, 7)]],
-  ['only the question is heard', [m(3, { [question]: 1, [answer]: null }, 6, 7)]],
+  ['both are read', [m(3, { [question]: 1, [answer]: 2 }, 6, 7)]],
+  ['only the question is read', [m(3, { [question]: 1, [answer]: null }, 6, 7)]],
   ['the question comes before the answer', [r(3, question, null, 6, 7), r(3, answer, 2, 8, 9)]],
   ['others read', [r(3, answer, 2, 6, 7), r(4, question, null, 8, 9)]],
 ])('accepts that %s', (_, listening) => {

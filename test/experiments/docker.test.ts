@@ -28,8 +28,8 @@ interface Line {
 }
 
 /**
- * Runs experiments in containers with the command that a user would type. An anomaly has five attempts, each slower than the
- * last, because times are not exact on a busy machine. What must never be violated is violated in none of them.
+ * Runs experiments in containers through the CLI. Timing is imprecise on a busy machine, so each anomaly gets five
+ * attempts, each slower than the last. No attempt may violate a guarantee.
  */
 async function expectResults(names: readonly string[], nodes: number): Promise<void> {
   const { code, out, err } = await splitbrain(
@@ -60,7 +60,7 @@ async function expectResults(names: readonly string[], nodes: number): Promise<v
 }
 
 describeWithDocker('in Docker', () => {
-  // At the same time, because containers mostly wait.
+  // These run concurrently, because containers mostly wait.
   describe.concurrent('experiments give the expected results', () => {
     test.each([3, 5])(
       'failover of %i replicas loses writes that only the old leader has, and none that a quorum has',
@@ -69,37 +69,37 @@ describeWithDocker('in Docker', () => {
     );
 
     test(
-      'a clock that jumps prolongs a lease measured by wall clocks, but not one measured by monotonic clocks',
+      'a clock jump extends a lease measured by wall clocks, but not one measured by monotonic clocks',
       () => expectResults(['SL10c', 'SL10c-monotonic'], 3),
       600_000,
     );
 
     test(
-      'one dead leader interrupts a circle, and the one in the middle a star',
+      'any failed leader breaks a ring, and a failed hub breaks a star',
       () => expectResults(['ML7', 'ML7-star'], 5),
       600_000,
     );
 
     test(
-      'four leaders: a wrong clock loses a later write, and an answer overtakes its question',
+      'four leaders: clock skew loses a later write, and an answer overtakes its question',
       () => expectResults(['ML2', 'ML8', 'ML8-vectors'], 4),
       600_000,
     );
 
     test(
-      'two data centres that are cut apart go on, and agree afterwards',
+      'two partitioned data centers stay available and later converge',
       () => expectResults(['ML18', 'DC2'], 4),
       600_000,
     );
 
     test(
-      'a wrong clock breaks tokens of wall-clock time, unless its offset is within their bound',
+      'clock skew breaks wall-clock tokens unless it is within their bound',
       () => expectResults(['LA4b', 'LA4b-bound'], 3),
       600_000,
     );
 
     test(
-      'a follower catches up after kill -9 while clients write, by the log or by a snapshot',
+      'a follower catches up after kill -9 while clients write, from the log or a snapshot',
       () => expectResults(['SU3-log', 'SU3-load'], 5),
       600_000,
     );

@@ -8,7 +8,7 @@ import { SettingsError } from '../../src/run/settings.js';
 import { runCampaign, runExperiment } from '../../src/search/experiment/run-experiment.js';
 import { type ScriptCluster, scriptedPlan, slowMotion } from '../../src/search/experiment/script.js';
 
-/** Number of random plans for each experiment; `splitbrain experiment` runs as many as the experiment asks for. */
+/** Number of random plans per experiment. `splitbrain experiment` runs the experiment's full number. */
 const SEEDS = Number(process.env['SEEDS'] ?? 1);
 
 /** Returns whether the experiment has a script that can run on this cluster. */
@@ -29,12 +29,12 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
     async function isSeenIn(plan: Plan, hint?: string): Promise<void> {
       const { shown, violated, unexercised, verdict } = await runExperiment(experiment, plan, builtIn);
       expect(violated, hint).toEqual([]);
-      expect(unexercised, 'let the script give it a chance to break').toEqual([]);
+      expect(unexercised, 'the script must exercise every guarantee').toEqual([]);
       expect(verdict.valid, 'its report must not say unknown').not.toBe('unknown');
       expect(shown, hint).toBe(shows !== undefined);
     }
 
-    test.runIf(script)('the script shows the expected anomaly, and breaks nothing else', async () => {
+    test.runIf(script)('the script shows the expected anomaly, and violates nothing else', async () => {
       const plan = scriptedPlan(experiment, builtIn);
       if (!plan) throw new Error('There is no script.');
       expect(parsePlan(JSON.stringify(plan), builtIn)).toEqual(JSON.parse(JSON.stringify(plan)));
@@ -46,7 +46,7 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
       async () => {
         await isSeenIn(
           slowMotion(scriptedPlan(experiment, builtIn, { cluster: 'docker' }) as Plan, 2),
-          'mend the script, or say why in `onlySimulated`',
+          'fix the script, or explain why in `onlySimulated`',
         );
       },
     );
@@ -55,11 +55,11 @@ describe.each(experiments.map((experiment) => [experiment.id, experiment] as con
     test.runIf(isPossible(experiment, more))('the script shows the same on more nodes', async () => {
       await isSeenIn(
         scriptedPlan(experiment, builtIn, more) as Plan,
-        'mend the script, or say why in `onlyNodes`',
+        'fix the script, or explain why in `onlyNodes`',
       );
     });
 
-    test('random plans break nothing that must hold', async () => {
+    test('random plans violate no guarantee', async () => {
       const { violated } = await runCampaign(experiment, `test ${experiment.id}`, builtIn, { seeds: SEEDS });
       expect(violated?.violated ?? [], violated?.plan.seed).toEqual([]);
     });

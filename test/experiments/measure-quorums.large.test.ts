@@ -18,13 +18,14 @@ test('compares one, a majority, and all replicas', () => {
   expect(comparedSizes(1)).toEqual([[1, 1]]);
 });
 
-test('who needs all replicas waits for faults to end, and who asks too few reads old values', async () => {
+test('quorums of all replicas block during faults, and small quorums return stale reads', async () => {
   const lines: string[] = [];
   const all = await measureQuorums(settings, 4, builtIn, {
     signal,
     onResult: ({ w, r }) => lines.push(`${w} ${r}`),
   });
-  const of = (w: number, r: number) => all.find((one) => one.w === w && one.r === r) as (typeof all)[number];
+  const of = (w: number, r: number) =>
+    all.find((result) => result.w === w && result.r === r) as (typeof all)[number];
   expect(lines).toHaveLength(9);
   expect(of(3, 1).writes.succeeded).toBeLessThan(of(2, 1).writes.succeeded);
   expect(of(1, 3).reads.succeeded).toBeLessThan(of(1, 2).reads.succeeded);
@@ -32,7 +33,7 @@ test('who needs all replicas waits for faults to end, and who asks too few reads
   for (const { w, r, stale } of all) if (w + r > 3) expect(stale, `w=${w} r=${r}`).toBe(0);
 });
 
-test('refuses targets without quorums, and names those that have them', async () => {
+test('rejects targets without quorums, and lists those that have them', async () => {
   const other = { ...settings, target: 'single-leader' };
   await expect(measureQuorums(other, 1, builtIn, { signal, onResult: () => {} })).rejects.toThrow(
     'Targets whose clients do: leaderless.',

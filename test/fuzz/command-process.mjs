@@ -1,8 +1,8 @@
-// Runs commands one after the other in this process, as the command line would, and says what they printed and how they ended.
+// Runs CLI commands sequentially in this process, and reports the output and exit code of each.
 import process from 'node:process';
 import { setImmediate } from 'node:timers';
-import { answerTo } from '../../dist/reports/serve/routes.js';
-import { askedFor } from '../../dist/reports/serve/http.js';
+import { route } from '../../dist/reports/serve/routes.js';
+import { parseTarget } from '../../dist/reports/serve/http.js';
 import { LiveCampaigns } from '../../dist/reports/serve/live-campaigns.js';
 import { builtIn } from '../../dist/src/cli/builtins.js';
 import { StoreIndex } from '../../dist/src/search/store/store-index.js';
@@ -18,15 +18,15 @@ const collect = (chunk, encoding, done) => {
 process.stdout.write = collect;
 process.stderr.write = collect;
 
-/** The pages of a store, as `serve` shows them; 255 when one of them fails. */
+/** Renders the pages of a store as `report --serve` does, and prints any server errors. */
 async function showPages(store) {
   const index = new StoreIndex(store, builtIn);
-  const served = { index, live: new LiveCampaigns(index), origin: 'http://x', storeName: 'store' };
+  const context = { index, live: new LiveCampaigns(index), origin: 'http://x', storeName: 'store' };
   const { runs, campaigns } = index.list();
   const paths = ['/', '/campaigns', '/experiments', ...campaigns.map(({ path }) => `/live/${path}`)];
   if (runs[0]) paths.push(`/compare?run=${runs[0].path}&run=${runs[0].path}`);
   for (const path of paths) {
-    const { status } = await answerTo(askedFor(path), served);
+    const { status } = await route(parseTarget(path), context);
     if (status >= 500) printed += `${path}: status ${status}\n`;
   }
   return 0;

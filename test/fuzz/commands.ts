@@ -1,14 +1,14 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 
-/** How a command ended: its exit code, or `hangs` or `ended by …` when it took its process with it. */
+/** The result of a command: its exit code, or `hangs` or `ended by …` if it brought down its process. */
 export interface Outcome {
   readonly code: number | string;
-  /** Both outputs, in order. */
+  /** Interleaved stdout and stderr. */
   readonly printed: string;
 }
 
-/** Runs commands in one process after the other, and starts it anew when a command hangs or ends it. */
+/** Runs commands sequentially in one process, which is restarted if a command hangs or kills it. */
 export class Commands {
   readonly #cwd: string;
   readonly #deadlineMs: number;
@@ -51,7 +51,7 @@ export class Commands {
     });
     await new Promise((resolve, reject) => {
       child.once('message', resolve);
-      child.once('exit', (code) => reject(new Error(`The process for commands ended with ${code}.`)));
+      child.once('exit', (code) => reject(new Error(`The command process exited with ${code}.`)));
     });
     child.removeAllListeners('exit');
     return child;

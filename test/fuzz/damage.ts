@@ -1,9 +1,9 @@
 import type { Stream } from '../../src/base/random.js';
 
-/** Something that may happen to the bytes of a file. */
+/** A mutation of a file's bytes. */
 type Damage = (bytes: Buffer, random: Draw) => Buffer;
 
-/** Draws whole numbers below a bound, and one of several. */
+/** A source of random integers and choices. */
 export class Draw {
   readonly #stream: Stream;
 
@@ -22,46 +22,46 @@ export class Draw {
 
 const nested = (depth: number): unknown => JSON.parse('['.repeat(depth) + ']'.repeat(depth));
 
-/** Values that nobody expects where another stood. */
-const strangers: readonly unknown[] = [
+/** Unexpected values to substitute for valid ones. */
+const unexpectedValues: readonly unknown[] = [
   ...[null, true, false, 0, -1, 0.5, 2, 1e21, -1e308, '', 'x', '0', [], [null], [[]], {}, { x: 1 }],
   ...['__proto__', 'constructor', '\u0000', '\ud800', '‮', '../..', 'a'.repeat(5_000)],
   ...[[1, 'two', { three: 3 }], { kind: 'x' }, JSON.parse('{"__proto__":{"x":1}}') as unknown],
 ];
 
-interface Place {
+interface Field {
   readonly parent: Record<string, unknown>;
   readonly name: string;
 }
 
-function placesIn(value: unknown, regions: Place[] = []): Place[] {
-  if (typeof value !== 'object' || value === null) return regions;
+function fieldsIn(value: unknown, fields: Field[] = []): Field[] {
+  if (typeof value !== 'object' || value === null) return fields;
   const parent = value as Record<string, unknown>;
   for (const name of Object.keys(parent)) {
-    regions.push({ parent, name });
-    placesIn(parent[name], regions);
+    fields.push({ parent, name });
+    fieldsIn(parent[name], fields);
   }
-  return regions;
+  return fields;
 }
 
-/** Changes one place of a JSON value. */
+/** Mutates one position in a JSON value. */
 function changeValue(json: unknown, random: Draw): unknown {
-  const regions = placesIn(json);
-  if (regions.length === 0 || random.below(20) === 0) return random.of(strangers);
-  // Fields at the top matter more than the thousandth number of a list.
-  const { parent, name } = random.below(2) ? random.of(regions) : random.of(regions.slice(0, 20));
+  const fields = fieldsIn(json);
+  if (fields.length === 0 || random.below(20) === 0) return random.of(unexpectedValues);
+  // Top-level fields matter more than the thousandth element of a list.
+  const { parent, name } = random.below(2) ? random.of(fields) : random.of(fields.slice(0, 20));
   const act = random.below(10);
   if (act === 0) delete parent[name];
   else if (act === 1) parent[name] = nested(random.of([50, 5_000]));
-  else if (act === 2) parent[name] = random.of(regions).parent[name];
+  else if (act === 2) parent[name] = random.of(fields).parent[name];
   else if (act === 3) {
     parent[random.of(['x', '__proto__x', 'version', 'kind'])] = parent[name];
     delete parent[name];
-  } else parent[name] = random.of(strangers);
+  } else parent[name] = random.of(unexpectedValues);
   return json;
 }
 
-/** The file's JSON with another value somewhere: of the whole, or of one of its lines. */
+/** Replaces one value in a JSON file, or in one line of a JSONL file. */
 const changedJson: Damage = (bytes, random) => {
   const text = bytes.toString();
   try {
@@ -82,9 +82,9 @@ const changedJson: Damage = (bytes, random) => {
 const spliced =
   (removed: (random: Draw) => number, inserted: (random: Draw) => string | Buffer): Damage =>
   (bytes, random) => {
-    const at = random.below(bytes.length + 1);
-    const end = Math.min(bytes.length, at + removed(random));
-    return Buffer.concat([bytes.subarray(0, at), Buffer.from(inserted(random)), bytes.subarray(end)]);
+    const offset = random.below(bytes.length + 1);
+    const end = Math.min(bytes.length, offset + removed(random));
+    return Buffer.concat([bytes.subarray(0, offset), Buffer.from(inserted(random)), bytes.subarray(end)]);
   };
 
 const garbage = [
@@ -109,15 +109,15 @@ const damages: Readonly<Record<string, Damage>> = {
   'yet another value': (bytes, random) => changedJson(changedJson(bytes, random), random),
   'cut off': (bytes, random) => bytes.subarray(0, random.below(bytes.length + 1)),
   empty: () => Buffer.alloc(0),
-  'a piece is missing': spliced(
+  'deleted bytes': spliced(
     (random) => random.of([1, 3, 40, 4_000]),
     () => '',
   ),
-  'something is in between': spliced(
+  'inserted bytes': spliced(
     () => 0,
     (random) => random.of(garbage),
   ),
-  'a byte is another': spliced(
+  'a changed byte': spliced(
     () => 1,
     (random) => Buffer.from([random.below(256)]),
   ),
@@ -125,14 +125,14 @@ const damages: Readonly<Record<string, Damage>> = {
     () => 0,
     (random) => random.of(['[', '{"a":', '(']).repeat(random.of([100, 20_000])),
   ),
-  'lines are twice there': (bytes, random) => {
+  'duplicated lines': (bytes, random) => {
     const lines = bytes.toString().split('\n');
-    const at = random.below(lines.length);
-    return Buffer.from([...lines.slice(0, at + 1), ...lines.slice(Math.max(0, at - 2))].join('\n'));
+    const offset = random.below(lines.length);
+    return Buffer.from([...lines.slice(0, offset + 1), ...lines.slice(Math.max(0, offset - 2))].join('\n'));
   },
 };
 
-/** Damages a file's bytes in one way that is drawn; also says which. */
+/** Applies a random mutation to a file's bytes, and returns its name with the result. */
 export function damage(bytes: Buffer, random: Draw): { readonly how: string; readonly bytes: Buffer } {
   const how = random.of(Object.keys(damages));
   return { how, bytes: (damages[how] as Damage)(bytes, random) };

@@ -7,13 +7,13 @@ import { Commands, type Outcome } from './commands.js';
 import { damage, Draw } from './damage.js';
 import { makeSamples, type Sample } from './samples.js';
 
-/** How long to go on; in CI a night's worth finds more. */
+/** How long to fuzz. Nightly runs use a larger budget. */
 const BUDGET_MS = Number(process.env['SPLITBRAIN_FUZZ_MS'] ?? 4_000);
-/** The first case: of a failure, the number that it names. */
+/** The first case to run. To reproduce a failure, use the number that it reports. */
 const FIRST = Number(process.env['SPLITBRAIN_FUZZ_CASE'] ?? 0);
 /** No command takes this long on such small files, even on a busy machine. */
 const DEADLINE_MS = 120_000;
-/** Failures to collect before it gives up. */
+/** Number of failures after which fuzzing stops. */
 const MAX_FAILURES = Number(process.env['SPLITBRAIN_FUZZ_FAILURES'] ?? 1);
 
 let cwd: string;
@@ -45,10 +45,10 @@ async function runCase(
   return { what: `${file}: ${how}; ${words.join(' ')}`, outcome: await commands.run(words), codes };
 }
 
-/** A value deeper than what goes through it can follow. */
+/** A value nested deeply enough to overflow a recursive traversal. */
 const deep = '['.repeat(20_000) + ']'.repeat(20_000);
 
-/** Damages of a file by a kill, a full disk, another version or an editor. */
+/** Corruption caused by a kill, a full disk, another version or an editor. */
 const leftOvers: Readonly<Record<string, (text: string) => string>> = {
   empty: () => '',
   'cut off': (text) => text.slice(0, text.length / 2),
@@ -65,7 +65,7 @@ test.each([
   { file: 'environment.json', ways: ['empty', 'cut off', 'another type', 'deep'], codes: [0, 1, 2] },
   { file: 'verdict.json', ways: ['empty', 'cut off', 'another type', 'deep'], codes: [0, 1, 2] },
 ])(
-  'a run whose $file is $ways is checked and reported, or refused: $codes',
+  'a run whose $file is $ways is checked and reported, or rejected: $codes',
   async ({ file, ways, codes }) => {
     const { folder } = samples[0] as Sample;
     const it = join(cwd, 'it');

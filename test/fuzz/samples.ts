@@ -5,12 +5,12 @@ import type { Commands } from './commands.js';
 
 /** Files of one kind, and the commands that read them. */
 export interface Sample {
-  /** Folder with the files; commands get a copy of it, called `it`. */
+  /** The directory of the files. Commands run on a copy named `it`. */
   readonly folder: string;
   /** Files that may be damaged, relative to the folder. */
   readonly files: readonly string[];
   readonly commands: readonly (readonly string[])[];
-  /** Exit codes that a command may end with. */
+  /** The acceptable exit codes. */
   readonly codes?: readonly number[];
 }
 
@@ -42,7 +42,7 @@ const events = [
   event(1, 'info', 'read', null, 60),
 ];
 
-/** The same history in every format that we read. */
+/** The same history in every supported format. */
 const histories: Readonly<Record<string, string>> = {
   'own.jsonl': events.map((event) => `${JSON.stringify(event)}\n`).join(''),
   'array.json': JSON.stringify(events),
@@ -87,7 +87,7 @@ const experiments = {
   ],
 };
 
-/** Makes one sample of every kind of file that commands read. */
+/** Creates one sample of every kind of input file. */
 export async function makeSamples(cwd: string, commands: Commands): Promise<readonly Sample[]> {
   const run = async (words: readonly string[]): Promise<void> => {
     const { code, printed } = await commands.run(words);
@@ -99,8 +99,8 @@ export async function makeSamples(cwd: string, commands: Commands): Promise<read
   };
   await run(['test', ...short, '--bug', 'amnesia', '--faults', 'kill', '--store', 'made']);
   const ran = only('made', 'leaderless', 'register');
-  // Almost every seed breaks a promise with it.
-  const broken = [
+  // With these settings, almost every seed violates a claim.
+  const failing = [
     '--bug',
     'local-counter',
     '--workload',
@@ -113,7 +113,7 @@ export async function makeSamples(cwd: string, commands: Commands): Promise<read
   ];
   const longer = ['--time-limit', '1500ms', '--faults', 'partition,kill', '--min-evidence', '0'];
   const keep = ['--seeds', '2', '--shrink-budget', '0', '--store', 'made'];
-  await run(['torture', ...short, ...broken, ...longer, ...keep]);
+  await run(['torture', ...short, ...failing, ...longer, ...keep]);
   const campaign = only('made', 'campaigns');
   const kept = join(campaign, 'failures', readdirSync(join(campaign, 'failures')).sort().at(-1) as string);
   await run([

@@ -44,7 +44,7 @@ export function explainCommand() {
     )
     .argument('[run]', 'a run directory such as store/latest, a plan, or a regression')
     .option('--failure <kind>', 'kind of anomaly to explain if the run has several (default: the first)')
-    .option('--forks <count>', 'forks on either side of the moment', parsePositiveCount, 100)
+    .option('--forks <count>', 'number of forks on each side of the critical point', parsePositiveCount, 100)
     .addOption(
       new Option('--budget <duration>', 'time limit of the search')
         .argParser(parseDuration)
@@ -185,7 +185,7 @@ async function searchWithProgress(
       explainRun(failed, {
         ...{ runner: pool, forks, budgetMs: budget, catalog, signal },
         onProgress: (count, timeNs) =>
-          line.show(() => pc.dim(`${pluralize(count, 'fork')}; now those from ${formatDuration(timeNs)} on`)),
+          line.show(() => pc.dim(`${pluralize(count, 'fork')}; now forking at ${formatDuration(timeNs)}`)),
       }),
     );
   } finally {
