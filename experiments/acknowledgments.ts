@@ -93,7 +93,7 @@ function unknownWriteSurvives({ operations }: History): readonly Operation[] {
   return [];
 }
 
-/** Experiments SL: how many replicas must have a write before it is acknowledged. */
+/** The SL experiments: how many replicas must have a write before it is acknowledged. */
 export const singleLeaderExperiments: readonly ExperimentDefinition[] = [
   {
     ...three,

@@ -38,7 +38,7 @@ const middleDies: Script = {
   operationTimeoutMs: 1_000,
 };
 
-/** Experiments CR: chain replication. */
+/** The CR experiments: chain replication. */
 export const chainExperiments: readonly ExperimentDefinition[] = [
   {
     ...chain,

@@ -115,12 +115,12 @@ const diesWhileApplying = besideRegister({
   syncMs: 40,
 });
 
-/** Experiments SU: setting up followers and catching them up. */
+/** The SU experiments: setting up followers and catching them up. */
 export const settingUpExperiments: readonly ExperimentDefinition[] = [
   {
     ...three,
     id: 'SU1-late',
-    design: 'a snapshot is labeled with too late a log index',
+    design: 'a snapshot is labeled with a log index that is too high',
     description: 'The follower loads the snapshot and skips the writes made between taking and sending it.',
     options: { ...shortLogs, snapshots: 'late' },
     shows: diverged,
@@ -132,7 +132,7 @@ export const settingUpExperiments: readonly ExperimentDefinition[] = [
     ...three,
     id: 'SU1-early',
     workload: 'statements',
-    design: 'a snapshot is labeled with too early a log index, and the log has statements',
+    design: 'a snapshot is labeled with a log index that is too low, under statement-based replication',
     description:
       'The follower replays increments that the snapshot already contains, and applies them twice.',
     options: { ...shortLogs, snapshots: 'early', logFormat: 'fixed-statements' },
@@ -144,7 +144,7 @@ export const settingUpExperiments: readonly ExperimentDefinition[] = [
   {
     ...three,
     id: 'SU1-early-rows',
-    design: 'a snapshot is labeled with too early a log index, and the log has rows',
+    design: 'a snapshot is labeled with a log index that is too low, under row-based replication',
     description: 'Replaying row changes is idempotent: the follower briefly regresses and then converges.',
     options: { ...shortLogs, snapshots: 'early' },
     shows: agrees,
@@ -329,7 +329,7 @@ export const addedMemberExperiments: readonly ExperimentDefinition[] = [
   {
     ...growing,
     id: 'SU6-late',
-    design: 'a node joins under load, from a snapshot labeled with too late a log index',
+    design: 'a node joins under load, from a snapshot labeled with a log index that is too high',
     description: 'The new node misses the writes made after the snapshot, yet becomes a member.',
     options: { snapshotEvery: 16, retain: 2, spares: 1, snapshots: 'late' },
     shows: diverged,

@@ -329,7 +329,7 @@ const coordinatorIsDown: Script = {
 /** Random plans in which one node is down at a time. */
 const kills = { faults: ['kill'], faultIntervalMs: 2_000, faultDurationMs: 500 } as const;
 
-/** Experiments AV: which operations stay available while a node is down. */
+/** The AV experiments: which operations stay available while a node is down. */
 export const availabilityExperiments: readonly ExperimentDefinition[] = [
   {
     ...threeReplicas,

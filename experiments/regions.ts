@@ -130,7 +130,7 @@ const overload = {
   operationTimeoutMs: 5_000,
 } as const;
 
-/** Experiments DC, OFF and RS: replicating for latency, offline operation and read throughput. */
+/** The DC, OFF and RS experiments: replicating for latency, offline operation and read throughput. */
 export const dataCenterExperiments: readonly ExperimentDefinition[] = [
   {
     ...oneLeader,

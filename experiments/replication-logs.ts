@@ -166,7 +166,7 @@ const reusedIds: Rule = {
 /** Some of the random operations use registers that no statement changes. */
 const besideRegisters = { workloadOptions: { registers: 0.3 } } as const;
 
-/** Experiments RL: statement-based, physical and row-based replication logs. */
+/** The RL experiments: statement-based, physical and row-based replication logs. */
 export const replicationLogExperiments: readonly ExperimentDefinition[] = [
   {
     ...three,

@@ -181,11 +181,11 @@ export const text = defineWorkload({
       const choice = random.nextInt(0, reads + deletions + insertions - 1);
       const key = sampleKey(random);
       // Two thirds of the edits are at the end of the document.
-      const at = choice < reads || random.nextInt(0, 2) < 2 ? 1 : random.nextInt(0, 100) / 100;
+      const position = choice < reads || random.nextInt(0, 2) < 2 ? 1 : random.nextInt(0, 100) / 100;
       skipRecordDraw(random);
       if (choice < reads) return { f: 'read', key, node };
-      if (choice < reads + deletions) return { f: 'erase', key, node, value: { at } };
-      return { f: 'type', key, node, value: (unique) => ({ text: `w${unique} `, at }) };
+      if (choice < reads + deletions) return { f: 'erase', key, node, value: { at: position } };
+      return { f: 'type', key, node, value: (unique) => ({ text: `w${unique} `, at: position }) };
     });
   },
 });

@@ -47,22 +47,22 @@ jobs:
       # The blob.json of each earlier nightly run, for the trend. The cache is empty on the first run.
       - uses: actions/cache/restore@v4
         with:
-          path: nights
-          key: nights-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: nights-
+          path: past-runs
+          key: past-runs-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: past-runs-
       # Writes the job summary, annotates failures, and fails if there are any.
-      - run: npx splitbrain merge shards/*/* --out nightly --store nights
+      - run: npx splitbrain merge shards/*/* --out nightly --store past-runs
       - name: Save this run for the trend, and keep the last 90
         if: ${{ !cancelled() }}
         run: |
-          mkdir -p nights/campaigns/$GITHUB_RUN_ID
-          cp nightly/blob.json nights/campaigns/$GITHUB_RUN_ID/
-          ls -d nights/campaigns/* | sort -V | head -n -90 | xargs -r rm -r
+          mkdir -p past-runs/campaigns/$GITHUB_RUN_ID
+          cp nightly/blob.json past-runs/campaigns/$GITHUB_RUN_ID/
+          ls -d past-runs/campaigns/* | sort -V | head -n -90 | xargs -r rm -r
       - uses: actions/cache/save@v4
         if: ${{ !cancelled() }}
         with:
-          path: nights
-          key: nights-${{ github.run_id }}-${{ github.run_attempt }}
+          path: past-runs
+          key: past-runs-${{ github.run_id }}-${{ github.run_attempt }}
       - run: npx splitbrain corpus run
         if: ${{ !cancelled() }}
       - uses: actions/upload-artifact@v4

@@ -26,14 +26,14 @@ report:
   script:
     - npm ci
     # The cache keeps the blob.json of each earlier nightly run, for the trend. It is empty on the first run.
-    - npx splitbrain merge shards/*/campaigns/* --out nightly --store nights || verdict=$?
-    - mkdir -p nights/campaigns/$CI_PIPELINE_ID && cp nightly/blob.json nights/campaigns/$CI_PIPELINE_ID/
+    - npx splitbrain merge shards/*/campaigns/* --out nightly --store past-runs || verdict=$?
+    - mkdir -p past-runs/campaigns/$CI_PIPELINE_ID && cp nightly/blob.json past-runs/campaigns/$CI_PIPELINE_ID/
     - exit ${verdict:-0}
   cache:
-    key: nights
+    key: past-runs
     when: always
     paths:
-      - nights
+      - past-runs
   artifacts:
     when: always
     paths:

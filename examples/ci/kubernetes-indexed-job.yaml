@@ -3,9 +3,9 @@
 #
 #     kubectl create -f kubernetes-indexed-job.yaml
 #
-# When all pods have finished, with the job's name in $NIGHT and the volume at /campaigns:
+# When all pods have finished, with the job's name in $JOB_NAME and the volume at /campaigns:
 #
-#     npx splitbrain merge /campaigns/$NIGHT/campaigns/* --out /campaigns/all/campaigns/$NIGHT --store /campaigns/all
+#     npx splitbrain merge /campaigns/$JOB_NAME/campaigns/* --out /campaigns/all/campaigns/$JOB_NAME --store /campaigns/all
 #
 # The report compares the run with earlier ones that were merged into /campaigns/all.
 apiVersion: batch/v1
@@ -28,10 +28,10 @@ spec:
           command: ['sh', '-c']
           args:
             - >-
-              npx splitbrain torture --seed $NIGHT --shards 16 --budget 30m --workers 2
-              --shrink-budget 0 --store /campaigns/$NIGHT || [ $? -le 2 ]
+              npx splitbrain torture --seed $JOB_NAME --shards 16 --budget 30m --workers 2
+              --shrink-budget 0 --store /campaigns/$JOB_NAME || [ $? -le 2 ]
           env:
-            - name: NIGHT
+            - name: JOB_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['batch.kubernetes.io/job-name']

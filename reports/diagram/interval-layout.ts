@@ -45,7 +45,7 @@ export interface LayoutOptions {
 /** Preferred minimum distance between the times that `spreadTimes` places. */
 const MIN_GAP = 7;
 
-/** Places the events of some operations from left to right, each as far left as the constraints allow. */
+/** Places the events of the given operations from left to right, each as far left as the constraints allow. */
 export function layoutIntervals(
   operations: readonly Operation[],
   { widthOf, gapOf, rowOf = () => '', marks = [] }: LayoutOptions,

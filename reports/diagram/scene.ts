@@ -88,7 +88,7 @@ export function diagramEvents(run: RunRecord): DiagramEvents {
   return eventsOfAnomalies(anomalies, run);
 }
 
-/** Returns the operations and state changes in the diagrams of some anomalies. */
+/** Returns the operations and state changes in the diagrams of the given anomalies. */
 export function eventsOfAnomalies(
   anomalies: readonly Anomaly[],
   { history, groundTruth }: Pick<RunRecord, 'history' | 'groundTruth'>,
@@ -160,7 +160,7 @@ export function replicaSteps(operations: readonly Operation[], groundTruth: Chan
 }
 
 /**
- * Returns the leaders at the first invocation of some operations, followed by the leader changes during them. Returns
+ * Returns the leaders at the first invocation of the given operations, followed by the leader changes during them. Returns
  * nothing if there are no changes, or too many to be readable.
  * @param steps state changes of replicas, which extend the time span
  */

@@ -105,7 +105,7 @@ function unclaimedByTarget({ campaign, tally }: Results): string {
   return present(sentences).join(' ');
 }
 
-/** Returns the unclaimed guarantees that were violated in some cells, in the order in which verdicts list them. */
+/** Returns the unclaimed guarantees that were violated in the given cells, in the order in which verdicts list them. */
 function unclaimedIn(cells: readonly (Outcomes | undefined)[]): string[] {
   const order: readonly string[] = guarantees;
   const names = new Set(cells.flatMap((cell) => Object.keys(cell?.unclaimedViolations ?? {})));

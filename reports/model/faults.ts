@@ -79,13 +79,13 @@ export function describeOtherAction({ name, value, error }: OtherAction): string
 export const listInjected = ({ faults }: Verdict): string =>
   faults.map(({ kind, injected }) => withCount(kind, injected)).join(', ');
 
-/** Returns the time from the first invocation to the last end of some operations, in nanoseconds. */
+/** Returns the time from the first invocation to the last end of the given operations, in nanoseconds. */
 export function timeSpanOf(operations: readonly Interval[]): { readonly from: number; readonly to: number } {
   const ends = operations.map(({ invokedAt, endedAt }) => (Number.isFinite(endedAt) ? endedAt : invokedAt));
   return { from: Math.min(...operations.map(({ invokedAt }) => invokedAt)), to: Math.max(...ends) };
 }
 
-/** Returns the faults that overlap the time span of some operations. */
+/** Returns the faults that overlap the time span of the given operations. */
 export function faultsDuring(operations: readonly Interval[], history: History): FaultWindow[] {
   const { from, to } = timeSpanOf(operations);
   return history.faults.filter((fault) => fault.from <= to && fault.to >= from);

@@ -46,7 +46,7 @@ export const isInstrumentation = (line: LogLine): boolean =>
   isMetricsLine(line) || parseLogRecord(line.text)?.type === 'probe';
 
 /**
- * Returns the log lines from the time span of some operations, in order. Of more than `limit` lines, the first and the
+ * Returns the log lines from the time span of the given operations, in order. If there are more than `limit` lines, the first and the
  * last are returned. Final reads do not extend the span, because they happen long after the events of interest.
  * @param until time in nanoseconds up to which the span is extended
  */

@@ -44,7 +44,7 @@ export interface Cluster {
   stop(): Promise<void>;
 }
 
-/** Options of `Cluster.run`. */
+/** Options for `Cluster.run`. */
 export interface RunOptions {
   readonly signal?: AbortSignal;
   /** Called periodically in real time, to show progress and flush files. */

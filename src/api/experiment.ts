@@ -150,7 +150,7 @@ export function read(atMs: number, node: string, key: string): PlannedOperation 
   return { atMs, node, f: 'read', key, value: null };
 }
 
-/** Returns an operation with any name. */
+/** Returns an arbitrary operation. */
 export function invoke(
   atMs: number,
   node: string,

@@ -56,7 +56,7 @@ export class Explainer<Payload = Facts> {
     );
   }
 
-  /** Returns the operation with an index. */
+  /** Returns the operation with the given index. */
   operation(index: number | undefined): Operation | undefined {
     if (index === undefined) return undefined;
     const { operations } = this.#history;
@@ -187,19 +187,19 @@ export function olderByRealTime(
   if (!older) {
     return say`This assumes only that every write is newer than the initial value, ${explainer.value(null)}.`;
   }
-  const began = explainer.time(newer.invokedAt);
+  const invoked = explainer.time(newer.invokedAt);
   const order = say`Real time orders the versions: ${explainer.written(older)} is older than ${explainer.written(newer)} because`;
   if (older.completedIndex < newer.index && older.type === 'ok') {
     const acknowledged = explainer.time(older.completedAt);
-    return began === acknowledged
+    return invoked === acknowledged
       ? say`${order} its write was acknowledged at ${acknowledged}, just before the other write began.`
-      : say`${order} its write was acknowledged at ${acknowledged}, before the other write began at ${began}.`;
+      : say`${order} its write was acknowledged at ${acknowledged}, before the other write began at ${invoked}.`;
   }
   const reader = explainer
     .edges('wr')
     .find(({ from, to }) => from === older && to.completedIndex < newer.index)?.to;
-  if (!reader) return say`${order} it had taken effect before the other write began at ${began}.`;
-  return say`${order} ${actorName(reader)} had ${explainer.describe(reader)} by ${explainer.time(reader.completedAt)}, before the other write began at ${began}.`;
+  if (!reader) return say`${order} it had taken effect before the other write began at ${invoked}.`;
+  return say`${order} ${actorName(reader)} had ${explainer.describe(reader)} by ${explainer.time(reader.completedAt)}, before the other write began at ${invoked}.`;
 }
 
 /** Explains the version order behind an anomaly's last anti-dependency. */

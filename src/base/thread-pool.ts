@@ -9,7 +9,7 @@ import { compiledFile } from './compiled-file.js';
  */
 const YOUNG_MB = 192;
 
-/** Options of `startThreads`. */
+/** Options for `startThreads`. */
 export interface ThreadPoolOptions {
   /** Worker module. It has a default export, and optionally exports `reproduce`. */
   readonly module: URL;

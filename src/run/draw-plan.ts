@@ -30,7 +30,7 @@ import { parseOptions, requireCluster, requireVersion, validateSettings } from '
 const MAX_QUIESCENCE_MS = 60_000;
 
 /**
- * Generates the plan for some settings and their seed.
+ * Generates a plan from the given settings and their seed.
  * @throws SettingsError or UnknownNameError if the settings are inconsistent or contain an unknown name
  */
 export function drawPlan(settings: RunSettings, catalog: Catalog): Plan {

@@ -108,7 +108,7 @@ const CLOCK_OFFSET_NS = 5e6;
 /** The maximum number of retransmissions of a value that are shown per link. */
 const MAX_PER_LINK = 3;
 
-/** Returns the requests and responses of some operations, and the messages that replicate their values. */
+/** Returns the requests and responses of the given operations, and the messages that replicate their values. */
 export function loggedMessages(
   file: string,
   { operations }: TracedMoments,

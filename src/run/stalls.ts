@@ -1,4 +1,4 @@
-// A stall is a period in which a process did not run although no fault paused it, usually because the machine was
+// A stall is a period in which a process did not run even though no fault paused it, usually because the machine was
 // overloaded. A long stall can explain an anomaly that depends on time; see quiescence.ts.
 
 import { parseLogRecord } from '../api/node-log.js';

@@ -16,11 +16,11 @@ const { vectors } = JSON.parse(readFileSync(file, 'utf8')) as { readonly vectors
 describe('the minimal histories', () => {
   it.each(vectors)('$name', ({ operations, satisfied }) => {
     const history = makeHistory(...operations);
-    const answers = Object.keys(satisfied).map((guarantee) => {
+    const results = Object.keys(satisfied).map((guarantee) => {
       const { holds } = checkerOf(guarantee).check(history, { minEvidence: 1, maxAnomalies: 10 });
       // Too little evidence is not a violation.
       return [guarantee, holds !== false];
     });
-    expect(Object.fromEntries(answers)).toEqual(satisfied);
+    expect(Object.fromEntries(results)).toEqual(satisfied);
   });
 });

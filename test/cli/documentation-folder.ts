@@ -51,7 +51,7 @@ export function withRealNames(words: readonly string[]): string[] {
   return words.map((word) => {
     if (word.includes('…') || (command === 'corpus' && word === 'store/latest')) return failure;
     // Any campaign with the same matrix can serve as an earlier nightly run, and any shard as its shards.
-    if (word === 'nights/') return 'store/campaigns';
+    if (word === 'past-runs/') return 'store/campaigns';
     if (/^shards?[-/]/.test(word)) return part();
     return word.replace(/^\/tmp\//, 'corpus/');
   });

@@ -101,7 +101,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   'test --target multi-leader --regions eu=3,us=2 --faults outage --fault-duration 5h --fault-interval 10h --time-limit 48h --rate 0.05':
     { exit: [0, 2] },
   'torture --config nightly.config.js --budget 30m': fewSeeds,
-  'torture --config nightly.config.js --budget 30m --trend nights/': fewSeeds,
+  'torture --config nightly.config.js --budget 30m --trend past-runs/': fewSeeds,
   'torture --config nightly.config.js --seeds 20000 --seed twenty --workers 2 --time-limit 2500ms': fewSeeds,
   'torture --seed nightly --seeds 10000 --shard 3/16': fewSeeds,
   'merge shard-*/ --out nightly': fewSeeds,

@@ -44,7 +44,10 @@ describe.runIf(why === '')(`an existing cluster, over SSH${why && ` (${why})`}`,
       machines.push(machine);
       expect(await machine.run('sudo systemctl start kv')).toBe(0);
     }
-    const target = shown.replace(/db(\d)\.example:8080/g, (_, at) => `127.0.0.${Number(at) + 1}:${port}`);
+    const target = shown.replace(
+      /db(\d)\.example:8080/g,
+      (_, number) => `127.0.0.${Number(number) + 1}:${port}`,
+    );
     cwd = projectFolder({ 'staging.ts': target });
     env = { PATH: `${join(folder, 'bin')}:${process.env['PATH']}` };
   });

@@ -6,14 +6,14 @@ import { projectFolder } from './project-folder.js';
 
 const store = readFileSync(join(import.meta.dirname, '../../examples/key-value/store.ts'), 'utf8');
 const cwd = projectFolder({ 'store.ts': store });
-const asked = ['test', '--target', './store.ts', '--seed', '1'];
+const args = ['test', '--target', './store.ts', '--seed', '1'];
 
 test('it is short', () => {
   expect(store.trimEnd().split('\n').length).toBeLessThanOrEqual(60);
 });
 
 test.each(['simulation', 'processes'])('it satisfies its claim: %s', async (cluster) => {
-  const { code, out } = await splitbrain([...asked, '--cluster', cluster, '--time-limit', '4s'], { cwd });
+  const { code, out } = await splitbrain([...args, '--cluster', cluster, '--time-limit', '4s'], { cwd });
   expect(out).toMatch(/PASS +All claims hold/);
   expect(code).toBe(0);
 });
@@ -44,7 +44,7 @@ test('a sharded campaign is merged', async () => {
 
 test('a plan whose module is missing reports an error', async () => {
   const file = join(cwd, 'plan.json');
-  await splitbrain(['test', '--dry-run', ...asked.slice(1), '--time-limit', '100ms', '--out', file], { cwd });
+  await splitbrain(['test', '--dry-run', ...args.slice(1), '--time-limit', '100ms', '--out', file], { cwd });
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({
     target: 'key-value',
     modules: ['./store.ts'],

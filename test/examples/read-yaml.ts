@@ -52,11 +52,11 @@ class YamlReader {
     const items: Yaml[] = [];
     for (let line = this.#next(); line?.indent === indent && /^- |^-$/.test(line.text); line = this.#next()) {
       const inside = line.text.slice(1).trimStart();
-      const at = indent + line.text.length - inside.length;
+      const column = indent + line.text.length - inside.length;
       if (isEntry(inside) || inside === '') {
         // A map item starts on the line of its dash.
-        this.#lines[this.#position] = { ...line, indent: at, text: inside };
-        items.push(this.#block(at));
+        this.#lines[this.#position] = { ...line, indent: column, text: inside };
+        items.push(this.#block(column));
       } else {
         this.#position++;
         items.push(this.#scalar(inside, indent, line));

@@ -182,14 +182,14 @@ test('a verdict includes the line and index of operations in the file', async ()
   ];
   writeFileSync(path, `; two comments\n; before\n${events.join('\n')}`);
   const { history } = await importHistory(path);
-  const { sourcePositions: places } = checkClaims(history, {
+  const { sourcePositions: positions } = checkClaims(history, {
     claims: [],
     guarantees: ['linearizability'],
     requested: true,
     minEvidence: 1,
     maxAnomalies: 1,
   });
-  expect(places).toEqual({
+  expect(positions).toEqual({
     0: { line: 3, index: 10 },
     2: { line: 4, index: 17 },
     4: { line: 6, index: 21 },

@@ -180,12 +180,20 @@ describe('events supplied by programs', () => {
 });
 
 describe('an untimed history', () => {
-  const at = (process: number, type: 'invoke' | 'ok' | 'info', time: number) =>
+  const eventAt = (process: number, type: 'invoke' | 'ok' | 'info', time: number) =>
     ({ process, type, f: 'txn', value: [], time }) as const;
-  const list = [at(0, 'invoke', 0), at(0, 'ok', 1), at(0, 'invoke', 2), at(0, 'info', 3), at(1, 'invoke', 4)];
+  const list = [
+    eventAt(0, 'invoke', 0),
+    eventAt(0, 'ok', 1),
+    eventAt(0, 'invoke', 2),
+    eventAt(0, 'info', 3),
+    eventAt(1, 'invoke', 4),
+  ];
 
   it('has only concurrent operations, in session order', () => {
-    const history = pair(list.map((event, place) => (place === 0 ? { ...event, untimed: true } : event)));
+    const history = pair(
+      list.map((event, position) => (position === 0 ? { ...event, untimed: true } : event)),
+    );
     expect(history.isUntimed).toBe(true);
     expect(history.operations).toMatchObject([
       { process: 0, index: 0, completedIndex: 6, completedAt: 4 },

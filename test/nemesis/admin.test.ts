@@ -53,7 +53,7 @@ function fakePort(respond: (node: string, body: Body) => RequestResult) {
       timer.action();
     }
   };
-  return { port, asked: sent, pass: advance };
+  return { port, sent, advance };
 }
 
 const ok: RequestResult = { kind: 'reply', body: { type: 'members_ok' } };
@@ -61,11 +61,9 @@ const refused = (code: number): RequestResult => ({ kind: 'reply', body: { type:
 
 test('retries on all nodes until one confirms the change', () => {
   let leader = '';
-  const {
-    port,
-    asked: sent,
-    pass: advance,
-  } = fakePort((node) => (node === leader ? ok : refused(ErrorCode.temporarilyUnavailable)));
+  const { port, sent, advance } = fakePort((node) =>
+    node === leader ? ok : refused(ErrorCode.temporarilyUnavailable),
+  );
   void members.inject(port, { nodes: ['n1', 'n2'] });
   advance();
   expect(sent.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3', 'n1', 'n2', 'n3']);
@@ -78,11 +76,7 @@ test('retries on all nodes until one confirms the change', () => {
 
 test('healing requests full membership with a higher sequence number, and lasts until it is confirmed', async () => {
   let leader = '';
-  const {
-    port,
-    asked: sent,
-    pass: advance,
-  } = fakePort((node) => (node === leader ? ok : { kind: 'timeout' }));
+  const { port, sent, advance } = fakePort((node) => (node === leader ? ok : { kind: 'timeout' }));
   const heal = await members.inject(port, { nodes: ['n1'] });
   const pending = await heal();
   let settled = 0;
@@ -105,7 +99,7 @@ test('healing requests full membership with a higher sequence number, and lasts 
 test.each([ErrorCode.notSupported, ErrorCode.preconditionFailed])(
   'stops after a permanent error (%i)',
   (code) => {
-    const { port, asked: sent, pass: advance } = fakePort(() => refused(code));
+    const { port, sent, advance } = fakePort(() => refused(code));
     void members.inject(port, { nodes: ['n1'] });
     const before = sent.length;
     advance();

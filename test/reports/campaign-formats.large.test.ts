@@ -168,14 +168,14 @@ describe('known failures', () => {
   const tooLate = recordAt('2026-02-01T03:00:00.000Z');
 
   test('do not fail a campaign, which names them, their issues and those that did not occur', () => {
-    const answer = '1 of 4 seeds failed, all with known failures.';
+    const headline = '1 of 4 seeds failed, all with known failures.';
     const unseen = 'The known failure stale-read did not occur in 4 seeds.';
     const markdown = renderMarkdown(inTime);
-    expect(markdown).toContain(`## ⚠️ PASS ${answer}`);
+    expect(markdown).toContain(`## ⚠️ PASS ${headline}`);
     expect(markdown).toContain(`Known until 2026-01-31: ${issue}`);
     expect(markdown).toContain(unseen);
     const terminal = renderCampaign(inTime, 'store', { color: false });
-    expect(terminal).toContain(` KNOWN   ${answer}`);
+    expect(terminal).toContain(` KNOWN   ${headline}`);
     expect(terminal).toContain(unseen);
     expect(renderJunit(inTime)).toContain('failures="0" skipped="1"');
     expect(githubAnnotations(inTime).map((line) => line.slice(0, 8))).toEqual(['::notice', '::notice']);

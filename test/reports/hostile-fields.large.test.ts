@@ -64,8 +64,8 @@ const noXml = /(?![\t\n\r\u007f-\u009f])[\p{Cc}\ufffe\uffff\p{Cs}]/u;
 
 /** Returns the text around the first forbidden character. */
 function seen(text: string, what: RegExp): string | undefined {
-  const at = text.search(what);
-  return at === -1 ? undefined : JSON.stringify(text.slice(Math.max(0, at - 120), at + 20));
+  const offset = text.search(what);
+  return offset === -1 ? undefined : JSON.stringify(text.slice(Math.max(0, offset - 120), offset + 20));
 }
 
 describe('hostile texts in any field are shown as text', () => {

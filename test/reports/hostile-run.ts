@@ -28,9 +28,9 @@ export function hostileRun(text: string): RunRecord {
     replay: text,
     runPath: text,
     historyHash: text,
-    groundTruth: run.history.operations.flatMap(({ f, key, input, completedAt: at, type }) =>
+    groundTruth: run.history.operations.flatMap(({ f, key, input, completedAt: time, type }) =>
       f === 'write' && key !== undefined && type === 'ok'
-        ? [{ at, node: text, life: 1, key, version: [at, text], value: input, holds: input }]
+        ? [{ at: time, node: text, life: 1, key, version: [time, text], value: input, holds: input }]
         : [],
     ),
     logs: [

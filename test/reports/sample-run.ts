@@ -7,7 +7,7 @@ import { type HistoryEvent, NEMESIS, type Value } from '../../src/history/event.
 import { pair } from '../../src/history/pair.js';
 import type { RunRecord } from '../../src/run/record.js';
 
-/** Options of a sample run, including everything that a system under test or a person may choose. */
+/** Options for a sample run, including everything that a system under test or a person may choose. */
 export interface SampleOptions {
   readonly clients?: number;
   readonly operationsPerClient?: number;

@@ -5,11 +5,11 @@ import { z } from 'zod';
  * Schema of the "Trace Event Format" (Duca and Sinclair) for the parts that splitbrain uses: the fields of each phase,
  * ids as decimal numbers in text, and times in microseconds. Unknown fields are refused.
  */
-const place = { pid: z.int().positive(), tid: z.int().nonnegative(), ts: z.number().nonnegative() };
+const location = { pid: z.int().positive(), tid: z.int().nonnegative(), ts: z.number().nonnegative() };
 const args = z.record(z.string(), z.union([z.string(), z.number()]));
 const id = z.string().regex(/^0x[0-9a-f]+$/);
 const metadata = (name: string, fields: Record<string, z.ZodType>) =>
-  z.strictObject({ ...place, ph: z.literal('M'), name: z.literal(name), args: z.strictObject(fields) });
+  z.strictObject({ ...location, ph: z.literal('M'), name: z.literal(name), args: z.strictObject(fields) });
 
 const event = z.union([
   metadata('process_name', { name: z.string() }),
@@ -17,7 +17,7 @@ const event = z.union([
   metadata('process_sort_index', { sort_index: z.int() }),
   metadata('thread_sort_index', { sort_index: z.int() }),
   z.strictObject({
-    ...place,
+    ...location,
     ph: z.literal('X'),
     name: z.string(),
     cat: z.string(),
@@ -25,7 +25,7 @@ const event = z.union([
     args: args.optional(),
   }),
   z.strictObject({
-    ...place,
+    ...location,
     ph: z.enum(['b', 'e']),
     name: z.string(),
     cat: z.string(),
@@ -33,15 +33,20 @@ const event = z.union([
     args: args.optional(),
   }),
   z.strictObject({
-    ...place,
+    ...location,
     ph: z.enum(['s', 'f']),
     name: z.string(),
     cat: z.string(),
     id,
     bp: z.literal('e'),
   }),
-  z.strictObject({ ...place, ph: z.literal('i'), name: z.string(), cat: z.string(), s: z.literal('t') }),
-  z.strictObject({ ...place, ph: z.literal('C'), name: z.string(), args: z.record(z.string(), z.number()) }),
+  z.strictObject({ ...location, ph: z.literal('i'), name: z.string(), cat: z.string(), s: z.literal('t') }),
+  z.strictObject({
+    ...location,
+    ph: z.literal('C'),
+    name: z.string(),
+    args: z.record(z.string(), z.number()),
+  }),
 ]);
 const trace = z.strictObject({ displayTimeUnit: z.literal('ms'), traceEvents: z.array(event) });
 

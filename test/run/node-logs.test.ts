@@ -46,13 +46,13 @@ describe('a shortened log', () => {
   });
 
   test('keeps structured records (probes, metrics, rollbacks) and the controller’s notes', () => {
-    const told = [
+    const lines = [
       '100100.000 @probe {"name":"a leader steps down","count":1}',
       '100100.000 @metrics {"leads":3}',
       '100100.000 @rollback {"key":"x","value":2,"term":1,"index":5}',
       '--- paused at 100300.000 ms',
     ];
-    const read = logOf([...head, ...many.slice(0, 100_000), ...told, ...many.slice(100_000)]);
+    const read = logOf([...head, ...many.slice(0, 100_000), ...lines, ...many.slice(100_000)]);
     expect(read).toEqual(
       expect.arrayContaining([
         '100000.000 @probe {"name":"a leader steps down","count":1}',

@@ -43,14 +43,14 @@ test('a controller that is suspended for a second reports the stall', async () =
     setTimeout(() => console.log('ready'), 200);
     process.stdin.once('data', () => setTimeout(() => { console.log(JSON.stringify(end())); process.exit(); }, 200));`;
   const controller = execa('node', ['--input-type=module', '-e', script], { stdin: 'pipe', buffer: false });
-  const said = (): Promise<string> =>
+  const output = (): Promise<string> =>
     new Promise((resolve) => controller.stdout.once('data', (text: Buffer) => resolve(text.toString())));
-  await said();
+  await output();
   controller.kill('SIGSTOP');
   await new Promise((resolve) => setTimeout(resolve, 1_000));
   controller.kill('SIGCONT');
   controller.stdin.write('\n');
-  const { longestMs } = JSON.parse(await said()) as { longestMs: number };
+  const { longestMs } = JSON.parse(await output()) as { longestMs: number };
   expect(longestMs).toBeGreaterThanOrEqual(900);
   await controller;
 });

@@ -25,8 +25,8 @@ async function run(store: Store, workload: string, required: string, timeLimitMs
     name: 'primary-backup',
     operations: ['txn'],
     connect: () => ({
-      invoke({ node, value }, ask, done) {
-        ask(writes(value) ? 'n1' : node, { type: 'txn', value }, (result) => {
+      invoke({ node, value }, send, done) {
+        send(writes(value) ? 'n1' : node, { type: 'txn', value }, (result) => {
           if (result.kind !== 'reply') return done({ type: 'info', value });
           if (result.body.type === 'abort') return done({ type: 'fail', value, error: { kind: 'conflict' } });
           done({ type: 'ok', value: result.body['value'] as Value });

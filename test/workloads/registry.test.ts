@@ -36,8 +36,8 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
       builtIn,
     );
     const generated = plan.clients.flatMap(({ operations }) => operations.map(({ f }) => f));
-    const asked = (plan.final ?? defaultFinalRounds).map(({ f }) => f);
-    expect(new Set([...generated, ...asked])).toEqual(new Set(workload.operations));
+    const finalReads = (plan.final ?? defaultFinalRounds).map(({ f }) => f);
+    expect(new Set([...generated, ...finalReads])).toEqual(new Set(workload.operations));
   });
 
   test('is checked by checkers that support its operations', () => {

@@ -32,7 +32,7 @@ export interface Explanation<Input, Output> {
   readonly partialLinearizations: readonly PartialLinearization<Input, Output>[];
 }
 
-/** Options of `explain`. */
+/** Options for `explain`. */
 export interface ExplainOptions {
   /** Time limit for shrinking, in milliseconds. */
   readonly timeoutMs?: number;

@@ -24,7 +24,7 @@ export interface ModelReference {
   readonly arguments?: readonly unknown[];
 }
 
-/** Options of `checkInParallel`. */
+/** Options for `checkInParallel`. */
 export interface ParallelOptions extends Omit<CheckOptions, 'maxConfigurations'> {
   /** Number of threads. Default: `os.availableParallelism()`. */
   readonly workers?: number;

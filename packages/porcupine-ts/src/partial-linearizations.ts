@@ -6,7 +6,7 @@ import { type Model, type Operations, outputOf, returnTime, type TimedOperation 
 import { encode } from './partition.js';
 import { Transitions } from './search/transitions.js';
 
-/** A legal order of some operations that cannot be extended. */
+/** A legal order of a subset of the operations that cannot be extended. */
 export interface PartialLinearization<Input, Output> {
   readonly order: Operations<Input, Output>;
   /** Descriptions of the initial state and of the state after each operation. */

@@ -70,8 +70,8 @@ function perform<Input>(kind: ContainerKind<Input>, drafts: readonly Draft[]): O
   return timed.map(({ isPut, value, output, wrongOutput, call, duration, outcomeKind }) => {
     const input = isPut ? kind.put(value) : kind.take;
     if (outcomeKind !== 'ok') return { input, call, outcome: 'info' };
-    const answer = isPut || wrongOutput === undefined ? output : wrongOutput || null;
-    return { input, output: answer, call, return: call + duration, outcome: 'ok' };
+    const returned = isPut || wrongOutput === undefined ? output : wrongOutput || null;
+    return { input, output: returned, call, return: call + duration, outcome: 'ok' };
   });
 }
 

@@ -161,12 +161,12 @@ describe('an explanation', () => {
 
   test('is limited to one key', () => {
     const model = keyed(register<number>(0));
-    const at = (key: string, { input, ...rest }: Operation) => ({ ...rest, input: { key, input } });
+    const onKey = (key: string, { input, ...rest }: Operation) => ({ ...rest, input: { key, input } });
     const history = [
-      at('x', write(1, 0, 1)),
-      at('y', write(1, 0, 1)),
-      at('x', read(0, 2, 3)),
-      at('y', read(1, 2, 3)),
+      onKey('x', write(1, 0, 1)),
+      onKey('y', write(1, 0, 1)),
+      onKey('x', read(0, 2, 3)),
+      onKey('y', read(1, 2, 3)),
     ];
     const partition = checkOperations(model, history).partitions.find(({ verdict }) => verdict === false);
     expect(explain(model, partition as never).operations).toEqual([history[0], history[2]]);

@@ -47,13 +47,13 @@ function withOtherOutput<Operation extends AnyOperation>(
   history: readonly Operation[],
   seed: string,
   isEligible: (operation: Operation) => boolean,
-  answers: readonly unknown[],
+  outputs: readonly unknown[],
 ): Operation[] {
   const { unit } = stream(seed, 'other answer');
   const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(unit() * items.length)] as Item;
   const late = history.slice(history.length * 0.7).filter((op) => op.outcome === 'ok' && isEligible(op));
   const changed = pick(late);
-  const output = pick(answers.filter((answer) => answer !== changed.output));
+  const output = pick(outputs.filter((candidate) => candidate !== changed.output));
   return history.map((op) => (op === changed ? { ...op, output } : op));
 }
 

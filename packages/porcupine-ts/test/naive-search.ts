@@ -20,16 +20,16 @@ export function isLinearizableByConfigurations<State, Input, Output>(
   most = Infinity,
 ): boolean | undefined {
   const operations = history.filter(({ outcome }) => outcome !== 'fail');
-  const at = (position: number) => operations[position] as TimedOperation<Input, Output>;
+  const operationAt = (position: number) => operations[position] as TimedOperation<Input, Output>;
   const returns = [...operations.keys()]
-    .filter((position) => at(position).outcome === 'ok')
-    .sort((a, b) => (at(a).return as number) - (at(b).return as number));
+    .filter((position) => operationAt(position).outcome === 'ok')
+    .sort((a, b) => (operationAt(a).return as number) - (operationAt(b).return as number));
   let configurations: Configuration<State>[] = [{ state: model.init(), taken: [] }];
   const returned = new Set<number>();
   for (const returning of returns) {
-    const end = at(returning).return as number;
+    const end = operationAt(returning).return as number;
     const underWay = [...operations.keys()].filter(
-      (position) => at(position).call <= end && !returned.has(position),
+      (position) => operationAt(position).call <= end && !returned.has(position),
     );
     const met = new Map<string, Configuration<State>>();
     const pending = [...configurations];
@@ -40,7 +40,7 @@ export function isLinearizableByConfigurations<State, Input, Output>(
       if (met.size > most) return undefined;
       const { state, taken } = item;
       for (const position of underWay.filter((candidate) => !taken.includes(candidate))) {
-        const { input, output, outcome } = at(position);
+        const { input, output, outcome } = operationAt(position);
         for (const after of model.step(state, input, outcome === 'ok' ? (output as Output) : UNKNOWN))
           pending.push({ state: after, taken: [...taken, position].sort((a, b) => a - b) });
       }

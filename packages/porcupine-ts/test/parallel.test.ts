@@ -94,13 +94,13 @@ test('respects its time limit in every thread', async () => {
     ...Array.from({ length: 24 }, (_, index) => add(key, 3 ** index, 0, 10)),
     read(key, 2, 0, 10),
   ]);
-  const began = performance.now();
+  const startedAt = performance.now();
   const { verdict } = await checkInParallel({ module, name: 'counters' }, hard, {
     workers: 3,
     timeoutMs: 300,
   });
   expect(verdict).toBe('unknown');
-  expect(performance.now() - began).toBeLessThan(50_000);
+  expect(performance.now() - startedAt).toBeLessThan(50_000);
 });
 
 test('stops when its signal is aborted', async () => {

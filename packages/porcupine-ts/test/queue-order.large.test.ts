@@ -151,10 +151,10 @@ describe('a queue is decided by order', () => {
       verdict: true,
       partitions: [{ method: 'queue-order' }],
     });
-    for (const [place, operation] of history.entries()) {
-      if (place % 2_003 !== 1_500 || operation.input.f === 'enqueue') continue;
-      const gone = 1 + 200 * Math.floor(place / 400);
-      const planted = history.map((op, index) => (index === place ? { ...op, output: gone } : op));
+    for (const [position, operation] of history.entries()) {
+      if (position % 2_003 !== 1_500 || operation.input.f === 'enqueue') continue;
+      const gone = 1 + 200 * Math.floor(position / 400);
+      const planted = history.map((op, index) => (index === position ? { ...op, output: gone } : op));
       const { verdict, partitions } = checkOperations(model, planted);
       expect(verdict).toBe(false);
       const [partition] = partitions;

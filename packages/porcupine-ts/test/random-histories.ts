@@ -134,14 +134,16 @@ export function withOneChange<Input, Output>(
   output: (input: Input) => fc.Arbitrary<Output>,
 ): fc.Arbitrary<TimedOperation<Input, Output>[]> {
   return arbitrary.chain((history) => {
-    const answered = [...history.keys()].filter((index) => history[index]?.outcome === 'ok');
-    if (answered.length === 0) return fc.constant(history);
-    return fc.constantFrom(...answered).chain((index) => {
+    const completed = [...history.keys()].filter((index) => history[index]?.outcome === 'ok');
+    if (completed.length === 0) return fc.constant(history);
+    return fc.constantFrom(...completed).chain((index) => {
       const operation = history[index] as TimedOperation<Input, Output>;
       return fc
         .oneof(fc.constant(operation.input), input)
-        .chain((asked) =>
-          output(asked).map((answer) => history.with(index, { ...operation, input: asked, output: answer })),
+        .chain((newInput) =>
+          output(newInput).map((result) =>
+            history.with(index, { ...operation, input: newInput, output: result }),
+          ),
         );
     });
   });

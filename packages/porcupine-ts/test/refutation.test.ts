@@ -123,15 +123,15 @@ describe('refute only reports conflicts that hold regardless of other operations
     let found = 0;
     fc.assert(
       fc.property(
-        histories(input, (asked) => output((asked as { f: string }).f)),
+        histories(input, (invocation) => output((invocation as { f: string }).f)),
         (history) => {
           const operations = history.filter(({ outcome }) => outcome !== 'fail');
           const conflict = model.refute?.(operations);
           if (!conflict) return;
           found++;
-          const others = [...operations.keys()].filter((at) => !conflict.includes(at));
+          const others = [...operations.keys()].filter((index) => !conflict.includes(index));
           for (let choice = 0; choice < 2 ** others.length; choice++) {
-            const some = new Set([...conflict, ...others.filter((_, place) => (choice >> place) & 1)]);
+            const some = new Set([...conflict, ...others.filter((_, bit) => (choice >> bit) & 1)]);
             const chosen = operations.filter((_, index) => some.has(index));
             expect(isLinearizable(model, chosen)).toBe(false);
           }

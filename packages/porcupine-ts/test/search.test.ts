@@ -189,11 +189,11 @@ describe('search limits', () => {
   ];
 
   test('a timeout promptly yields an unknown verdict', () => {
-    const began = performance.now();
+    const startedAt = performance.now();
     const { verdict, partitions } = checkOperations(counter, additions, { timeoutMs: 100 });
     expect(verdict).toBe('unknown');
     expect(partitions[0]?.stuckAt).toBeDefined();
-    expect(performance.now() - began).toBeLessThan(20_000);
+    expect(performance.now() - startedAt).toBeLessThan(20_000);
   });
 
   test('the memory limit leads to a breadth-first search, and then to an unknown verdict', () => {

@@ -176,14 +176,16 @@ describe('a grow-only set is decided by the order of its reads', () => {
       verdict: true,
       partitions: [{ method: 'set-order' }],
     });
-    for (const place of [1_009, 5_009, 9_999]) {
-      const lost = place - 502;
-      const planted = history.map((one, index) =>
-        index === place ? { ...one, output: one.output?.filter((value) => value !== lost) } : one,
+    for (const position of [1_009, 5_009, 9_999]) {
+      const lost = position - 502;
+      const planted = history.map((operation, index) =>
+        index === position
+          ? { ...operation, output: operation.output?.filter((value) => value !== lost) }
+          : operation,
       );
       const [partition] = checkOperations(model, planted).partitions;
       expect(partition).toMatchObject({ verdict: false, method: 'set-order' });
-      expect(partition?.conflict).toContain(planted[place]);
+      expect(partition?.conflict).toContain(planted[position]);
     }
   });
 });

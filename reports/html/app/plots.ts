@@ -173,7 +173,7 @@ function plotPanel(
   return { element: container, label: `${title} over time: ${subtitle}`, draw };
 }
 
-/** Returns the series and data of some lines. */
+/** Returns the series and data of the given lines. */
 function sampled(view: View, lines: readonly Line[]): Pick<Chart, 'series' | 'data'> {
   return {
     series: lines.map((line) => ({ width: 1.25, ...line, stroke: () => themed(line.color) })),
@@ -250,7 +250,7 @@ function scatterPlot(data: RunData, view: View, height: number, caption: Caption
   return { panel, pointAt };
 }
 
-/** Returns at least two powers of ten that cover some durations and the start of some lines. */
+/** Returns at least two powers of ten that cover the given durations and the start of the given lines. */
 function decadesAround(durations: Float64Array, lines: readonly Line[]): number[] {
   const levels = lines.flatMap(({ valueAt }) => valueAt(0) ?? []);
   const max = durations.reduce((a, b) => Math.max(a, b), Math.max(0, ...levels)) || 1e6;

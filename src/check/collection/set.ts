@@ -1,7 +1,7 @@
 // The guarantees of sets, after Jepsen's `set-full` checker. Each key is a separate set.
 //
 // An element is *known* once its add is acknowledged or a read that contains it completes. A known element that a
-// later read misses is *stale* if it reappears, and *lost* if it does not. An element that nobody can have added is
+// later read misses is *stale* if it reappears, and *lost* if it does not. An element that no client could have added is
 // *unexpected*. An anomaly is reported only if no outcome of the indeterminate operations explains it.
 //
 // Reading order: set-elements.ts, then this file. The other files of this directory are independent: each checks

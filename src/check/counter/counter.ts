@@ -240,7 +240,8 @@ export const counterTotal = defineChecker({
   guarantee: 'counter-total',
   title: 'Counter total',
   needsQuiescence: true,
-  meaning: 'After healing, a counter includes every acknowledged update and no others than those attempted.',
+  meaning:
+    'After healing, a counter includes every acknowledged update and only updates that were attempted.',
   operations: counterOperations,
   dataTypes: ['counter'],
   what: 'final reads of updated counters',

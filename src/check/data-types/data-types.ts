@@ -280,7 +280,7 @@ export const dataTypes: readonly DataType[] = [
 ];
 
 /**
- * Returns the data type with a name.
+ * Returns the data type with the given name.
  * @throws UnknownNameError if there is none
  */
 export const dataTypeNamed = (name: string): DataType =>

@@ -3,7 +3,7 @@
  * must start. A poll must return every message from there up to the last one that it returns, in order. The version
  * order comes from the whole history, so a later send or poll can prove a skip, and gaps in the offsets prove nothing.
  *
- * A poll that names its first offset sets the position. Otherwise the rules are those of jepsen.tests.kafka:
+ * A poll that names its first offset sets the position. Otherwise the rules follow jepsen.tests.kafka:
  * - The first poll may start anywhere, and so may the first after an assignment that dropped the log.
  * - An assignment with `seek-to-beginning?` moves to the start of its logs.
  * - A transaction that does not commit leaves the position unchanged. If it aborted, it delivered nothing.

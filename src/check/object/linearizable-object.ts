@@ -35,7 +35,7 @@ export interface SearchedObject {
 }
 
 /**
- * Returns a linearizability checker for the model with a name.
+ * Returns a linearizability checker for the model with the given name.
  * @param searched the result of a search with other limits, if one has already run
  * @throws UnknownNameError if there is no such model
  */

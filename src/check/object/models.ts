@@ -384,7 +384,7 @@ export const objectModels: readonly ObjectModel[] = [
 ];
 
 /**
- * Returns the model with a name.
+ * Returns the model with the given name.
  * @throws UnknownNameError if there is none
  */
 export const objectModelNamed = (name: string): ObjectModel =>

@@ -43,7 +43,7 @@ export interface ObjectOptions {
 }
 
 /**
- * Translates a history for the model with a name.
+ * Translates a history for the model with the given name.
  * @throws UnknownNameError if there is no such model
  * @throws UnsupportedOperationError if an operation does not fit the model
  */

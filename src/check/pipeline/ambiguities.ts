@@ -168,7 +168,7 @@ function keysResolver(source: History): Resolver {
     if (keyed && detectDataType(keyed)) {
       requireFailure(
         evaluate(interpret(keyed, options)),
-        'All values are pairs. Is each a key and its value?',
+        'All values are pairs. Are they key-value pairs?',
         { args: ['--independent'], meaning: 'each key is a separate object' },
         { args: ['--no-independent'], meaning: 'there is one object, and each pair is one value' },
       );

@@ -168,7 +168,7 @@ export type HistoryOrEvents = History | readonly EventInput[];
  */
 export const historyOf = (given: HistoryOrEvents): History => ('operations' in given ? given : pair(given));
 
-/** Options of `check`. */
+/** Options for `check`. */
 export interface CheckOptions extends HistoryOptions {
   /** Custom checkers, created with `defineChecker`. */
   readonly checkers?: readonly Checker[] | undefined;

@@ -126,19 +126,19 @@ function causesOf(evaluation: Evaluation, faultGaps: readonly Cause[] = []): Cau
   ];
 }
 
-function subjectOf({ guarantee, claim }: GuaranteeResult, { requested }: PipelineOptions): string {
+function describeGuarantee({ guarantee, claim }: GuaranteeResult, { requested }: PipelineOptions): string {
   return requested ? guarantee : `${guarantee} was ${claim?.required ? 'required' : 'claimed'} but`;
 }
 
 function violation(result: GuaranteeResult, options: PipelineOptions): Cause {
   const { guarantee, anomalyCount } = result;
-  const text = `${subjectOf(result, options)} is violated (${pluralize(anomalyCount, 'anomaly', 'anomalies')}).`;
+  const text = `${describeGuarantee(result, options)} is violated (${pluralize(anomalyCount, 'anomaly', 'anomalies')}).`;
   return { kind: 'violation', valid: false, guarantee, text };
 }
 
 function gap(result: GuaranteeResult, options: PipelineOptions): Cause {
   const { guarantee, reason, why = '' } = result;
-  const text = `${subjectOf(result, options)} could not be checked. ${why}`.trimEnd();
+  const text = `${describeGuarantee(result, options)} could not be checked. ${why}`.trimEnd();
   return { kind: reason?.kind ?? 'undecided', valid: 'unknown', guarantee, text };
 }
 

@@ -44,7 +44,7 @@ export const boundedStaleness = defineReadChecker({
       schema: z.number().nonnegative(),
       option: '--max-stale <duration>',
       notation: 'duration',
-      help: 'maximum time for which a returned value may have been overwritten',
+      help: 'maximum time that a read may lag behind acknowledged writes',
     },
     maxStaleVersions: {
       schema: z.int().nonnegative(),

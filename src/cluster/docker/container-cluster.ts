@@ -21,7 +21,7 @@ import { type LinkState, LinkTable } from './link-faults.js';
 import { NodeContainer } from './node-container.js';
 import { createRunNetwork, type Reach, removeRun, sweep } from './resources.js';
 
-/** Options of any cluster of containers. */
+/** Options for any cluster of containers. */
 export interface ContainerClusterOptions {
   readonly nodes: readonly string[];
   /** The run's directory. Logs are streamed there during the run. */

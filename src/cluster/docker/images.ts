@@ -18,7 +18,7 @@ const BASE_IMAGE = 'debian:trixie-slim';
 /** Behind some firewalls, a pull never gets a response. */
 const PULL_TIMEOUT_MS = 120_000;
 
-/** Options of the functions that pull or build an image. */
+/** Options for the functions that pull or build an image. */
 export interface ImageOptions {
   readonly signal?: AbortSignal;
   /** Receives notices about slow steps. */

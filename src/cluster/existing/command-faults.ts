@@ -85,13 +85,13 @@ export class CommandFaults {
     return [...errors, ...(await errorsOf(restarted.map((node) => this.#untilReachable(node))))];
   }
 
-  #command(name: keyof FaultCommands, subject: Subject): NodeCommand {
-    const create = this.#options.commands[name] as ((subject: Subject) => unknown) | undefined;
+  #command(name: keyof FaultCommands, context: Subject): NodeCommand {
+    const create = this.#options.commands[name] as ((context: Subject) => unknown) | undefined;
     if (!create) throw new Error(`existing({ commands }) has no ${name}.`);
-    const command = create(subject);
-    if (isCommand(command)) return { name, node: subject.node, from: subject.from?.node, command };
+    const command = create(context);
+    if (isCommand(command)) return { name, node: context.node, from: context.from?.node, command };
     throw new ExistingClusterError(
-      `The ${name} command for ${subject.node} is ${JSON.stringify(command) ?? 'undefined'}. Return an array or a string: ${name}: ({ host }) => ['ssh', host, '…'].`,
+      `The ${name} command for ${context.node} is ${JSON.stringify(command) ?? 'undefined'}. Return an array or a string: ${name}: ({ host }) => ['ssh', host, '…'].`,
     );
   }
 
@@ -104,8 +104,8 @@ export class CommandFaults {
     const { injected, nodeOf } = this.#options;
     const id = idOf(name, node, from);
     if (injected.has(id)) return;
-    const subject = { ...nodeOf(node), ...(from !== undefined && { from: nodeOf(from) }) };
-    await injected.inject(id, this.#command(name, subject), this.#command(inverseOf[name], subject));
+    const context = { ...nodeOf(node), ...(from !== undefined && { from: nodeOf(from) }) };
+    await injected.inject(id, this.#command(name, context), this.#command(inverseOf[name], context));
   }
 
   #undo(name: FaultName, node: string, from?: string): Promise<void> {

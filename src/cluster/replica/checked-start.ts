@@ -30,17 +30,17 @@ const examples = {
  * @param target the target's name, for error messages
  */
 export function checkedStart(start: StartReplica, target?: string): StartReplica {
-  const subject = target === undefined ? 'The replica' : `A replica of the target ${target}`;
+  const caller = target === undefined ? 'The replica' : `A replica of the target ${target}`;
   const reject = (call: keyof typeof examples, problem: string): never => {
     throw new ReplicaError(
-      `${subject} called host.${call} incorrectly: ${problem}. Example: ${examples[call]}.`,
+      `${caller} called host.${call} incorrectly: ${problem}. Example: ${examples[call]}.`,
     );
   };
   return (host, options) => {
     const replica = start(checkedHost(host, reject), options) as Replica | undefined;
     if (typeof replica?.receive === 'function') return replica;
     throw new ReplicaError(
-      `${subject} has no function "receive": \`start\` returned ${show(replica)}. Example: return { receive(from, body) { … } }.`,
+      `${caller} has no function "receive": \`start\` returned ${show(replica)}. Example: return { receive(from, body) { … } }.`,
     );
   };
 }

@@ -36,7 +36,7 @@ export class LineConnection {
       this.reject(`a line of more than ${MAX_LINE_LENGTH} characters`);
     });
     socket.on('error', (error) => (this.#error = error));
-    // A half-closed connection is useless, because the peer will not read any more.
+    // A half-closed connection is useless, because the peer has stopped reading.
     socket.on('end', () => this.close());
     socket.on('close', () => this.#end());
   }

@@ -44,7 +44,7 @@ export interface RunningServer {
   close(): void;
 }
 
-/** Options of `startServer`. */
+/** Options for `startServer`. */
 interface StartServerOptions {
   readonly config: Pick<ServerConfig, 'id' | 'nodes' | 'listen' | 'dataDir' | 'options'>;
   readonly start: StartReplica;

@@ -60,7 +60,7 @@ class Line implements RecordLine {
   }
 }
 
-/** Options of a `RecordLog`. */
+/** Options for a `RecordLog`. */
 interface RecordLogOptions {
   /** Ignores disk errors. This exists for a planted bug. */
   readonly ignoresErrors?: boolean;

@@ -166,7 +166,7 @@ class PeerLink {
   }
 }
 
-/** Options of a `Transport`. */
+/** Options for a `Transport`. */
 interface TransportOptions {
   readonly id: string;
   readonly nodes: ReadonlyMap<string, Address>;

@@ -20,7 +20,7 @@ import { createOperator, type Joins, untilJoined } from './operator.js';
 const DEFAULT_START_TIMEOUT_MS = 30_000;
 const POLL_MS = 50;
 
-/** Options of a cluster of servers. */
+/** Options for a cluster of servers. */
 export interface ServerClusterOptions {
   readonly definition: ServerDefinition;
   readonly client: OpenClient;

@@ -80,14 +80,14 @@ export class SimulatedEvent implements Scheduled<SimulatedEvent> {
   next: SimulatedEvent | undefined = undefined;
 
   constructor(
-    at: number,
+    time: number,
     sequence: number,
     group: EventGroup,
     action: Action,
     body: Body | undefined,
     incarnation: number,
   ) {
-    this.at = at;
+    this.at = time;
     this.sequence = sequence;
     this.group = group;
     this.action = action;

@@ -92,9 +92,9 @@ export async function runCampaign(options: RunCampaignOptions): Promise<Campaign
     tally = addReport(tally, report, known);
     onReport?.(report, tally);
   };
-  const suspects = started.numbers().filter((number) => !done.has(number) && cellOfSeed(campaign, number));
+  const unfinished = started.numbers().filter((number) => !done.has(number) && cellOfSeed(campaign, number));
   // Rewriting the file also removes a torn last line.
-  started.keepOnly(suspects);
+  started.keepOnly(unfinished);
   const tasks = tasksOf(campaign, shard, catalog);
   const work = async (): Promise<void> => {
     for (const task of tasks) {
@@ -105,7 +105,7 @@ export async function runCampaign(options: RunCampaignOptions): Promise<Campaign
     }
   };
   const runAll = async (): Promise<void> => {
-    for (const number of suspects) {
+    for (const number of unfinished) {
       if (!shouldContinue()) return;
       const task = taskNumber(campaign, number, catalog);
       await record(task, options.runIsolated?.(task, signal) ?? runner.run(task, signal));
@@ -114,7 +114,7 @@ export async function runCampaign(options: RunCampaignOptions): Promise<Campaign
   };
   const aborted = new Promise((resolve) => signal?.addEventListener('abort', resolve, { once: true }));
   await Promise.race([runAll(), aborted]);
-  started.keepOnly(suspects.filter((number) => !done.has(number)));
+  started.keepOnly(unfinished.filter((number) => !done.has(number)));
   return { tally, complete: complete && !signal?.aborted, stopped, wallMs: performance.now() - startedAt };
 }
 

@@ -195,7 +195,7 @@ class Search {
   }
 
   /**
-   * Runs the candidates of some edits concurrently, and accepts the first one in order that fails. Returns its index.
+   * Runs the candidates of the given edits concurrently, and accepts the first one in order that fails. Returns its index.
    */
   async #firstThatFails(edits: Iterator<Edit, undefined>): Promise<number | undefined> {
     const { runner, failure } = this.#options;

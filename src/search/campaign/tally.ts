@@ -65,7 +65,7 @@ export const emptyTally: Tally = {
 export const addReport = (tally: Tally, report: SeedReport, known?: KnownFailures): Tally =>
   mergeTallies(tally, tallyOfSeed(report, known));
 
-/** Returns the tally of some seeds. */
+/** Returns the tally of the given seeds. */
 export const tallyOf = (reports: readonly SeedReport[], known?: KnownFailures): Tally =>
   reports.reduce((tally, report) => addReport(tally, report, known), emptyTally);
 

@@ -26,7 +26,7 @@ export interface FailedRun {
   readonly failure: Pick<ObservedFailure, 'guarantee' | 'kind' | 'completeAt'>;
 }
 
-/** Options of `explainRun`. */
+/** Options for `explainRun`. */
 export interface ExplainOptions {
   readonly runner: CandidateRunner;
   /** Number of forks on each side of a reported moment. */

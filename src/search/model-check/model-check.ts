@@ -33,7 +33,7 @@ export interface ModelCheckResult extends SearchResult {
   readonly valid: boolean | 'unknown';
 }
 
-/** Options of `modelCheck`. */
+/** Options for `modelCheck`. */
 interface ModelCheckOptions extends Omit<SearchOptions, 'violates'> {
   /** Maximum number of crashes in a schedule. */
   readonly crashes: number;
@@ -97,8 +97,8 @@ interface Estimate {
 }
 
 /**
- * Sampling stops after this many schedules, after `MIN_SAMPLES` once `SHORT_MS` have passed, or after one at
- * `LONG_MS`.
+ * Maximum number of sampled schedules. Sampling stops earlier once `SHORT_MS` has elapsed and there are `MIN_SAMPLES`
+ * samples, or once `LONG_MS` has elapsed and there is at least one.
  */
 const MAX_SAMPLES = 200;
 const [SHORT_MS, LONG_MS] = [500, 3_000];

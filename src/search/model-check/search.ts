@@ -34,7 +34,7 @@ export interface SearchResult extends SearchProgress {
   readonly stopped?: StopReason;
 }
 
-/** Options of `search`. */
+/** Options for `search`. */
 export interface SearchOptions {
   /** Returns whether a history violates a claim. Called once per history. */
   readonly violates: (history: number) => boolean;
@@ -48,7 +48,7 @@ export interface SearchOptions {
 const SLICE_MS = 40;
 /** Number of states to explore between clock reads. */
 const STATES_PER_CLOCK_READ = 64;
-/** Maximum number of states at one depth. A `Map` cannot hold many more. */
+/** Maximum number of states at one depth. A `Map` cannot hold manymore. */
 const MAX_STATES = 12_000_000;
 
 /** The states at one depth, each with the number of schedules that reach it and the last step of one of them. */

@@ -2,18 +2,18 @@ import { expect, test } from 'vitest';
 import { intentionPreservation } from '../../../src/check/collection/intention-preservation.js';
 import { type Draft, makeHistory } from '../make-history.js';
 
-const at = (position: number): Pick<Draft, 'process' | 'key' | 'invoked' | 'ended'> => ({
+const slot = (position: number): Pick<Draft, 'process' | 'key' | 'invoked' | 'ended'> => ({
   ...{ process: position, key: 'memo', invoked: 10 * position, ended: 10 * position + 5 },
 });
 const type = (position: number, text: string): Draft => ({
-  ...at(position),
+  ...slot(position),
   ...{ f: 'type', value: text, input: { text, at: 1 } },
 });
 const erase = (position: number, word: string, outcome: 'ok' | 'info' = 'ok'): Draft => ({
-  ...at(position),
+  ...slot(position),
   ...{ f: 'erase', value: word, input: { at: 0 }, type: outcome },
 });
-const read = (text: string): Draft => ({ ...at(50), f: 'read', value: text, final: true });
+const read = (text: string): Draft => ({ ...slot(50), f: 'read', value: text, final: true });
 const kinds = (...drafts: readonly Draft[]) =>
   intentionPreservation
     .check(makeHistory(...drafts), { minEvidence: 1, maxAnomalies: 10 })
@@ -44,6 +44,6 @@ test('ignores words that were typed twice or completed late, and treats newlines
 });
 
 test('checks every final read', () => {
-  const later: Draft = { ...read('milk '), ...at(51), process: 51 };
+  const later: Draft = { ...read('milk '), ...slot(51), process: 51 };
   expect(kinds(type(1, 'milk '), read('mi lk'), later)).toEqual(['broken-word']);
 });

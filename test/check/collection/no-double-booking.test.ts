@@ -4,9 +4,9 @@ import { noDoubleBooking } from '../../../src/check/collection/uniqueness.js';
 import type { Value } from '../../../src/history/event.js';
 import { type Draft, makeHistory } from '../make-history.js';
 
-const book = (at: number, key: string, value: Value, type: 'ok' | 'fail' = 'ok'): Draft => ({
-  ...{ process: at, f: 'book', key, value, input: value, type },
-  ...{ invoked: 10 * at, ended: 10 * at + 5 },
+const book = (time: number, key: string, value: Value, type: 'ok' | 'fail' = 'ok'): Draft => ({
+  ...{ process: time, f: 'book', key, value, input: value, type },
+  ...{ invoked: 10 * time, ended: 10 * time + 5 },
 });
 const check = (...drafts: readonly Draft[]) =>
   noDoubleBooking.check(makeHistory(...drafts), { minEvidence: 1, maxAnomalies: 1000 });

@@ -37,7 +37,7 @@ const settings = { minEvidence: 1, maxAnomalies: 1000 };
 const check = (...drafts: readonly Draft[]): CheckResult =>
   noResurrection.check(makeHistory(...drafts), settings);
 const count = (...drafts: readonly Draft[]): number => check(...drafts).anomalyCount;
-const told = (...drafts: readonly Draft[]): string[] => {
+const explanations = (...drafts: readonly Draft[]): string[] => {
   const history = makeHistory(...drafts);
   return noResurrection.check(history, settings).anomalies.map((anomaly) => {
     const { headline, sentence } = explainAnomaly(anomaly, history);
@@ -71,7 +71,7 @@ describe('no-resurrection', () => {
         facts: { element: 7 },
       },
     ]);
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Resurrected element in the set. Client 2 removed 7 from the set (acknowledged at 15 ns), and there was no concurrent or later add. Client 3's read at 20 ns did not contain it. At 30 ns, client 4 read the set and saw 7. The removed element reappeared.",
       ]
@@ -79,12 +79,12 @@ describe('no-resurrection', () => {
   });
 
   it('rejects a removed element in the final reads, and explains it', () => {
-    expect(told(...gone, final(read(3, [7], 20, 25)))).toMatchInlineSnapshot(`
+    expect(explanations(...gone, final(read(3, [7], 20, 25)))).toMatchInlineSnapshot(`
       [
         "Resurrected element in the set. Client 2 removed 7 from the set (acknowledged at 15 ns), and there was no concurrent or later add. At 20 ns, the final reader at 3 read the set and saw 7. The removed element reappeared.",
       ]
     `);
-    expect(told(...gone, final(read(3, [7], 12, 25)))).toEqual([]);
+    expect(explanations(...gone, final(read(3, [7], 12, 25)))).toEqual([]);
   });
 
   it('accepts an element that may have been added again', () => {

@@ -35,7 +35,7 @@ const checkAll = (history: History): CheckResult => totalQueue.check(history, se
 const check = (...drafts: readonly Draft[]): CheckResult => checkAll(makeHistory(...drafts));
 const kinds = (...drafts: readonly Draft[]): AnomalyKind[] =>
   check(...drafts).anomalies.map(({ kind }) => kind);
-const told = (...drafts: readonly Draft[]): string[] => {
+const explanations = (...drafts: readonly Draft[]): string[] => {
   const history = makeHistory(...drafts);
   return checkAll(history).anomalies.map((anomaly) => {
     const { headline, sentence } = explainAnomaly(anomaly, history);
@@ -80,7 +80,8 @@ describe('total-queue', () => {
       ],
       facts: { lost: 1 },
     });
-    expect([...told(...drafts), ...told(put(1, 7, 0, 5), drain(2, [], 10, 15))]).toMatchInlineSnapshot(`
+    expect([...explanations(...drafts), ...explanations(put(1, 7, 0, 5), drain(2, [], 10, 15))])
+      .toMatchInlineSnapshot(`
       [
         "Lost message in the queue. Client 1 enqueued 7 in the queue (acknowledged at 5 ns). At 10 ns, client 2 found the queue empty (dequeue). The item was never dequeued. It was lost.",
         "Lost message in the queue. Client 1 enqueued 7 in the queue (acknowledged at 5 ns). At 10 ns, client 2 drained the queue (drain → []). The item was never dequeued. It was lost.",
@@ -95,7 +96,7 @@ describe('total-queue', () => {
       anomalyCount: 1,
       facts: { lost: 1, possiblyLost: 1 },
     });
-    expect(told(...two, take(3, null, 20))).toMatchInlineSnapshot(`
+    expect(explanations(...two, take(3, null, 20))).toMatchInlineSnapshot(`
       [
         "Lost message in the queue. 7 and 8 were enqueued in the queue and acknowledged, but never dequeued. At 10 ns, client 2 found the queue empty (dequeue). Only 1 dequeue had an unknown outcome. At least one item was lost.",
       ]
@@ -123,7 +124,7 @@ describe('total-queue', () => {
       anomalies: [{ kind: 'duplicate-item', operations: [0, 3, 2], facts: { enqueued: 1, taken: 2 } }],
       facts: { duplicated: 1 },
     });
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Duplicate delivery from the queue. By 15 ns, 7 had been enqueued in the queue once, by client 1, but dequeued twice, by client 3's dequeue → 7 and client 2's dequeue → 7. It was delivered too many times. To allow redelivery, check at-least-once instead.",
       ]
@@ -137,9 +138,9 @@ describe('total-queue', () => {
 
   it('rejects an item that was never enqueued, and explains it', () => {
     expect([
-      ...told(take(2, 8, 10, 15)),
-      ...told(failed(put(1, 7, 0, 5)), take(2, 7, 10, 15)),
-      ...told(take(2, 7, 10, 15), put(1, 7, 20, 25)),
+      ...explanations(take(2, 8, 10, 15)),
+      ...explanations(failed(put(1, 7, 0, 5)), take(2, 7, 10, 15)),
+      ...explanations(take(2, 7, 10, 15), put(1, 7, 20, 25)),
     ]).toMatchInlineSnapshot(`
       [
         "Unexpected message in the queue. At 15 ns, client 2 dequeued 8 from the queue. No client ever invoked an enqueue of it.",
@@ -151,9 +152,9 @@ describe('total-queue', () => {
   });
 
   it('checks the queue of each key separately', () => {
-    const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
-    expect(kinds(at('x', put(1, 7, 0, 5)), at('y', take(2, null, 10, 15)))).toEqual([]);
-    expect(check(at('x', put(1, 7, 0, 5)), at('x', take(2, null, 10, 15))).anomalies).toMatchObject([
+    const onKey = (key: string, draft: Draft): Draft => ({ ...draft, key });
+    expect(kinds(onKey('x', put(1, 7, 0, 5)), onKey('y', take(2, null, 10, 15)))).toEqual([]);
+    expect(check(onKey('x', put(1, 7, 0, 5)), onKey('x', take(2, null, 10, 15))).anomalies).toMatchObject([
       { key: 'x' },
     ]);
   });
@@ -197,7 +198,9 @@ const arbitraryQueue = fc
 function allMatch<A, B>(all: readonly A[], among: readonly B[], fits: (a: A, b: B) => boolean): boolean {
   const [first, ...rest] = all;
   if (first === undefined) return true;
-  return among.some((one, index) => fits(first, one) && allMatch(rest, among.toSpliced(index, 1), fits));
+  return among.some(
+    (operation, index) => fits(first, operation) && allMatch(rest, among.toSpliced(index, 1), fits),
+  );
 }
 
 /**
@@ -206,8 +209,12 @@ function allMatch<A, B>(all: readonly A[], among: readonly B[], fits: (a: A, b: 
  */
 function violationsOf({ operations }: History): Set<string> {
   const violations = new Set<string>();
-  const values = (one: Operation): number[] =>
-    one.f === 'drain' ? (one.output as number[]) : one.output === null ? [] : [one.output as number];
+  const values = (operation: Operation): number[] =>
+    operation.f === 'drain'
+      ? (operation.output as number[])
+      : operation.output === null
+        ? []
+        : [operation.output as number];
   const takers = operations.filter(({ f, type }) => f !== 'enqueue' && type === 'ok');
   const unknown = operations.filter(({ f, type }) => f !== 'enqueue' && type === 'info');
   const empties = takers.filter(({ f, output }) => f === 'drain' || output === null);
@@ -219,11 +226,12 @@ function violationsOf({ operations }: History): Set<string> {
     const copies = takers.flatMap((taker) =>
       values(taker).flatMap((value) => (value === item ? [taker] : [])),
     );
-    const began = ({ completedIndex }: Operation) => enqueues.some(({ index }) => index < completedIndex);
-    if (copies.length > 0 && !copies.some(began)) violations.add(`unexpected-item ${item}`);
+    const wasEnqueued = ({ completedIndex }: Operation) =>
+      enqueues.some(({ index }) => index < completedIndex);
+    if (copies.length > 0 && !copies.some(wasEnqueued)) violations.add(`unexpected-item ${item}`);
     else if (!allMatch(copies, enqueues, (taker, { index }) => index < taker.completedIndex)) {
       const ordered = [...copies].sort((a, b) => a.completedIndex - b.completedIndex);
-      violations.add(`${began(ordered[0] as Operation) ? 'duplicate' : 'unexpected'}-item ${item}`);
+      violations.add(`${wasEnqueued(ordered[0] as Operation) ? 'duplicate' : 'unexpected'}-item ${item}`);
     }
     const due = enqueues.filter(({ completedIndex }) => empties.some(({ index }) => completedIndex < index));
     missing += Math.max(0, due.length - copies.length);
@@ -264,8 +272,8 @@ describe('random histories', () => {
       fc.property(arbitraryQueue, (drafts) => {
         const history = makeHistory(...drafts);
         const expected = violationsOf(history);
-        for (const one of expected) {
-          const kind = one.split(' ')[0] as string;
+        for (const operation of expected) {
+          const kind = operation.split(' ')[0] as string;
           seen.set(kind, (seen.get(kind) ?? 0) + 1);
         }
         expect(named(history)).toEqual(expected);

@@ -30,7 +30,7 @@ const found = (history: History) =>
   [setFull, setRecency].flatMap((checker) => checker.check(history, settings).anomalies);
 const kinds = (...drafts: readonly Draft[]): AnomalyKind[] =>
   found(makeHistory(...drafts)).map(({ kind }) => kind);
-const told = (...drafts: readonly Draft[]): string[] => {
+const explanations = (...drafts: readonly Draft[]): string[] => {
   const history = makeHistory(...drafts);
   return found(history).map((anomaly) => {
     const { headline, sentence } = explainAnomaly(anomaly, history);
@@ -76,7 +76,7 @@ describe('set-full', () => {
       ],
       facts: { lost: 1, stable: 0 },
     });
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Lost write to the set. Client 1 added 7 to the set (acknowledged at 5 ns). At 20 ns, client 2 read the set and did not see 7, nor did any later read (no read ever returned it). The element was lost.",
         "Stale read of the set. Client 1 added 7 to the set (acknowledged at 5 ns). At 20 ns, 15 ns later, client 2 read the set and did not see 7. The read was stale.",
@@ -89,7 +89,7 @@ describe('set-full', () => {
     expect(check(...drafts).anomalies).toMatchObject([
       { kind: 'lost-element', operations: [0, 1, 3], facts: { lastSeenNs: 10 } },
     ]);
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Lost write to the set. Client 1 added 7 to the set. The add had not been acknowledged yet, but client 2 observed it by 15 ns. At 20 ns, client 3 read the set and did not see 7, nor did any later read (it was last seen by a read at 10 ns). The element was lost.",
         "Stale read of the set. Client 1 added 7 to the set. The add had not been acknowledged yet, but client 2 observed it by 15 ns. At 20 ns, 5 ns later, client 3 read the set and did not see 7. The read was stale.",
@@ -104,7 +104,7 @@ describe('set-full', () => {
       holds: true,
       facts: { stable: 1, stale: 1, stableLatencyMs: { max: 3.000005 } },
     });
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Stale read of the set. Client 1 added 7 to the set (acknowledged at 0.000005 ms). At 3.000010 ms, 3 ms later, client 2 read the set and did not see 7. The read was stale.",
       ]
@@ -132,17 +132,17 @@ describe('set-full', () => {
   });
 
   it('rejects an element that was never added, and explains it', () => {
-    expect(told(add(1, 7, 0, 5), read(2, [7, 8], 10, 15))).toMatchInlineSnapshot(`
+    expect(explanations(add(1, 7, 0, 5), read(2, [7, 8], 10, 15))).toMatchInlineSnapshot(`
       [
         "Unexpected element in the set. At 15 ns, client 2's read of the set returned 8. No client ever invoked an add of it.",
       ]
     `);
-    expect(told(failed(add(1, 7, 0, 5)), read(2, [7], 10, 15))).toMatchInlineSnapshot(`
+    expect(explanations(failed(add(1, 7, 0, 5)), read(2, [7], 10, 15))).toMatchInlineSnapshot(`
       [
         "Unexpected element in the set. At 15 ns, client 2's read of the set returned 7. Every add of it failed, the first at 5 ns. A failed operation took effect.",
       ]
     `);
-    expect(told(read(2, [7], 10, 15), add(1, 7, 20, 25))).toMatchInlineSnapshot(`
+    expect(explanations(read(2, [7], 10, 15), add(1, 7, 20, 25))).toMatchInlineSnapshot(`
       [
         "Unexpected element in the set. At 15 ns, client 2's read of the set returned 7. Its add was not invoked until 20 ns.",
       ]
@@ -155,7 +155,7 @@ describe('set-full', () => {
     expect(check(...drafts).anomalies).toMatchObject([
       { kind: 'duplicate-element', operations: [2], facts: { element: 7, copies: 3 } },
     ]);
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Duplicate element in the set. At 10 ns, client 2 read the set and saw 3 copies of 7. A set contains each element only once.",
       ]
@@ -164,9 +164,9 @@ describe('set-full', () => {
   });
 
   it('checks the set of each key separately', () => {
-    const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
-    expect(kinds(at('x', add(1, 7, 0, 5)), at('y', read(2, [], 10, 15)))).toEqual([]);
-    expect(check(at('x', add(1, 7, 0, 5)), at('x', read(2, [], 10, 15))).anomalies).toMatchObject([
+    const onKey = (key: string, draft: Draft): Draft => ({ ...draft, key });
+    expect(kinds(onKey('x', add(1, 7, 0, 5)), onKey('y', read(2, [], 10, 15)))).toEqual([]);
+    expect(check(onKey('x', add(1, 7, 0, 5)), onKey('x', read(2, [], 10, 15))).anomalies).toMatchObject([
       { key: 'x' },
     ]);
   });
@@ -218,14 +218,14 @@ function anomaliesOf({ operations }: History): string[] {
   return [1, 2, 3].flatMap((element) => {
     const shows = ({ output }: Operation): boolean => (output as number[]).includes(element);
     const copies = ({ output }: Operation): number =>
-      (output as number[]).filter((one) => one === element).length;
+      (output as number[]).filter((value) => value === element).length;
     const adds = operations.filter(
       ({ f, type, input }) => f === 'add' && type !== 'fail' && input === element,
     );
-    const couldShow = (one: Operation): boolean => adds.some(({ index }) => index < one.completedIndex);
+    const couldShow = (read: Operation): boolean => adds.some(({ index }) => index < read.completedIndex);
     const knowing = [...adds.filter(({ type }) => type === 'ok'), ...reads.filter(shows).filter(couldShow)];
-    const mustShow = (one: Operation): boolean =>
-      knowing.some(({ completedIndex }) => completedIndex < one.index);
+    const mustShow = (read: Operation): boolean =>
+      knowing.some(({ completedIndex }) => completedIndex < read.index);
     const missing = reads.filter((read) => adds.length > 0 && mustShow(read) && !shows(read));
     const isLost = missing.some((miss) =>
       reads.filter(({ completedIndex }) => completedIndex > miss.index).every((read) => !shows(read)),
@@ -249,8 +249,8 @@ describe('random histories', () => {
       fc.property(arbitrarySet, (drafts) => {
         const history = makeHistory(...drafts);
         const expected = anomaliesOf(history);
-        for (const one of expected) {
-          const kind = one.split(' ')[0] as string;
+        for (const anomaly of expected) {
+          const kind = anomaly.split(' ')[0] as string;
           seen.set(kind, (seen.get(kind) ?? 0) + 1);
         }
         expect(named(history).sort()).toEqual(expected.sort());
@@ -292,10 +292,10 @@ describe.each([100, 10_000])('%d operations', (count) => {
   function lawful(corrupt: (shown: number[], turn: number) => number[] = (shown) => shown): Draft[] {
     const elements: number[] = [];
     return Array.from({ length: count }, (_, turn): Draft => {
-      const [process, at] = [turn % 5, turn * 10];
-      if (turn % 10 === 9) return read(process, corrupt([...elements], turn), at, at + 5);
+      const [process, time] = [turn % 5, turn * 10];
+      if (turn % 10 === 9) return read(process, corrupt([...elements], turn), time, time + 5);
       elements.push(turn);
-      return add(process, turn, at, at + 5);
+      return add(process, turn, time, time + 5);
     });
   }
   const middle = count / 2 - 10;
@@ -307,9 +307,12 @@ describe.each([100, 10_000])('%d operations', (count) => {
   it.each<[AnomalyKind[], (shown: number[], turn: number) => number[]]>([
     [
       ['lost-element', 'stale-element'],
-      (shown, turn) => (turn > middle ? shown.filter((one) => one !== middle) : shown),
+      (shown, turn) => (turn > middle ? shown.filter((element) => element !== middle) : shown),
     ],
-    [['stale-element'], (shown, turn) => (turn === middle + 9 ? shown.filter((one) => one !== 1) : shown)],
+    [
+      ['stale-element'],
+      (shown, turn) => (turn === middle + 9 ? shown.filter((element) => element !== 1) : shown),
+    ],
     [['duplicate-element'], (shown, turn) => (turn === middle + 9 ? [...shown, 1] : shown)],
     [['unexpected-element'], (shown, turn) => (turn === middle + 9 ? [...shown, middle + 10] : shown)],
   ])('finds a planted %s', (expected, corrupt) => {

@@ -45,11 +45,11 @@ describe('unique-ids', () => {
     expect(anomalies).toMatchObject([
       { kind: 'duplicate-id', operations: [0, 4], facts: { id: 7, times: 3 } },
     ]);
-    const told = anomalies.map((anomaly) => {
+    const explanations = anomalies.map((anomaly) => {
       const { headline, sentence } = explainAnomaly(anomaly, history);
       return `${headline}. ${plainText(sentence)}`;
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(explanations).toMatchInlineSnapshot(`
       [
         "Duplicate ID from the generator. Client 1 received the ID 7 from the generator at 5 ns, and client 3 received the same ID at 15 ns. The ID is not unique. It was issued 3 times in total.",
       ]
@@ -61,9 +61,9 @@ describe('unique-ids', () => {
   });
 
   it('checks the generator of each key separately', () => {
-    const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
-    expect(check(at('x', generate(1, 7, 0)), at('y', generate(2, 7, 0))).anomalyCount).toBe(0);
-    expect(check(at('x', generate(1, 7, 0)), at('x', generate(2, 7, 0))).anomalies).toMatchObject([
+    const onKey = (key: string, draft: Draft): Draft => ({ ...draft, key });
+    expect(check(onKey('x', generate(1, 7, 0)), onKey('y', generate(2, 7, 0))).anomalyCount).toBe(0);
+    expect(check(onKey('x', generate(1, 7, 0)), onKey('x', generate(2, 7, 0))).anomalies).toMatchObject([
       { key: 'x' },
     ]);
   });
@@ -83,7 +83,7 @@ describe('unique-ids', () => {
         ),
         (ids) => {
           const history = makeHistory(
-            ...ids.map(([id, at, type], process) => generate(process, id, at, type)),
+            ...ids.map(([id, time, type], process) => generate(process, id, time, type)),
           );
           const given = history.operations.flatMap(({ type, output }) => (type === 'ok' ? [output] : []));
           const twice = [...new Set(given.filter((id, index) => given.indexOf(id) !== index))];

@@ -31,7 +31,7 @@ const check = (history: History, negativeBalances?: boolean): CheckResult =>
     ...(negativeBalances !== undefined && { negativeBalances }),
   });
 const found = (...drafts: readonly Draft[]) => check(makeHistory(...drafts)).anomalies;
-const told = (...drafts: readonly Draft[]): string[] =>
+const explanations = (...drafts: readonly Draft[]): string[] =>
   found(...drafts).map((anomaly) => {
     const { headline, sentence } = explainAnomaly(anomaly, makeHistory(...drafts));
     return `${headline}. ${plainText(sentence)}`;
@@ -68,7 +68,7 @@ describe('bank-totals', () => {
         },
       ],
     });
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Incorrect total in the bank. Client 1's read of the bank, the first to complete (5 ns), found a total of 10. At 20 ns, client 3 read all balances and found a total of 5. The total is too low by 5, which no transfer can explain.",
         "Incorrect total in the bank. Client 1's read of the bank, the first to complete (5 ns), found a total of 10. At 40 ns, client 3 read all balances and found a total of 15. The total is too high by 5, which no transfer can explain.",
@@ -79,7 +79,7 @@ describe('bank-totals', () => {
   it('uses the total of the initial balances, if they are recorded', () => {
     const drafts = [initial({ a: 7, b: 3 }, 0), read(1, { a: 2, b: 3 }, 10), transfer(2, 'a', 'b', 5, 10)];
     expect(found(...drafts)).toMatchObject([{ operations: [0, 2], facts: { expected: 10, total: 5 } }]);
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Incorrect total in the bank. The initial balances of the bank total 10. At 10 ns, client 1 read all balances and found a total of 5. The total is too low by 5, which no transfer can explain.",
       ]
@@ -92,7 +92,7 @@ describe('bank-totals', () => {
     expect(found(...drafts)).toMatchObject([
       { kind: 'negative-balance', operations: [4], facts: { account: 'a', balance: -1 } },
     ]);
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Negative balance in the bank. At 20 ns, client 3 read all balances, and account a had -1. The account is overdrawn.",
       ]
@@ -160,11 +160,11 @@ describe('random histories', () => {
         const balances = history.operations.map(({ output }) =>
           Object.values(output as Record<string, number>),
         );
-        const totals = balances.map((each) => each.reduce((sum, one) => sum + one, 0));
+        const totals = balances.map((each) => each.reduce((sum, balance) => sum + balance, 0));
         const ends = history.operations.map(({ completedIndex }) => completedIndex);
         const total = totals[ends.indexOf(Math.min(...ends))];
-        const wrong = totals.filter((one) => one !== total).length;
-        const negative = balances.filter((each) => each.some((one) => one < 0)).length;
+        const wrong = totals.filter((sum) => sum !== total).length;
+        const negative = balances.filter((each) => each.some((balance) => balance < 0)).length;
         const { anomalies } = check(history);
         expect(anomalies.filter(({ kind }) => kind === 'wrong-total')).toHaveLength(wrong);
         expect(anomalies.filter(({ kind }) => kind === 'negative-balance')).toHaveLength(negative);
@@ -188,12 +188,14 @@ describe.each([100, 10_000])('%d operations', (count) => {
   function lawful(corrupt?: (balances: { a: number; b: number }) => Value): Draft[] {
     let [a, b] = [50, 50];
     return Array.from({ length: count }, (_, turn): Draft => {
-      const [process, at] = [turn % 5, turn * 10];
+      const [process, time] = [turn % 5, turn * 10];
       if (turn % 2 === 0)
-        return read(process, turn === count / 2 && corrupt ? corrupt({ a, b }) : { a, b }, at);
+        return read(process, turn === count / 2 && corrupt ? corrupt({ a, b }) : { a, b }, time);
       const amount = turn % 4 === 1 ? 3 : -3;
       [a, b] = [a - amount, b + amount];
-      return amount > 0 ? transfer(process, 'a', 'b', amount, at) : transfer(process, 'b', 'a', -amount, at);
+      return amount > 0
+        ? transfer(process, 'a', 'b', amount, time)
+        : transfer(process, 'b', 'a', -amount, time);
     });
   }
 

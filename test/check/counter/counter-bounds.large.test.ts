@@ -24,7 +24,7 @@ function read(process: number, value: Value, invoked: number, ended: number): Dr
 const check = (history: History): CheckResult =>
   counterBounds.check(history, { minEvidence: 1, maxAnomalies: 100 });
 const found = (...drafts: readonly Draft[]) => check(makeHistory(...drafts)).anomalies;
-const told = (...drafts: readonly Draft[]): string[] =>
+const explanations = (...drafts: readonly Draft[]): string[] =>
   found(...drafts).map((anomaly) => {
     const { headline, sentence } = explainAnomaly(anomaly, makeHistory(...drafts));
     return `${headline}. ${plainText(sentence)}`;
@@ -51,7 +51,7 @@ describe('counter-bounds', () => {
         },
       ],
     });
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Out-of-bounds read of the counter. At 10 ns, client 3 read the counter and got 3. By then, client 1's add 2 and client 2's add 3 had been acknowledged. Regardless of concurrent updates, the value was at least 5. An acknowledged update is missing.",
       ]
@@ -61,7 +61,7 @@ describe('counter-bounds', () => {
   it('rejects a read of more than was added, and explains it', () => {
     const drafts = [add(1, 2, 0, 5), add(2, 3, 6), read(3, 6, 10, 15)];
     expect(found(...drafts)).toMatchObject([{ operations: [5 - 2], facts: { value: 6, min: 2, max: 5 } }]);
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Out-of-bounds read of the counter. At 10 ns, client 3 read the counter and got 6. The updates invoked by 15 ns add up to at most 5. An update was applied twice, or was never invoked.",
       ]
@@ -83,12 +83,12 @@ describe('counter-bounds', () => {
     ];
     const holds = (value: number) => check(makeHistory(...drafts(value))).holds;
     expect([4, 5, 6, 7].map(holds)).toEqual([false, true, true, false]);
-    expect(told(...drafts(4))).toMatchInlineSnapshot(`
+    expect(explanations(...drafts(4))).toMatchInlineSnapshot(`
       [
         "Out-of-bounds read of the counter. At 10 ns, client 4 read the counter and got 4. By then, client 1's add 10 had been acknowledged. Regardless of concurrent updates, the value was at least 5. An acknowledged update is missing.",
       ]
     `);
-    expect(told(...drafts(7))).toMatchInlineSnapshot(`
+    expect(explanations(...drafts(7))).toMatchInlineSnapshot(`
       [
         "Out-of-bounds read of the counter. At 10 ns, client 4 read the counter and got 7. By then, client 2's subtract 4 had been acknowledged. The updates invoked by 15 ns add up to at most 6. An update was applied twice, or was never invoked.",
       ]
@@ -114,9 +114,9 @@ describe('counter-bounds', () => {
   });
 
   it('checks the counter of each key separately', () => {
-    const at = (key: string, draft: Draft): Draft => ({ ...draft, key });
-    expect(found(at('x', add(1, 2, 0, 5)), at('y', read(2, 0, 10, 15)))).toEqual([]);
-    expect(found(at('x', add(1, 2, 0, 5)), at('x', read(2, 0, 10, 15)))).toMatchObject([{ key: 'x' }]);
+    const onKey = (key: string, draft: Draft): Draft => ({ ...draft, key });
+    expect(found(onKey('x', add(1, 2, 0, 5)), onKey('y', read(2, 0, 10, 15)))).toEqual([]);
+    expect(found(onKey('x', add(1, 2, 0, 5)), onKey('x', read(2, 0, 10, 15)))).toMatchObject([{ key: 'x' }]);
   });
 
   it('rejects a value that is not an integer', () => {
@@ -234,11 +234,11 @@ describe.each([100, 10_000])('%d operations', (count) => {
   function lawful(corrupt?: (turn: number, sum: number) => number): Draft[] {
     let sum = 0;
     return Array.from({ length: count }, (_, turn): Draft => {
-      const [process, at] = [turn % 5, turn * 10];
-      if (turn % 2 === 1) return read(process, corrupt ? corrupt(turn, sum) : sum, at, at + 5);
+      const [process, time] = [turn % 5, turn * 10];
+      if (turn % 2 === 1) return read(process, corrupt ? corrupt(turn, sum) : sum, time, time + 5);
       const amount = turn % 6 === 0 ? -2 : 3;
       sum += amount;
-      return add(process, amount, at, at + 5);
+      return add(process, amount, time, time + 5);
     });
   }
   const middle = count / 2 + 1;

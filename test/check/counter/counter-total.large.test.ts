@@ -25,7 +25,7 @@ function finalRead(node: string, value: number | null, invoked: number, type: 'o
 const check = (...drafts: readonly Draft[]) =>
   counterTotal.check(makeHistory(...drafts), { minEvidence: 1, maxAnomalies: 5 });
 
-function told(...drafts: readonly Draft[]): string[] {
+function explanations(...drafts: readonly Draft[]): string[] {
   const history = makeHistory(...drafts);
   return check(...drafts).anomalies.map((anomaly) => {
     const { headline, sentence } = explainAnomaly(anomaly, history);
@@ -46,7 +46,7 @@ describe('counter-total', () => {
   it('rejects less than was acknowledged, and explains it', () => {
     const drafts = [...two, finalRead('n1', 1, 100), finalRead('n2', null, 100)];
     expect(check(...drafts)).toMatchObject({ holds: false, anomalies: [{ kind: 'lost-increment' }] });
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Lost increments of x. At 100 ns, the final reader at n1 read x and got x=1. No final read returned more. The acknowledged updates add up to at least 2 (the last were client 1's increment x and client 2's increment x). The value is too low by 1, so updates were lost.",
       ]
@@ -56,7 +56,7 @@ describe('counter-total', () => {
   it('rejects more than was added, and explains it', () => {
     const drafts = [...two, increment(3, 20), finalRead('n1', 4, 100)];
     expect(check(...drafts)).toMatchObject({ holds: false, anomalies: [{ kind: 'surplus-increment' }] });
-    expect(told(...drafts)).toMatchInlineSnapshot(`
+    expect(explanations(...drafts)).toMatchInlineSnapshot(`
       [
         "Extra increments of x. At 100 ns, the final reader at n1 read x and got x=4. No final read returned more. All attempted updates add up to at most 3. The value is too high by 1.",
       ]

@@ -79,7 +79,9 @@ describe('the verdict must not contradict the ground truth', () => {
     const [anomaly] = result.anomalies as [Anomaly];
     for (const [index, relation] of anomaly.relations.entries()) {
       const reversed = { ...relation, from: relation.to, to: relation.from };
-      const relations = anomaly.relations.map((relation, place) => (place === index ? reversed : relation));
+      const relations = anomaly.relations.map((relation, position) =>
+        position === index ? reversed : relation,
+      );
       expect(() =>
         crossCheckRegisters(
           stale,

@@ -35,7 +35,7 @@ function write(process: number, token: Value, invoked: number, ended?: number): 
 /** Returns the anomalies of both checkers of locks; the evidence is that of mutual exclusion. */
 function check(history: History): CheckResult {
   const settings = { minEvidence: 1, maxAnomalies: 100 };
-  const [mutual, tokens] = [mutualExclusion, fencing].map((one) => one.check(history, settings)) as [
+  const [mutual, tokens] = [mutualExclusion, fencing].map((checker) => checker.check(history, settings)) as [
     CheckResult,
     CheckResult,
   ];
@@ -48,7 +48,7 @@ function check(history: History): CheckResult {
 }
 const found = (...drafts: readonly Draft[]): readonly string[] =>
   check(makeHistory(...drafts)).anomalies.map(({ kind }) => kind);
-const told = (...drafts: readonly Draft[]): string[] => {
+const explanations = (...drafts: readonly Draft[]): string[] => {
   const history = makeHistory(...drafts);
   return check(history).anomalies.map((anomaly) => {
     const { headline, sentence } = explainAnomaly(anomaly, history);
@@ -73,13 +73,13 @@ describe('two holders', () => {
         },
       ],
     });
-    expect(told(acquire(1, 0, 5), acquire(2, 10, 15), release(1, 20, 25))).toMatchInlineSnapshot(`
+    expect(explanations(acquire(1, 0, 5), acquire(2, 10, 15), release(1, 20, 25))).toMatchInlineSnapshot(`
       [
         "Two concurrent holders of the lock. Client 1 acquired the lock at 5 ns and did not release it until 20 ns. At 15 ns, client 2 acquired it too. Two clients held the lock at the same time.",
       ]
     `);
-    expect(told(acquire(1, 0, 5), { ...acquire(2, 3, 15), key: 'x' })).toEqual([]);
-    expect(told({ ...acquire(1, 0, 5), key: 'x' }, { ...acquire(2, 3, 15), key: 'x' }))
+    expect(explanations(acquire(1, 0, 5), { ...acquire(2, 3, 15), key: 'x' })).toEqual([]);
+    expect(explanations({ ...acquire(1, 0, 5), key: 'x' }, { ...acquire(2, 3, 15), key: 'x' }))
       .toMatchInlineSnapshot(`
       [
         "Two concurrent holders of x. Client 1 acquired x at 5 ns and never released it. At 15 ns, client 2 acquired it too. Two clients held the lock at the same time.",
@@ -159,7 +159,8 @@ describe('tokens', () => {
       const drafts = [acquire(1, 0, 5, 33), release(1, 10, 15), acquire(2, 20, 25, token)];
       expect(found(...drafts)).toEqual(['token-not-growing']);
     }
-    expect(told(acquire(1, 0, 5, 33), release(1, 10, 15), acquire(2, 20, 25, 32))).toMatchInlineSnapshot(`
+    expect(explanations(acquire(1, 0, 5, 33), release(1, 10, 15), acquire(2, 20, 25, 32)))
+      .toMatchInlineSnapshot(`
       [
         "Non-increasing fencing token of the lock. Client 1 acquired the lock with token 33 at 5 ns. At 25 ns, client 2 acquired it with token 32, which is not higher. The tokens do not identify the later holder.",
       ]
@@ -200,7 +201,7 @@ describe('fenced writes', () => {
     expect(found(write(2, { token: 34 }, 0, 5), write(1, { fence: 33, value: 1 }, 10, 15))).toEqual([
       'stale-token-accepted',
     ]);
-    expect(told(write(2, 34, 0, 5), write(1, 33, 10, 15))).toMatchInlineSnapshot(`
+    expect(explanations(write(2, 34, 0, 5), write(1, 33, 10, 15))).toMatchInlineSnapshot(`
       [
         "Stale fencing token accepted by the resource. Client 2 wrote to the resource with token 34 (acknowledged at 5 ns). At 10 ns, client 1 wrote with token 33, and that write was accepted too. A former holder could still write.",
       ]
@@ -374,12 +375,12 @@ describe.each([100, 10_000])('%d operations', (count) => {
   /** Returns a correct history: clients take turns, with an acquire, a write and a release each. */
   function lawful(): Draft[] {
     return Array.from({ length: count / 4 }, (_, turn): Draft[] => {
-      const [process, at] = [turn % 5, turn * 100];
+      const [process, time] = [turn % 5, turn * 100];
       return [
-        acquire(process, at, at + 5, turn + 1),
-        write(process, turn + 1, at + 10, at + 15),
-        write(process, turn + 1, at + 20, at + 25),
-        release(process, at + 30, at + 35),
+        acquire(process, time, time + 5, turn + 1),
+        write(process, turn + 1, time + 10, time + 15),
+        write(process, turn + 1, time + 20, time + 25),
+        release(process, time + 30, time + 35),
       ];
     }).flat();
   }

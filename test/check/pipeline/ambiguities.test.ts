@@ -259,9 +259,9 @@ describe('initial values of registers', () => {
   const unwritten = ['1 read nil → 0', '0 write 1', '1 read nil → 1'];
 
   test('are ambiguous if the verdict depends on them', () => {
-    const ask = (): unknown => checkHistory(fromLines(...unwritten));
-    expect(ask).toThrow(AmbiguousHistoryError);
-    expect(ask).toThrow(
+    const check = (): unknown => checkHistory(fromLines(...unwritten));
+    expect(check).toThrow(AmbiguousHistoryError);
+    expect(check).toThrow(
       /register returned 0 before any client wrote that value.*\n {2}--initial 0 +# the initial value was 0.*\n {2}--initial null/s,
     );
     expect(validOf(unwritten, { initial: 0 })).toBe(true);

@@ -74,8 +74,9 @@ describe('the lattice', () => {
         const [all, some] = [false, true].map((skipImplied) =>
           checkClaims(history, { ...options, skipImplied }),
         );
-        const answers = (verdict = all) => verdict?.results.map(({ guarantee, holds }) => [guarantee, holds]);
-        expect(answers(some)).toEqual(answers(all));
+        const outcomes = (verdict = all) =>
+          verdict?.results.map(({ guarantee, holds }) => [guarantee, holds]);
+        expect(outcomes(some)).toEqual(outcomes(all));
         expect(some?.lattice).toEqual(all?.lattice);
         followed += some?.results.filter(({ impliedBy }) => impliedBy !== undefined).length ?? 0;
       }),

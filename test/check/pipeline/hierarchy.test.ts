@@ -13,7 +13,7 @@ const result = (guarantee: Guarantee, holds: CheckResult['holds'], checked = 20)
   holds,
   anomalies: [],
   anomalyCount: 0,
-  evidence: { checked, what: 'chances' },
+  evidence: { checked, what: 'reads' },
   ...(holds === 'unknown' && { why: 'It reached its bound.' }),
 });
 
@@ -98,7 +98,7 @@ const resultFor = (guarantee: Guarantee, holds: CheckResult['holds']): CheckResu
   holds,
   anomalies: [],
   anomalyCount: 0,
-  evidence: { checked: 20, what: 'chances' },
+  evidence: { checked: 20, what: 'reads' },
 });
 
 /** Returns the guarantees that are checked to decide an undecided one, given the results of stronger ones. */

@@ -68,7 +68,7 @@ describe('checkClaims', () => {
   });
 
   it('does not mention claims if guarantees were only requested', () => {
-    const { requested: asked, reasons } = checkClaims(
+    const { requested: wasRequested, reasons } = checkClaims(
       makeHistory(...stale),
       options({
         claims: [claim('regular-register'), claim('monotonic-reads')],
@@ -76,7 +76,7 @@ describe('checkClaims', () => {
         requested: true,
       }),
     );
-    expect(asked).toBe(true);
+    expect(wasRequested).toBe(true);
     expect(reasons).toEqual([
       'regular-register is violated (1 anomaly).',
       expect.stringMatching(/^monotonic-reads could not be checked\. Too little evidence/),
@@ -145,14 +145,14 @@ describe('checkClaims', () => {
     });
 
     it('is unknown if the stronger one lacks evidence or is violated', () => {
-      const asked = options({ claims: [claim('safe-register')], guarantees: ['safe-register'] });
-      const few = checkClaims(makeHistory(...overlapping), { ...asked, minEvidence: 12 });
+      const requestedOptions = options({ claims: [claim('safe-register')], guarantees: ['safe-register'] });
+      const few = checkClaims(makeHistory(...overlapping), { ...requestedOptions, minEvidence: 12 });
       expect(few.valid).toBe('unknown');
       // The last read overlaps a write, and returns a value that was overwritten long before.
       const old = [w(1, 'x', 99, 200, 210), r(2, 'x', 1, 201, 209)];
-      expect(checkClaims(makeHistory(...overlapping, ...old), { ...asked, minEvidence: 10 }).valid).toBe(
-        'unknown',
-      );
+      expect(
+        checkClaims(makeHistory(...overlapping, ...old), { ...requestedOptions, minEvidence: 10 }).valid,
+      ).toBe('unknown');
     });
 
     it('stays undecided if direct evidence is required', () => {

@@ -4,7 +4,7 @@ import { nodeFailures } from '../../../src/check/pipeline/verdict.js';
 import { pair } from '../../../src/history/pair.js';
 import { fromLines } from '../data-types/from-lines.js';
 
-const breach = (id: number, node: string, what: string) => ({
+const violation = (id: number, node: string, what: string) => ({
   process: 'nemesis' as const,
   type: 'info' as const,
   f: 'inject',
@@ -13,11 +13,11 @@ const breach = (id: number, node: string, what: string) => ({
 });
 
 test('nodes that violated the protocol in the same way are reported together', () => {
-  const error = { kind: 'malformed-response', text: 'answered nothing.' };
+  const error = { kind: 'malformed-response', text: 'sent an empty response.' };
   const history = pair([
-    breach(1, 'n2', 'wrote “hello”.'),
-    breach(2, 'n0', 'wrote “hello”.'),
-    breach(3, 'n1', 'wrote “bye”.'),
+    violation(1, 'n2', 'wrote “hello”.'),
+    violation(2, 'n0', 'wrote “hello”.'),
+    violation(3, 'n1', 'wrote “bye”.'),
     { process: 1, type: 'invoke', f: 'read', time: 4e9, node: 'n1' },
     { process: 1, type: 'info', f: 'read', time: 5e9, node: 'n1', error },
     { process: 2, type: 'invoke', f: 'read', time: 6e9, node: 'n1' },
@@ -26,7 +26,7 @@ test('nodes that violated the protocol in the same way are reported together', (
   expect(nodeFailures(history).map(({ text }) => text)).toEqual([
     'Nodes n0 and n2 violated the protocol, first at 1.000 s: each wrote “hello”.',
     'Node n1 violated the protocol at 3.000 s: it wrote “bye”.',
-    'Node n1 violated the protocol at 5.000 s: it answered nothing.',
+    'Node n1 violated the protocol at 5.000 s: it sent an empty response.',
   ]);
 });
 

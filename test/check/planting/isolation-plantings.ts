@@ -16,7 +16,7 @@ const isList = (planted: Planted): planted is readonly Value[] => Array.isArray(
 /** Inserts transactions, which are sequential by default. */
 const transactions = (guarantee: Guarantee, ...inserted: readonly Planted[]): ObjectPlanting => ({
   guarantee,
-  spoil(operations, middle) {
+  corrupt(operations, middle) {
     const lasting = new Map<Operation, number>();
     for (const [position, planted] of [...inserted.entries()].reverse()) {
       const { steps, process = 99 + position, lasts = 0 } = isList(planted) ? { steps: planted } : planted;
@@ -33,7 +33,7 @@ const append = (key: string, element: number): Value => ['append', key, element]
 /** Converts a history of lists to one of rows, and inserts transactions, the last one first. */
 const onRows = (guarantee: Guarantee, ...inserted: readonly (readonly Value[])[]): ObjectPlanting => ({
   guarantee,
-  spoil(operations, middle) {
+  corrupt(operations, middle) {
     // Lists that only grow are sets, too.
     const asRows = (value: Value): Value =>
       (value as readonly (readonly Value[])[]).map(
@@ -49,7 +49,7 @@ const onRows = (guarantee: Guarantee, ...inserted: readonly (readonly Value[])[]
 export const isolationPlantings = {
   'aborted-read': {
     guarantee: 'read-committed',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       insert(operations, middle, 'txn', [r('a', 1)], [r('a', 1)]);
       insert(operations, middle, 'txn', [append('a', 1)], null);
       operations[middle] = { ...(operations[middle] as Operation), type: 'fail' };
@@ -81,7 +81,7 @@ export const isolationPlantings = {
   'non-repeatable-read': onRows('read-atomic', [r('a'), ['remove', 'a', 1]], [['add', 'a', 1]]),
   'diverged-final-reads': {
     guarantee: 'transactional-convergence',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       for (const [process, read] of [r('a'), r('a', 1)].entries()) {
         insert(operations, middle, 'txn', [read], [read], 100 + process);
         operations[middle] = { ...(operations[middle] as Operation), final: true };
@@ -113,7 +113,7 @@ export const isolationPlantings = {
   phantom: onRows('serializability', [r('a'), ['add', 'a', 1]], [r('a'), ['add', 'a', 2]]),
   'dirty-update': {
     guarantee: 'read-committed',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       insert(operations, middle, 'txn', [r('a', 1, 2)], [r('a', 1, 2)]);
       insert(operations, middle, 'txn', [append('a', 2)], [append('a', 2)]);
       insert(operations, middle, 'txn', [append('a', 1)], null);

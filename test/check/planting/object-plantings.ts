@@ -11,7 +11,7 @@ export interface ObjectPlanting {
    * Changes operations in place; they are renumbered afterward. May return long-running operations, each with the
    * number of others that it overlaps.
    */
-  readonly spoil: (
+  readonly corrupt: (
     operations: Operation[],
     middle: number,
   ) => ReadonlyMap<Operation, number> | undefined | void;
@@ -22,10 +22,10 @@ export const lawfulObject = (guarantee: Guarantee, operations: number): History 
   objectHistory(guarantee, operations) as History;
 
 /** Returns the same history with a planted anomaly. */
-export function plantedObject({ guarantee, spoil }: ObjectPlanting, count: number): History {
+export function plantedObject({ guarantee, corrupt }: ObjectPlanting, count: number): History {
   const history = lawfulObject(guarantee, count);
   const operations = [...history.operations];
-  const lasting = spoil(operations, Math.floor(count / 2)) ?? new Map<Operation, number>();
+  const lasting = corrupt(operations, Math.floor(count / 2)) ?? new Map<Operation, number>();
   const numbered = operations.map((operation, index): Operation => ({
     ...operation,
     index: 2 * index,
@@ -43,7 +43,7 @@ function find(operations: readonly Operation[], from: number, f: string): number
 }
 
 /** Changes the result of the first operation with this name at or after an index. */
-function answer(
+function alterOutput(
   operations: Operation[],
   from: number,
   f: string,
@@ -51,14 +51,14 @@ function answer(
   fits: (operation: Operation) => boolean = () => true,
 ): void {
   const index = operations.findIndex(
-    (operation, place) => place >= from && operation.f === f && fits(operation),
+    (operation, position) => position >= from && operation.f === f && fits(operation),
   );
   const operation = operations[index] as Operation;
   operations[index] = { ...operation, output: change(operation.output) };
 }
 
-function answerInTheEnd(operations: Operation[], change: (sum: number) => number): void {
-  answer(
+function alterFinalOutput(operations: Operation[], change: (sum: number) => number): void {
+  alterOutput(
     operations,
     0,
     'read',
@@ -86,7 +86,7 @@ const balances = (value: Value) => value as { readonly [account: string]: number
 export const objectPlantings = {
   'two-holders': {
     guarantee: 'mutual-exclusion',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       const position = find(operations, middle, 'acquire') + 1;
       const { output } = operations[position - 1] as Operation;
       insert(operations, position, 'acquire', null, (output as number) + 0.5);
@@ -95,74 +95,80 @@ export const objectPlantings = {
   },
   'token-not-growing': {
     guarantee: 'fencing',
-    spoil: (operations, middle) => answer(operations, middle, 'acquire', (token) => (token as number) - 1),
+    corrupt: (operations, middle) =>
+      alterOutput(operations, middle, 'acquire', (token) => (token as number) - 1),
   },
   'stale-token-accepted': {
     guarantee: 'fencing',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       const index = find(operations, middle, 'fenced-write');
       operations[index] = { ...(operations[index] as Operation), input: 1, output: 1 };
     },
   },
   'counter-out-of-bounds': {
     guarantee: 'counter-bounds',
-    spoil: (operations, middle) => answer(operations, middle, 'read', (sum) => (sum as number) - 1),
+    corrupt: (operations, middle) => alterOutput(operations, middle, 'read', (sum) => (sum as number) - 1),
   },
   'lost-increment': {
     guarantee: 'counter-total',
-    spoil: (operations) => answerInTheEnd(operations, (sum) => sum - 1),
+    corrupt: (operations) => alterFinalOutput(operations, (sum) => sum - 1),
   },
   'surplus-increment': {
     guarantee: 'counter-total',
-    spoil: (operations) => answerInTheEnd(operations, (sum) => sum + 1),
+    corrupt: (operations) => alterFinalOutput(operations, (sum) => sum + 1),
   },
   'wrong-total': {
     guarantee: 'bank-totals',
-    spoil: (operations, middle) =>
-      answer(operations, middle, 'read', (all) => ({ ...balances(all), a0: (balances(all)['a0'] ?? 0) - 1 })),
+    corrupt: (operations, middle) =>
+      alterOutput(operations, middle, 'read', (all) => ({
+        ...balances(all),
+        a0: (balances(all)['a0'] ?? 0) - 1,
+      })),
   },
   'negative-balance': {
     guarantee: 'bank-totals',
-    spoil: (operations, middle) =>
-      answer(operations, middle, 'read', (all) => {
+    corrupt: (operations, middle) =>
+      alterOutput(operations, middle, 'read', (all) => {
         const { a0 = 0, a1 = 0 } = balances(all);
         return { ...balances(all), a0: -1, a1: a1 + a0 + 1 };
       }),
   },
   'lost-element': {
     guarantee: 'set-full',
-    spoil: (operations, middle) => insert(operations, middle, 'add', 'lost', 'lost'),
+    corrupt: (operations, middle) => insert(operations, middle, 'add', 'lost', 'lost'),
   },
   'duplicate-element': {
     guarantee: 'set-full',
-    spoil: (operations, middle) =>
-      answer(operations, middle, 'read', (shown) => [...list(shown), list(shown)[0] ?? null]),
+    corrupt: (operations, middle) =>
+      alterOutput(operations, middle, 'read', (shown) => [...list(shown), list(shown)[0] ?? null]),
   },
   'unexpected-element': {
     guarantee: 'set-full',
-    spoil: (operations, middle) => answer(operations, middle, 'read', (shown) => [...list(shown), 'ghost']),
+    corrupt: (operations, middle) =>
+      alterOutput(operations, middle, 'read', (shown) => [...list(shown), 'ghost']),
   },
   'stale-element': {
     guarantee: 'set-recency',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       const first = find(operations, middle, 'read');
       for (let i = first + 1; i < operations.length; i++) {
-        if (operations[i]?.f === 'read') answer(operations, i, 'read', (shown) => [...list(shown), 'late']);
+        if (operations[i]?.f === 'read')
+          alterOutput(operations, i, 'read', (shown) => [...list(shown), 'late']);
       }
       insert(operations, first, 'add', 'late', 'late');
     },
   },
   'resurrected-element': {
     guarantee: 'no-resurrection',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       const { input } = operations[find(operations, middle, 'remove')] as Operation;
-      answer(operations, middle + 10, 'read', (shown) => [...list(shown), input]);
+      alterOutput(operations, middle + 10, 'read', (shown) => [...list(shown), input]);
     },
   },
   'diverged-log': {
     guarantee: 'log-prefix',
-    spoil: (operations, middle) =>
-      answer(
+    corrupt: (operations, middle) =>
+      alterOutput(
         operations,
         middle,
         'read',
@@ -172,12 +178,12 @@ export const objectPlantings = {
   },
   'lost-item': {
     guarantee: 'total-queue',
-    spoil: (operations, middle) => insert(operations, middle, 'enqueue', 'lost', 'lost'),
+    corrupt: (operations, middle) => insert(operations, middle, 'enqueue', 'lost', 'lost'),
   },
   'duplicate-item': {
     guarantee: 'total-queue',
-    spoil: (operations, middle) =>
-      answer(
+    corrupt: (operations, middle) =>
+      alterOutput(
         operations,
         middle,
         'dequeue',
@@ -187,8 +193,8 @@ export const objectPlantings = {
   },
   'unexpected-item': {
     guarantee: 'total-queue',
-    spoil: (operations, middle) =>
-      answer(
+    corrupt: (operations, middle) =>
+      alterOutput(
         operations,
         middle,
         'dequeue',
@@ -198,17 +204,17 @@ export const objectPlantings = {
   },
   'duplicate-id': {
     guarantee: 'unique-ids',
-    spoil: (operations, middle) => answer(operations, middle, 'generate', () => 7),
+    corrupt: (operations, middle) => alterOutput(operations, middle, 'generate', () => 7),
   },
   'foreign-row': {
     guarantee: 'own-row',
-    spoil: (operations, middle) =>
-      answer(operations, middle, 'look-up', (found) => ({ ...balances(found), row: 0 })),
+    corrupt: (operations, middle) =>
+      alterOutput(operations, middle, 'look-up', (found) => ({ ...balances(found), row: 0 })),
   },
   'returned-record': {
     guarantee: 'record-total',
-    spoil: (operations) =>
-      answer(
+    corrupt: (operations) =>
+      alterOutput(
         operations,
         0,
         'read',
@@ -218,8 +224,8 @@ export const objectPlantings = {
   },
   'missing-record': {
     guarantee: 'record-total',
-    spoil: (operations) =>
-      answer(
+    corrupt: (operations) =>
+      alterOutput(
         operations,
         0,
         'read',
@@ -229,34 +235,34 @@ export const objectPlantings = {
   },
   'double-booking': {
     guarantee: 'no-double-booking',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       const { input } = operations[middle] as Operation;
       insert(operations, middle, 'book', input, input);
     },
   },
   'uninformed-overwrite': {
     guarantee: 'informed-overwrites',
-    spoil: (operations, middle) => insert(operations, middle, 'save', 'unseen', 'unseen'),
+    corrupt: (operations, middle) => insert(operations, middle, 'save', 'unseen', 'unseen'),
   },
   'broken-word': {
     guarantee: 'intention-preservation',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       const typed = { text: 'lost ', at: 0 };
       insert(operations, middle, 'type', typed, typed.text);
     },
   },
   'unexpected-word': {
     guarantee: 'intention-preservation',
-    spoil(operations) {
+    corrupt(operations) {
       const isFinal = ({ final }: Operation): boolean => final === true;
-      answer(operations, 0, 'read', (shown) => `${shown as string} garbage`, isFinal);
+      alterOutput(operations, 0, 'read', (shown) => `${shown as string} garbage`, isFinal);
     },
   },
   'returned-word': {
     guarantee: 'intention-preservation',
-    spoil(operations, middle) {
+    corrupt(operations, middle) {
       const { output } = operations[find(operations, middle, 'erase')] as Operation;
-      answer(
+      alterOutput(
         operations,
         0,
         'read',
@@ -267,11 +273,11 @@ export const objectPlantings = {
   },
   'missing-element': {
     guarantee: 'eventual-visibility',
-    spoil: (operations, middle) => insert(operations, middle, 'add', 'lost', 'lost'),
+    corrupt: (operations, middle) => insert(operations, middle, 'add', 'lost', 'lost'),
   },
   'wrong-sum': {
     guarantee: 'eventual-visibility',
-    spoil(operations) {
+    corrupt(operations) {
       const counted = operations.map((operation) =>
         operation.final
           ? { ...operation, output: operations.length - 3 }
@@ -282,6 +288,6 @@ export const objectPlantings = {
   },
   'wrong-echo': {
     guarantee: 'echo',
-    spoil: (operations, middle) => answer(operations, middle, 'echo', () => 'something else'),
+    corrupt: (operations, middle) => alterOutput(operations, middle, 'echo', () => 'something else'),
   },
 } satisfies Record<string, ObjectPlanting>;

@@ -13,7 +13,7 @@ export interface Planting extends RegisterPlanting {
 }
 
 const everywhere = (held: { readonly [key: string]: Value }) => ({ n1: held, n2: held, n3: held });
-const reveal = (node: string, key: string, version: number, holds = version) => ({
+const recorded = (node: string, key: string, version: number, holds = version) => ({
   node,
   life: 1,
   key,
@@ -106,13 +106,18 @@ export const registerPlantings = {
   'unequal-replicas': {
     guarantee: 'strong-eventual-consistency',
     drafts: [w(1, 'x', 1, 0, 20), w(2, 'x', 2, 10, 25)],
-    groundTruth: [reveal('n1', 'x', 1), reveal('n2', 'x', 2), reveal('n1', 'x', 2), reveal('n2', 'x', 1)],
+    groundTruth: [
+      recorded('n1', 'x', 1),
+      recorded('n2', 'x', 2),
+      recorded('n1', 'x', 2),
+      recorded('n2', 'x', 1),
+    ],
     kept: ['linearizability'],
   },
   'incomplete-replica': {
     guarantee: 'terry-monotonic-writes',
     drafts: [w(1, 'x', 1, 0, 5), w(1, 'y', 2, 10, 15)],
-    groundTruth: [reveal('n1', 'x', 1), reveal('n1', 'y', 2), reveal('n2', 'y', 2)],
+    groundTruth: [recorded('n1', 'x', 1), recorded('n1', 'y', 2), recorded('n2', 'y', 2)],
     kept: ['linearizability', 'strong-eventual-consistency', 'terry-writes-follow-reads'],
   },
   'stuck-operation': {

@@ -90,7 +90,7 @@ function lawfulDrafts(operations: number, seed: string, spacing: number): Lawful
   const numbers = Array.from({ length: PROCESSES }, (_, process) => process);
   const groundTruth: GroundTruthEvent[] = [];
   const drafts = Array.from({ length: operations }, (_, turn): Draft => {
-    const place = turn % PROCESSES;
+    const position = turn % PROCESSES;
     // It takes effect at its turn, and is invoked and completes up to three turns away.
     const now = turn * spacing;
     const [invoked, ended] = [
@@ -98,7 +98,7 @@ function lawfulDrafts(operations: number, seed: string, spacing: number): Lawful
       now + Math.floor(unit() * 3 * spacing) + 1,
     ];
     const about = {
-      process: numbers[place] as number,
+      process: numbers[position] as number,
       invoked: invoked + 3 * spacing,
       ended: ended + 3 * spacing,
     };
@@ -116,7 +116,7 @@ function lawfulDrafts(operations: number, seed: string, spacing: number): Lawful
       ...NODES.map((node) => ({ at: now, node, life: 1, key, version: [turn], value: turn, holds: turn })),
     );
     if (outcome > 0.1 + unknown) return { ...about, f: 'write', key, value: turn };
-    numbers[place] = about.process + PROCESSES;
+    numbers[position] = about.process + PROCESSES;
     return { ...about, f: 'write', key, value: turn, type: 'info' };
   });
   return { drafts, content, groundTruth };

@@ -60,8 +60,9 @@ export function keepsMonotonicReads(operations: readonly Operation[]): boolean {
     for (const writes of effectiveWrites(writesOf(operations, key))) {
       for (const order of orders(writes, precedes)) {
         const values: unknown[] = [null, ...order.map(({ input }) => input)];
-        const places = seen.map(({ output }) => values.indexOf(output));
-        if (places.every((place, index) => place >= 0 && place >= (places[index - 1] ?? 0))) return true;
+        const positions = seen.map(({ output }) => values.indexOf(output));
+        if (positions.every((position, index) => position >= 0 && position >= (positions[index - 1] ?? 0)))
+          return true;
       }
     }
     return false;

@@ -107,11 +107,11 @@ describe('consistent-prefix', () => {
       drafts.push(m(3, { x: `x${i}`, y: old('y') }, t + 10, t + 20));
       drafts.push(m(4, { x: old('x'), y: `y${i}` }, t + 10, t + 20));
     }
-    const began = performance.now();
+    const startedAt = performance.now();
     const result = check(...drafts);
     expect(result).toMatchObject({ holds: false, anomalyCount: 1000 });
     expect(result.anomalies).toHaveLength(10);
-    expect(performance.now() - began).toBeLessThan(20_000);
+    expect(performance.now() - startedAt).toBeLessThan(20_000);
   });
 });
 

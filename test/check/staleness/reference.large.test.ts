@@ -40,7 +40,7 @@ function compare(
   about: Shape,
   found: (history: History) => unknown,
   reference: (history: History) => number,
-  isKind: readonly ((answer: number) => boolean)[],
+  isKind: readonly ((result: number) => boolean)[],
 ): void {
   const seen = isKind.map(() => 0);
   fc.assert(

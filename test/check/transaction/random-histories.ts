@@ -51,8 +51,8 @@ export const histories = fc.tuple(drafts, fc.boolean()).map(([transactions, isMi
     for (const [key, mine] of own) {
       const list = lists.get(key) ?? [];
       // A different order in each list interleaves the writes of transactions.
-      const place = isMixed && key === 'y' ? Math.max(0, list.length - 1) : list.length;
-      lists.set(key, list.toSpliced(place, 0, ...mine));
+      const position = isMixed && key === 'y' ? Math.max(0, list.length - 1) : list.length;
+      lists.set(key, list.toSpliced(position, 0, ...mine));
     }
     const from = Math.max(10 * begins + number, free.get(process) ?? 0);
     const to = from + 10 * lasts + number;

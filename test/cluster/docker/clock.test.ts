@@ -52,11 +52,11 @@ describeWithDocker('clocks in containers', () => {
     'setClock makes a wall clock drift by %i ppm from that moment on, without a jump',
     async (driftPpm) => {
       const before = await clockOf('n3');
-      const began = performance.now();
+      const startedAt = performance.now();
       await cluster.faults.setClock('n3', { offsetMs: 700, driftPpm });
       // The clock was set at some point during the call.
-      const uncertainty = (Math.abs(driftPpm) / 1e6) * (performance.now() - began);
-      const drift = (at: number): number => (driftPpm / 1e6) * (at - began);
+      const uncertainty = (Math.abs(driftPpm) / 1e6) * (performance.now() - startedAt);
+      const drift = (time: number): number => (driftPpm / 1e6) * (time - startedAt);
       const first = await clockOf('n3');
       expect(first.wall).toEqual(near(700 + drift(first.at), 25 + uncertainty));
       await sleep(1_000);
@@ -69,14 +69,14 @@ describeWithDocker('clocks in containers', () => {
   );
 
   test('a skewed clock survives a kill, and drifts while the server is down', async () => {
-    const began = performance.now();
+    const startedAt = performance.now();
     await cluster.faults.setClock('n4', { offsetMs: -2_000, driftPpm: 100_000 });
-    const uncertainty = 0.1 * (performance.now() - began);
+    const uncertainty = 0.1 * (performance.now() - startedAt);
     await cluster.faults.kill(['n4'], 'kept');
     await sleep(500);
     await cluster.faults.restart(['n4']);
     const { wall, at } = await clockOf('n4');
-    expect(wall).toEqual(near(-2_000 + 0.1 * (at - began), 25 + uncertainty));
+    expect(wall).toEqual(near(-2_000 + 0.1 * (at - startedAt), 25 + uncertainty));
     await cluster.faults.kill(['n4'], 'kept');
     await cluster.faults.setClock('n4', { offsetMs: 40, driftPpm: 0 });
     await cluster.faults.restart(['n4']);

@@ -123,7 +123,7 @@ describeWithDocker('a cluster of containers', () => {
         .poll(() => logOf('n5'), { timeout: 10_000 })
         .toMatch(/^--- exited with code 70 at [\d.]+ ms$/m);
       expect(await send(cluster, 'n5', { type: 'echo' })).toEqual({ kind: 'refused' });
-      expect(logOf('n5')).toMatch(/crash: Error: told to throw/);
+      expect(logOf('n5')).toMatch(/crash: Error: deliberate crash/);
       await cluster.faults.restart(['n5']);
       expect(await bodyOf(cluster, 'n5', { type: 'echo' })).toBeDefined();
     });

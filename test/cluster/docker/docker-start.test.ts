@@ -39,7 +39,7 @@ describeWithDocker('a failed start leaves no containers or networks behind', () 
 
   test('start rejects with the tail of the log if a replica fails', async () => {
     await expect(create({ failAtStart: true }).start()).rejects.toThrow(
-      /Node n\d did not start: it exited with code 70\.\nLast lines of .*n\d\.log:\n[^]*told to fail at the start/,
+      /Node n\d did not start: it exited with code 70\.\nLast lines of .*n\d\.log:\n[^]*deliberate startup failure/,
     );
   });
 

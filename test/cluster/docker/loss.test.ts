@@ -13,11 +13,11 @@ describeWithDocker('lossy and slow links in containers', () => {
     const share = 0.7;
     const mean = async (): Promise<number> => {
       const rounds = 10;
-      const began = performance.now();
+      const startedAt = performance.now();
       for (let round = 0; round < rounds; round++) {
         await send(cluster, 'n1', { type: 'ask', node: 'n2' }, 1_000);
       }
-      return (performance.now() - began) / rounds;
+      return (performance.now() - startedAt) / rounds;
     };
     await untilReachable(cluster, 'n1', 'n2');
     const healthyMs = await mean();
@@ -34,11 +34,11 @@ describeWithDocker('lossy and slow links in containers', () => {
     // TCP retransmits lost packets with exponential backoff.
     expect(await mean()).toBeGreaterThan(healthyMs + 100);
     await heal();
-    for (const [one, other] of [
+    for (const [from, other] of [
       ['n1', 'n2'],
       ['n2', 'n1'],
     ] as const)
-      await untilReachable(cluster, one, other);
+      await untilReachable(cluster, from, other);
     expect(await mean()).toBeLessThan(healthyMs + 100);
   });
 
@@ -69,9 +69,9 @@ describeWithDocker('lossy and slow links in containers', () => {
   test('a slow link delays one direction, and a clogged link holds everything until it is released', async () => {
     const { faults } = cluster;
     const tripMs = async (): Promise<number> => {
-      const began = performance.now();
+      const startedAt = performance.now();
       await bodyOf(cluster, 'n1', { type: 'ask', node: 'n2' });
-      return performance.now() - began;
+      return performance.now() - startedAt;
     };
     await untilReachable(cluster, 'n1', 'n2');
     await timed('slow a link for the first time', () =>

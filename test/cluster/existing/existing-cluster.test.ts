@@ -32,8 +32,8 @@ afterEach(async () => {
 });
 
 /** Returns a command that appends its name and nodes to the file `calls`. */
-const record = (name: string) => (subject: { node: string; from?: { node: string } }) =>
-  `echo ${[name, subject.from?.node, subject.node].filter(Boolean).join(' ')} >> calls`;
+const record = (name: string) => (context: { node: string; from?: { node: string } }) =>
+  `echo ${[name, context.from?.node, context.node].filter(Boolean).join(' ')} >> calls`;
 
 const commands: FaultCommands = {
   ...{ kill: record('kill'), restart: record('restart'), pause: record('pause'), resume: record('resume') },

@@ -120,7 +120,7 @@ describe('a cluster of processes', () => {
     cluster.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
     await cluster.faults.kill(['n1'], 'kept');
     await send(cluster, 'n2', { type: 'throw' });
-    await expect.poll(() => crashes).toEqual([expect.stringMatching(/^n2: .*told to throw/)]);
+    await expect.poll(() => crashes).toEqual([expect.stringMatching(/^n2: .*deliberate crash/)]);
     await cluster.faults.restart(['n2']);
     await cluster.stop();
     expect(crashes).toHaveLength(1);
@@ -227,7 +227,7 @@ describe('a cluster of processes', () => {
     await send(cluster, 'n3', { type: 'throw' });
     await sleep(100);
     expect(await send(cluster, 'n3', { type: 'echo' })).toEqual({ kind: 'refused' });
-    expect(logOf('n3')).toMatch(/crash: Error: told to throw/);
+    expect(logOf('n3')).toMatch(/crash: Error: deliberate crash/);
     expect(logOf('n3')).toMatch(/^--- exited with code 70 at [\d.]+ ms$/m);
   });
 });
@@ -241,7 +241,7 @@ describe('a failed start leaves no processes', () => {
   test('start rejects with the tail of the log if a replica fails', async () => {
     const cluster = create({ failAtStart: true });
     await expect(cluster.start()).rejects.toThrow(
-      /Node n\d did not start: it exited with code 70\.\nLast lines of .*n\d\.log:\n[^]*told to fail at the start/,
+      /Node n\d did not start: it exited with code 70\.\nLast lines of .*n\d\.log:\n[^]*deliberate startup failure/,
     );
     expect(leftovers()).toEqual([]);
     expect(existsSync(join(dir, 'nodes'))).toBe(false);

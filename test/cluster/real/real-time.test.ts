@@ -88,9 +88,11 @@ describe('RealTime', () => {
   test("run rejects with the signal's reason, whether it is aborted before or during the run", async () => {
     const reason = new Error('interrupted');
     const time = new RealTime();
-    let began = false;
-    await expect(time.run(() => (began = true), { signal: AbortSignal.abort(reason) })).rejects.toBe(reason);
-    expect(began).toBe(false);
+    let hasStarted = false;
+    await expect(time.run(() => (hasStarted = true), { signal: AbortSignal.abort(reason) })).rejects.toBe(
+      reason,
+    );
+    expect(hasStarted).toBe(false);
     const controller = new AbortController();
     const events: string[] = [];
     const run = time.run(() => void time.after(20, () => events.push('late')), { signal: controller.signal });

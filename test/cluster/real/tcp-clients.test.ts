@@ -113,9 +113,9 @@ describe('requests', () => {
       if (message.body.type === 'slow') late.push([message, socket]);
       else reply(socket, message, { echo: 'fast' });
     });
-    const began = performance.now();
+    const startedAt = performance.now();
     expect(await send('slow', 80)).toEqual({ kind: 'timeout' });
-    expect(performance.now() - began).toBeGreaterThan(79);
+    expect(performance.now() - startedAt).toBeGreaterThan(79);
     for (const [message, socket] of late) reply(socket, message, { echo: 'slow' });
     expect(await send('fast')).toMatchObject({ kind: 'reply', body: { echo: 'fast' } });
     expect(sockets).toHaveLength(1);

@@ -6,11 +6,11 @@ afterEach(() => vi.useRealTimers());
 
 /** Transmits at 0 ms. Returns an object that receives the times of arrival and of giving up. */
 function sent(link: LinkCondition): { arrivedAt?: number; givenUpAt?: number } {
-  const began = performance.now();
+  const startedAt = performance.now();
   const seen: { arrivedAt?: number; givenUpAt?: number } = {};
   new Transmission([link], {
-    onArrival: () => (seen.arrivedAt = performance.now() - began),
-    onGiveUp: () => (seen.givenUpAt ??= performance.now() - began),
+    onArrival: () => (seen.arrivedAt = performance.now() - startedAt),
+    onGiveUp: () => (seen.givenUpAt ??= performance.now() - startedAt),
   }).send(0);
   return seen;
 }

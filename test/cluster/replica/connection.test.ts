@@ -99,9 +99,9 @@ test('a connection closes once, and sends nothing afterward', async () => {
 test('a line of many megabytes is read in reasonable time', async () => {
   const { raw, values, closed } = await pair();
   const text = 'x'.repeat(20_000_000);
-  const began = performance.now();
+  const startedAt = performance.now();
   raw.end(JSON.stringify(text) + '\n');
   await closed;
   expect((values[0] as string).length).toBe(text.length);
-  expect(performance.now() - began).toBeLessThan(50_000);
+  expect(performance.now() - startedAt).toBeLessThan(50_000);
 });

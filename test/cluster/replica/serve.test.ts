@@ -114,7 +114,7 @@ test('an error in the replica makes the server log the stack trace and exit with
   expect(await send({ type: 'throw' })).toEqual({ kind: 'reset' });
   const { exitCode, all } = await subprocess;
   expect(exitCode).toBe(70);
-  expect(all).toMatch(/^\d+\.\d{3} crash: Error: told to throw$/m);
+  expect(all).toMatch(/^\d+\.\d{3} crash: Error: deliberate crash$/m);
   expect(all).toContain('scribe.mjs');
 });
 
@@ -173,7 +173,7 @@ describe('exit codes', () => {
 
   test('the server exits with 70 if the replica throws when it starts', async () => {
     const { exitCode, all } = await serve({ options: { failAtStart: true } });
-    expect(all).toMatch(/cannot start: Error: told to fail at the start/);
+    expect(all).toMatch(/cannot start: Error: deliberate startup failure/);
     expect(exitCode).toBe(70);
   });
 });

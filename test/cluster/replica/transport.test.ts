@@ -56,12 +56,12 @@ const addressOf = (book: ReadonlyMap<string, Address>, id: string): Address => b
 
 /** Waits until the condition holds. Returns the milliseconds that this took. */
 async function until(condition: () => boolean, limitMs = 5_000): Promise<number> {
-  const began = performance.now();
+  const startedAt = performance.now();
   while (!condition()) {
-    if (performance.now() - began > limitMs) throw new Error(`it did not happen within ${limitMs} ms`);
+    if (performance.now() - startedAt > limitMs) throw new Error(`it did not happen within ${limitMs} ms`);
     await sleep(2);
   }
-  return performance.now() - began;
+  return performance.now() - startedAt;
 }
 
 async function dial({

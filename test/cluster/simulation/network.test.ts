@@ -59,8 +59,8 @@ async function listen(
 }
 
 const link: readonly Link[] = [['n1', 'n2']];
-const numbers = (deliveries: readonly Delivery[], at: string): number[] =>
-  deliveries.filter((one) => one.at === at).map(({ number }) => number);
+const numbers = (deliveries: readonly Delivery[], node: string): number[] =>
+  deliveries.filter((delivery) => delivery.at === node).map(({ number }) => number);
 const upTo100 = Array.from({ length: 100 }, (_, index) => index + 1);
 
 /** Injects a fault at 300 ms and heals it at 700 ms. */
@@ -79,8 +79,8 @@ describe('a clogged link', () => {
       during((port) => clog.inject(port, { links: link, release: 'at-once' })),
     );
     const times = deliveries.filter(({ at }) => at === 'n2').map(({ atMs }) => atMs);
-    expect(times.filter((at) => at > 300 && at < 700)).toEqual([]);
-    expect(times.filter((at) => at === 700).length).toBeGreaterThan(35);
+    expect(times.filter((time) => time > 300 && time < 700)).toEqual([]);
+    expect(times.filter((time) => time === 700).length).toBeGreaterThan(35);
     expect(numbers(deliveries, 'n2')).toEqual(upTo100);
     expect(
       deliveries.filter(({ at, atMs }) => at === 'n3' && atMs > 300 && atMs < 700).length,
@@ -118,9 +118,9 @@ test('a slow link multiplies latencies by its factor until it is healed', async 
     { reordering: true },
   );
   // The message with number n is sent at 10 n ms.
-  const took = (at: string) =>
+  const took = (node: string) =>
     deliveries
-      .filter((one) => one.at === at)
+      .filter((delivery) => delivery.at === node)
       .map(({ atMs, number }) => ({ number, took: atMs - 10 * number }));
   for (const { number, took: latency } of took('n2')) {
     if (number > 30 && number < 70) expect(latency).toBeGreaterThanOrEqual(50);
@@ -162,9 +162,11 @@ test('a fault on an idle link changes nothing, and the same faults give the same
 });
 
 test('latency policies give links or clients different speeds', async () => {
-  const meanTo = (deliveries: readonly Delivery[], at: string): number => {
-    const took = deliveries.filter((one) => one.at === at).map(({ atMs, number }) => atMs - 10 * number - 1);
-    return took.reduce((sum, one) => sum + one, 0) / took.length;
+  const meanTo = (deliveries: readonly Delivery[], node: string): number => {
+    const took = deliveries
+      .filter((delivery) => delivery.at === node)
+      .map(({ atMs, number }) => atMs - 10 * number - 1);
+    return took.reduce((sum, latency) => sum + latency, 0) / took.length;
   };
   const uniform = await listen(() => {});
   expect(meanTo(uniform.deliveries, 'n2')).toBeCloseTo(meanTo(uniform.deliveries, 'n3'), 0);

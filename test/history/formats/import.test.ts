@@ -44,9 +44,9 @@ describe('files', () => {
         const path = file('wrong', content);
         return importHistory(path, { format }).then(String, (error: Error) => error.message);
       };
-      const began = performance.now();
+      const startedAt = performance.now();
       const large = await refusal(text.repeat(10_000_000 / text.length));
-      expect(performance.now() - began).toBeLessThan(2_000);
+      expect(performance.now() - startedAt).toBeLessThan(2_000);
       expect(large).toMatch(/expected|no event|must be an object/);
       if (format !== 'jsonl') expect(large).toBe(await refusal(text.repeat(3)));
     },

@@ -247,10 +247,10 @@ describe('the hash', () => {
 
 it('rejects a huge line of digits without parsing it', () => {
   expect(() => parseEvent('7', 3)).toThrow('Line 3: an event must be an object, but is 7.');
-  const began = process.cpuUsage();
+  const startedAt = process.cpuUsage();
   expect(() => parseEvent('7'.repeat(50_000_000), 1)).toThrow(
     /^Line 1: an event must be an object, but is 7{60}…\.$/,
   );
-  const { user } = process.cpuUsage(began);
+  const { user } = process.cpuUsage(startedAt);
   expect(user).toBeLessThan(400_000);
 });

@@ -129,12 +129,12 @@ describe('Jepsen EDN', () => {
     });
 
     test('are taken from results if the option is set and invocations have none', () => {
-      const answered = `
+      const completed = `
 {:process 0 :type :invoke :f :write :value [1 5]} {:process 0 :type :ok :f :write :value [1 5]}
 {:process 1 :type :invoke :f :read} {:process 1 :type :ok :f :read :value [1 5]}
 {:process 1 :type :invoke :f :read :value 1} {:process 1 :type :ok :f :read :value [1 5]}
 {:process 1 :type :invoke :f :read :value nil} {:process 1 :type :info :f :read :value nil}`;
-      expect(read(answered, { independent: true }).operations).toEqual([
+      expect(read(completed, { independent: true }).operations).toEqual([
         [0, 'write', '1', 5, 5, 'ok'],
         [1, 'read', '1', null, 5, 'ok'],
         [1, 'read', '1', null, 5, 'ok'],

@@ -5,12 +5,12 @@ import type { ReplicaMetric } from '../../../reports/model/metrics.js';
 import type { GroundTruthEvent } from '../../../src/history/ground-truth.js';
 import { makeHistory, r, w } from '../../check/make-history.js';
 
-const applied = (node: string, at: number, holds: number): GroundTruthEvent => ({
-  at,
+const applied = (node: string, time: number, holds: number): GroundTruthEvent => ({
+  at: time,
   node,
   life: 1,
   key: 'x',
-  version: [at],
+  version: [time],
   value: holds,
   holds,
 });

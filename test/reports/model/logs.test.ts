@@ -49,13 +49,15 @@ describe('logsDuring', () => {
   it('keeps the first and the last of many lines, in order, and counts the others', () => {
     const times = fc.array(fc.integer({ min: 50, max: 350 }), { maxLength: 30 });
     fc.assert(
-      fc.property(times, times, fc.integer({ min: 2, max: 12 }), (one, two, limit) => {
+      fc.property(times, times, fc.integer({ min: 2, max: 12 }), (firstTimes, two, limit) => {
         const log = (node: string, ms: readonly number[]) => ({
           node,
-          text: ms.map((at) => `${at}.000 at ${at}\n`).join(''),
+          text: ms.map((time) => `${time}.000 at ${time}\n`).join(''),
         });
-        const all = [...one, ...two].filter((time) => time >= 100 && time <= 310).sort((a, b) => a - b);
-        const { lines, omitted } = logsDuring(operations, [log('n1', one), log('n2', two)], { limit });
+        const all = [...firstTimes, ...two]
+          .filter((time) => time >= 100 && time <= 310)
+          .sort((a, b) => a - b);
+        const { lines, omitted } = logsDuring(operations, [log('n1', firstTimes), log('n2', two)], { limit });
         expect(lines.length + omitted).toBe(all.length);
         expect(lines.length).toBe(Math.min(limit, all.length));
         const first = Math.ceil(lines.length / 2);

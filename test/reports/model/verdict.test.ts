@@ -86,14 +86,14 @@ test.each(shown)('%s distinguishes required guarantees from claims', (_where, re
 });
 
 describe('where most operations were not served', () => {
-  const refuse = (operation: Operation, at: number): Operation =>
-    operation.final || at % 5 === 0
+  const refuse = (operation: Operation, index: number): Operation =>
+    operation.final || index % 5 === 0
       ? operation
       : {
           ...operation,
-          type: at % 5 === 1 ? 'info' : 'fail',
+          type: index % 5 === 1 ? 'info' : 'fail',
           error:
-            at % 5 === 1
+            index % 5 === 1
               ? { kind: 'timeout' }
               : { kind: 'error-11', text: 'too few replicas answered; nothing was written' },
         };
@@ -112,8 +112,8 @@ describe('where most operations were not served', () => {
   test('the headline has no warning if enough operations were served to test every claim', () => {
     const tested: RunRecord = { ...run, verdict: { ...run.verdict, valid: true } };
     expect(headline(tested)).not.toContain('not served');
-    const refuseMost = (operation: Operation, at: number): Operation =>
-      at % 25 === 0 ? operation : { ...operation, type: 'fail', error: { kind: 'refused' } };
+    const refuseMost = (operation: Operation, index: number): Operation =>
+      index % 25 === 0 ? operation : { ...operation, type: 'fail', error: { kind: 'refused' } };
     const few = { ...history, operations: sample.history.operations.map(refuseMost) };
     expect(headline({ ...tested, history: few })).toContain('Most operations were not served');
     const stalls = { controller: { longestMs: 1_500, totalMs: 1_500 } };

@@ -235,8 +235,8 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     const paths = await page
       .getByRole('checkbox')
       .evaluateAll((boxes) => boxes.map((box) => (box as unknown as { value: string }).value));
-    for (let at = 0; at + 1 < count; at += 2) {
-      const pair = paths.slice(at, at + 2).map((path): [string, string] => ['run', path]);
+    for (let index = 0; index + 1 < count; index += 2) {
+      const pair = paths.slice(index, index + 2).map((path): [string, string] => ['run', path]);
       await page.goto(new URL(`/compare?${new URLSearchParams(pair).toString()}`, other.url).href);
       expect(await page.locator('#performance').count(), pair.join(' ').slice(0, 200)).toBe(1);
       const strangers = await page.locator('img, iframe, object, main script, body style').count();

@@ -14,10 +14,15 @@ import type { Operation } from '../../../src/history/operation.js';
 import { type Draft, makeHistory, r, w } from '../../check/make-history.js';
 
 const nodes = ['n1', 'n2', 'n3'];
-const applied = (at: number, node: string, key: string, version: number): GroundTruthEvent => ({
-  ...{ at, node, key, version: [version], life: 1, value: version, holds: version },
+const applied = (time: number, node: string, key: string, version: number): GroundTruthEvent => ({
+  ...{ at: time, node, key, version: [version], life: 1, value: version, holds: version },
 });
-const position = (at: number, node: string, value: number) => ({ time: at, node, name: 'position', value });
+const position = (time: number, node: string, value: number) => ({
+  time: time,
+  node,
+  name: 'position',
+  value,
+});
 
 /** Returns the last state of each node. */
 const last = (all: readonly Backlog[]) =>
@@ -68,8 +73,8 @@ describe('backlogByPosition and backlogByKey', () => {
 
 function backlogByBruteForce(groundTruth: readonly GroundTruthEvent[], node: string): string | 0 {
   const lacks = ['x', 'y'].flatMap((key) => {
-    const ofKey = groundTruth.filter((one) => one.key === key);
-    const own = ofKey.filter((one) => one.node === node).map(({ version }) => version);
+    const ofKey = groundTruth.filter((event) => event.key === key);
+    const own = ofKey.filter((event) => event.node === node).map(({ version }) => version);
     const missed = ofKey.filter(({ version }) => own.every((held) => compareVersions(version, held) > 0));
     return missed.length > 0 ? [missed[0]?.at ?? 0] : [];
   });
@@ -77,8 +82,8 @@ function backlogByBruteForce(groundTruth: readonly GroundTruthEvent[], node: str
 }
 
 test('differences in several logs are added up, and the earliest time counts', () => {
-  const inLog = (log: string, at: number, node: string, value: number) => ({
-    ...{ time: at, node, value, name: `${log}.position` },
+  const inLog = (log: string, time: number, node: string, value: number) => ({
+    ...{ time: time, node, value, name: `${log}.position` },
   });
   const metrics = [
     ...[inLog('p0', 0, 'n1', 0), inLog('p0', 0, 'n2', 0), inLog('p1', 0, 'n1', 0), inLog('p1', 0, 'n2', 0)],
@@ -98,8 +103,8 @@ test('differences in several logs are added up, and the earliest time counts', (
 });
 
 it('lagByKey measures the time from the first replica that received a write to each other one', () => {
-  const applied = (at: number, node: string, version: number, life = 1): GroundTruthEvent => ({
-    at,
+  const applied = (time: number, node: string, version: number, life = 1): GroundTruthEvent => ({
+    at: time,
     node,
     life,
     key: 'x',
@@ -121,8 +126,8 @@ it('lagByKey measures the time from the first replica that received a write to e
   expect(lag).toEqual({ times: [15, 70, 80], durations: [5, 60, 50], owners: [1, 2, 0], every: 1 });
 });
 
-const reported = (at: number, node: string, value: number | null): ReplicaMetric => ({
-  time: at,
+const reported = (time: number, node: string, value: number | null): ReplicaMetric => ({
+  time: time,
   node,
   name: 'position',
   value,
@@ -166,9 +171,9 @@ it('lagByPosition agrees with a brute-force search for logs that only grow', () 
         reached.set(node, value);
         return { ...reported((now += gap), node, value), value, more };
       });
-      const expected = metrics.flatMap(({ time: at, node, value, more }) => {
+      const expected = metrics.flatMap(({ time: atMs, node, value, more }) => {
         const first = metrics.find((metric) => metric.value >= value) as (typeof metrics)[number];
-        return more > 0 && first.time < at ? [[at, at - first.time, nodes.indexOf(node)]] : [];
+        return more > 0 && first.time < atMs ? [[atMs, atMs - first.time, nodes.indexOf(node)]] : [];
       });
       const { times, durations, owners } = lagByPosition(metrics, nodes);
       expect(times.map((time, index) => [time, durations[index], owners[index]])).toEqual(expected);

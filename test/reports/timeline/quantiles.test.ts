@@ -5,9 +5,9 @@ import { quantilesOver } from '../../../reports/timeline/quantiles.js';
 const shares = [0.5, 0.95, 0.99];
 
 test('a quantile is the smallest duration that the given share of a window does not exceed', () => {
-  const answers = fc.array(fc.tuple(fc.integer({ min: 0, max: 999 }), fc.integer({ min: 1, max: 50 })));
+  const samples = fc.array(fc.tuple(fc.integer({ min: 0, max: 999 }), fc.integer({ min: 1, max: 50 })));
   fc.assert(
-    fc.property(answers, fc.integer({ min: 1, max: 6 }), (all, windows) => {
+    fc.property(samples, fc.integer({ min: 1, max: 6 }), (all, windows) => {
       const given = { ends: all.map(([end]) => end), ns: all.map(([, ns]) => ns) };
       const found = quantilesOver(given, 1_000, windows, shares);
       const expected = Array.from({ length: windows }, (_, window) => {
@@ -22,8 +22,8 @@ test('a quantile is the smallest duration that the given share of a window does 
         };
       }).filter(({ count }) => count >= 5);
       expect(found.map(({ ns }) => ns)).toEqual(expected.map(({ ns }) => ns));
-      for (const [index, one] of found.entries())
-        expect(one.from).toBeCloseTo(expected[index]?.from as number);
+      for (const [index, quantile] of found.entries())
+        expect(quantile.from).toBeCloseTo(expected[index]?.from as number);
     }),
   );
 });

@@ -26,9 +26,9 @@ async function run(store: Store, settings: Partial<RunSettings> = {}) {
     operations: store.operations ?? ['read', 'write', 'increment', 'inspect'],
     ...(settling && { convergenceBound: settling }),
     connect: () => ({
-      invoke({ f, node, key, value }, ask, done) {
+      invoke({ f, node, key, value }, send, done) {
         const isRead = f === 'read' || f === 'inspect';
-        ask(isRead ? node : 'n1', { type: f, key, value }, (result) => {
+        send(isRead ? node : 'n1', { type: f, key, value }, (result) => {
           if (result.kind !== 'reply') return done({ type: 'info', value });
           done({ type: 'ok', value: isRead ? (result.body['value'] as never) : value });
         });

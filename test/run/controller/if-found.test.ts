@@ -6,14 +6,14 @@ import { singleLeader } from '../../../targets/reference/single-leader/target.js
 
 test('a conditional operation is skipped if its predecessor found nothing', async () => {
   const options = singleLeader.options(3).parse({});
-  const answer = (atMs: number, value: number) => ({
+  const dependentWrite = (atMs: number, value: number) => ({
     ...write(atMs, 'n1', 'answer', value),
     ifFound: true as const,
   });
   const clients = [
-    [answer(450, 1), read(500, 'n1', 'question'), answer(510, 2), answer(520, 3)],
+    [dependentWrite(450, 1), read(500, 'n1', 'question'), dependentWrite(510, 2), dependentWrite(520, 3)],
     [write(600, 'n1', 'question', 4)],
-    [read(700, 'n1', 'question'), answer(710, 5), read(720, 'n1', 'answer')],
+    [read(700, 'n1', 'question'), dependentWrite(710, 5), read(720, 'n1', 'answer')],
   ];
   const script = { clients, faults: [], untilMs: 1_000 };
   const context = { id: 'found', target: 'single-leader', workload: 'question-answer', nodes: 3, options };

@@ -11,7 +11,7 @@ import { defaultSettings, type RunSettings } from '../../../src/run/settings.js'
 const MS = 1e6;
 
 /** Returns the reads from the nodes of a quorum while the other nodes are down. */
-async function askedUnderMinority(over: Partial<RunSettings>, change = (plan: Plan): Plan => plan) {
+async function readsUnderMinority(over: Partial<RunSettings>, change = (plan: Plan): Plan => plan) {
   const settings: RunSettings = {
     ...defaultSettings,
     timeLimitMs: 1_000,
@@ -27,21 +27,23 @@ async function askedUnderMinority(over: Partial<RunSettings>, change = (plan: Pl
   // The workload clients finish long before a quorum has had time to recover. Quorum reads use higher process
   // numbers.
   const clients = plan.clients.length * Math.max(...plan.clients.map(({ operations: { length } }) => length));
-  const asked = operations.filter(({ process, invokedAt }) => process > clients && invokedAt < window.to);
+  const reads = operations.filter(({ process, invokedAt }) => process > clients && invokedAt < window.to);
   const sound = plan.nodes.filter((node) => !broken.includes(node));
-  return { plan, window, asked, sound };
+  return { plan, window, reads, sound };
 }
 
-const placesOf = (operations: readonly Operation[]): string[] =>
+const locationsOf = (operations: readonly Operation[]): string[] =>
   [...new Set(operations.map(({ node, key }) => `${node} ${key}`))].sort();
 
 test.each(['leaderless', 'single-leader'])(
   '%s: each node of the quorum serves each key, immediately and after recovery, and then the fault heals',
   async (target) => {
-    const { plan, window, asked, sound } = await askedUnderMinority({ target });
+    const { plan, window, reads, sound } = await readsUnderMinority({ target });
     const everywhere = sound.flatMap((node) => plan.keys.map((key) => `${node} ${key}`)).sort();
     const isServedFrom = (from: number, to: number): string[] =>
-      placesOf(asked.filter(({ type, invokedAt }) => type === 'ok' && invokedAt >= from && invokedAt < to));
+      locationsOf(
+        reads.filter(({ type, invokedAt }) => type === 'ok' && invokedAt >= from && invokedAt < to),
+      );
     const recoveredAt = window.from + RECOVERY_MS * MS;
     expect(isServedFrom(window.from, recoveredAt)).toEqual(everywhere);
     expect(isServedFrom(recoveredAt, window.to)).toEqual(everywhere);
@@ -54,9 +56,9 @@ test('nodes that cannot respond are retried until the fault ends, and no longer'
     ...plan,
     faults: plan.faults.map((fault) => ({ ...fault, nodes: plan.nodes.slice(0, 3) })),
   });
-  const { plan, window, asked } = await askedUnderMinority({ target: 'single-leader' }, allButTwo);
-  expect(asked.length).toBeGreaterThan(2);
-  expect(asked.filter(({ type }) => type === 'ok')).toEqual([]);
+  const { plan, window, reads } = await readsUnderMinority({ target: 'single-leader' }, allButTwo);
+  expect(reads.length).toBeGreaterThan(2);
+  expect(reads.filter(({ type }) => type === 'ok')).toEqual([]);
   const [fault] = plan.faults;
   expect((window.to - window.from) / MS).toBeCloseTo(fault?.durationMs as number, 3);
 });

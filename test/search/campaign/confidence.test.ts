@@ -52,16 +52,16 @@ describe('fisherPValue', () => {
               : slowly({ ...before, failed: failed - most }, { ...now, failed: most });
           return upTo(few) - upTo(few - 1);
         };
-        let chance = 0;
+        let probability = 0;
         for (let first = 0; first <= n1.failed + n2.failed; first++) {
           for (let second = 0; first + second <= n1.failed + n2.failed; second++)
-            chance += exactly(b1, n1, first) * exactly(b2, n2, second);
+            probability += exactly(b1, n1, first) * exactly(b2, n2, second);
         }
         const both = [
           { before: b1, now: n1 },
           { before: b2, now: n2 },
         ];
-        expect(fisherPValue(both)).toBeCloseTo(chance, 9);
+        expect(fisherPValue(both)).toBeCloseTo(probability, 9);
       }),
     );
   });
@@ -80,9 +80,9 @@ describe('runsForSignificance', () => {
         fc.pre(before.failed > 0);
         const runs = runsForSignificance([before]);
         if (!Number.isFinite(runs)) return;
-        const chance = (of: number) => fisherPValue([{ before, now: { failed: 0, of } }]);
-        expect(chance(runs)).toBeLessThan(0.01);
-        if (runs > 1) expect(chance(runs - 1)).toBeGreaterThanOrEqual(0.01);
+        const pValue = (of: number) => fisherPValue([{ before, now: { failed: 0, of } }]);
+        expect(pValue(runs)).toBeLessThan(0.01);
+        if (runs > 1) expect(pValue(runs - 1)).toBeGreaterThanOrEqual(0.01);
       }),
     );
   });

@@ -49,7 +49,7 @@ describe('earlierCampaigns', () => {
     const about = { campaign: folder.outcome().campaign, folder, store: join(root, 'store') };
     const seeds = (directories: readonly string[]): number[] =>
       earlierCampaigns({ ...about, directories: directories.map((directory) => join(root, directory)) })
-        .map((night) => night.seeds)
+        .map((point) => point.seeds)
         .sort();
     expect(seeds([])).toEqual([1]);
     expect(seeds(['elsewhere', 'alone'])).toEqual([1, 4, 5]);

@@ -82,11 +82,11 @@ test('exactly one of several processes acquires the lock', async () => {
     spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: ['pipe', 'pipe', 'inherit'] }),
   );
   for (const child of children) child.stdin.write('go\n');
-  const said = await Promise.all(
+  const output = await Promise.all(
     children.map(
       (child) => new Promise<string>((resolve) => child.stdout.once('data', (text) => resolve(String(text)))),
     ),
   );
   for (const child of children) child.stdin.end('end\n');
-  expect(said.map((text) => text.trim()).sort()).toEqual([...Array<string>(5).fill('false'), 'true']);
+  expect(output.map((text) => text.trim()).sort()).toEqual([...Array<string>(5).fill('false'), 'true']);
 });

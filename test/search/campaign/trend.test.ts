@@ -49,7 +49,7 @@ describe('matrixOf', () => {
 describe('trendPointOf', () => {
   test('summarizes a campaign', () => {
     const failed = { valid: false, failures: [lost('1 write by 1')] } as const;
-    const night = trendPointOf(
+    const point = trendPointOf(
       blobOf('2026-01-02T03:00:00.000Z', [
         report(0),
         report(1, failed),
@@ -57,7 +57,7 @@ describe('trendPointOf', () => {
         report(3, { valid: false, crash: 'Seed 12 hung.' }),
       ]),
     );
-    expect(night).toEqual({
+    expect(point).toEqual({
       startedAt: '2026-01-02T03:00:00.000Z',
       seeds: 4,
       valid: 1,
@@ -79,13 +79,13 @@ describe('trendPointOf', () => {
 describe('trendOf', () => {
   test('sorts campaigns by time, and lists failures that appeared and vanished regardless of their shape', () => {
     const failing = (shape: string) => ({ valid: false, failures: [lost(shape)] }) as const;
-    const nights = [
+    const points = [
       blobOf('2026-01-03T00:00:00.000Z', [report(0, failing('2 write by 2'))]),
       blobOf('2026-01-01T00:00:00.000Z', [report(0)]),
       blobOf('2026-01-04T00:00:00.000Z', [report(0, { valid: false, crash: 'no memory' })]),
       blobOf('2026-01-02T00:00:00.000Z', [report(0, failing('1 write by 1'))]),
     ].map(trendPointOf);
-    expect(trendOf(nights).map(({ appeared, vanished }) => [appeared, vanished])).toEqual([
+    expect(trendOf(points).map(({ appeared, vanished }) => [appeared, vanished])).toEqual([
       [undefined, undefined],
       [['lost-write (durability) in session'], []],
       [[], []],

@@ -62,7 +62,7 @@ export function start(host: Host, { program }: { readonly program: Program }): R
         });
         break;
       case 'answer':
-        for (const answer of waiting.splice(0)) answer();
+        for (const respond of waiting.splice(0)) respond();
     }
   };
   return {

@@ -40,13 +40,15 @@ export function testDocumentedCommands(database: string): void {
     test.each(commands)('exit code %i: %s', { timeout: 900_000 }, async (code, words) => {
       for (let seed = 1; ; seed++) {
         // Commands that depend on a specific fault schedule include their seed.
-        const own = words.includes('--seed ') ? [] : ['--seed', String(seed)];
-        const ended = await splitbrain([...words.split(' '), ...own], { cwd });
-        const shown = `${words}\n${ended.err}\n${ended.out}`;
+        const seedArgs = words.includes('--seed ') ? [] : ['--seed', String(seed)];
+        const result = await splitbrain([...words.split(' '), ...seedArgs], { cwd });
+        const shown = `${words}\n${result.err}\n${result.out}`;
         // No run may violate a claim, and no run with the preventive setting may find the anomaly.
-        expect(ended.out, shown).not.toMatch(/promises? w(as|ere) broken|crashed|violated the protocol/);
-        if (code === 0) expect(ended.code, shown).not.toBe(1);
-        if (ended.code === code) return;
+        expect(result.out, shown).not.toMatch(
+          /(a|\d+) claims? (is|are) violated|crashed|violated the protocol/i,
+        );
+        if (code === 0) expect(result.code, shown).not.toBe(1);
+        if (result.code === code) return;
         expect(seed, shown).toBeLessThan(TRIES);
       }
     });

@@ -14,14 +14,14 @@ interface Invocation {
 /** Invokes an operation on a workload's client, and responds to its requests in order. */
 function play(
   workload: string,
-  { value = null, ...asked }: Invocation,
+  { value = null, ...invocation }: Invocation,
   responses: readonly (Body | RequestResult)[],
 ) {
   const sent: Body[] = [];
   let completion: Completion | undefined;
   const session = { options: {}, nodes: ['n0'], workload, client: 0, process: 1, nowMs: () => 0 };
   connect(session).invoke(
-    { atMs: 0, node: 'n0', value, ...asked },
+    { atMs: 0, node: 'n0', value, ...invocation },
     (_node, body, done) => {
       const response = responses[sent.push(body) - 1] as Body | RequestResult;
       done('kind' in response ? (response as RequestResult) : { kind: 'reply', body: response });
@@ -71,8 +71,8 @@ test.each<[workload: string, asked: Invocation, request: Body, response: Body, r
     { type: 'txn_ok', txn: [['r', 1, [6]]] },
     [['r', 1, [6]]],
   ],
-])('%s: %o', (workload, asked, request, response, returned) => {
-  const { sent, completion } = play(workload, asked, [{ in_reply_to: 1, ...response }]);
+])('%s: %o', (workload, invocation, request, response, returned) => {
+  const { sent, completion } = play(workload, invocation, [{ in_reply_to: 1, ...response }]);
   expect(sent).toEqual([request]);
   expect(completion).toEqual({ type: 'ok', value: returned });
 });

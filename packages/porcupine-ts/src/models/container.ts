@@ -158,7 +158,7 @@ export function falselyEmpty(operations: Operations, { items, empty }: Contents)
   return undefined;
 }
 
-/** Finds the takes of a value that was taken more often than it can have been put by then. Finding none proves nothing. */
+/** Finds the takes of a value that was taken more times than it could have been put by then. Finding none proves nothing. */
 function impossibleTake(operations: ContainerOperations): readonly number[] | undefined {
   const calls = new Map<unknown, number[]>();
   const takes = new Map<unknown, number[]>();

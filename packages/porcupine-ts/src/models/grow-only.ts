@@ -111,7 +111,7 @@ export function appendLog<Value extends Scalar>(): Model<
   };
 }
 
-/** Finds a read that returns a value more often than it can have been added by then. Finding none proves nothing. */
+/** Finds a read that returns a value more times than it could have been added by then. Finding none proves nothing. */
 function impossibleContent<Output>(
   operations: Operations<AddOrRead, Output>,
   elementsOf: (output: Output) => Iterable<unknown>,

@@ -72,7 +72,7 @@ class Accesses {
     return false;
   }
 
-  /** Returns an operation that returned before its value can have been written. */
+  /** Returns an operation that returned before its value could have been written. */
   tooEarly(): number[] | undefined {
     const index = this.#observed.findIndex(
       (value, position) =>

@@ -117,7 +117,7 @@ export class Successors {
   #takePending(layer: number, state: number, row: number, here: Configurations, found: number[]): void {
     const { returning, writers, writersFrom } = this.layers;
     const first = writersFrom[layer] as number;
-    // The loop runs backwards, so that the operation that was called first is tried first.
+    // The loop runs backward, so that the operation that was called first is tried first.
     for (let i = (writersFrom[layer + 1] as number) - 1; i >= first; i--) {
       const operation = writers[i] as number;
       if (operation === returning[layer] || this.#isTaken(operation)) continue;

@@ -141,8 +141,8 @@ describe('a key-value store', () => {
   });
 
   test('supports a custom value for missing keys', () => {
-    const verdict = (answer: string | null) =>
-      checkOperations(keyValue(''), [ok(get('x'), answer, 0, 1)]).verdict;
+    const verdict = (output: string | null) =>
+      checkOperations(keyValue(''), [ok(get('x'), output, 0, 1)]).verdict;
     expect(verdict('')).toBe(true);
     expect(verdict(null)).toBe(false);
   });

@@ -16,12 +16,12 @@ const dataType: DataType<
   first: { x: 0, y: 0 },
   perform(state, { steps }) {
     const after = { ...state };
-    const answers = steps.map(([kind, counter, amount = 0]) => {
+    const outputs = steps.map(([kind, counter, amount = 0]) => {
       if (kind === 'r') return after[counter] as number;
       after[counter] = (after[counter] as number) + Number(amount);
       return null;
     });
-    return [answers, after];
+    return [outputs, after];
   },
   input: fc.record({
     steps: fc.array(

@@ -28,12 +28,12 @@ const dataType: DataType<
       return [Object.fromEntries(input.keys.map((key) => [key, state[key] as Value])), state];
     if (input.f === 'write') return [null, { ...state, ...input.values }];
     const after = { ...state };
-    const answers = input.steps.map((step) => {
+    const outputs = input.steps.map((step) => {
       if (step[0] === 'r') return after[step[1]] as Value;
       after[step[1]] = step[2];
       return null;
     });
-    return [answers, after];
+    return [outputs, after];
   },
   input: fc.oneof(
     fc.record({ f: fc.constant('read' as const), keys: fc.constantFrom(['x'], ['x', 'y']) }),

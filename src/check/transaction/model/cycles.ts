@@ -157,7 +157,7 @@ function toDependencies(hops: readonly Hop[], graph: Dependencies, members: Int3
   return cycle.map((edge, index) => ({ ...edge, to: cycle[(index + 1) % cycle.length]?.from as number }));
 }
 
-/** Returns the topological rank of each node with respect to some kinds of dependencies, or undefined if they form a cycle. */
+/** Returns the topological rank of each node with respect to the given kinds of dependencies, or undefined if they form a cycle. */
 export function ranksIn(graph: Dependencies, kinds: readonly number[]): Int32Array | undefined {
   const followed = [AUXILIARY, ...kinds];
   const sorted = topologicalSort(graph, (edge) => followed.includes(graph.kindOf(edge)));

@@ -195,7 +195,7 @@ function writtenBy(
 }
 
 /**
- * Restricts a list or set history to some transactions. Reads keep only the elements that these transactions wrote.
+ * Restricts a list or set history to the given transactions. Reads keep only the elements that these transactions wrote.
  * @param members the transactions, in ascending order
  */
 export function restrictTo(transactions: Transactions, members: readonly number[]): Transactions {

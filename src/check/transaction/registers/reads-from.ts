@@ -101,7 +101,7 @@ function indexWrites({ txnOf, object, values }: Transactions, isFailed: Uint8Arr
     add(step: number): void {
       const slot = slotOf(step);
       const before = table[slot] as number;
-      // If a transaction failed and was retried, only the retry can have been read.
+      // If a transaction failed and was retried, only the retry could have been read.
       if (before >= 0 && hasFailed(step) && !hasFailed(before)) return;
       table[slot] = step;
       if (before < 0) return;

@@ -288,7 +288,7 @@ function allOf(dependencies: readonly Dependency[]): ReadonlySet<Dependency> {
   return found;
 }
 
-/** Returns the transactions involved in some dependencies and their justifications. */
+/** Returns the transactions involved in the given dependencies and their justifications. */
 export function transactionsOf(dependencies: readonly Dependency[]): ReadonlySet<number> {
   return new Set([...allOf(dependencies)].flatMap(({ from, to }) => [from, to]));
 }

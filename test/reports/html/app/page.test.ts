@@ -129,10 +129,11 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     const sideways = await page.evaluate(() =>
       [...document.querySelectorAll('main *, nav *')]
         .filter(
-          (one) =>
-            one.scrollWidth > one.clientWidth + 1 && /auto|scroll/.test(getComputedStyle(one).overflowX),
+          (element) =>
+            element.scrollWidth > element.clientWidth + 1 &&
+            /auto|scroll/.test(getComputedStyle(element).overflowX),
         )
-        .map((one) => `${one.tagName} ${one.className}`),
+        .map((element) => `${element.tagName} ${element.className}`),
     );
     expect(sideways).toEqual([]);
     const [drawn, article] = await Promise.all(
@@ -407,7 +408,7 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     expect(await marked()).toEqual([]);
     await page.evaluate("location.hash = '#timeline?from=600000000&to=660000000'");
     const both = ['n1', 'n2'].map((name) =>
-      [30, 31, 32].map((at) => `0.${at * 20 + 1} s ${name} says ${at}`),
+      [30, 31, 32].map((line) => `0.${line * 20 + 1} s ${name} says ${line}`),
     );
     await expect.poll(marked).toEqual(both.flat());
     // The first marked line is at the top of the visible part of the list.
@@ -473,8 +474,8 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
         ...(globalThis as unknown as { seen: Map<EventTarget, string> }).seen.values(),
       ]);
     }
-    expect(focused.filter((one) => one.endsWith(' none'))).toEqual([]);
-    const names = focused.map((one) => one.split(' ')[0]);
+    expect(focused.filter((label) => label.endsWith(' none'))).toEqual([]);
+    const names = focused.map((label) => label.split(' ')[0]);
     expect(new Set(names)).toEqual(new Set(['a', 'button', 'input', 'select', 'canvas', 'summary', 'div']));
     expect(names.filter((name) => name === 'canvas')).toHaveLength(2);
     expect(await page.locator('#explorer .plot[tabindex="0"]').count()).toBe(4);
@@ -563,9 +564,9 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
     const large = sampleRun({ clients: 20, operationsPerClient: 5000, staleEvery: 0 });
     const text = renderReport(large);
     const path = write('large', text);
-    const began = performance.now();
+    const startedAt = performance.now();
     const { page, complaints, close } = await open(path);
-    const ready = performance.now() - began;
+    const ready = performance.now() - startedAt;
     const frame = await lanes(page).evaluate(async (canvas) => {
       const nextFrame = (): Promise<number> => new Promise((done) => requestAnimationFrame(done));
       canvas.scrollIntoView();
@@ -573,8 +574,10 @@ describe.skipIf(chromiumPath === undefined)('the report in a browser', { timeout
       const frames: number[] = [];
       for (let step = 0; step < 30; step++) {
         const start = performance.now();
-        const at = { clientX: left + 500, clientY: top + 150, bubbles: true, cancelable: true };
-        canvas.dispatchEvent(new WheelEvent('wheel', { ...at, ctrlKey: true, deltaY: step < 15 ? -60 : 60 }));
+        const pointer = { clientX: left + 500, clientY: top + 150, bubbles: true, cancelable: true };
+        canvas.dispatchEvent(
+          new WheelEvent('wheel', { ...pointer, ctrlKey: true, deltaY: step < 15 ? -60 : 60 }),
+        );
         await nextFrame();
         await nextFrame();
         frames.push((performance.now() - start) / 2);

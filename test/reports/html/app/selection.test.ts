@@ -63,8 +63,8 @@ describe('nearbyOperations', () => {
   it('returns the operations on the same key before and after', () => {
     const index = operations.findIndex(({ key, f }, number) => number > 60 && key === 'x' && f === 'read');
     const about = positions(({ key, f }) => key === 'x' || f === 'multi-read' || f === 'inspect');
-    const place = about.indexOf(index);
-    expect(nearbyOperations(index, data)).toEqual(about.slice(place - 8, place + 9));
+    const position = about.indexOf(index);
+    expect(nearbyOperations(index, data)).toEqual(about.slice(position - 8, position + 9));
   });
 });
 
@@ -87,9 +87,9 @@ describe('the address fragment', () => {
         ...(operation !== null && { operation }),
       }));
     fc.assert(
-      fc.property(shown, (one) => {
-        const fragment = writeFragment(one);
-        if (fragment !== '#timeline') expect(readFragment(fragment)).toEqual(one);
+      fc.property(shown, (sample) => {
+        const fragment = writeFragment(sample);
+        if (fragment !== '#timeline') expect(readFragment(fragment)).toEqual(sample);
       }),
     );
   });

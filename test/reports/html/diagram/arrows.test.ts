@@ -31,9 +31,9 @@ describe('placeBadges', () => {
       arrowBetween(index, reason === 'rw' ? b : a, reason === 'rw' ? a : b, reason),
     );
     const badges = placeBadges(arrows, [a, b]).map(({ badge }) => badge);
-    for (const [index, one] of badges.entries()) {
+    for (const [index, badge] of badges.entries()) {
       for (const other of badges.slice(index + 1)) {
-        expect(Math.hypot(one.x - other.x, one.y - other.y)).toBeGreaterThan(16);
+        expect(Math.hypot(badge.x - other.x, badge.y - other.y)).toBeGreaterThan(16);
       }
     }
   });

@@ -10,9 +10,9 @@ const relation = (from: number, to: number): Relation => ({ from, to, reason: 'r
 /** Returns the length of the shortest cycle, found by trying all paths. */
 function slowLength(relations: readonly Relation[]): number | undefined {
   const lengths: number[] = [];
-  const walk = (start: number, at: number, length: number, seen: readonly number[]): void => {
+  const walk = (start: number, vertex: number, length: number, seen: readonly number[]): void => {
     for (const { from, to } of relations) {
-      if (from !== at) continue;
+      if (from !== vertex) continue;
       if (to === start) lengths.push(length + 1);
       else if (!seen.includes(to)) walk(start, to, length + 1, [...seen, to]);
     }

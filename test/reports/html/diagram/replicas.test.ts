@@ -82,7 +82,7 @@ describe('selectMessages', () => {
     expect(sent).toHaveLength(60);
     expect(omitted).toBe(93);
     const shown = sent.map((item) => item.message);
-    for (const one of [request, reply, bringing]) expect(shown).toContain(one);
+    for (const message of [request, reply, bringing]) expect(shown).toContain(message);
     expect(shown.filter(({ lost }) => lost === 'cut')).toHaveLength(50);
     expect(shown.map(({ sentAt }) => sentAt)).toEqual(
       shown.map(({ sentAt }) => sentAt).sort((a, b) => a - b),

@@ -10,7 +10,8 @@ test('the narrow diagram has each operation once, one below the other, and stays
   for (const anomaly of anomalies) {
     const { text } = drawAnomaly(anomaly, history)?.narrow ?? { text: '' };
     const [, width = ''] = /viewBox="0 0 (\d+) /.exec(text) ?? [];
-    const numbers = (pattern: RegExp): number[] => [...text.matchAll(pattern)].map(([, one]) => Number(one));
+    const numbers = (pattern: RegExp): number[] =>
+      [...text.matchAll(pattern)].map(([, digits]) => Number(digits));
     const words = numbers(/<\/rect><text x="[\d.]+" y="([\d.]+)"/g);
     expect(new Set(numbers(/data-operation="(\d+)"/g))).toEqual(new Set(anomaly.operations));
     expect(words).toHaveLength(anomaly.operations.length);

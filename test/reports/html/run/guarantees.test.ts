@@ -44,8 +44,8 @@ describe('latticeDiagram', () => {
       guarantee,
       holds: true as const,
     }));
-    const legend = (asked?: boolean): string =>
-      String((latticeDiagram(results as never, asked) as { text: string }).text);
+    const legend = (isRequested?: boolean): string =>
+      String((latticeDiagram(results as never, isRequested) as { text: string }).text);
     expect(legend()).toContain('holds as claimed');
     expect(legend(true)).toMatch(/<\/i\s*>holds</);
     expect(legend(true)).not.toContain('claimed');

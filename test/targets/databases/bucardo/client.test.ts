@@ -24,8 +24,15 @@ test.each([
     servers.push(server);
     nodes.push({ id, host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` });
   }
-  const [, { id: node, ...at }] = nodes as [(typeof nodes)[number], (typeof nodes)[number]];
-  const client = await openClient({ ...at, node, nodes, url: '', process: 0, options: { transactions } });
+  const [, { id: node, ...endpoint }] = nodes as [(typeof nodes)[number], (typeof nodes)[number]];
+  const client = await openClient({
+    ...endpoint,
+    node,
+    nodes,
+    url: '',
+    process: 0,
+    options: { transactions },
+  });
   await client['txn']?.('', [['append', 'x', 1]], call);
   expect(committed).toEqual(expected);
   await client['close']?.('', null, call);

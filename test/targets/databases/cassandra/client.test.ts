@@ -41,7 +41,7 @@ test.each<[string, Error, boolean]>([
 });
 
 test('an operation definitely fails if the connection is refused', async () => {
-  const at = { host: '127.0.0.1', port: 9, ports: {}, address: '127.0.0.1:9' };
+  const endpoint = { host: '127.0.0.1', port: 9, ports: {}, address: '127.0.0.1:9' };
   const options = {
     reads: 'quorum',
     writes: 'quorum',
@@ -50,10 +50,10 @@ test('an operation definitely fails if the connection is refused', async () => {
     hints: true,
   };
   const client = await openClient({
-    ...at,
+    ...endpoint,
     url: '',
     node: 'n1',
-    nodes: [{ ...at, id: 'n1' }],
+    nodes: [{ ...endpoint, id: 'n1' }],
     process: 0,
     options,
   });

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest';
 import { openClient } from '../../../../targets/databases/couchdb/client.js';
 
 /** A node's reaction to a request: a status and a body, or a closed connection. */
-type Reaction = readonly [status: number, answer: unknown] | 'hang-up';
+type Reaction = readonly [status: number, body: unknown] | 'hang-up';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -21,30 +21,30 @@ const clientAt = (port: number, conflicts = 'ignored') =>
 
 /** Opens a client of a node with scripted responses, and returns it with a log of its requests. */
 async function clientOf(reactions: Readonly<Record<string, Reaction>>, conflicts?: string) {
-  const asked: (readonly [question: string, body?: unknown])[] = [];
+  const requests: (readonly [request: string, body?: unknown])[] = [];
   const server = createServer((request, response) => {
     void (request.method === 'PUT' ? json(request) : Promise.resolve()).then((body) => {
-      const question = `${request.method} ${request.url?.replace('/objects/', '')}`;
-      asked.push(body === undefined ? [question] : [question, body]);
-      const reaction = reactions[question] ?? [500, { error: 'unexpected' }];
+      const requestLine = `${request.method} ${request.url?.replace('/objects/', '')}`;
+      requests.push(body === undefined ? [requestLine] : [requestLine, body]);
+      const reaction = reactions[requestLine] ?? [500, { error: 'unexpected' }];
       if (reaction === 'hang-up') response.destroy();
       else response.writeHead(reaction[0]).end(JSON.stringify(reaction[1]));
     });
   });
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { client: await clientAt((server.address() as AddressInfo).port, conflicts), asked };
+  return { client: await clientAt((server.address() as AddressInfo).port, conflicts), requests };
 }
 
 const call = { signal: new AbortController().signal };
 const saved: Reaction = [201, { ok: true, rev: '2-b' }];
 
 test('a client that ignores conflicts replaces the winning revision', async () => {
-  const { client, asked } = await clientOf({ 'GET x': [200, { _rev: '1-a', value: 7 }], 'PUT x': saved });
+  const { client, requests } = await clientOf({ 'GET x': [200, { _rev: '1-a', value: 7 }], 'PUT x': saved });
   expect(await client['open']?.('x', null, call)).toEqual([7]);
   await client['save']?.('x', 8, call);
   await client['save']?.('x', 9, call);
-  expect(asked).toEqual([
+  expect(requests).toEqual([
     ['GET x'],
     ['PUT x', { _rev: '1-a', value: 8 }],
     ['PUT x', { _rev: '2-b', value: 9 }],
@@ -56,7 +56,7 @@ test.each<[string, Reaction]>([
   ['finds replaced by another client', [409, { error: 'conflict' }]],
   ['cannot remove', 'hang-up'],
 ])('a client that merges replaces all revisions, including those that it %s', async (_, removal) => {
-  const { client, asked } = await clientOf(
+  const { client, requests } = await clientOf(
     {
       'GET x?open_revs=all': [
         200,
@@ -73,17 +73,17 @@ test.each<[string, Reaction]>([
   );
   expect(await client['open']?.('x', null, call)).toEqual([7, 8]);
   await client['save']?.('x', 9, call);
-  expect(asked.slice(1)).toEqual([['PUT x', { _rev: '1-a', value: 9 }], ['DELETE x?rev=1-d']]);
+  expect(requests.slice(1)).toEqual([['PUT x', { _rev: '1-a', value: 9 }], ['DELETE x?rev=1-d']]);
 });
 
 test.each(['ignored', 'merged'])('a document that does not exist has no revisions: %s', async (conflicts) => {
   const missing: Reaction = [404, { error: 'not_found' }];
   const reactions = { 'GET x': missing, 'GET x?open_revs=all': missing, 'PUT x': saved };
-  const { client, asked } = await clientOf(reactions, conflicts);
+  const { client, requests } = await clientOf(reactions, conflicts);
   expect(await client['open']?.('x', null, call)).toEqual([]);
   expect(await client['read']?.('x', null, call)).toBeNull();
   await client['write']?.('x', 7, call);
-  expect(asked.at(-1)).toEqual(['PUT x', { value: 7 }]);
+  expect(requests.at(-1)).toEqual(['PUT x', { value: 7 }]);
 });
 
 /** Returns the completion type of a save, given the node's reaction. */

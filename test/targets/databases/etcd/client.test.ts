@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest';
 import { openClient } from '../../../../targets/databases/etcd/client.js';
 
 /** A node's reaction to a call: a response, or a connection that closes before or during the response. */
-type Reaction = { readonly status?: number; readonly answer: object } | 'hang-up' | 'break-off';
+type Reaction = { readonly status?: number; readonly json: object } | 'hang-up' | 'break-off';
 
 interface Called {
   readonly path: string;
@@ -24,7 +24,7 @@ async function clientOf(reactTo: (called: Called) => Reaction, options: { fencin
       const reaction = reactTo({ path: (request.url as string).replace('/v3/', ''), body });
       if (reaction === 'hang-up') response.destroy();
       else if (reaction === 'break-off') response.write('{"header', () => response.destroy());
-      else response.writeHead(reaction.status ?? 200).end(JSON.stringify(reaction.answer));
+      else response.writeHead(reaction.status ?? 200).end(JSON.stringify(reaction.json));
     });
   });
   servers.push(server);
@@ -43,7 +43,7 @@ const call = { signal: new AbortController().signal };
 
 const report = (code: number, message: string): Reaction => ({
   status: 500,
-  answer: { error: message, code, message },
+  json: { error: message, code, message },
 });
 
 test.each<[string, Reaction]>([
@@ -83,7 +83,7 @@ test('a write definitely fails if the connection is refused', async () => {
 
 test('acquiring a lock that another client holds fails', async () => {
   const client = await clientOf(({ path }) => ({
-    answer: path === 'lease/grant' ? { ID: '7' } : { header: { revision: '12' } },
+    json: path === 'lease/grant' ? { ID: '7' } : { header: { revision: '12' } },
   }));
   await expect(client['acquire']?.('x', null, call)).rejects.toMatchObject({ name: 'Refused' });
   await expect(client['fenced-write']?.('x', 1, call)).rejects.toMatchObject({ name: 'Refused' });
@@ -99,8 +99,8 @@ test.each([
   const client = await clientOf(
     ({ path }) => {
       paths.push(path);
-      if (path === 'lease/grant') return { answer: { ID: '7' } };
-      return { answer: { header: { revision: '12' }, ...(hasLock && { succeeded: true }) } };
+      if (path === 'lease/grant') return { json: { ID: '7' } };
+      return { json: { header: { revision: '12' }, ...(hasLock && { succeeded: true }) } };
     },
     { fencing },
   );

@@ -31,14 +31,14 @@ async function cluster() {
     { id: 'n1', host: '10.0.0.1', ports: { client: 7000, peer: 7001 } },
     { id: 'n2', host: '10.0.0.2', ports: { client: 7002, peer: 7003 } },
   ];
-  const place = (id: string) =>
+  const endpointOf = (id: string) =>
     ({
       id,
       nodes,
       host: '127.0.0.1',
       port: (server.address() as AddressInfo).port,
     }) as unknown as ServerContext;
-  return { member: place('n1'), other: place('n2'), changes };
+  return { member: endpointOf('n1'), other: endpointOf('n2'), changes };
 }
 
 test('a member is identified by its advertised peer URL, and removing or adding it is idempotent', async () => {

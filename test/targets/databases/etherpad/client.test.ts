@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest';
 import { isConnected, openClient } from '../../../../targets/databases/etherpad/target.js';
 
 /** A browser's reaction to a request: a status and a body, or a closed connection. */
-type Reaction = readonly [status: number, answer: unknown] | 'hang-up';
+type Reaction = readonly [status: number, body: unknown] | 'hang-up';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -20,27 +20,27 @@ const clientAt = (port: number) => openClient({ ...placeAt(port), node: 'n1', pr
 
 /** Starts a browser that reacts to every request in the same way, and returns its port with a log of requests. */
 async function browser(reaction: Reaction) {
-  const asked: unknown[] = [];
+  const requests: unknown[] = [];
   const server = createServer((request, response) => {
     void (request.method === 'POST' ? json(request) : Promise.resolve()).then((body) => {
-      asked.push([`${request.method} ${request.url}`, body]);
+      requests.push([`${request.method} ${request.url}`, body]);
       if (reaction === 'hang-up') response.destroy();
       else response.writeHead(reaction[0]).end(JSON.stringify(reaction[1]));
     });
   });
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { port: (server.address() as AddressInfo).port, asked };
+  return { port: (server.address() as AddressInfo).port, requests };
 }
 
 const call = { signal: new AbortController().signal };
 
 test('a user types and erases on a page, and reads what it shows', async () => {
-  const { port, asked } = await browser([200, { done: 'w1 ' }]);
+  const { port, requests } = await browser([200, { done: 'w1 ' }]);
   const client = await clientAt(port);
   expect(await client['type']?.('x', { text: 'w1 ', at: 1 }, call)).toBe('w1 ');
   expect(await client['erase']?.('x', { at: 0 }, call)).toBe('w1 ');
-  expect(asked).toEqual([
+  expect(requests).toEqual([
     ['POST /x', { text: 'w1 ', at: 1 }],
     ['POST /x', { at: 0 }],
   ]);
@@ -73,9 +73,12 @@ test('an edit definitely fails if the connection is refused', async () => {
   });
 });
 
-test.each([true, false])('a browser reports whether all of its pages are connected: %s', async (answer) => {
-  const { port } = await browser([200, answer]);
-  expect(await isConnected({ ...placeAt(port), id: 'n1', peers: [], dir: '', bugs: [], keys: [] })).toBe(
-    answer,
-  );
-});
+test.each([true, false])(
+  'a browser reports whether all of its pages are connected: %s',
+  async (connected) => {
+    const { port } = await browser([200, connected]);
+    expect(await isConnected({ ...placeAt(port), id: 'n1', peers: [], dir: '', bugs: [], keys: [] })).toBe(
+      connected,
+    );
+  },
+);

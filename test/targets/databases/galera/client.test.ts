@@ -7,12 +7,24 @@ test('a client sends all transactions to its own node', async () => {
     await scriptedServer('nothing', 'hang-up'),
     await scriptedServer('nothing', 'hang-up'),
   ];
-  const at = ({ port }: { readonly port: number }) => ({ host: '127.0.0.1', port, ports: {}, address: '' });
+  const endpointOf = ({ port }: { readonly port: number }) => ({
+    host: '127.0.0.1',
+    port,
+    ports: {},
+    address: '',
+  });
   const nodes = [
-    { id: 'n1', ...at(first) },
-    { id: 'n2', ...at(second) },
+    { id: 'n1', ...endpointOf(first) },
+    { id: 'n2', ...endpointOf(second) },
   ];
-  const client = await openClient({ ...at(second), url: '', node: 'n2', nodes, process: 0, options: {} });
+  const client = await openClient({
+    ...endpointOf(second),
+    url: '',
+    node: 'n2',
+    nodes,
+    process: 0,
+    options: {},
+  });
   const call = { signal: new AbortController().signal };
   await client['txn']?.('', [['append', 'x', 1]], call);
   await client['close']?.('', null, call);

@@ -11,12 +11,12 @@ afterEach(() => {
 
 /** Opens a client of the server at this port. */
 function clientAt(port: number, acks: 'leader' | 'all', producer = 'once') {
-  const at = { host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` };
+  const endpoint = { host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` };
   return openClient({
-    ...at,
+    ...endpoint,
     url: '',
     node: 'n1',
-    nodes: [{ ...at, id: 'n1' }],
+    nodes: [{ ...endpoint, id: 'n1' }],
     process: 0,
     options: { acks, producer },
   });
@@ -98,10 +98,10 @@ test.each<[Request, Reaction, string]>([
 });
 
 test('a transaction that failed is aborted by a new epoch before the next one begins', async () => {
-  const asked: Request[] = [];
+  const requests: Request[] = [];
   const errors = [7];
   const { server, port } = await scriptedServer((request) => {
-    if (request !== 'metadata' && request !== 'coordinator') asked.push(request);
+    if (request !== 'metadata' && request !== 'coordinator') requests.push(request);
     return request === 'produce' ? (errors.shift() ?? 0) : 0;
   });
   servers.push(server);
@@ -109,7 +109,7 @@ test('a transaction that failed is aborted by a new epoch before the next one be
   await expect(client['send']?.('x', 7, call)).rejects.toMatchObject({ name: 'Refused' });
   expect(await client['send']?.('x', 8, call)).toBe(4);
   await client['close']?.('', null, call);
-  expect(asked.join(' ')).toBe('init begin produce init begin produce end');
+  expect(requests.join(' ')).toBe('init begin produce init begin produce end');
 });
 
 test.each<[Reaction, 'leader' | 'all']>([

@@ -11,9 +11,9 @@ afterEach(() => {
 
 /** Opens a client of a node whose server listens at this port. */
 const clientAt = (port: number) => {
-  const place = { host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` };
+  const endpoint = { host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` };
   return openClient({
-    ...{ ...place, url: '', node: 'n1', nodes: [{ ...place, id: 'n1' }], process: 0 },
+    ...{ ...endpoint, url: '', node: 'n1', nodes: [{ ...endpoint, id: 'n1' }], process: 0 },
     options: {
       ...{ writeConcern: 'majority', readConcern: 'local', readPreference: 'primary' },
       transactionReads: 'plain',

@@ -10,13 +10,13 @@ const OP_MSG = 2013;
 
 /** Returns the command in a message. The initial handshake uses OP_QUERY, which includes a collection name. */
 function commandIn(message: Buffer): Document {
-  const at = message.readInt32LE(12) === OP_MSG ? 21 : message.indexOf(0, 20) + 9;
-  return BSON.deserialize(message.subarray(at, at + message.readInt32LE(at)));
+  const offset = message.readInt32LE(12) === OP_MSG ? 21 : message.indexOf(0, 20) + 9;
+  return BSON.deserialize(message.subarray(offset, offset + message.readInt32LE(offset)));
 }
 
 /** Returns the reply to a message. */
-function responseTo(message: Buffer, answer: Document): Buffer {
-  const document = BSON.serialize(answer);
+function responseTo(message: Buffer, result: Document): Buffer {
+  const document = BSON.serialize(result);
   const head = Buffer.alloc(21);
   head.writeInt32LE(head.length + document.length, 0);
   head.writeInt32LE(message.readInt32LE(4), 8);

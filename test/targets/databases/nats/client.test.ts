@@ -31,7 +31,7 @@ async function outcome(f: string, reaction: Reaction, reads?: string): Promise<u
   }
 }
 
-const json = (answer: object): Reaction => ({ answer: JSON.stringify(answer) });
+const json = (response: object): Reaction => ({ data: JSON.stringify(response) });
 
 test('a write definitely fails if there are no responders', async () => {
   expect(await outcome('write', NO_RESPONDERS)).toBe('fail');
@@ -49,8 +49,8 @@ test('a write is ok when the leader has acknowledged it', async () => {
 });
 
 test.each<[string, string, Reaction, unknown]>([
-  ['direct', 'a value', { answer: '7' }, 7],
-  ['direct', 'nothing', { answer: '', status: '404 Message Not Found' }, null],
+  ['direct', 'a value', { data: '7' }, 7],
+  ['direct', 'nothing', { data: '', status: '404 Message Not Found' }, null],
   ['leader', 'a value', json({ message: { data: Buffer.from('7').toString('base64') } }), 7],
   ['leader', 'nothing', json({ error: { code: 404, description: 'no message found' } }), null],
 ])('a read (%s) shows %s', async (reads, _, reaction, value) => {

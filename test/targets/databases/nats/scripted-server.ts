@@ -2,16 +2,16 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
 /** The server's reaction to a request: a reply with an optional status, or a closed connection. */
-export type Reaction = { readonly answer: string; readonly status?: string } | 'hang-up';
+export type Reaction = { readonly data: string; readonly status?: string } | 'hang-up';
 
 /** The "no responders" status. */
-export const NO_RESPONDERS: Reaction = { answer: '', status: '503' };
+export const NO_RESPONDERS: Reaction = { data: '', status: '503' };
 
 /** Encodes a message to a reply subject. */
-function message(subject: string, { answer, status }: Exclude<Reaction, 'hang-up'>): string {
-  if (status === undefined) return `MSG ${subject} 1 ${Buffer.byteLength(answer)}\r\n${answer}\r\n`;
+function message(subject: string, { data, status }: Exclude<Reaction, 'hang-up'>): string {
+  if (status === undefined) return `MSG ${subject} 1 ${Buffer.byteLength(data)}\r\n${data}\r\n`;
   const head = `NATS/1.0 ${status}\r\n\r\n`;
-  return `HMSG ${subject} 1 ${head.length} ${head.length + Buffer.byteLength(answer)}\r\n${head}${answer}\r\n`;
+  return `HMSG ${subject} 1 ${head.length} ${head.length + Buffer.byteLength(data)}\r\n${head}${data}\r\n`;
 }
 
 function serve(socket: Socket, reactTo: (subject: string) => Reaction): void {

@@ -12,13 +12,13 @@ const call = { signal: new AbortController().signal };
 
 /** Starts nodes with one leader at a time, and opens a client of the first. */
 async function cluster(ids: readonly string[], first: string | undefined, options = {}) {
-  const now = { leader: first, canCommit: true, cancelled: 0 };
+  const now = { leader: first, canCommit: true, canceled: 0 };
   /** Nodes that committed something, in order. */
   const committed: string[] = [];
   const nodes = [];
   for (const id of ids) {
     const { server, port } = await scriptedServer((statement) => {
-      if (statement.includes('pg_cancel_backend')) now.cancelled++;
+      if (statement.includes('pg_cancel_backend')) now.canceled++;
       if (statement === 'COMMIT' && !now.canCommit) return 'silence';
       if (statement === 'COMMIT') committed.push(id);
       const tag = statement.split(' ')[0] as string;
@@ -27,8 +27,8 @@ async function cluster(ids: readonly string[], first: string | undefined, option
     servers.push(server);
     nodes.push({ id, host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}` });
   }
-  const [{ id: node, ...at }] = nodes as [(typeof nodes)[number]];
-  const client = await openClient({ ...at, node, nodes, url: '', process: 0, options });
+  const [{ id: node, ...endpoint }] = nodes as [(typeof nodes)[number]];
+  const client = await openClient({ ...endpoint, node, nodes, url: '', process: 0, options });
   return { client, committed, now };
 }
 
@@ -57,9 +57,9 @@ test.each([
   await client['append']?.('x', 1, call);
   now.canCommit = false;
   const late = new AbortController();
-  const answer = client['append']?.('x', 2, { signal: late.signal });
+  const pending = client['append']?.('x', 2, { signal: late.signal });
   setTimeout(() => late.abort(), 100);
   setTimeout(() => void client['close']?.('', null, call), 500);
-  await expect(answer).rejects.not.toMatchObject({ name: 'Refused' });
-  expect(now.cancelled).toBe(times);
+  await expect(pending).rejects.not.toMatchObject({ name: 'Refused' });
+  expect(now.canceled).toBe(times);
 });

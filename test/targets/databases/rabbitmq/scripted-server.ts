@@ -57,7 +57,7 @@ const done: Readonly<Record<Method, Buffer>> = {
   ]),
 };
 
-const answers: Readonly<Record<Exclude<Reaction, 'hang-up' | 'done'>, Buffer>> = {
+const responses: Readonly<Record<Exclude<Reaction, 'hang-up' | 'done'>, Buffer>> = {
   returned: Buffer.concat([
     call(1, 60, 50, short(312), text('NO_ROUTE'), text(''), text('x')),
     content('7'),
@@ -73,7 +73,7 @@ function serve(socket: Socket, reactTo: (method: Method) => Reaction): void {
   const react = (method: Method): void => {
     const reaction = reactTo(method);
     if (reaction === 'hang-up') socket.destroy();
-    else socket.write(reaction === 'done' ? done[method] : answers[reaction]);
+    else socket.write(reaction === 'done' ? done[method] : responses[reaction]);
   };
   socket.on('error', () => {});
   socket.on('data', (chunk) => {

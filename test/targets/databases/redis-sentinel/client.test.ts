@@ -10,21 +10,21 @@ afterEach(() => {
 
 /** Opens a client of a node whose server and Sentinel listen at the same port. */
 const clientAt = (port: number, wait = 0) => {
-  const place = { host: '127.0.0.1', port, ports: { sentinel: port }, address: `127.0.0.1:${port}` };
-  const nodes = [{ ...place, id: 'n1' }];
+  const endpoint = { host: '127.0.0.1', port, ports: { sentinel: port }, address: `127.0.0.1:${port}` };
+  const nodes = [{ ...endpoint, id: 'n1' }];
   return openClient({
-    ...{ ...place, url: '', node: 'n1', nodes, process: 0 },
+    ...{ ...endpoint, url: '', node: 'n1', nodes, process: 0 },
     options: { server: 'redis', minReplicas: 0, wait, reads: 'master', appendfsync: 'everysec' },
   });
 };
 
 const call = { signal: new AbortController().signal };
 
-const usual: Readonly<Record<string, Reaction>> = { SENTINEL: ['n1', '7000'], SET: 'OK', WAIT: 2 };
+const defaults: Readonly<Record<string, Reaction>> = { SENTINEL: ['n1', '7000'], SET: 'OK', WAIT: 2 };
 
 /** Returns the completion type of an operation, given the server's reaction to some commands. */
 async function outcome(f: string, reactions: Readonly<Record<string, Reaction>>): Promise<unknown> {
-  const all = { ...usual, ...reactions };
+  const all = { ...defaults, ...reactions };
   const { server, port } = await scriptedServer(([command = '']) => all[command] ?? null);
   servers.push(server);
   const client = await clientAt(port, 2);

@@ -5,18 +5,18 @@ import type { AddressInfo } from 'node:net';
 export const HANG_UP = Symbol('hang up');
 
 /** A RESP reply: an error, an integer, a bulk string, null or an array. */
-type Answer = { readonly error: string } | number | string | null | readonly string[];
+type Reply = { readonly error: string } | number | string | null | readonly string[];
 
 /** The server's reaction to a command. */
-export type Reaction = Answer | typeof HANG_UP;
+export type Reaction = Reply | typeof HANG_UP;
 
 /** Encodes a reply in RESP2. */
-function encoded(answer: Answer): string {
-  if (answer === null) return '$-1\r\n';
-  if (typeof answer === 'number') return `:${answer}\r\n`;
-  if (typeof answer === 'string') return `$${Buffer.byteLength(answer)}\r\n${answer}\r\n`;
-  if ('error' in answer) return `-${answer.error}\r\n`;
-  return `*${answer.length}\r\n${answer.map(encoded).join('')}`;
+function encoded(response: Reply): string {
+  if (response === null) return '$-1\r\n';
+  if (typeof response === 'number') return `:${response}\r\n`;
+  if (typeof response === 'string') return `$${Buffer.byteLength(response)}\r\n${response}\r\n`;
+  if ('error' in response) return `-${response.error}\r\n`;
+  return `*${response.length}\r\n${response.map(encoded).join('')}`;
 }
 
 function serve(socket: Socket, reactTo: (words: readonly string[]) => Reaction): void {

@@ -3,7 +3,13 @@ import { afterEach, expect, test } from 'vitest';
 import type { ClientFunctions } from '../../../../src/api/client-functions.js';
 import { openClient } from '../../../../targets/databases/zookeeper/client.js';
 import { int, lengthPrefixed } from '../../../../targets/databases/zookeeper/session.js';
-import { type Asked, LAST_ZXID, type Reaction, type Script, scriptedServer } from './scripted-server.js';
+import {
+  type ReceivedRequest,
+  LAST_ZXID,
+  type Reaction,
+  type Script,
+  scriptedServer,
+} from './scripted-server.js';
 
 const servers: Server[] = [];
 const clients: ClientFunctions[] = [];
@@ -67,16 +73,16 @@ test('a write definitely fails if the connection or the session is refused', asy
 });
 
 test('the first write of a key creates its znode, unless another client is faster', async () => {
-  const asked: number[] = [];
+  const requests: number[] = [];
   const client = await clientOf({
     reactTo({ type }) {
-      asked.push(type);
+      requests.push(type);
       if (type === CREATE) return { code: NODE_EXISTS };
-      return { code: asked.length === 1 ? NO_NODE : 0 };
+      return { code: requests.length === 1 ? NO_NODE : 0 };
     },
   });
   expect(await outcome(client)).toBe('ok');
-  expect(asked).toEqual([SET_DATA, CREATE, SET_DATA]);
+  expect(requests).toEqual([SET_DATA, CREATE, SET_DATA]);
 });
 
 test.each([
@@ -84,18 +90,18 @@ test.each([
   ['sync', [{ type: SYNC, path: '/' }]],
   ['write', [{ type: SET_DATA, path: '/' }]],
 ])('with reads=%s a read follows the right request', async (reads, before) => {
-  const asked: Asked[] = [];
+  const requests: ReceivedRequest[] = [];
   const client = await clientOf(
     {
       reactTo(request) {
-        asked.push(request);
+        requests.push(request);
         return { code: 0, content: lengthPrefixed('[1]') };
       },
     },
     reads,
   );
   expect(await client['read']?.('x', null, call)).toEqual([1]);
-  expect(asked).toEqual([...before, { type: GET_DATA, path: '/x' }]);
+  expect(requests).toEqual([...before, { type: GET_DATA, path: '/x' }]);
 });
 
 test('inspect returns all keys on a node', async () => {

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { JuteReader, int, long, lengthPrefixed } from '../../../../targets/databases/zookeeper/session.js';
 
 /** A request: its opcode and path. */
-export interface Asked {
+export interface ReceivedRequest {
   readonly type: number;
   readonly path: string;
 }
@@ -15,7 +15,7 @@ export type Reaction = { readonly code: number; readonly content?: Buffer } | 'h
 export interface Script {
   /** Returns true if the server accepts a client with this lastZxidSeen. */
   readonly accepts?: (seen: bigint) => boolean;
-  readonly reactTo: (asked: Asked) => Reaction;
+  readonly reactTo: (request: ReceivedRequest) => Reaction;
 }
 
 /** The zxid in the server's replies. */

@@ -12,9 +12,9 @@ const editsBy = (by: string): fc.Arbitrary<readonly Edit[]> =>
       let length = 3;
       return drafts.flatMap(({ offset, letter }): Edit[] => {
         if (letter === null && length === 0) return [];
-        const at = offset % (letter === null ? length : length + 1);
+        const position = offset % (letter === null ? length : length + 1);
         length += letter === null ? -1 : 1;
-        return [letter === null ? { at } : { at, letter, by }];
+        return [letter === null ? { at: position } : { at: position, letter, by }];
       });
     });
 
