@@ -125,7 +125,7 @@ export function changesByKey(groundTruth: readonly GroundTruthEvent[] = []): Cha
   return byKey;
 }
 
-/** Returns the first few times at which each replica applied or replaced a value that some operations wrote or read. */
+/** Returns the first few times at which each replica applied or replaced a value that the given operations wrote or read. */
 export function replicaSteps(operations: readonly Operation[], groundTruth: ChangesByKey): ReplicaStep[] {
   const { from, to } = timeSpanOf(operations);
   const steps = [...new Set(operations.flatMap((operation) => keysOf(operation)))].flatMap((key) => {

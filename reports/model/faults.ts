@@ -91,7 +91,7 @@ export function faultsDuring(operations: readonly Interval[], history: History):
   return history.faults.filter((fault) => fault.from <= to && fault.to >= from);
 }
 
-/** Describes the faults that overlap some operations. Returns undefined if there are none. */
+/** Describes the faults that overlap the given operations. Returns undefined if there are none. */
 export function describeFaultsDuring(operations: readonly Interval[], history: History): string | undefined {
   const active = faultsDuring(operations, history);
   if (active.length === 0) return undefined;

@@ -82,7 +82,7 @@ export function metricsIn(logs: readonly NodeLog[]): ReplicaMetric[] {
 }
 
 /**
- * Reports that several nodes considered themselves leader while some operations were invoked. A node that was killed does
+ * Reports that several nodes considered themselves leader while the given operations were invoked. A node that was killed does
  * not count. Returns undefined if there was at most one leader at a time.
  */
 export function describeConcurrentLeaders(
@@ -125,7 +125,7 @@ export function rollbacksIn(logs: readonly NodeLog[]): Rollback[] {
   });
 }
 
-/** Reports which writes among some operations were rolled back. Returns undefined if none was. */
+/** Reports which writes among the given operations were rolled back. Returns undefined if none was. */
 export function describeRollbacks(
   operations: readonly Operation[],
   rollbacks: readonly Rollback[],

@@ -66,7 +66,7 @@ export class Terminal {
     return alignColumns(rows, { indent: margin, width: this.width });
   }
 
-  /** Puts a heading above some lines. Returns nothing if there are no lines. */
+  /** Puts a heading above the given lines. Returns nothing if there are no lines. */
   section(heading: string, lines: readonly string[]): string[] {
     return lines.length === 0 ? [] : [this.palette.bold(heading), ...lines];
   }

@@ -189,7 +189,7 @@ export function customCheckersOf(
   return [...names].filter((name) => !isBuiltIn(name)).map((name) => catalog.checker(name));
 }
 
-/** Separates the claims that still apply under some faults from those that the faults are allowed to violate. */
+/** Separates the claims that still apply under the given faults from those that the faults are allowed to violate. */
 export function suspendClaims(
   claims: readonly Claim[],
   faults: readonly Pick<Fault, 'kind' | 'mayBreak'>[],

@@ -48,7 +48,7 @@ export interface SearchOptions {
 const SLICE_MS = 40;
 /** Number of states to explore between clock reads. */
 const STATES_PER_CLOCK_READ = 64;
-/** Maximum number of states at one depth. A `Map` cannot hold manymore. */
+/** Maximum number of states at one depth. A `Map` cannot hold many more. */
 const MAX_STATES = 12_000_000;
 
 /** The states at one depth, each with the number of schedules that reach it and the last step of one of them. */
