@@ -318,7 +318,7 @@ const writesAtOldLeader: Script = {
 /** How long before a fault an acknowledged write can still be in flight to the followers, in milliseconds. */
 const IN_FLIGHT_MS = 300;
 
-/** Returns the rule that a write is lost although it was acknowledged more than `ms` after the start of every fault. */
+/** Returns a rule that forbids losing a write that was acknowledged more than `ms` after the start of every fault. */
 function isLostLongAfter(ms: number): Rule {
   const isLongAfter = (time: number, { faults }: History): boolean =>
     faults.every(({ from }) => {

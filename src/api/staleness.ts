@@ -82,7 +82,7 @@ export interface Staleness extends Omit<KeyStaleness, 'key'>, Distributions {
   readonly keys: readonly KeyStaleness[];
   /** Number of keys that are not linearizable. */
   readonly staleKeys: number;
-  /** The number of reads whose value no write can have produced. All other metrics exclude them. */
+  /** The number of reads whose value no write could have produced. All other metrics exclude them. */
   readonly impossibleReads: number;
   readonly prediction?: Prediction;
 }

@@ -11,7 +11,7 @@ export interface Claim extends ParameterValues {
   readonly guarantee: Guarantee;
   /** The justification: the options from which the claim follows. */
   readonly because: string;
-  /** Present if the user requires the guarantee although the target does not claim it. */
+  /** Present if the user requires the guarantee even though the target does not claim it. */
   readonly required?: true;
   /** The claimed or requested names of which this guarantee is the counterpart for the data type. */
   readonly mappedFrom?: readonly string[];

@@ -403,7 +403,7 @@ function canonicalText(value: Value): string {
   return isList(value) ? `[${Array.from(value, canonicalText).join()}]` : formatJson(value);
 }
 
-/** Minimum number of digits that a double may round. */
+/** Numbers with at least this many digits may lose precision as a double. */
 const LONG = 16;
 const POINT = 46;
 

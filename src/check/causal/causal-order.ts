@@ -261,7 +261,7 @@ export class VectorClocks {
   }
 }
 
-/** A read that returned an old version although a newer write of the key was in its causal past. */
+/** A read that returned an old version even though a newer write of the key was in its causal past. */
 interface MissedWrite {
   readonly read: number;
   /** The write whose value it returned, or `INITIAL`. */

@@ -33,7 +33,7 @@ export interface Trace {
   readonly lastOfOperation: Int32Array;
   /** Returns the operation that an event belongs to. */
   readonly operationOf: (event: number) => Operation;
-  /** Reads of values that no write can have produced. They are not among the events. */
+  /** Reads of values that no write could have produced. They are not among the events. */
   readonly impossible: readonly Read[];
   /** Number of reads of keys that another session writes. Only these can miss a write. */
   readonly checked: number;

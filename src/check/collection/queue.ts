@@ -1,9 +1,9 @@
 // The guarantees of queues, after Jepsen's `total-queue` checker, in linear time. Order is not checked here, but by
 // linearizability.
 //
-// An acknowledged item that is never dequeued although the queue is later found empty is *lost*. An item that is
+// An acknowledged item that is never dequeued even though the queue is later found empty is *lost*. An item that is
 // dequeued more often than it was enqueued is *duplicated*, or *unexpected* if it was never enqueued. An item that is
-// dequeued although its enqueue was not acknowledged is *recovered*, which is legal.
+// dequeued even though its enqueue was not acknowledged is *recovered*, which is legal.
 
 import type { Scalar } from 'porcupine-ts';
 import type { Anomaly } from '../../api/anomaly.js';
@@ -284,7 +284,7 @@ function missingOf(item: QueueItem, { lastEmpty }: QueueHistory): Missing[] {
 
 /**
  * Returns one anomaly per missing item, or, if there are indeterminate dequeues, a single anomaly with one more item
- * than they can have removed.
+ * than they could have removed.
  */
 function lost(missing: readonly Missing[], { key, lastEmpty, unknownTakers }: QueueHistory): Anomaly[] {
   if (!lastEmpty || missing.length <= unknownTakers) return [];

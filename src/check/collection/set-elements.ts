@@ -37,7 +37,7 @@ export interface SetElement {
   lastSeenEnded?: Operation;
   /** The last read to be invoked that misses it. */
   lastMissed?: Operation;
-  /** The first read that contains it although no add that can have succeeded had been invoked yet. */
+  /** The first read that contains it even though no add that could have succeeded had been invoked yet. */
   unexpected?: Operation;
   /** The first read that contains it more than once, and how many times. */
   repeated?: { readonly read: Operation; copies: number };
@@ -176,7 +176,7 @@ export function isRequired(element: SetElement, { reads }: SetHistory): boolean 
   return known !== undefined && known.completedIndex < (reads.at(-1)?.index ?? -1);
 }
 
-/** Returns the last read that misses an element although it was known when the read was invoked. */
+/** Returns the last read that misses an element even though it was known when the read was invoked. */
 export function missedBy(element: SetElement): Operation | undefined {
   const { lastMissed, isRemoved } = element;
   const known = isRemoved ? undefined : knownBy(element);

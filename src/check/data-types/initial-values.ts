@@ -98,7 +98,7 @@ const isInitial = (values: InitialValues, key: string | undefined, value: Value)
 
 /**
  * Returns 0, `''` or false if transactional registers evidently start with that value, as in many published histories: no
- * read returns null, and one returns that value although it was never written to the key. Any other value may be garbage,
+ * read returns null, and one returns that value even though it was never written to the key. Any other value may be garbage,
  * so only the user can declare it initial.
  */
 export function zeroValueIn({ operations }: History): Value | undefined {

@@ -82,7 +82,7 @@ export function impossibleRead({ operation: read, register, value }: Omit<Read, 
 export const impossibleReads = (reads: readonly Read[]): Anomaly[] =>
   reads.filter(({ version }) => !version).map(impossibleRead);
 
-/** A read that returned a version although it should have seen a newer one. */
+/** A read that returned a version even though it should have seen a newer one. */
 export interface MissedVersion {
   readonly read: Operation;
   readonly returned: Version;

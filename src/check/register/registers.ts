@@ -219,7 +219,7 @@ export interface Read {
   readonly operation: Operation;
   readonly register: Register;
   readonly value: Value;
-  /** The version that was read, or undefined if no write can have produced the value. */
+  /** The version that was read, or undefined if no write could have produced the value. */
   readonly version: Version | undefined;
 }
 

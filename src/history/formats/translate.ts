@@ -266,7 +266,7 @@ function hasIndependentKeys(events: readonly ForeignEvent[]): boolean {
 }
 
 /**
- * Returns the result of an operation if it is a pair although the argument is not: `nil → [key value]` or `key → [key
+ * Returns the result of an operation if it is a pair even though the argument is not: `nil → [key value]` or `key → [key
  * value]`.
  */
 export function keyedResult(input: Value | undefined, output: Value | undefined): KeyedValue | undefined {

@@ -56,7 +56,7 @@ export class Nemesis {
     else this.#whenAllHealed = done;
   }
 
-  /** Records that a replica crashed although no fault killed it. */
+  /** Records that a replica crashed even though no fault killed it. */
   crashed(node: string, why: string): void {
     const crash = { id: `${REPLICA_CRASH}-${++this.#crashes}`, kind: REPLICA_CRASH };
     this.#record('inject', { ...crash, nodes: [node], why });

@@ -32,7 +32,7 @@ export function container<Value extends ContainerValue>(): Omit<
   };
 }
 
-/** A value in a container, with the intervals in which its put and its take can have taken effect. */
+/** A value in a container, with the intervals in which its put and its take could have taken effect. */
 export interface Item {
   /** Indexes of its operations. `take` is -1 if it was never taken. */
   readonly put: number;

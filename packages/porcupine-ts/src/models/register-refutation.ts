@@ -43,7 +43,7 @@ class Accesses {
   readonly #calls: Float64Array;
   /** `Infinity` for an unknown outcome. */
   readonly #ends: Float64Array;
-  /** For each value, the earliest time at which the register can have contained it, or `Infinity`. */
+  /** For each value, the earliest time at which the register could have contained it, or `Infinity`. */
   readonly #earliest: Float64Array;
 
   constructor(operations: Operations, observed: Int32Array, written: Int32Array, values: number) {
@@ -112,7 +112,7 @@ class Accesses {
     return undefined;
   }
 
-  /** Returns the earliest time at which an operation can have taken effect. */
+  /** Returns the earliest time at which an operation could have taken effect. */
   #since(index: number): number {
     const needs = this.#observed[index] as number;
     const call = this.#calls[index] as number;

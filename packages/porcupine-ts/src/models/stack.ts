@@ -133,7 +133,7 @@ function nonemptySpans(items: readonly Item[]): NonemptySpan[] {
 const MAX_CHECKED = 10_000_000;
 
 /**
- * Returns whether indeterminate pops can have removed the missing items such that the history is legal. An earlier call
+ * Returns whether indeterminate pops could have removed the missing items such that the history is legal. An earlier call
  * always allows more, because the item may be gone at any time after it.
  *
  * 1. Starting with the first call popping every item, move each missing item to its latest legal call (its deadline),
