@@ -107,7 +107,7 @@ function play<State, Input, Output>(
       outcome: outcomeKind,
       call,
       at: call + draft.fraction * draft.duration,
-      answer: undefined as Output | undefined,
+      modelOutput: undefined as Output | undefined,
     };
   });
   let state = first;
@@ -115,15 +115,15 @@ function play<State, Input, Output>(
     const { outcome: outcomeKind, happens, input } = operation;
     if (outcomeKind === 'fail' || (outcomeKind === 'info' && !happens)) continue;
     const done = perform(state, input);
-    if (done) [operation.answer, state] = done;
+    if (done) [operation.modelOutput, state] = done;
     else operation.outcome = 'fail';
   }
-  return timed.map(({ input, call, duration, outcome: outcomeKind, answer, wrongOutput }) => ({
+  return timed.map(({ input, call, duration, outcome: outcomeKind, modelOutput, wrongOutput }) => ({
     input,
     call,
     return: call + duration,
     outcome: outcomeKind,
-    ...(outcomeKind === 'ok' && { output: wrongOutput ?? (answer as Output) }),
+    ...(outcomeKind === 'ok' && { output: wrongOutput ?? (modelOutput as Output) }),
   }));
 }
 

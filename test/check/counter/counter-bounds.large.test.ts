@@ -142,15 +142,15 @@ function arbitraryCounting(amounts: { readonly min: number; readonly max: number
     f: fc.constantFrom('add', 'add', 'add-and-get', 'read', 'read'),
     outcome: fc.constantFrom('ok', 'ok', 'ok', 'ok', 'info', 'fail'),
     amount: fc.integer(amounts),
-    answer: fc.integer({ min: -12, max: 12 }),
+    returned: fc.integer({ min: -12, max: 12 }),
     invoked: fc.nat({ max: 30 }),
     duration: fc.integer({ min: 1, max: 12 }),
   });
   return fc.array(step, { maxLength: 10 }).map((steps) =>
-    steps.map(({ f, outcome, amount, answer, invoked, duration }, process): Draft => ({
+    steps.map(({ f, outcome, amount, returned, invoked, duration }, process): Draft => ({
       process,
       f,
-      value: f === 'add' ? amount : answer,
+      value: f === 'add' ? amount : returned,
       input: f === 'read' ? null : amount,
       invoked,
       ended: invoked + duration,

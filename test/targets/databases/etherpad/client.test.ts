@@ -12,11 +12,11 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-const placeAt = (port: number) => ({
+const endpointAt = (port: number) => ({
   ...{ host: '127.0.0.1', port, ports: {}, address: `127.0.0.1:${port}`, url: '' },
   ...{ nodes: [], options: {} },
 });
-const clientAt = (port: number) => openClient({ ...placeAt(port), node: 'n1', process: 0 });
+const clientAt = (port: number) => openClient({ ...endpointAt(port), node: 'n1', process: 0 });
 
 /** Starts a browser that reacts to every request in the same way, and returns its port with a log of requests. */
 async function browser(reaction: Reaction) {
@@ -77,7 +77,7 @@ test.each([true, false])(
   'a browser reports whether all of its pages are connected: %s',
   async (connected) => {
     const { port } = await browser([200, connected]);
-    expect(await isConnected({ ...placeAt(port), id: 'n1', peers: [], dir: '', bugs: [], keys: [] })).toBe(
+    expect(await isConnected({ ...endpointAt(port), id: 'n1', peers: [], dir: '', bugs: [], keys: [] })).toBe(
       connected,
     );
   },
