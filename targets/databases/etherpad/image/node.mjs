@@ -64,7 +64,7 @@ async function edit(pad, { text, at }) {
   const start = words.slice(0, before).join('').length;
   const erased = text === undefined ? words[before] : '';
   if (erased === undefined) return { refused: 'There is no word to erase' };
-  if (!pages.get(pad).isOpen) return { refused: 'The page lets nobody edit while it connects again' };
+  if (!pages.get(pad).isOpen) return { refused: 'The page is read-only while it reconnects' };
   await pages.get(pad).replace(start, erased.length, text ?? '');
   return { done: text ?? erased };
 }

@@ -88,7 +88,7 @@ export class Page {
       ...{ reconnectionAttempts: 5, reconnectionDelay: 1000, reconnectionDelayMax: 5000 },
     });
     const reconnecting = () => {
-      if (!reconnects) return this.#end('The page is loaded again');
+      if (!reconnects) return this.#end('The page is being reloaded');
       this.#pause();
       this.#collaboration?.setChannelState('RECONNECTING');
     };
@@ -96,7 +96,7 @@ export class Page {
       .once('connect', () => this.#socket.json.send(this.#hello))
       .on('reconnect', () => this.#reconnected())
       .on('reconnecting', reconnecting)
-      .on('reconnect_failed', () => this.#end('The page has given up'))
+      .on('reconnect_failed', () => this.#end('The page failed to reconnect'))
       .on('error', () => this.#pause())
       .on('message', (message) => this.#onMessage(message))
       .on('disconnect', (reason) => {
@@ -140,7 +140,7 @@ export class Page {
   }
 
   #onMessage(message) {
-    if (message.disconnect) this.#end(`The server has ended the connection: ${message.disconnect}`);
+    if (message.disconnect) this.#end(`The server closed the connection: ${message.disconnect}`);
     else if (this.#collaboration) this.#collaboration.handleMessageFromServer(message);
     else if (message.type === 'CLIENT_VARS') this.#start(message.data);
   }
@@ -154,7 +154,7 @@ export class Page {
     });
     this.#collaboration.setOnChannelStateChange((channel, reason) => {
       this.isOpen = channel === 'CONNECTED';
-      if (channel === 'DISCONNECTED') this.#end(`The page has given up: ${reason}`);
+      if (channel === 'DISCONNECTED') this.#end(`The page disconnected: ${reason}`);
     });
     this.isOpen = true;
   }

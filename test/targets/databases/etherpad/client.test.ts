@@ -59,8 +59,8 @@ async function outcome(reaction: Reaction): Promise<unknown> {
 }
 
 test.each<[outcome: string, why: string, Reaction]>([
-  ['fail', 'the page is read-only', [200, { refused: 'The page lets nobody edit' }]],
-  ['info', 'the page has given up before the server accepted the edit', [500, 'The page has given up']],
+  ['fail', 'the page is read-only', [200, { refused: 'The page is read-only' }]],
+  ['info', 'the page disconnected before the server accepted the edit', [500, 'The page disconnected']],
   ['info', 'the browser is gone', 'hang-up'],
 ])('an edit completes as %s if %s', async (expected, _, reaction) => {
   expect(await outcome(reaction)).toBe(expected);
