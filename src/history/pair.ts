@@ -26,6 +26,7 @@ import {
 } from './event.js';
 import { excerpt, isTooDeep, TOO_DEEP } from './json.js';
 import { importFaults } from './nemesis.js';
+import { renamedKinds } from './old-terminology.js';
 import type {
   FailedFault,
   FaultWindow,
@@ -179,7 +180,7 @@ export class HistoryBuilder {
     this.#open.set(process, undefined);
     operation.type = type;
     operation.endedAt = event.time;
-    if (event.error) operation.error = event.error;
+    if (event.error) operation.error = withCurrentKind(event.error);
     if (event.source) operation.completedSource = event.source;
     if (event.consumer) operation.consumer = { ...operation.consumer, ...event.consumer };
     if (type !== 'ok' && isLogTransaction(event.value)) operation.partialOutput = event.value;
@@ -210,9 +211,16 @@ export class HistoryBuilder {
     if (error) this.#failedFaults.push({ kind, attempt: f, why: error.text ?? error.kind });
     const window = this.#windows.get(id);
     if (f === 'inject' && (error || done === false)) this.#windows.delete(id);
-    else if (f === 'inject' && !window) this.#windows.set(id, { id, kind, value, from: time, to: Infinity });
     else if (f === 'heal' && window) window.to = time;
+    else if (f === 'inject' && !window) {
+      this.#windows.set(id, withCurrentKind({ id, kind, value, from: time, to: Infinity }));
+    }
   }
+}
+
+function withCurrentKind<T extends { readonly kind: string }>(faultOrError: T): T {
+  const kind = renamedKinds.get(faultOrError.kind);
+  return kind === undefined ? faultOrError : { ...faultOrError, kind };
 }
 
 const hasFields = (value: Value, types: Readonly<Record<string, string>>): boolean =>

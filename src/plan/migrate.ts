@@ -9,6 +9,7 @@ import {
   renamedFields,
   renamedOptions,
   renamedOptionValues,
+  renamedPlugInFields,
   renamedRelations,
   renamedWorkloadOptions,
   renamedWorkloads,
@@ -30,6 +31,21 @@ export function migrate(kind: FileKind, json: unknown): unknown {
     (reason) => renameValue(reason, renamedRelations),
   );
   return settingsPaths.reduce((result, path) => update(result, path, migrateSettings), renamed);
+}
+
+/**
+ * Returns the fields of a plug-in that have since been renamed, each as its old path and its new name.
+ * @param list the plug-in's list in the catalog, such as `targets`
+ */
+export function oldFieldsOf(list: string, plugIn: object): (readonly [path: string, newName: string])[] {
+  const renames = Object.entries(lookUp(renamedPlugInFields, list) ?? {});
+  return renames.filter(([path]) => hasPath(plugIn, path.split('.')));
+}
+
+function hasPath(value: unknown, [step, ...rest]: readonly string[]): boolean {
+  if (step === undefined) return value !== undefined;
+  if (step === '*') return Array.isArray(value) && value.some((element) => hasPath(element, rest));
+  return isRecord(value) && hasPath(value[step], rest);
 }
 
 function migrateSettings(json: unknown): unknown {

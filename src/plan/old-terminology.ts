@@ -181,3 +181,37 @@ export const renamedFaults: Renames = {};
 
 /** Renamed fields of planned faults, by the new kind of the fault. */
 export const renamedFaultFields: Readonly<Record<string, Renames>> = {};
+
+/**
+ * Renamed fields of plug-ins, by path. Code is not migrated: a plug-in that has one of these is rejected, because a
+ * target whose claims were ignored would pass.
+ */
+export const renamedPlugInFields: Readonly<Record<string, Renames>> = {
+  targets: {
+    promises: 'claims',
+    usual: 'defaults',
+    tunings: 'swarmOptions',
+    orders: 'adminCommands',
+    refusal: 'validate',
+    settling: 'convergenceBound',
+    plainQuorums: 'quorumOnlyOptions',
+    'bugs.*.knobs': 'workloadOptions',
+    'presets.*.places': 'regions',
+    'nodes.definition.cannot': 'unsupported',
+  },
+  workloads: {
+    judges: 'guarantees',
+    onRequest: 'optionalGuarantees',
+    knobs: 'options',
+    servedBy: 'onlyTarget',
+    quietMs: 'quiescenceMs',
+    notJudged: 'notCheckable',
+  },
+  faults: {
+    order: 'adminCommand',
+    mustBeNamed: 'optIn',
+    needsPlaces: 'needsRegions',
+    'atEnd.lastsMs': 'durationMs',
+  },
+  checkers: { about: 'dataTypes', suits: 'appliesTo' },
+};

@@ -14,6 +14,7 @@ import { findNamed } from '../base/collections.js';
 import { fileNameProblem } from '../base/file-name.js';
 import { checkerOf, checkers } from '../check/pipeline/registry.js';
 import { faults, knownFaults } from '../nemesis/registry.js';
+import { oldFieldsOf } from '../plan/migrate.js';
 import { definitionsIn, plugInKinds, type PlugIns } from './definitions.js';
 
 /** The module from which a plug-in was loaded. */
@@ -45,7 +46,10 @@ export interface Catalog extends PlugIns, KnownFaults {
   checker(guarantee: string): Checker;
 }
 
-/** Creates a catalog. Faults and checkers default to the built-in ones, and the other lists are empty by default. */
+/**
+ * Creates a catalog. Faults and checkers default to the built-in ones, and the other lists are empty by default.
+ * @throws ModuleError if a plug-in uses the field names of an earlier version
+ */
 export function catalogOf(given: Partial<PlugIns & Pick<Catalog, 'sources'>>): Catalog {
   const all = {
     targets: [],
@@ -57,6 +61,7 @@ export function catalogOf(given: Partial<PlugIns & Pick<Catalog, 'sources'>>): C
     sources: new Map(),
     ...given,
   };
+  rejectOldFields(all);
   return {
     ...all,
     ...knownFaults(all.faults),
@@ -64,6 +69,19 @@ export function catalogOf(given: Partial<PlugIns & Pick<Catalog, 'sources'>>): C
     workload: (name) => findNamed('workload', all.workloads, name, (workload) => workload.name),
     checker: (guarantee) => checkerOf(guarantee, all.checkers),
   };
+}
+
+function rejectOldFields(plugIns: PlugIns): void {
+  for (const { list, nameField } of plugInKinds) {
+    for (const plugIn of plugIns[list]) {
+      const renames = oldFieldsOf(list, plugIn).map(([path, newName]) => `${path} to ${newName}`);
+      if (renames.length === 0) continue;
+      const name = String(Reflect.get(plugIn, nameField));
+      throw new ModuleError(
+        `The ${list.slice(0, -1)} ${name} uses field names of an earlier version. Rename ${renames.join(', ')}.`,
+      );
+    }
+  }
 }
 
 /** Returns the modules of the given plug-ins, or of the whole catalog. Built-in plug-ins have none. */

@@ -4,7 +4,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { nodeFailures } from '../../src/check/pipeline/verdict.js';
 import { builtIn } from '../../src/cli/builtins.js';
+import { pair } from '../../src/history/pair.js';
 import { migrate } from '../../src/plan/migrate.js';
 import { parsePlan } from '../../src/plan/parse-plan.js';
 import { checkSimulated } from '../../src/run/check-run.js';
@@ -81,4 +83,17 @@ test('the seeds of an old campaign have the same results as before', async () =>
   const now = await runSeed(taskNumber(campaign, 0, builtIn), builtIn);
   expect(now.operations).toBe(before?.operations);
   expect(now.evidence['read-your-writes']).toEqual(before?.evidence['read-your-writes']);
+});
+
+test('the protocol violations in an old history still fail the run', () => {
+  const breach = { id: 'protocol-breach-1', kind: 'protocol-breach', nodes: ['n1'], what: 'wrote garbage.' };
+  const history = pair([
+    { process: 'nemesis', type: 'info', f: 'inject', value: breach, time: 0 },
+    { process: 0, type: 'invoke', f: 'read', node: 'n2', time: 1 },
+    { process: 0, type: 'info', f: 'read', node: 'n2', error: 'malformed-answer', time: 2 },
+  ]);
+  expect(nodeFailures(history)).toMatchObject([
+    { valid: false, nodes: ['n1'] },
+    { valid: false, nodes: ['n2'] },
+  ]);
 });

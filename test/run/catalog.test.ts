@@ -12,6 +12,7 @@ const folder = projectFolder({
   'listed.js': `export default { targets: [${target('listed')}], faults: ['partition'] };`,
   'again.js': `export default ${target('leaderless')};`,
   'no-name.js': `export default ${target('../up')};`,
+  'old.js': `export default { ...${target('old')}, promises: [], presets: [{ places: {} }] };`,
   'nothing.js': 'export const answer = 42;',
   'broken.js': `throw new Error('no luck');`,
 });
@@ -35,6 +36,7 @@ test.each([
   [pathOf('nothing.js'), 'exports no target, workload, fault, checker, reporter or experiment'],
   [pathOf('broken.js'), /^Failed to load .*: no luck/],
   [pathOf('again.js'), 'Duplicate target "leaderless"'],
+  [pathOf('old.js'), 'Rename promises to claims, presets.*.places to regions.'],
   [pathOf('no-name.js'), 'The name of a target in'],
 ])('%s is rejected with an explanation', async (module, message) => {
   const refused = expect(loadCatalog([module], builtIn)).rejects;
