@@ -13,8 +13,8 @@ interface FaultRule {
 
 type Row = readonly [kind: string, injectedBy: string, healedBy?: string];
 
-/** Processes that the Jepsen tests of YugabyteDB, TiDB and Dgraph fault individually. */
-const COMPONENTS = ['master', 'tserver', 'pd', 'kv', 'db', 'alpha', 'zero'];
+/** Suffixes that select what to kill or pause, including the processes of YugabyteDB, TiDB and Dgraph. */
+const COMPONENTS = ['all', 'primary', 'leader', 'master', 'tserver', 'pd', 'kv', 'db', 'alpha', 'zero'];
 
 /** The known actions, separated by spaces. The first row of each kind is its default. */
 const TABLE: readonly Row[] = [
@@ -23,22 +23,31 @@ const TABLE: readonly Row[] = [
     'start-partition partition partition-halves partition-random-halves partition-random-node partition-majorities-ring isolate disconnect',
     'stop-partition heal-partition heal connect reconnect',
   ],
+  [
+    'partition',
+    'partition-one partition-majority partition-ring partition-bridge network-partition start-partitioner',
+    'stop-partition heal-partition heal heal-network stop-partitioner',
+  ],
   ['partition', 'partition-storage', 'heal-storage'],
   ['partition', 'isolate-zk', 'resume-zk'],
   [
     'kill',
-    'kill crash kill-node stop-node start-kill',
+    'kill crash crash-node kill-node stop-node start-kill',
     'start restart start-node restart-node resume-node stop-kill',
   ],
-  ['pause', 'pause pause-node start-pause', 'resume resume-node stop-pause'],
-  ['clock', 'bump bump-clock start-skew', 'reset reset-clock stop-skew'],
+  ['pause', 'pause pause-node start-pause suspend', 'resume resume-node stop-pause unpause'],
+  [
+    'clock',
+    'bump bump-clock clock-skew start-skew start-clock-skew',
+    'reset reset-clock stop-skew stop-clock-skew',
+  ],
   ['clock', 'strobe strobe-clock'],
   ['packet', 'start-packet start-loss slow flaky', 'stop-packet stop-loss fast'],
   ['disk', 'fill-disk', 'free-disk'],
   ['members', 'leave remove-node shrink', 'join add-node grow'],
   [
     'file-corruption',
-    'bitflip truncate truncate-file bitflip-file-chunks copy-file-chunks restore-file-chunks',
+    'bitflip corrupt-file truncate truncate-file bitflip-file-chunks copy-file-chunks restore-file-chunks',
   ],
   ['wipe', 'wipe'],
   ...COMPONENTS.map((name): Row => ['kill', `kill-${name} stop-${name}`, `start-${name} restart-${name}`]),

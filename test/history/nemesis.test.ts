@@ -371,3 +371,14 @@ describe('nemesis events in other formats', () => {
     expect(own.map(formatEvent)).toEqual([...parseEvents(edn, 'edn')].map(formatEvent));
   });
 });
+
+test.each([
+  ['kill-primary', 'start-primary', 'kill'],
+  ['crash-node', 'restart-node', 'kill'],
+  ['pause-all', 'resume-all', 'pause'],
+  ['partition-ring', 'stop-partition', 'partition'],
+  ['network-partition', 'heal-network', 'partition'],
+  ['clock-skew', 'reset-clock', 'clock'],
+])('%s and %s delimit a fault of the kind %s', (inject, heal, kind) => {
+  expect(imported(inject, inject, heal, heal).faults).toEqual([`${kind} 0–3`]);
+});
