@@ -13,7 +13,7 @@ import { enumerate, plainText, say, type Sentence, strong } from '../../src/base
 import { withoutVariants } from '../../src/check/pipeline/hierarchy.js';
 import { anomalyDescriptions } from '../../src/check/pipeline/registry.js';
 import { keysOf, showKey } from '../../src/history/describe.js';
-import type { History, Operation } from '../../src/history/operation.js';
+import { type History, INSPECT, type Operation } from '../../src/history/operation.js';
 import { inlineTitle, titleOf } from './guarantees.js';
 import { listAll } from './phrases.js';
 
@@ -111,9 +111,13 @@ function justify({ from, to, reason }: Relation, explainer: Explainer): Sentence
   switch (reason) {
     case 'session order':
       return say`${a} preceded ${isTransaction ? b : say`its ${explainer.describe(target)}`} in the same session.`;
-    case 'real time':
-      return say`${a} completed (${explainer.time(source.completedAt)}) before ${b} was invoked (${explainer.time(target.invokedAt)}).`;
+    case 'real time': {
+      const completed = source.f === INSPECT ? 'was read' : 'completed';
+      const invoked = target.f === INSPECT ? 'was read' : 'was invoked';
+      return say`${a} ${completed} (${explainer.time(source.completedAt)}) before ${b} ${invoked} (${explainer.time(target.invokedAt)}).`;
+    }
     case 'wr':
+      if (target.f === INSPECT) return say`${b} reflects ${a}.`;
       return say`${b} observed ${isTransaction ? say`a write of ${a}` : a}.`;
     case 'rw':
       return isTransaction

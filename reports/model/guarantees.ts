@@ -55,9 +55,10 @@ export function statusOf({ holds, anomalyCount }: GuaranteeResult): string {
 /** Describes the evidence for a result: `checked 412 reads after an acknowledged write`. */
 export function describeEvidence(result: Pick<GuaranteeResult, 'evidence' | 'reason'>): string {
   const { checked, what } = result.evidence;
-  return result.reason?.kind === 'unsupported'
-    ? 'not checked'
-    : `checked ${formatCount(checked)} ${showText(what, 120)}`;
+  if (result.reason?.kind === 'unsupported') return 'not checked';
+  const cases = showText(what, 120);
+  // Checkers describe their cases in the plural only, so the phrase cannot follow a count of one.
+  return checked === 1 ? `${cases}: 1 checked` : `checked ${formatCount(checked)} ${cases}`;
 }
 
 /** Names the guarantee that a result was inferred from. Returns undefined if it was checked directly. */

@@ -51,8 +51,8 @@ export const relatedExperiments: { readonly [kind: string]: string | undefined }
  * Returns the command of an experiment that shows a kind of anomaly step by step. Returns undefined if there is none,
  * or if the run is itself a simulation or an experiment.
  */
-export function similarExperiment({ clusterKind, replay = '' }: RunRecord, kind: string): string | undefined {
+export function similarExperiment({ clusterKind, experiment }: RunRecord, kind: string): string | undefined {
   const name = similarExperiments[kind] ?? relatedExperiments[kind];
-  if (name === undefined || clusterKind === 'simulation' || replay.includes(' experiment ')) return undefined;
+  if (name === undefined || clusterKind === 'simulation' || experiment !== undefined) return undefined;
   return `npx splitbrain experiment ${name}`;
 }

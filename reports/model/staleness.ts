@@ -10,6 +10,8 @@ import { formatMs, percent, present } from './phrases.js';
 export interface StalenessBucket {
   /** The interval, such as `1–2 ms`. */
   readonly after: string;
+  /** The upper bound of that interval, in milliseconds. */
+  readonly toMs: number;
   readonly reads: number;
   readonly stale: number;
   /** Observed fraction of stale reads. */
@@ -92,6 +94,7 @@ export function stalenessBuckets({ visibility, prediction }: Staleness): Stalene
     const digits = (ms: number): number => Number((ms / size).toPrecision(3));
     return {
       after: `${digits(fromMs)}–${digits(toMs)} ${unit}`,
+      toMs,
       reads,
       stale,
       observed: stale / reads,

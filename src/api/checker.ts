@@ -217,7 +217,7 @@ export function defineChecker<
     title: definition.title ?? humanize(guarantee),
     meaning,
     summary: summary ?? meaning.charAt(0).toLowerCase() + meaning.slice(1).replace(/\.$/, ''),
-    what: definition.what ?? 'cases checked',
+    what: definition.what ?? 'cases',
     find,
     check(history, settings) {
       const unsupported = operations ? unsupportedOperations(operations, history) : [];
@@ -260,7 +260,7 @@ export function resultOf(
 
 /** Returns the result for a guarantee whose checker did not run or did not finish. */
 export function unknownResult(guarantee: Guarantee, reason: UnknownReason, why: string): CheckResult {
-  const evidence = { checked: 0, what: 'operations checked' };
+  const evidence = { checked: 0, what: 'operations' };
   return { guarantee, holds: 'unknown', anomalies: [], anomalyCount: 0, evidence, reason, why };
 }
 

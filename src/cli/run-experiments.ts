@@ -207,6 +207,7 @@ async function runScript(experiment: Experiment, plan: Plan, context: Context) {
     title: `${experiment.id}: ${experiment.design}`,
     notes: explainExperiment(experiment, run).map(plainText),
     replay,
+    experiment: experiment.id,
   };
   await reportStage(folder, record, signal, catalog);
   return { run, report: folder.reportFile };

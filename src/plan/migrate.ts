@@ -2,6 +2,7 @@
 // unexpected is passed through unchanged, so that the file's schema reports it.
 
 import {
+  evidenceKindByPrefix,
   OLD_SETTINGS_MARKER,
   renamedBugs,
   renamedFaultFields,
@@ -22,11 +23,19 @@ export type FileKind = keyof typeof renamedFields;
 /** Paths at which files contain run settings. */
 const settingsPaths = ['origin.settings', 'campaign.cells.*.settings'];
 
+/** Paths at which files contain the evidence of seeds. */
+const evidencePaths: Partial<Record<FileKind, string>> = {
+  campaign: 'tally.cells.*.evidence.*',
+  seedReport: 'evidence.*',
+};
+
 /** Returns the parsed JSON of a file with current names. Current files are returned unchanged. */
 export function migrate(kind: FileKind, json: unknown): unknown {
   if (kind === 'settings') return migrateSettings(json);
+  const evidencePath = evidencePaths[kind];
+  const withKinds = evidencePath === undefined ? json : update(json, evidencePath, addEvidenceKind);
   const renamed = update(
-    renameFields(json, renamedFields[kind]),
+    renameFields(withKinds, renamedFields[kind]),
     'results.*.anomalies.*.relations.*.reason',
     (reason) => renameValue(reason, renamedRelations),
   );
@@ -68,6 +77,11 @@ function migrateSettings(json: unknown): unknown {
     (result, [path, change]) => update(result, path, change),
     renameFields(json, renamedFields.settings),
   );
+}
+
+function addEvidenceKind(evidence: unknown, name: string): unknown {
+  const [, kind] = Object.entries(evidenceKindByPrefix).find(([prefix]) => name.startsWith(prefix)) ?? [];
+  return kind !== undefined && isRecord(evidence) ? { ...evidence, kind } : evidence;
 }
 
 /** Migrates a planned fault, or the name of a kind of fault. */

@@ -54,6 +54,9 @@ export const renamedFields = {
   },
 } satisfies Record<string, Renames>;
 
+/** Old evidence has no `kind`. This is the kind for each prefix of its name. */
+export const evidenceKindByPrefix: Renames = { 'operations that ': 'activity', 'operations under ': 'fault' };
+
 /** Renamed relations between the operations of an anomaly. */
 export const renamedRelations: Renames = { 'reads from': 'wr', 'older version': 'rw', conflict: 'ww' };
 

@@ -30,6 +30,8 @@ export interface RunRecord {
   readonly nonDefaultOptions?: readonly string[];
   /** The command that reproduces the run. */
   readonly replay?: string;
+  /** The ID of the experiment, if the run executed its script. */
+  readonly experiment?: string;
   readonly clusterKind?: ClusterKind;
   /** The steps of the run, if it is a counterexample found by model checking. */
   readonly schedule?: readonly ScheduledStep[];

@@ -78,11 +78,15 @@ test('an old run is listed, checked and reported', async () => {
 test('the seeds of an old campaign have the same results as before', async () => {
   const folder = new CampaignFolder(join(old, 'campaign'));
   const { campaign, tally } = folder.outcome();
-  expect(tally.cells['leaderless, session']?.evidence['read-your-writes']).toMatchObject({ required: 10 });
+  expect(tally.cells['leaderless, session']?.evidence).toMatchObject({
+    'read-your-writes': { required: 10 },
+    'operations that succeeded': { kind: 'activity' },
+    'operations under partition': { kind: 'fault' },
+  });
   const [before] = folder.reports();
   const now = await runSeed(taskNumber(campaign, 0, builtIn), builtIn);
   expect(now.operations).toBe(before?.operations);
-  expect(now.evidence['read-your-writes']).toEqual(before?.evidence['read-your-writes']);
+  expect(now.evidence).toEqual(before?.evidence);
 });
 
 test('the protocol violations in an old history still fail the run', () => {

@@ -248,7 +248,7 @@ function fullRecord(): CampaignRecord {
     };
     const evidence = {
       durability: { observed: number, required: 10 },
-      'operations under kill': { observed: 7 * number, required: 1 },
+      'operations under kill': { observed: 7 * number, required: 1, kind: 'fault' as const },
     };
     return report({
       number,

@@ -52,13 +52,13 @@ describe('a report', () => {
   test('names in its header the options that differ from the defaults', async () => {
     const history = await readHistory(run.historyFile);
     const verdict = run.readVerdict() as Verdict;
-    const dataTypeWith = (options: typeof plan.options): string | undefined => {
+    const contextWith = (options: typeof plan.options): string | undefined => {
       const changed = { ...plan, options: { ...plan.options, ...options } };
       const { text } = verdictSection(runRecordOf(run, changed, history, verdict, undefined, builtIn));
-      return /class="subject">([^<]*)/.exec(text)?.[1];
+      return /class="context">([^<]*)/.exec(text)?.[1];
     };
-    expect(dataTypeWith({})).toContain('leaderless · register · 5 nodes');
-    expect(dataTypeWith({ w: 1, quorums: 'local' })).toContain('register · w=1, quorums=local · 5 nodes');
+    expect(contextWith({})).toContain('leaderless · register · 5 nodes');
+    expect(contextWith({ w: 1, quorums: 'local' })).toContain('register · w=1, quorums=local · 5 nodes');
   });
 
   test.each([

@@ -31,6 +31,8 @@ import { type Content, Markup, tag } from '../base/markup.js';
 const WIDTH = 720;
 const HEIGHT = 214;
 const AREA: PlotArea = { left: 44, right: 708, top: 24, bottom: 176 };
+/** Narrower bars are labeled with their upper bound only, so that labels do not overlap. */
+const MIN_RANGE_LABEL_WIDTH = 76;
 
 /** Renders a chart whose y axis runs from 0 to `max`. `draw` receives the function that maps a fraction to y. */
 function percentChart(
@@ -75,9 +77,10 @@ function visibilityChart(staleness: Staleness): Content {
     ? 'Bars are observed; dots are predicted from the latencies and quorums.'
     : '';
   return percentChart('Stale reads by time since the latest acknowledged write', caption, max, (y) =>
-    buckets.map(({ after, reads, stale, observed, predicted }, index) => {
+    buckets.map(({ after, toMs, reads, stale, observed, predicted }, index) => {
       const x = AREA.left + (index + 0.5) * width;
       const prediction = predicted === undefined ? '' : `, predicted ${percent(predicted)}`;
+      const label = width < MIN_RANGE_LABEL_WIDTH ? `≤ ${formatMs(toMs)}` : after;
       return tag(
         'g',
         {},
@@ -91,7 +94,7 @@ function visibilityChart(staleness: Staleness): Content {
           height: AREA.bottom - y(observed),
         }),
         predicted !== undefined && tag('circle', { class: 'predicted', cx: x, cy: y(predicted), r: 4 }),
-        svgText(after, { x, y: AREA.bottom + 16 }),
+        svgText(label, { x, y: AREA.bottom + 16 }),
         svgText(formatCount(reads), { x, y: AREA.bottom + 32 }, 'reads'),
       );
     }),

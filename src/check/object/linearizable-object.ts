@@ -48,7 +48,7 @@ export function linearizableObject(
     guarantee: linearizability.guarantee,
     meaning: linearizability.meaning,
     operations: objectModelNamed(name).operations.flatMap(({ names }) => names),
-    what: searched ? 'results checked against the model' : 'results after an acknowledged update',
+    what: searched ? 'results against the model' : 'results after an acknowledged update',
     find(history, settings): Findings {
       const { object, result, checked, advice, deadline } =
         searched ?? search(history, name, options, settings.deadline);

@@ -15,7 +15,7 @@ export const atLeastOnce = defineChecker({
   meaning: 'A queue or log loses no acknowledged message and invents none; it may deliver duplicates.',
   ...queuesAndLogs,
   needsQuiescence: true,
-  what: 'acknowledged messages checked for loss',
+  what: 'acknowledged messages',
   find: (history) => (isLogHistory(history) ? findLogLosses(history) : findQueueLosses(history)),
 });
 

@@ -46,24 +46,24 @@ describe('explainAnomaly', () => {
   it('explains a read that missed the client’s own write', () => {
     const of = history(w(1, 'x', 9, 0, 10), w(3, 'x', 17, 20, 24), r(3, 'x', 9, 130, 131));
     expect(described(only(of, 'read-your-writes', 'read-your-writes-violation'), of)).toMatchInlineSnapshot(`
-      "# Read your writes violated on x
-      Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s it read x and got x=9, an older version (written by client 1, acknowledged at 1.010 s): its own write had vanished.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
-      real time: client 1's write x=9 ended (1.010 s) before client 3's write x=17 began (1.020 s).
-      session order: Same client: client 3's write x=17 came before its read x=9.
-      wr: client 3's read x=9 returned what client 1's write x=9 had written.
-      rw: client 3's read x=9 shows a version older than that of client 3's write x=17."
+      "# Read-your-writes violation on x
+      Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s, it read x and got x=9, an older version (written by client 1, acknowledged at 1.010 s). The client did not see its own write.
+      Order: Real time orders the versions: x=9 is older than x=17 because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
+      real time: client 1's write x=9 completed (1.010 s) before client 3's write x=17 was invoked (1.020 s).
+      session order: client 3's write x=17 preceded its read x=9 in the same session.
+      wr: client 3's read x=9 observed client 1's write x=9.
+      rw: client 3's read x=9 has an older version than client 3's write x=17."
     `);
   });
 
   it('explains a read that missed the client’s own write and returned nothing', () => {
     const of = history(w(3, 'x', 17, 20, 24), m(3, { x: null, y: null, z: null }, 130, 131));
     expect(described(only(of, 'read-your-writes', 'read-your-writes-violation'), of)).toMatchInlineSnapshot(`
-      "# Read your writes violated on x
-      Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s it read x together with y and z and got x=null, as if x had never been written: its own write had vanished.
-      Order: No order of versions is assumed beyond that every write is newer than a key's initial value, null.
-      session order: Same client: client 3's write x=17 came before its read x=null ….
-      rw: client 3's read x=null … shows a version older than that of client 3's write x=17."
+      "# Read-your-writes violation on x
+      Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s, it read x together with y and z and got x=null, the initial value. The client did not see its own write.
+      Order: This assumes only that every write is newer than the initial value, null.
+      session order: client 3's write x=17 preceded its read x=null … in the same session.
+      rw: client 3's read x=null … has an older version than client 3's write x=17."
     `);
   });
 
@@ -71,19 +71,19 @@ describe('explainAnomaly', () => {
     const ada = (draft: Draft): Draft => ({ ...draft, user: 'ada' });
     const of = history(w(1, 'x', 9, 0, 10), ada(w(3, 'x', 17, 20, 24)), ada(r(4, 'x', 9, 130, 131)));
     expect(described(only(of, 'user-read-your-writes', 'user-write-missed'), of)).toMatchInlineSnapshot(`
-      "# A user’s own write to x missed
-      Client 3, a device of "ada", wrote x=17 (acknowledged at 1.024 s). At 1.130 s client 4, of the same user, read x and got x=9, an older version (written by client 1, acknowledged at 1.010 s): the user’s own write had vanished.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
-      real time: client 1's write x=9 ended (1.010 s) before client 3's write x=17 began (1.020 s).
-      real time: client 3's write x=17 ended (1.024 s) before client 4's read x=9 began (1.130 s).
-      wr: client 4's read x=9 returned what client 1's write x=9 had written.
-      rw: client 4's read x=9 shows a version older than that of client 3's write x=17."
+      "# Cross-device read-your-writes violation on x
+      Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s, client 4, another device of "ada", read x and got x=9, an older version (written by client 1, acknowledged at 1.010 s). The user did not see their own write.
+      Order: Real time orders the versions: x=9 is older than x=17 because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
+      real time: client 1's write x=9 completed (1.010 s) before client 3's write x=17 was invoked (1.020 s).
+      real time: client 3's write x=17 completed (1.024 s) before client 4's read x=9 was invoked (1.130 s).
+      wr: client 4's read x=9 observed client 1's write x=9.
+      rw: client 4's read x=9 has an older version than client 3's write x=17."
     `);
     const same = history(ada(w(3, 'x', 17, 20, 24)), ada(r(3, 'x', null, 130, 131)));
     expect(
       plainText(explainAnomaly(only(same, 'user-read-your-writes', 'user-write-missed'), same).sentence),
     ).toMatchInlineSnapshot(
-      `"Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s it read x and got x=null, as if x had never been written: its own write had vanished."`,
+      `"Client 3 wrote x=17 (acknowledged at 1.024 s). At 1.130 s, it read x and got x=null, the initial value. The client did not see its own write."`,
     );
   });
 
@@ -95,14 +95,14 @@ describe('explainAnomaly', () => {
       r(3, 'x', 9, 140, 141),
     );
     expect(described(only(of, 'monotonic-reads', 'non-monotonic-read'), of)).toMatchInlineSnapshot(`
-      "# Monotonic reads violated on x
-      Client 3 read x=17 (answered at 1.131 s). At 1.140 s it read x again and got x=9, an older version (written by client 1, acknowledged at 1.010 s): what it saw went back in time.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
-      real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      wr: client 3's read x=17 returned what client 2's write x=17 had written.
-      session order: Same client: client 3's read x=17 came before its read x=9.
-      wr: client 3's read x=9 returned what client 1's write x=9 had written.
-      rw: client 3's read x=9 shows a version older than that of client 3's read x=17."
+      "# Non-monotonic read of x
+      Client 3 had read x=17 by 1.131 s. At 1.140 s, it read x and got x=9, an older version (written by client 1, acknowledged at 1.010 s). Its reads went back in time.
+      Order: Real time orders the versions: x=9 is older than x=17 because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
+      real time: client 1's write x=9 completed (1.010 s) before client 2's write x=17 was invoked (1.020 s).
+      wr: client 3's read x=17 observed client 2's write x=17.
+      session order: client 3's read x=17 preceded its read x=9 in the same session.
+      wr: client 3's read x=9 observed client 1's write x=9.
+      rw: client 3's read x=9 has an older version than client 3's read x=17."
     `);
   });
 
@@ -115,26 +115,26 @@ describe('explainAnomaly', () => {
       r(3, 'x', 9, 150, 151),
     );
     expect(described(only(of, 'monotonic-reads', 'non-monotonic-read'), of)).toMatchInlineSnapshot(`
-      "# Monotonic reads violated on x
-      Client 3 read x=9 at 1.130 s, then x=17 at 1.140 s, and at 1.150 s x=9 again: it left a version and came back to it.
-      Order: No other order of versions is needed than this client's own: whichever of 9 and 17 is the newer one, one of the two steps led back.
-      wr: client 3's read x=9 returned what client 1's write x=9 had written.
-      session order: Same client: client 3's read x=9 came before its read x=17.
-      wr: client 3's read x=17 returned what client 2's write x=17 had written.
-      session order: Same client: client 3's read x=17 came before its read x=9.
-      wr: client 3's read x=9 returned what client 1's write x=9 had written."
+      "# Non-monotonic read of x
+      Client 3 read x=9 at 1.130 s, then x=17 at 1.140 s, and then x=9 at 1.150 s. It returned to a version that it had moved past.
+      Order: This holds for every version order: whichever version is newer, one of the two steps goes backward.
+      wr: client 3's read x=9 observed client 1's write x=9.
+      session order: client 3's read x=9 preceded its read x=17 in the same session.
+      wr: client 3's read x=17 observed client 2's write x=17.
+      session order: client 3's read x=17 preceded its read x=9 in the same session.
+      wr: client 3's read x=9 observed client 1's write x=9."
     `);
   });
 
   it('explains a snapshot that misses an earlier write', () => {
     const of = history(w(1, 'x', 1, 0, 10), w(1, 'y', 2, 20, 30), m(2, { x: null, y: 2 }, 40, 41));
     expect(described(only(of, 'consistent-prefix', 'prefix-violation'), of)).toMatchInlineSnapshot(`
-      "# Consistent prefix violated on x and y
-      At 1.040 s client 2 read several keys at once: it saw y=2, but not x=1, although that came first. What it saw has a gap: it never was the state at any one time.
-      Order: The order of writes comes from real time: x=1 was acknowledged at 1.010 s, before the write of y=2 began at 1.020 s.
-      rw: client 2's read x=null y=2 shows a version older than that of client 1's write x=1.
-      real time: client 1's write x=1 ended (1.010 s) before client 1's write y=2 began (1.020 s).
-      wr: client 2's read x=null y=2 returned what client 1's write y=2 had written."
+      "# Consistent-prefix violation on x and y
+      Client 2 saw y=2 but not x=1 in one read at 1.040 s. The missing write came first. The read is not a snapshot of any point in time.
+      Order: Real time orders the writes: x=1 was acknowledged at 1.010 s, before the write of y=2 began at 1.020 s.
+      rw: client 2's read x=null y=2 has an older version than client 1's write x=1.
+      real time: client 1's write x=1 completed (1.010 s) before client 1's write y=2 was invoked (1.020 s).
+      wr: client 2's read x=null y=2 observed client 1's write y=2."
     `);
   });
 
@@ -146,13 +146,13 @@ describe('explainAnomaly', () => {
       m(2, { x: null, y: 2 }, 40, 41),
     );
     expect(described(only(of, 'consistent-prefix', 'prefix-violation'), of)).toMatchInlineSnapshot(`
-      "# Consistent prefix violated on x and y
-      At 1.040 s client 2 read several keys at once: it saw y=2, but not x=1, although that came first. What it saw has a gap: it never was the state at any one time.
-      Order: The order of writes comes from real time: client 4 had read x=1 by 1.010 s, before the write of y=2 began at 1.020 s.
-      rw: client 2's read x=null y=2 shows a version older than that of client 1's write x=1.
-      wr: client 4's read x=1 returned what client 1's write x=1 had written.
-      real time: client 4's read x=1 ended (1.010 s) before client 3's write y=2 began (1.020 s).
-      wr: client 2's read x=null y=2 returned what client 3's write y=2 had written."
+      "# Consistent-prefix violation on x and y
+      Client 2 saw y=2 but not x=1 in one read at 1.040 s. The missing write came first. The read is not a snapshot of any point in time.
+      Order: Real time orders the writes: client 4 had read x=1 by 1.010 s, before the write of y=2 began at 1.020 s.
+      rw: client 2's read x=null y=2 has an older version than client 1's write x=1.
+      wr: client 4's read x=1 observed client 1's write x=1.
+      real time: client 4's read x=1 completed (1.010 s) before client 3's write y=2 was invoked (1.020 s).
+      wr: client 2's read x=null y=2 observed client 3's write y=2."
     `);
   });
 
@@ -164,13 +164,13 @@ describe('explainAnomaly', () => {
       m(4, { x: null, y: 2 }, 110, 111),
     );
     expect(described(only(of, 'consistent-prefix', 'long-fork'), of)).toMatchInlineSnapshot(`
-      "# Two readers saw the writes to y and x in opposite orders
-      Client 3 saw x=1 but not y=2. Client 4 saw y=2 but not x=1. Each of the two misses something that the other one has: no one order of all writes leads through both.
-      Order: No order of versions is assumed beyond that every write is newer than a key's initial value.
-      rw: client 3's read x=1 y=null shows a version older than that of client 2's write y=2.
-      wr: client 4's read x=null y=2 returned what client 2's write y=2 had written.
-      rw: client 4's read x=null y=2 shows a version older than that of client 1's write x=1.
-      wr: client 3's read x=1 y=null returned what client 1's write x=1 had written."
+      "# Long fork on y and x
+      Client 3 saw x=1 but not y=2 in one read at 1.110 s. Client 4 saw y=2 but not x=1 in one read at 1.110 s. Each read misses a write that the other one saw. No single write order explains them all.
+      Order: This assumes only that every write is newer than the initial value.
+      rw: client 3's read x=1 y=null has an older version than client 2's write y=2.
+      wr: client 4's read x=null y=2 observed client 2's write y=2.
+      rw: client 4's read x=null y=2 has an older version than client 1's write x=1.
+      wr: client 3's read x=1 y=null observed client 1's write x=1."
     `);
   });
 
@@ -178,12 +178,12 @@ describe('explainAnomaly', () => {
     const of = history(w(1, 'x', 9, 0, 10), w(2, 'x', 17, 20, 24), r(3, 'x', 9, 174, 180));
     expect(described(only(of, 'regular-register', 'stale-read'), of)).toMatchInlineSnapshot(`
       "# Stale read of x
-      At 1.174 s client 3 began to read x and got x=9. But client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier: what it got had already been overwritten.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
-      real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      real time: client 2's write x=17 ended (1.024 s) before client 3's read x=9 began (1.174 s).
-      wr: client 3's read x=9 returned what client 1's write x=9 had written.
-      rw: client 3's read x=9 shows a version older than that of client 2's write x=17."
+      At 1.174 s, client 3 began a read of x that returned x=9, but client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier. The value had already been overwritten.
+      Order: Real time orders the versions: x=9 is older than x=17 because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
+      real time: client 1's write x=9 completed (1.010 s) before client 2's write x=17 was invoked (1.020 s).
+      real time: client 2's write x=17 completed (1.024 s) before client 3's read x=9 was invoked (1.174 s).
+      wr: client 3's read x=9 observed client 1's write x=9.
+      rw: client 3's read x=9 has an older version than client 2's write x=17."
     `);
   });
 
@@ -191,10 +191,10 @@ describe('explainAnomaly', () => {
     const of = history(w(2, 'x', 17, 20, 24), r(3, 'x', null, 174, 180));
     expect(described(only(of, 'regular-register', 'stale-read'), of)).toMatchInlineSnapshot(`
       "# Stale read of x
-      At 1.174 s client 3 began to read x and got x=null. But client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier: it got the initial value, as if nobody had written.
-      Order: No order of versions is assumed beyond that every write is newer than a key's initial value, null.
-      real time: client 2's write x=17 ended (1.024 s) before client 3's read x=null began (1.174 s).
-      rw: client 3's read x=null shows a version older than that of client 2's write x=17."
+      At 1.174 s, client 3 began a read of x that returned x=null, but client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier. The read returned the initial value.
+      Order: This assumes only that every write is newer than the initial value, null.
+      real time: client 2's write x=17 completed (1.024 s) before client 3's read x=null was invoked (1.174 s).
+      rw: client 3's read x=null has an older version than client 2's write x=17."
     `);
   });
 
@@ -202,13 +202,13 @@ describe('explainAnomaly', () => {
     const of = history(w(1, 'x', 9, 0), r(4, 'x', 9, 5, 10), w(2, 'x', 17, 20, 24), r(3, 'x', 9, 174, 180));
     expect(described(only(of, 'linearizability', 'stale-read'), of)).toMatchInlineSnapshot(`
       "# Stale read of x
-      At 1.174 s client 3 began to read x and got x=9. But client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier: what it got had already been overwritten.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because client 4 had already read x=9 by 1.010 s, before the other write began at 1.020 s.
-      wr: client 4's read x=9 returned what client 1's write x=9 had written.
-      real time: client 4's read x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      real time: client 2's write x=17 ended (1.024 s) before client 3's read x=9 began (1.174 s).
-      wr: client 3's read x=9 returned what client 1's write x=9 had written.
-      rw: client 3's read x=9 shows a version older than that of client 2's write x=17."
+      At 1.174 s, client 3 began a read of x that returned x=9, but client 2's write x=17 had been acknowledged at 1.024 s, 150 ms earlier. The value had already been overwritten.
+      Order: Real time orders the versions: x=9 is older than x=17 because client 4 had read x=9 by 1.010 s, before the other write began at 1.020 s.
+      wr: client 4's read x=9 observed client 1's write x=9.
+      real time: client 4's read x=9 completed (1.010 s) before client 2's write x=17 was invoked (1.020 s).
+      real time: client 2's write x=17 completed (1.024 s) before client 3's read x=9 was invoked (1.174 s).
+      wr: client 3's read x=9 observed client 1's write x=9.
+      rw: client 3's read x=9 has an older version than client 2's write x=17."
     `);
   });
 
@@ -221,48 +221,48 @@ describe('explainAnomaly', () => {
       { ...r(5, 'x', 9, 1010, 1011), ...final, node: 'n1' },
     );
     expect(described(only(of, 'durability', 'lost-write'), of)).toMatchInlineSnapshot(`
-      "# Acknowledged write to x lost
-      Client 2's write x=17 was acknowledged at 1.024 s, and no acknowledged write that began later overwrote it. After every fault had healed, all 3 final looks at x found something older; the newest of them, by replica n1, found x=9: the acknowledged write is lost.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
-      real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      real time: client 2's write x=17 ended (1.024 s) before replica n1's answer x=9 began (2.000 s).
-      wr: replica n1's answer x=9 returned what client 1's write x=9 had written.
-      rw: replica n1's answer x=9 shows a version older than that of client 2's write x=17."
+      "# Lost write to x
+      Client 2's write x=17 was acknowledged at 1.024 s, and no later acknowledged write overwrote it. After all faults had healed, all 3 final reads of x returned older values. The newest, from replica n1, was x=9. The acknowledged write was lost.
+      Order: Real time orders the versions: x=9 is older than x=17 because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
+      real time: client 1's write x=9 completed (1.010 s) before client 2's write x=17 was invoked (1.020 s).
+      real time: client 2's write x=17 completed (1.024 s) before replica n1's state x=9 was read (2.000 s).
+      wr: replica n1's state x=9 reflects client 1's write x=9.
+      rw: replica n1's state x=9 has an older version than client 2's write x=17."
     `);
   });
 
   it('explains a value that was never written', () => {
     const of = history(w(1, 'x', 9, 0, 10), r(3, 'x', 99, 20, 21));
     expect(described(only(of, 'integrity', 'thin-air-read'), of)).toMatchInlineSnapshot(`
-      "# Value of x out of thin air
-      At 1.020 s client 3 read x=99. No client ever wrote 99 to x."
+      "# Garbage read of x
+      At 1.020 s, client 3 read x=99. No client ever wrote 99 to x."
     `);
   });
 
   it('explains a value that was never written and a replica holds', () => {
     const of = history(w(1, 'x', 9, 0, 10), inspect('n2', { x: 99 }, 20, 21));
     expect(described(only(of, 'integrity', 'thin-air-read'), of)).toMatchInlineSnapshot(`
-      "# Value of x out of thin air
-      At 1.020 s replica n2 held x=99. No client ever wrote 99 to x."
+      "# Garbage read of x
+      At 1.020 s, replica n2 stored x=99. No client ever wrote 99 to x."
     `);
   });
 
   it('explains a read of a failed write', () => {
     const of = history({ ...w(1, 'x', 9, 0, 10), ...fail }, r(3, 'x', 9, 20, 21));
     expect(described(only(of, 'integrity', 'failed-write-visible'), of)).toMatchInlineSnapshot(`
-      "# Failed write to x became visible
-      Client 1's write x=9 failed for certain at 1.010 s, so it must never have any effect. Yet at 1.020 s client 3 read x=9: a refused write took effect.
-      wr: client 3's read x=9 returned what client 1's write x=9 had written."
+      "# Aborted read of x
+      Client 1's write x=9 definitely failed at 1.010 s. At 1.020 s, client 3 read x=9. A failed write took effect.
+      wr: client 3's read x=9 observed client 1's write x=9."
     `);
   });
 
   it('explains a read from the future', () => {
     const of = history(r(3, 'x', 9, 0, 5), w(1, 'x', 9, 10, 20));
     expect(described(only(of, 'integrity', 'read-from-the-future'), of)).toMatchInlineSnapshot(`
-      "# Value of x read before it was written
-      Client 3 read x=9 and had its answer at 1.005 s. Only at 1.010 s did client 1 begin to write that value: it was read before it existed.
-      real time: client 3's read x=9 ended (1.005 s) before client 1's write x=9 began (1.010 s).
-      wr: client 3's read x=9 returned what client 1's write x=9 had written."
+      "# Future read of x
+      Client 3 read x=9 at 1.005 s, but client 1 did not begin to write that value until 1.010 s. The value was read before it was written.
+      real time: client 3's read x=9 completed (1.005 s) before client 1's write x=9 was invoked (1.010 s).
+      wr: client 3's read x=9 observed client 1's write x=9."
     `);
   });
 
@@ -274,13 +274,13 @@ describe('explainAnomaly', () => {
       inspect('n2', { x: 9 }, 1002, 1003),
     );
     expect(described(only(of, 'write-quorum', 'under-replicated-write'), of)).toMatchInlineSnapshot(`
-      "# Too few replicas hold an acknowledged write to x
-      Client 2's write x=17 was acknowledged at 1.024 s, so 2 of 2 replicas ought to hold it or something newer. Asked in the end, only 1 did: replica n2 held x=9.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
-      real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      real time: client 2's write x=17 ended (1.024 s) before replica n2's answer x=9 began (2.002 s).
-      wr: replica n2's answer x=9 returned what client 1's write x=9 had written.
-      rw: replica n2's answer x=9 shows a version older than that of client 2's write x=17."
+      "# Under-replicated write to x
+      Client 2's write x=17 was acknowledged at 1.024 s, so 2 of 2 replicas should store it or a newer version. At the end, only 1 did: replica n2 had x=9.
+      Order: Real time orders the versions: x=9 is older than x=17 because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
+      real time: client 1's write x=9 completed (1.010 s) before client 2's write x=17 was invoked (1.020 s).
+      real time: client 2's write x=17 completed (1.024 s) before replica n2's state x=9 was read (2.002 s).
+      wr: replica n2's state x=9 reflects client 1's write x=9.
+      rw: replica n2's state x=9 has an older version than client 2's write x=17."
     `);
   });
 
@@ -292,14 +292,14 @@ describe('explainAnomaly', () => {
       r(4, 'x', 9, 120, 130),
     );
     expect(described(only(of, 'linearizability', 'new-old-inversion'), of)).toMatchInlineSnapshot(`
-      "# New value of x read before the old one
-      Client 3 read x=17 and had its answer at 1.110 s (nobody knew yet whether its write had succeeded, but this read shows that it had taken effect). Yet client 4, which began to read only at 1.120 s, got x=9: the newer value was seen first, the older one after it.
-      Order: The order of versions comes from real time: x=9 is older than x=17, because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
-      real time: client 1's write x=9 ended (1.010 s) before client 2's write x=17 began (1.020 s).
-      wr: client 3's read x=17 returned what client 2's write x=17 had written.
-      real time: client 3's read x=17 ended (1.110 s) before client 4's read x=9 began (1.120 s).
-      wr: client 4's read x=9 returned what client 1's write x=9 had written.
-      rw: client 4's read x=9 shows a version older than that of client 3's read x=17."
+      "# New-old inversion on x
+      Client 3 had read x=17 by 1.110 s (the write was not yet acknowledged, but the read proves that it had taken effect). At 1.120 s, client 4 began a read that returned x=9. The older value was read after the newer one.
+      Order: Real time orders the versions: x=9 is older than x=17 because its write was acknowledged at 1.010 s, before the other write began at 1.020 s.
+      real time: client 1's write x=9 completed (1.010 s) before client 2's write x=17 was invoked (1.020 s).
+      wr: client 3's read x=17 observed client 2's write x=17.
+      real time: client 3's read x=17 completed (1.110 s) before client 4's read x=9 was invoked (1.120 s).
+      wr: client 4's read x=9 observed client 1's write x=9.
+      rw: client 4's read x=9 has an older version than client 3's read x=17."
     `);
   });
 
@@ -312,14 +312,14 @@ describe('explainAnomaly', () => {
       r(5, 'x', 9, 140, 150),
     );
     expect(described(only(of, 'linearizability', 'non-linearizable'), of)).toMatchInlineSnapshot(`
-      "# No single order explains x
-      What was seen of x contradicts itself: client 3's read x=9 ended (1.110 s) before client 4's read x=17 began (1.120 s), so 9 must come before 17; yet client 4's read x=17 ended (1.130 s) before client 5's read x=9 began (1.140 s), so 17 must come before 9. Both cannot be.
-      Order: No order of versions is assumed: the two demands contradict each other in every order.
-      wr: client 3's read x=9 returned what client 1's write x=9 had written.
-      wr: client 5's read x=9 returned what client 1's write x=9 had written.
-      wr: client 4's read x=17 returned what client 2's write x=17 had written.
-      real time: client 3's read x=9 ended (1.110 s) before client 4's read x=17 began (1.120 s).
-      real time: client 4's read x=17 ended (1.130 s) before client 5's read x=9 began (1.140 s)."
+      "# Non-linearizable operations on x
+      On x, client 3's read x=9 completed (1.110 s) before client 4's read x=17 began (1.120 s), so 9 must precede 17. However, client 4's read x=17 completed (1.130 s) before client 5's read x=9 began (1.140 s), so 17 must precede 9. No linearization satisfies both.
+      Order: This holds for every version order.
+      wr: client 3's read x=9 observed client 1's write x=9.
+      wr: client 5's read x=9 observed client 1's write x=9.
+      wr: client 4's read x=17 observed client 2's write x=17.
+      real time: client 3's read x=9 completed (1.110 s) before client 4's read x=17 was invoked (1.120 s).
+      real time: client 4's read x=17 completed (1.130 s) before client 5's read x=9 was invoked (1.140 s)."
     `);
   });
 
@@ -377,21 +377,21 @@ describe('explainAnomaly, for violations of causality', () => {
       "# Causality violation on key question
       Client 1 wrote question="when?" at 1.000 s. Client 2 read it. Its next step was write answer="now". Client 3 read it. Yet at 1.080 s, client 3 read question and got question=null. It saw the effect, but not its cause.
       Order: The version order follows from what clients had seen when they wrote, not from clocks.
-      wr: client 2's read question="when?" returned what client 1's write question="when?" had written.
-      session order: Same client: client 2's read question="when?" came before its write answer="now".
-      wr: client 3's read answer="now" returned what client 2's write answer="now" had written.
-      session order: Same client: client 3's read answer="now" came before its read question=null.
-      rw: client 3's read question=null shows a version older than that of client 1's write question="when?"."
+      wr: client 2's read question="when?" observed client 1's write question="when?".
+      session order: client 2's read question="when?" preceded its write answer="now" in the same session.
+      wr: client 3's read answer="now" observed client 2's write answer="now".
+      session order: client 3's read answer="now" preceded its read question=null in the same session.
+      rw: client 3's read question=null has an older version than client 1's write question="when?"."
     `);
     expect(described(only(of, 'writes-follow-reads', 'write-without-its-reads'), of)).toMatchInlineSnapshot(`
       "# Writes-follow-reads violation on key question
       Client 1 wrote question="when?" at 1.000 s. Client 2 read it. Its next step was write answer="now". Client 3 read it. Yet at 1.080 s, client 3 read question and got question=null. It saw the effect, but not its cause.
       Order: The version order follows from what clients had seen when they wrote, not from clocks.
-      wr: client 2's read question="when?" returned what client 1's write question="when?" had written.
-      session order: Same client: client 2's read question="when?" came before its write answer="now".
-      wr: client 3's read answer="now" returned what client 2's write answer="now" had written.
-      session order: Same client: client 3's read answer="now" came before its read question=null.
-      rw: client 3's read question=null shows a version older than that of client 1's write question="when?"."
+      wr: client 2's read question="when?" observed client 1's write question="when?".
+      session order: client 2's read question="when?" preceded its write answer="now" in the same session.
+      wr: client 3's read answer="now" observed client 2's write answer="now".
+      session order: client 3's read answer="now" preceded its read question=null in the same session.
+      rw: client 3's read question=null has an older version than client 1's write question="when?"."
     `);
   });
 
@@ -400,12 +400,12 @@ describe('explainAnomaly, for violations of causality', () => {
     expect(described(only(of, 'causal-convergence', 'divergent-order'), of)).toMatchInlineSnapshot(`
       "# Divergent write order
       The reads imply that client 2's write x=2 must come after client 1's write x=1 and client 1's write x=1 must come after client 2's write x=2. These constraints form a cycle, so no single write order explains all reads.
-      session order: Same client: client 1's write x=1 came before its read x=2.
-      wr: client 1's read x=2 returned what client 2's write x=2 had written.
-      ww: A client that had to know client 1's write x=1 returned client 2's write x=2: so that came later.
-      session order: Same client: client 2's write x=2 came before its read x=1.
-      wr: client 2's read x=1 returned what client 1's write x=1 had written.
-      ww: A client that had to know client 2's write x=2 returned client 1's write x=1: so that came later."
+      session order: client 1's write x=1 preceded its read x=2 in the same session.
+      wr: client 1's read x=2 observed client 2's write x=2.
+      ww: client 1's write x=1 is ordered before client 2's write x=2, because a client that depended on the former read the latter.
+      session order: client 2's write x=2 preceded its read x=1 in the same session.
+      wr: client 2's read x=1 observed client 1's write x=1.
+      ww: client 2's write x=2 is ordered before client 1's write x=1, because a client that depended on the former read the latter."
     `);
   });
 
@@ -422,14 +422,14 @@ describe('explainAnomaly, for violations of causality', () => {
     expect(described(only(of, 'causal-memory', 'disordered-memory'), of)).toMatchInlineSnapshot(`
       "# Causal memory violation
       The reads of client 2 imply that client 2's write x=2 must come after client 1's write x=1. Therefore, client 1's write z=1 precedes client 2's read z=null. No single write order explains all of its reads.
-      session order: Same client: client 1's write z=1 came before its write x=1.
-      session order: Same client: client 1's write x=1 came before its write y=1.
-      wr: client 2's read y=1 returned what client 1's write y=1 had written.
-      session order: Same client: client 2's read y=1 came before its read x=2.
-      wr: client 2's read x=2 returned what client 2's write x=2 had written.
-      ww: A client that had to know client 1's write x=1 returned client 2's write x=2: so that came later.
-      session order: Same client: client 2's write x=2 came before its read z=null.
-      rw: client 2's read z=null shows a version older than that of client 1's write z=1."
+      session order: client 1's write z=1 preceded its write x=1 in the same session.
+      session order: client 1's write x=1 preceded its write y=1 in the same session.
+      wr: client 2's read y=1 observed client 1's write y=1.
+      session order: client 2's read y=1 preceded its read x=2 in the same session.
+      wr: client 2's read x=2 observed client 2's write x=2.
+      ww: client 1's write x=1 is ordered before client 2's write x=2, because a client that depended on the former read the latter.
+      session order: client 2's write x=2 preceded its read z=null in the same session.
+      rw: client 2's read z=null has an older version than client 1's write z=1."
     `);
   });
 
@@ -443,10 +443,10 @@ describe('explainAnomaly, for violations of causality', () => {
     expect(described(only(of, 'sequential-consistency', 'non-sequential'), of)).toMatchInlineSnapshot(`
       "# Sequential consistency violation
       Consider client 1's write x=1, client 1's read y=null, client 2's write y=1 and client 2's read x=null. In every possible order of these operations, some read returns the wrong value.
-      session order: Same client: client 1's write x=1 came before its read y=null.
-      rw: client 1's read y=null shows a version older than that of client 2's write y=1.
-      session order: Same client: client 2's write y=1 came before its read x=null.
-      rw: client 2's read x=null shows a version older than that of client 1's write x=1."
+      session order: client 1's write x=1 preceded its read y=null in the same session.
+      rw: client 1's read y=null has an older version than client 2's write y=1.
+      session order: client 2's write y=1 preceded its read x=null in the same session.
+      rw: client 2's read x=null has an older version than client 1's write x=1."
     `);
   });
 });

@@ -9,7 +9,7 @@ const cell = (durability: number, pram: number, underKill: number) => ({
   evidence: {
     durability: { observed: durability, required: 10 },
     pram: { observed: pram, required: 10 },
-    'operations under kill': { observed: underKill, required: 1 },
+    'operations under kill': { observed: underKill, required: 1, kind: 'fault' as const },
   },
 });
 const tally: Tally = {

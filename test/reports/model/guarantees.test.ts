@@ -20,4 +20,10 @@ describe('describeEvidence', () => {
       'not checked',
     );
   });
+
+  it('does not put a plural after a count of one', () => {
+    expect(describeEvidence({ evidence: { checked: 1, what: 'reads of the key' } })).toBe(
+      'reads of the key: 1 checked',
+    );
+  });
 });

@@ -28,7 +28,7 @@ test('anomalies of queues, logs of messages and write skew name an experiment th
     expect(experiments.find((experiment) => experiment.id === id)?.shows, id).toBeDefined();
 });
 
-test('a run of a real system names one, and a simulation does not', () => {
+test('a run of a real system names one, but a simulation or an experiment does not', () => {
   const run = sampleRun();
   const [kind = ''] = run.verdict.results.flatMap(({ anomalies }) =>
     anomalies.map((anomaly) => anomaly.kind),
@@ -39,4 +39,8 @@ test('a run of a real system names one, and a simulation does not', () => {
   expect(summarizeVerdict(real, { color: false }, '')).toContain(`Example    ${command}`);
   expect(renderReport(real)).toContain(`<code>${command}</code>`);
   expect(similarExperiment({ ...run, clusterKind: 'simulation' }, kind)).toBeUndefined();
+  expect(similarExperiment({ ...real, experiment: 'SL1' }, kind)).toBeUndefined();
+  expect(similarExperiment({ ...real, replay: 'npx splitbrain replay "my experiment 1"' }, kind)).toBe(
+    command,
+  );
 });

@@ -58,8 +58,8 @@ describe('the description of staleness', () => {
       'Age of the missed writes: 15 ms.',
     ]);
     expect(stalenessBuckets(measured(twoBehind))).toEqual([
-      { after: '5–10 ms', reads: 1, stale: 1, observed: 1 },
-      { after: '10–20 ms', reads: 1, stale: 0, observed: 0 },
+      { after: '5–10 ms', toMs: 10, reads: 1, stale: 1, observed: 1 },
+      { after: '10–20 ms', toMs: 20, reads: 1, stale: 0, observed: 0 },
     ]);
   });
 

@@ -46,10 +46,10 @@ describe('when no claim is violated, but other guarantees are', () => {
   });
 
   test('the headline names a few guarantees and counts the others', () => {
-    const beside = unclaimedViolations(run.verdict).length;
-    const named = /violated: (.*) and (\d+) more\.$/.exec(headline(run, { maxNames: 2 }));
+    const unclaimed = unclaimedViolations(run.verdict).length;
+    const named = /Violated but not claimed: (.*) and (\d+) more\.$/.exec(headline(run, { maxNames: 2 }));
     expect(named?.[1]?.split(', ')).toHaveLength(2);
-    expect(Number(named?.[2])).toBe(beside - 2);
+    expect(Number(named?.[2])).toBe(unclaimed - 2);
   });
 });
 
@@ -151,6 +151,6 @@ describe('where most operations were not served', () => {
       error: { kind: 'held' },
     });
     const busy = { ...run, history: { ...history, operations: history.operations.map(held) } };
-    expect(headline(busy)).not.toContain('Hardly');
+    expect(headline(busy)).not.toContain('not served');
   });
 });

@@ -53,7 +53,7 @@ describe('modelCheck', () => {
     expect(scheduleLines(describeSchedule(system, violation)).slice(0, 4)).toEqual([
       'client 0 invokes write x=1 at n1; client 0 completes write x=1',
       'n1 crashes',
-      'the nodes are left alone for 2 s',
+      'the cluster is idle for 2 s',
       'client 1 invokes read x at n2',
     ]);
   });

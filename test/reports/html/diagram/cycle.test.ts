@@ -57,7 +57,7 @@ describe('cycleDiagram', () => {
       expect((diagram as { text: string }).text.replace(/\s*\n\s*/g, '')).toContain(words);
   });
 
-  it('gives each step of a transaction a line, in a box that is large enough', () => {
+  it('numbers transactions and gives each step a line, in a box that is large enough', () => {
     const steps = [
       ['append', 'x', 3530],
       ['r', 'a-key-with-a-long-name', [91, 92]],
@@ -71,6 +71,7 @@ describe('cycleDiagram', () => {
     const { text } = cycleDiagram(anomaly, { ...history, operations }) as { text: string };
     const longest = 'read a-key-with-a-long-name=[91, 92]';
     for (const line of ['append 3530 to x', longest]) expect(text).toContain(`>${line}</text`);
+    for (const name of ['T1', 'T2']) expect(text).toContain(`>${name} · client 1</text`);
     expect(Number(/<rect[^>]* width="(\d+)"/.exec(text)?.[1])).toBeGreaterThan(longest.length * 7.2);
   });
 
