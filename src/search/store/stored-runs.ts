@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
 import type { Plan } from '../../api/plan.js';
 import type { Verdict } from '../../api/verdict.js';
 import { isMap, type Value } from '../../history/event.js';
@@ -10,7 +11,7 @@ import type { History } from '../../history/operation.js';
 import { migrate } from '../../plan/migrate.js';
 import type { Catalog } from '../../run/catalog.js';
 import { checkRun, checkWithoutModules } from '../../run/check-run.js';
-import { RunFolder } from '../../run/run-folder.js';
+import { parseStored, RunFolder } from '../../run/run-folder.js';
 import { summarizeRun, type Summary, summarySchema } from '../../run/run-summary.js';
 import { catalogForFile, missingDefinitions, modulesNamedIn } from '../../run/trust.js';
 import { formatOption } from '../campaign/campaign.js';
@@ -97,11 +98,38 @@ export async function loadRun(store: string, summary: RunSummary, loaded: Catalo
     ? await readHistory(folder.historyFile)
     : { operations: [], faults: [], endedAt: 0, events: 0 };
   const verdict =
-    folder.readVerdict() ??
+    readComparableVerdict(folder.verdictFile) ??
     (missingDefinitions(plan, catalog).length > 0
       ? checkWithoutModules(history, plan, undefined, catalog)
       : checkRun(history, plan, undefined, { claimedOnly: true, catalog }));
   return { summary, plan, history, verdict };
+}
+
+const holdsSchema = z.literal([true, false, 'unknown']);
+
+/** The fields that a comparison needs. The full schema would reject many verdicts that can still be compared. */
+const comparableVerdictSchema = z.looseObject({
+  valid: holdsSchema,
+  results: z.array(
+    z.looseObject({
+      guarantee: z.string().regex(/^[a-z0-9-]+$/),
+      holds: holdsSchema,
+      claim: z.looseObject({}).optional(),
+      anomalies: z.array(z.looseObject({ kind: z.string() })),
+      anomalyCount: z.number(),
+      evidence: z.looseObject({ checked: z.number() }),
+    }),
+  ),
+  faults: z.array(z.looseObject({ kind: z.string(), injected: z.number(), operations: z.number() })),
+});
+
+/** Returns undefined if the file is missing or invalid. */
+function readComparableVerdict(file: string): Verdict | undefined {
+  try {
+    return parseStored<Verdict>(readFileSync(file, 'utf8'), 'verdict', comparableVerdictSchema);
+  } catch {
+    return undefined;
+  }
 }
 
 /** A filter for runs. An empty field matches every run. */
