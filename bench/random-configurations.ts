@@ -111,7 +111,7 @@ function drawSettings(dice: Dice, target: Target): GivenSettings {
     : (preset?.nodes ?? (preset ? 5 : dice.pick([1, 2, 2, 3, 3, 3, 3, 4, 5, 5, 7])));
   const timeLimitMs = dice.pick([1_000, 1_000, 1_000, 1_000, 1_000, 1_500, 1_500, 2_000, 2_000, 5_000]);
   const schema = target.options(nodes);
-  // Most claims need most defaults, so many configurations change only a few options.
+  // Most claims depend on the defaults, so configurations often change only a few options.
   const changed = dice.pick(preset ? [0, 0.05, 0.15] : [0.05, 0.1, 0.2, 0.3, 0.6]);
   return {
     target: target.name,

@@ -321,7 +321,7 @@ export const transactionExperiments: readonly ExperimentDefinition[] = [
   },
   {
     ...store,
-    id: 'TX7-asked',
+    id: 'TX7-read-index',
     workload: 'txn-list-append',
     design: 'strict serializability: a follower first gets a read index from the leader',
     description: 'While the follower cannot reach the leader, it serves no reads.',

@@ -190,9 +190,18 @@ function describeCycle(name: CycleClass, kind: CycleKind, suffix = ''): [CycleKi
         say`${describeStep(explainer, step)} ${edgeLabel(explainer, step)}.`;
       const edges = steps.flatMap((step) => {
         const premises = abbreviate((step.because ?? []).filter(isKnown).map(describe));
-        return [...premises, say`${premises.length > 0 ? 'Therefore, ' : ''}${describe(step)}`];
+        return [
+          ...premises,
+          say`${premises.length > 0 ? 'In the resulting version order, ' : ''}${describe(step)}`,
+        ];
       });
-      return { sentence: concludeCycle(edges, explainer.anomaly.guarantee.replace(/(?<!\bper)-/g, ' ')) };
+      const { guarantee } = explainer.anomaly;
+      // Many databases use this name for snapshot isolation, which allows write skew.
+      const level =
+        guarantee === 'repeatable-read'
+          ? 'serializability (like Adya’s repeatable read)'
+          : guarantee.replace(/(?<!\bper)-/g, ' ');
+      return { sentence: concludeCycle(edges, level) };
     },
   };
   return [kind, description];

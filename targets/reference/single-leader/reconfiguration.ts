@@ -98,7 +98,7 @@ export class Reconfiguration {
       return matchIndex > 0 && matchIndex + MAX_BATCH_SIZE >= this.#leader.commitIndex;
     });
     if (promoted !== undefined) {
-      host.log(`learner ${promoted} has caught up and becomes a member`);
+      host.log(`learner ${promoted} has caught up; promoting it to voter`);
       return host.nodes.filter((node) => node === promoted || members.includes(node));
     }
     const leaving = members.filter((node) => !nodes.includes(node));
