@@ -39,7 +39,7 @@ export const roughCount = (count: number): string =>
 /** Summarizes a search that found no violation. */
 export function modelCheckSummary({ stopped, schedules, steps, valid, claims }: ModelCheckResult): string {
   if (stopped) {
-    return `No violation in the first ${pluralize(steps, 'step')} of any schedule. The search then ${stopReasons[stopped]}.`;
+    return `No violation in the first ${pluralize(steps, 'step')} of any schedule. Then the search ${stopReasons[stopped]}.`;
   }
   const scope = `all ${scheduleCount(schedules)} schedules`;
   if (valid !== 'unknown') return `No violation in ${scope}.`;

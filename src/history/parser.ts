@@ -123,7 +123,7 @@ export class NotationReader {
    */
   read(): Value {
     if (++this.#depth > MAX_NESTED) {
-      throw new HistoryError(this.#line, `data is nested more than ${MAX_NESTED} deep.`);
+      throw new HistoryError(this.#line, `data is nested more than ${MAX_NESTED} levels deep.`);
     }
     const character = this.peek();
     const tag = this.#tag;

@@ -111,7 +111,7 @@ describe('check', () => {
   test('accepts a history that satisfies the guarantees', async () => {
     const { code, out } = await check(write(1, 0) + read(1, 5), '--require', 'session,linearizability');
     expect(out).toContain('All checked guarantees hold');
-    expect(out).not.toContain('romise');
+    expect(out).not.toMatch(/claim/i);
     // No client read twice, but linearizability implies monotonic reads even if it was not requested.
     expect(code, out).toBe(0);
     expect((await check(write(1, 0) + read(1, 5), '--require', 'monotonic-reads')).code).toBe(0);
@@ -122,7 +122,7 @@ describe('check', () => {
   test('rejects a history that violates them', async () => {
     const { code, out } = await check(write(1, 0) + read(null, 5), '--require', 'read-your-writes');
     expect(code).toBe(1);
-    expect(out).toContain('Read your writes violated');
+    expect(out).toContain('Read-your-writes violation');
   });
 
   test('reports results per key or session', async () => {

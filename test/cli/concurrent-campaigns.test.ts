@@ -25,7 +25,7 @@ const pidIn = (folder: string): unknown =>
 test('three concurrent invocations run three complete campaigns without false failures', async () => {
   const ended = await Promise.all([1, 2, 3].map(() => splitbrain(args, { cwd })));
   for (const { code, out, err } of ended) {
-    expect(out).not.toContain('ended');
+    expect(out).not.toMatch(/finished seed|interrupted|thread failed|exited/);
     expect(code, err).toBe(0);
   }
   expect(campaigns()).toHaveLength(3);

@@ -70,7 +70,7 @@ test('logs and data of a cluster that was discarded for being slow are not part 
   const options =
     '--cluster processes --nodes 1 --faults none --time-limit 200ms --quiescence 0ms --store slow';
   const { err } = await splitbrain(['test', '--target', './slow.ts', ...options.split(' ')], { cwd });
-  expect(err).toContain('start again with longer timeouts');
+  expect(err).toContain('Restarting the nodes with longer timeouts');
   const log = readFileSync(join(cwd, 'slow', 'latest', 'logs', 'n1.log'), 'utf8');
   expect(log.match(/timeout \d+ .*/g)).toEqual([
     expect.stringMatching(/^timeout (?!100 )\d+ on an empty disk/),

@@ -12,7 +12,7 @@ const violated = (shows: string): DocumentedOutcome => ({ exit: [1], shows });
 const fewSeeds: DocumentedOutcome = { exit: [0, 2] };
 
 const staleRegister = violated(
-  'Client 0 wrote x=2 (acknowledged at 0.115 s). At 0.900 s it read x and got x=1',
+  'Client 0 wrote x=2 (acknowledged at 0.115 s). At 0.900 s, it read x and got x=1',
 );
 const overtaken = violated('Non-linearizable operations on the queue');
 
@@ -82,7 +82,7 @@ export const documentedOutcomes: Readonly<Record<string, DocumentedOutcome>> = {
   ),
   'experiment SL10a': { shows: '✓ Reproduced: stale-read (regular register)' },
   'test --target multi-leader --nodes 3 -o clock=wall --faults clock --seed 1 --require read-your-writes':
-    violated('Read your writes violated'),
+    violated('Read-your-writes violation'),
   'test --target multi-leader --nodes 3 -o conflicts=last-arrival --seed 1 --require convergence':
     violated('Replica divergence'),
   'experiment LL14': { shows: '✓ Reproduced: stale-read (regular register)' },

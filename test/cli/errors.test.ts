@@ -13,10 +13,10 @@ const errorOf = (path: string): unknown => {
 test('a missing file is reported without the raw system error', () => {
   const text = (path: string): string => describeError(errorOf(path)).text;
   expect(describeError(errorOf('nowhere.json'))).toEqual({
-    text: 'There is no file nowhere.json.',
+    text: 'File nowhere.json not found.',
     exitCode: 254,
   });
-  expect(text('nowhere/history.jsonl')).toBe('There is no folder nowhere.');
+  expect(text('nowhere/history.jsonl')).toBe('Directory nowhere not found.');
 });
 
 test('a missing sample file is located in the package', () => {
@@ -24,7 +24,7 @@ test('a missing sample file is located in the package', () => {
   process.chdir('/');
   try {
     expect(describeError(errorOf('examples/histories/register.jsonl')).text).toMatch(
-      /^There is no folder examples\/histories\. The sample that comes with splitbrain: \S+\/examples\/histories\/register\.jsonl$/,
+      /^Directory examples\/histories not found\. The sample included with splitbrain is at \S+\/examples\/histories\/register\.jsonl$/,
     );
   } finally {
     process.chdir(before);

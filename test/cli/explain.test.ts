@@ -66,10 +66,10 @@ describe('splitbrain explain', () => {
     });
     expect(explanation.curve.at(-1)).toMatchObject({ failed: 10, of: 10 });
     const page = (): string => readFileSync(join(cwd, 'store/latest/index.html'), 'utf8');
-    expect(page()).toContain('When was it too late?');
+    expect(page()).toContain('When did the failure become likely?');
     // The explanation survives regenerating the report.
     await run('report', 'store/latest');
-    expect(page()).toContain('When was it too late?');
+    expect(page()).toContain('When did the failure become likely?');
     expect((await run('explain', 'store/latest', ...own, '--forks', '10', '--json')).out).toBe(out);
   });
 
@@ -87,13 +87,13 @@ describe('splitbrain explain', () => {
     ];
     const { out, code } = await run('explain', ...options);
     expect(code).toBe(0);
-    expect(out).toMatch(/^✗ .*\n\nIt (?:became|was) likely|^✗ .*\n\nNo single moment/);
-    expect(out).toContain('100 %');
+    expect(out).toMatch(/^✗ .*\n\n(?:The failure (?:became|was) likely|Several events together)/);
+    expect(out).toContain('100%');
   });
 
   test.each([
     [[], 'Expected a run to explain, such as store/latest'],
-    [['store/latest', ...own, '--failure', 'lost'], 'Unknown failure of this run "lost". Available'],
+    [['store/latest', ...own, '--failure', 'lost'], 'Unknown failure "lost". Available'],
     [['--seed', '1', '--faults', 'none', ...small], 'This run violates no claim in simulation'],
     [['nowhere'], 'No run found at nowhere'],
   ])('rejects input with no failure to explain: %s', async (words, why) => {
@@ -108,7 +108,7 @@ describe('splitbrain explain', () => {
     writeFileSync(file, before.replace('"simulation"', '"processes"'));
     const { err, code } = await run('explain', 'store/latest', ...own);
     writeFileSync(file, before);
-    expect(err).toContain('ran on the processes cluster, in real time');
+    expect(err).toContain('ran in real time on the processes cluster');
     expect(err).toContain('npx splitbrain replay store/latest --load ./store.ts --cluster simulation');
     expect(code).toBe(254);
   });

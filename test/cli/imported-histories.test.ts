@@ -96,7 +96,7 @@ describe('check --model', () => {
     expect(check(text, '--model', 'register').code).toBe(1);
     expect(check(text, '--model', 'stack', '--initial', '7')).toMatchObject({
       code: 254,
-      err: expect.stringContaining('The model stack always begins empty') as string,
+      err: expect.stringContaining('The model stack always starts empty') as string,
     });
   });
 
@@ -111,7 +111,7 @@ describe('check --model', () => {
       ...['0 :invoke :write [0_1]', '0 :ok :write [0_1]', '0 :invoke :write [1_5]', '0 :ok :write [1_5]'],
       ...['0 :invoke :read nil', '0 :ok :read [0_1]'],
     );
-    expect(check(pairs, '--model', 'register').out).toContain('say --independent if they are');
+    expect(check(pairs, '--model', 'register').out).toContain('Use --independent if they are');
     expect(check(pairs, '--model', 'register', '--independent').code).toBe(0);
   });
 
@@ -123,7 +123,7 @@ describe('check --model', () => {
     expect(code).toBe(0);
     expect(out).toContain('Treated 1 read of null as unknown');
     expect(check(edn, '--model', 'cas-register', '--initial', '0', '--null-reads', 'value').code).toBe(1);
-    expect(check(edn, '--model', 'cas-register').out).not.toContain('counts as unknown');
+    expect(check(edn, '--model', 'cas-register').out).not.toContain('of null as unknown');
   });
 
   test('JSON', () => {
@@ -190,7 +190,7 @@ describe('check --model', () => {
     ],
     [
       ['--model', 'register', '--columns', 'verb=f'],
-      /Expected something like process=client,f=op, with names among process/,
+      /Expected something like process=client,f=op, with names from process/,
     ],
     [['--model', 'register', '--timeout', 'soon'], /Expected a duration/],
   ])('bad arguments: %j', (args, error) => {
@@ -221,7 +221,7 @@ describe('check without a model', () => {
     expect(check(read('1')).code).toBe(0);
     const { code, out } = check(read('nil'), '--require', 'read-your-writes');
     expect(code).toBe(1);
-    expect(out).toContain('Read your writes violated');
+    expect(out).toContain('Read-your-writes violation');
   });
 
   test('reports the detected data type and how to override it', () => {

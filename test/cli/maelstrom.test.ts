@@ -46,7 +46,7 @@ test('a malformed message is reported first, with its node and the expected form
   expect(code).toBe(1);
   expect(out).toContain('A node violated the protocol');
   expect(out).toMatch(/Node n1 violated the protocol at [\d.]+ s: it wrote “ready!”/);
-  expect(out).toMatch(/Expected one JSON object a\s+line/);
+  expect(out).toMatch(/Expected one JSON object per\s+line/);
 });
 
 test.each(['txn-list-append', 'txn-rw-register'])(

@@ -75,7 +75,9 @@ describe.each(Object.keys(writers))('in %s', (format) => {
         const file = write(levels);
         const { code, printed } = await commands.run(words.map((word) => word.replace('FILE', file)));
         expect(code, printed).toBe(254);
-        expect(printed).toMatch(/[Ll]ine 2: (a value has more than 200 levels|data is nested more than 500)/);
+        expect(printed).toMatch(
+          /[Ll]ine 2: (a value is nested more than 200 levels deep|data is nested more than 500)/,
+        );
       }
     });
   });

@@ -91,7 +91,7 @@ describe('a plan', () => {
     ['its workload', plan.workload, '../../../outside'],
   ])('cannot escape the store through the name of %s', async (_, from, to) => {
     writeJson(join(work, 'plan.json'), renamed(from, to));
-    const { code, err } = await contained('run', 'plan.json', '--cluster', 'processes');
+    const { code, err } = await contained('replay', 'plan.json', '--no-check', '--cluster', 'processes');
     expect(code).toBe(254);
     expect(err).toContain('is not a valid name: it must');
     expect(readdirSync(work)).toEqual(['plan.json']);
@@ -99,7 +99,7 @@ describe('a plan', () => {
 
   test('with an unknown target leaves nothing behind', async () => {
     writeJson(join(work, 'plan.json'), renamed(plan.target, 'unheard-of'));
-    const { code, err } = await contained('run', 'plan.json');
+    const { code, err } = await contained('replay', 'plan.json', '--no-check');
     expect({ code, err }).toMatchObject({
       code: 254,
       err: expect.stringContaining('Unknown target') as string,
@@ -177,14 +177,14 @@ describe('a symbolic link in a store', () => {
     mkdirSync(join(work, 'store'));
     symlinkSync(join(root, 'outside'), join(work, 'store', plan.target));
     writeJson(join(work, 'plan.json'), plan);
-    const { code, err } = await contained('run', 'plan.json');
+    const { code, err } = await contained('replay', 'plan.json', '--no-check');
     expect(code).toBe(254);
     expect(err).toContain('is a link that leads out of');
   });
 
   test('is replaced rather than followed on write, and is not followed when reading logs', async () => {
     writeJson(join(work, 'plan.json'), plan);
-    expect((await contained('run', 'plan.json')).code).toBe(0);
+    expect((await contained('replay', 'plan.json', '--no-check')).code).toBe(0);
     const folder = realpathSync(join(work, 'store', 'latest'));
     const written = ['index.html', 'verdict.json', 'summary.json', 'junit.xml', 'summary.md'];
     for (const name of written) symlinkSync(join(root, 'outside', 'index.html'), join(folder, name));

@@ -16,7 +16,7 @@ const cwd = projectFolder({
   'connect.ts': target(`connect() { throw new Error('boom'); }`),
   'invoke.ts': target(`connect: () => ({ invoke: () => undefined.boom })`),
   'elsewhere.ts': target(`connect: () => ({ invoke: (_, ask) => ask('boom', { type: 'read' }, () => {}) })`),
-  'promises.ts': target(`claims() { throw new Error('boom'); }`),
+  'claims.ts': target(`claims() { throw new Error('boom'); }`),
   'never.mjs': 'await new Promise(() => {});',
   'timer.ts': `${target('')}\nsetInterval(() => {}, 1000);`,
   'fault.ts': `import { defineFault } from 'splitbrain';
@@ -41,13 +41,13 @@ test.concurrent.each([
     'elsewhere',
     /\.\/elsewhere\.ts threw an error: Error: Unknown node "boom"\. Available nodes: n1, /,
   ],
-  ['--target', 'promises', /\.\/promises\.ts threw an error: Error: boom\n/],
+  ['--target', 'claims', /\.\/claims\.ts threw an error: Error: boom\n/],
   ['--target', 'options', /\.\/options\.ts threw an error: Error: boom\n/],
   ['--workload', 'step', /\.\/step\.ts threw an error: Error: boom\n/],
-  ['--workload', 'no-arbitrary', /must return an arbitrary of fast-check, such as fc\.constant/],
+  ['--workload', 'no-arbitrary', /must return a fast-check arbitrary, such as fc\.constant/],
   ['--workload', 'no-draft', /drew undefined, but f must be one of its operations: read\./],
   ['--workload', 'no-operation', /drew .*"raed".*, but f must be one of its operations: read\./],
-  ['--workload', 'no-node', /"node":5.*, but node must be a position from 0 to 4/],
+  ['--workload', 'no-node', /"node":5.*, but node must be an index from 0 to 4/],
 ])('%s ./%s.ts is rejected with an explanation', async (option, name, words) => {
   const { code, err } = await splitbrain(['test', option, `./${name}.ts`, '--time-limit', '500ms'], { cwd });
   expect(err).toMatch(words);

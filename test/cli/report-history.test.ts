@@ -61,7 +61,7 @@ describe('report of an imported history', { timeout: 60_000 }, () => {
     expect(await splitbrain('report', 'empty.jsonl')).toMatchObject({ code: 0, out: 'empty.report.html\n' });
     const text = page('empty.report.html');
     expect(text).toContain('Nothing could be checked');
-    expect(text).not.toMatch(/id="(timeline|promises|observed)"|<h3>Faults/);
+    expect(text).not.toMatch(/id="(timeline|claims|observed)"|<h3>Faults/);
   });
 
   test('writes nothing for a file that is not a history', async () => {

@@ -76,7 +76,7 @@ describe('an experiment whose guarantee was never exercised', () => {
     const blind: Experiment = { ...sound, workload: 'register', campaign: { seeds: 2 } };
     await run([blind], false, 2);
     expect(process.exitCode).toBe(1);
-    expect(flat()).toContain('none of 2 random plans could have broken consistent prefix');
+    expect(flat()).toContain('none of 2 random plans could have violated consistent prefix');
   });
 });
 

@@ -32,7 +32,7 @@ describe('staleness on the command line', () => {
   test('is shown', () => {
     const { stdout } = check('--verbose');
     expect(stdout).toContain('\nStaleness\n');
-    expect(stdout).toMatch(/k = 3 +every read returned one of the 3 latest values/);
+    expect(stdout).toMatch(/k = 3 +k-atomicity: every read returned one of the 3 latest values/);
     expect(stdout).toMatch(/Δ = 15 ms/);
     expect(stdout).not.toContain('Bounded staleness');
   });

@@ -105,7 +105,7 @@ describe('a malicious plan', () => {
     write('refused.json', { ...plan, nodes: [hostile], target: hostile, [hostile]: 1 });
     write('no-plan.json', hostile);
     for (const file of ['refused.json', 'no-plan.json']) {
-      expect((await harmless('run', file)).code).toBe(254);
+      expect((await harmless('replay', file, '--no-check')).code).toBe(254);
     }
     await harmless('replay', '--bisect', 'refused.json');
   });

@@ -89,7 +89,7 @@ describe('torture of local processes', () => {
         }, 20);
       },
     });
-    expect(err).toContain('the same command goes on with it');
+    expect(err).toContain('Run the same command to resume it');
     expect(blob().complete).toBe(false);
     const ended = await splitbrain(args, { cwd });
     expect(ended.err).toMatch(/Resuming after [123] completed seeds/);

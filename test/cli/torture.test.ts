@@ -206,7 +206,7 @@ describe('torture', () => {
         }, 20);
       },
     });
-    expect(err).toContain('the same command goes on with it');
+    expect(err).toContain('Run the same command to resume it');
     expect(code).toBe(130);
     expect(out).toMatch(/\d+ seeds/);
     expect(existsSync(join(campaigns()[0] ?? '', 'index.html'))).toBe(true);
@@ -219,7 +219,7 @@ describe('torture', () => {
     expect(detected.code, detected.out).toBe(0);
     // Without a crash, a missing fsync is undetectable.
     const missed = await splitbrain([...args, '--canary', 'amnesia', '--faults', 'none']);
-    expect(missed.out).toContain('a planted bug would not be found');
+    expect(missed.out).toContain('this campaign would miss a planted bug');
     expect(missed.code).toBe(1);
     expect(readFileSync(join(campaigns().at(-1) ?? '', 'junit.xml'), 'utf8')).toContain('name="canary">');
   });

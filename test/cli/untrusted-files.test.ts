@@ -195,7 +195,9 @@ test('the printed option does allow the code, so the attacks are real', async ()
     rmSync(marker, { force: true });
     const { err } = await run('replay', `store/${name}/run`);
     const option = splitCommand(err.split('add: ')[1] ?? '');
-    await splitbrain(['replay', '--no-check', `store/${name}/run/plan.json`, ...option], { cwd });
+    // The original run was simulated, but an external program needs real processes.
+    const cluster = name === 'bin' ? ['--cluster', 'processes'] : [];
+    await splitbrain(['replay', '--no-check', `store/${name}/run/plan.json`, ...cluster, ...option], { cwd });
     expect(existsSync(marker), name).toBe(true);
   }
 });
@@ -228,7 +230,7 @@ test.each([
 ])('a plan cannot put %j into the commands of a trusted server', async (change, message) => {
   cpSync('own/run/plan.json', 'scripted.json');
   rewrite('scripted.json', { target: 'scripted', modules: ['./server.mjs'], bugs: [], ...change });
-  const { code, err } = await run('run', 'scripted.json', '--target', './server.mjs');
+  const { code, err } = await run('replay', 'scripted.json', '--no-check', '--target', './server.mjs');
   expect([code, err, existsSync(marker)]).toEqual([254, expect.stringContaining(message), false]);
 });
 

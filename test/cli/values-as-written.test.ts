@@ -20,7 +20,7 @@ writeFileSync(
   ].join(''),
 );
 
-const words = 'got :x=:a. But client 0\'s write :x={:n1 1/2, "n1" #{1, 2}}';
+const words = 'returned :x=:a, but client 0\'s write :x={:n1 1/2, "n1" #{1, 2}}';
 
 test('a verdict shows keys and values in the file’s notation, even after an export', async () => {
   const found = await runInProcess(['check', file]);

@@ -20,7 +20,7 @@ describe.skipIf(!hasPython)('nodes in Python (needs python3)', () => {
     expect(out).toContain('Acknowledged element missing from some nodes');
     expect(out).toMatch(/was\s+missing\s+from/);
     const report = readFileSync(join(cwd, 'store', 'latest', 'index.html'), 'utf8');
-    expect(report).toContain('lost: a partition stopped it');
+    expect(report).toContain('dropped by a partition');
   });
 
   test('every command in the README behaves as documented', async () => {

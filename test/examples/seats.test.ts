@@ -25,7 +25,7 @@ test('a seat that is sold twice is explained in every report format', async () =
   const read = (name: string): string => readFileSync(join(cwd, 'store/latest', name), 'utf8');
   expect(read('index.html')).toContain(explanation);
   expect(read('index.html')).toContain('No seat is sold to two passengers.');
-  expect(read('index.html')).toContain('<svg class="figure');
+  expect(read('index.html')).toContain('<svg class="diagram');
   expect(read('summary.md')).toContain('One passenger a seat');
   expect(read('junit.xml')).toContain('type="seat-sold-twice"');
   const [result] = verdictSchema.parse(JSON.parse(read('verdict.json'))).results;
@@ -42,7 +42,7 @@ test('a seat that is sold twice is explained in every report format', async () =
 
 test('an office that waits for the first one sells no seat twice', async () => {
   const { code, out } = await run('test --seed 1 -o alone=false --verbose');
-  expect(out).toMatch(/One passenger a seat +kept/);
+  expect(out).toMatch(/One passenger a seat +holds/);
   expect(code).toBe(0);
 });
 

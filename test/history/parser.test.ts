@@ -52,8 +52,8 @@ describe('EDN', () => {
     [String.raw`"\u12"`, /four hexadecimal digits/],
     ['#tag', /Line 1: .*/],
     ['#<never', /"#<"/],
-    ['['.repeat(100_000), /nested more than 500 deep/],
-    ['#_'.repeat(100_000), /nested more than 500 deep/],
+    ['['.repeat(100_000), /nested more than 500 levels deep/],
+    ['#_'.repeat(100_000), /nested more than 500 levels deep/],
   ])('rejects %s', (text, error) => {
     expect(() => {
       const forms = read(text);
