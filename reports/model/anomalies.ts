@@ -42,7 +42,7 @@ export interface AnomalyGroup {
 export const dependencyMeanings: Readonly<Record<Reason, string>> = {
   ww: 'B overwrote a write of A',
   wr: 'B read a write of A',
-  rw: 'A did not see a write of B (anti-dependency)',
+  rw: 'A did not see a write by B (anti-dependency)',
   'real time': 'A completed before B was invoked',
   'session order': 'one client ran A and then B',
   'same read': 'one read observed both A and B',

@@ -202,13 +202,22 @@ export function failureTitle({ failure, crash }: FailureTally): string {
     : `crash: ${crash ?? 'unknown reason'}`;
 }
 
+/** Formats the stored shape of a failure: `2 write, 1 read by 2` becomes `2 writes, 1 read by 2 clients`. */
+function describeShape(shape: string): string {
+  return shape
+    .replaceAll(/(\d+) ([a-z-]*[a-rt-z])(?=,| by )/g, (_, count: string, f: string) =>
+      pluralize(Number(count), f),
+    )
+    .replace(/ by (\d+)$/, (_, count: string) => ` by ${pluralize(Number(count), 'client')}`);
+}
+
 /** Reports where and how often a failure occurred, and describes its smallest counterexample. */
 export function describeOccurrences({ cell, seeds, first, smallest, failure }: FailureTally): string {
   const seed = `seed ${showText(smallest.seed, 60)}, ${pluralize(smallest.operations, 'operation')}`;
   const example = failure
-    ? `Counterexample: ${showText(failure.shape, 120)} (${seed})`
+    ? `Counterexample: ${showText(describeShape(failure.shape), 120)} (${seed})`
     : `Smallest run: ${seed}`;
-  return `Failed in ${pluralize(seeds, 'seed')} of ${showText(cell, 80)}, first in seed number ${formatCount(first)}. ${example}.`;
+  return `Failed in ${pluralize(seeds, 'seed')} of ${showText(cell, 80)}, first at seed index ${formatCount(first)}. ${example}.`;
 }
 
 /** Reports the expiry date and issue of a known failure. Returns undefined for a new one. */

@@ -114,7 +114,7 @@ export function randomPlanLines(
     shows &&
       (first === undefined
         ? `none of ${plans} reproduced it`
-        : `${formatCount(shown)} of ${plans} reproduced it, starting with number ${formatCount(first)}`),
+        : `${formatCount(shown)} of ${plans} reproduced it, starting with plan ${formatCount(first)}`),
     satisfied.length > 0 && `none of ${plans} violated ${listInvariants(satisfied)}`,
     unexercised.length > 0 && `none of ${plans} could have violated ${listInvariants(unexercised)}`,
   ]);

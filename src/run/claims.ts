@@ -127,7 +127,7 @@ export function claimNotices(plan: Plan, isSimulated: boolean, catalog: Catalog)
   if (unchecked.length === 0) return notices;
   return [
     ...notices,
-    `Claims of ${plan.target} that this run of workload ${plan.workload} cannot check: ${unchecked.join(', ')}.`,
+    `This run of workload ${plan.workload} cannot check these claims of ${plan.target}: ${unchecked.join(', ')}.`,
   ];
 }
 

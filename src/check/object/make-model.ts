@@ -4,16 +4,34 @@ import { scalarOf } from '../core/values.js';
 
 type AnyModel = porcupine.Model<unknown, unknown, unknown>;
 
-const factories = {
-  register: (initial: porcupine.Scalar) => porcupine.register(initial),
-  readModifyWrite: (initial: porcupine.Scalar) => porcupine.readModifyWrite(initial),
-  multiRegister: (initial: porcupine.Scalar) => porcupine.multiRegister(initial),
+/** The name of a model in `porcupine-ts`. */
+export type ModelName =
+  | 'register'
+  | 'readModifyWrite'
+  | 'multiRegister'
+  | 'multiCounter'
+  | 'keyValue'
+  | 'bank'
+  | 'counter'
+  | 'set'
+  | 'growOnlySet'
+  | 'queue'
+  | 'unorderedQueue'
+  | 'stack'
+  | 'appendLog'
+  | 'mutex'
+  | 'reentrantMutex'
+  | 'fencedMutex';
+
+const factories: Readonly<Record<ModelName, (initial: porcupine.Scalar) => unknown>> = {
+  register: (initial) => porcupine.register(initial),
+  readModifyWrite: (initial) => porcupine.readModifyWrite(initial),
+  multiRegister: (initial) => porcupine.multiRegister(initial),
   multiCounter: () => porcupine.multiCounter,
   // The model only compares and concatenates values, so numbers work, too.
-  keyValue: (missing: porcupine.Scalar) => porcupine.keyValue(missing as string | null),
+  keyValue: (missing) => porcupine.keyValue(missing as string | null),
   bank: () => porcupine.bank,
-  counter: (initial: porcupine.Scalar) =>
-    porcupine.counterFrom(typeof initial === 'bigint' ? initial : Number(initial)),
+  counter: (initial) => porcupine.counterFrom(typeof initial === 'bigint' ? initial : Number(initial)),
   set: () => porcupine.set(),
   growOnlySet: () => porcupine.growOnlySet(),
   queue: () => porcupine.queue(),
@@ -23,10 +41,7 @@ const factories = {
   mutex: () => porcupine.mutex,
   reentrantMutex: () => porcupine.reentrantMutex,
   fencedMutex: () => porcupine.fencedMutex,
-} as const satisfies Readonly<Record<string, (initial: porcupine.Scalar) => unknown>>;
-
-/** The name of a model in `porcupine-ts`. */
-export type ModelName = keyof typeof factories;
+};
 
 /**
  * Creates a model by name. Worker threads need this, because a model cannot be sent to them.

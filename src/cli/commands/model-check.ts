@@ -130,7 +130,7 @@ async function searchWithProgress(
         ...{ crashes, catalog, signal, timeLimitMs: budgetMs },
         onEstimate: ({ schedules, steps, drawn }) =>
           log(
-            `Estimated ${roughCount(schedules)} schedules of about ${Math.round(steps)} steps, from ${pluralize(drawn, 'random sample')}. Time limit: ${formatDuration(budgetMs * 1e6)}.`,
+            `Estimate from ${pluralize(drawn, 'random sample')}: ${roughCount(schedules)} schedules of about ${Math.round(steps)} steps each. Time limit: ${formatDuration(budgetMs * 1e6)}.`,
           ),
         onProgress: ({ steps, states }) =>
           line.show(() => pc.dim(`depth ${steps}, ${pluralize(states, 'state')}, no counterexample so far`)),
