@@ -33,7 +33,7 @@ const higherGoals: Readonly<Record<string, Record<Case['goal']['of'], number>>> 
 
 const cases: readonly Case[] = targets
   .filter(({ start }) => start !== undefined)
-  .flatMap(({ name: target, defaults: defaults }) =>
+  .flatMap(({ name: target, defaults }) =>
     sizes.map(({ size, ...benchmark }) => ({
       ...benchmark,
       goal: {

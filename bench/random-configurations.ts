@@ -85,13 +85,9 @@ function drawRegions(dice: Dice): Record<string, number> {
 }
 
 /** Selects fault kinds. Faults that suspend claims are rare, because little can fail under them. */
-function drawFaults(
-  dice: Dice,
-  { adminCommands: adminCommands = [] }: Target,
-  hasRegions: boolean,
-): string[] {
+function drawFaults(dice: Dice, { adminCommands = [] }: Target, hasRegions: boolean): string[] {
   const possible = builtIn.faults.filter(
-    ({ adminCommand: adminCommand, needsRegions, mayBreak }) =>
+    ({ adminCommand, needsRegions, mayBreak }) =>
       (adminCommand === undefined || adminCommands.includes(adminCommand)) &&
       (hasRegions || !needsRegions) &&
       (mayBreak?.guarantees !== 'all' || dice.chance(0.15)),

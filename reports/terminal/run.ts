@@ -45,7 +45,7 @@ import { similarExperiment } from '../model/similar-experiment.js';
 import { headline, toneOfResult, toneOfVerdict, verdictLabel } from '../model/verdict.js';
 import { cycleLines, operationsTable, timelineLines } from './anomaly.js';
 import { stalenessLines } from './staleness.js';
-import { alignColumns, indent, joinBlocks, Terminal, type TerminalOptions, widthOf } from './text.js';
+import { alignColumns, joinBlocks, Terminal, type TerminalOptions, widthOf } from './text.js';
 
 /** Maximum number of reasons in the full output. */
 const MAX_REASONS = 8;

@@ -41,7 +41,8 @@ export class StatusLine {
     const now = performance.now();
     if (now - this.#shownAt < this.#intervalMs) return;
     this.#shownAt = now;
-    const { isTTY, columns = 120 } = process.stderr;
+    const { isTTY } = process.stderr;
+    const columns = process.stderr.columns || 120;
     const text = describe();
     const plain = stripVTControlCharacters(text);
     // A line that wraps cannot be overwritten.

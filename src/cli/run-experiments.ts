@@ -90,17 +90,21 @@ export async function runExperiments(
     total: runnable.length,
   } as const;
   const pool = workerPool(catalog, { workers: availableParallelism(), timeoutMs: 600_000 });
-  await interruptible(async (signal) => {
-    for (const experiment of runnable) {
-      const outcome = await runOne(experiment, { ...options, pool, signal, print });
-      if (json) process.stdout.write(`${JSON.stringify(outcome)}\n`);
-      outcomes.push(outcome);
-      if (!folder) continue;
-      const table = { ...header, outcomes };
-      writeExperimentTable(folder, table);
-      writeFileAtomic(join(folder, 'index.html'), renderExperimentTable(table, relativeUrl(folder, store)));
-    }
-  }).finally(() => pool.close());
+  try {
+    await interruptible(async (signal) => {
+      for (const experiment of runnable) {
+        const outcome = await runOne(experiment, { ...options, pool, signal, print });
+        if (json) process.stdout.write(`${JSON.stringify(outcome)}\n`);
+        outcomes.push(outcome);
+        if (!folder) continue;
+        const table = { ...header, outcomes };
+        writeExperimentTable(folder, table);
+        writeFileAtomic(join(folder, 'index.html'), renderExperimentTable(table, relativeUrl(folder, store)));
+      }
+    });
+  } finally {
+    await pool.close();
+  }
   if (folder) print(`\n${shortPath(folder)}/index.html`);
   const skipped = chosen.filter((experiment) => !runnable.includes(experiment)).map(({ id }) => id);
   if (skipped.length > 0) process.stderr.write(`\nSkipped on ${cluster}: ${skipped.join(', ')}.\n`);

@@ -28,3 +28,4 @@ export { stack, type StackInput } from './models/stack.js';
 export { checkInParallel, type ModelReference, type ParallelOptions } from './parallel.js';
 export { type PartialLinearization, describeOperation } from './partial-linearizations.js';
 export type { PartitionResult } from './partition.js';
+export type { ContainerValue } from './models/container.js';

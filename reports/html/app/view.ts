@@ -66,7 +66,8 @@ export class View {
 
   /** Schedules a redraw. */
   changed(): void {
-    this.#frame ||= requestAnimationFrame(() => {
+    if (this.#frame) return;
+    this.#frame = requestAnimationFrame(() => {
       this.#frame = 0;
       this.#onChange();
     });

@@ -136,7 +136,7 @@ export function registerReadAnomalies(transactions: Transactions): readonly Read
     const [before, ownWrite] = [latest[register] as number, written[register] as number];
     latest[register] = step;
     const value = values[step] as Value;
-    if (ownWrite >= start && isEqual(value, values[ownWrite] as Value)) continue;
+    if (ownWrite >= start && isEqual(value, values[ownWrite])) continue;
     const isOwn = from >= 0 && txnOf[from] === reader;
     const isWrittenEarlier = (): boolean =>
       stepsOf(transactions, reader)
@@ -152,7 +152,7 @@ export function registerReadAnomalies(transactions: Transactions): readonly Read
       const isOverwritten = from !== INITIAL && !isOwn;
       const kind = 'internal-inconsistency';
       found.push({ kind, step, other: ownWrite, value, ...(isOverwritten && { isOverwritten }) });
-    } else if (before >= start && !isEqual(value, values[before] as Value)) {
+    } else if (before >= start && !isEqual(value, values[before])) {
       found.push({ kind: 'non-repeatable-read', step, other: before, value });
     }
   }

@@ -162,7 +162,7 @@ function findCycles(
   /** Converts a cycle of versions to one of transactions: a read missed a version that the other reads prove newer. */
   function prove(cycle: readonly VersionConstraint[]): Cycle {
     // A read of the initial version needs no further proof.
-    const stale = cycle.find(({ newer }) => writerOf(newer) < 0) ?? (cycle[0] as VersionConstraint);
+    const stale = cycle.find(({ newer }) => writerOf(newer) < 0) ?? cycle[0];
     const because = cycle
       .filter((constraint) => constraint !== stale && constraint.reader >= 0)
       .flatMap(({ older, newer, reader }) => [
