@@ -163,6 +163,7 @@ function findCycles(
   function prove(cycle: readonly VersionConstraint[]): Cycle {
     // A read of the initial version needs no further proof.
     const stale = cycle.find(({ newer }) => writerOf(newer) < 0) ?? cycle[0];
+    if (!stale) throw new Error('Expected a nonempty cycle.');
     const because = cycle
       .filter((constraint) => constraint !== stale && constraint.reader >= 0)
       .flatMap(({ older, newer, reader }) => [
