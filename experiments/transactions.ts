@@ -21,12 +21,12 @@ const shiftReads = ({ operations }: History): readonly Operation[] =>
   );
 
 /** Write skew: both doctors on a shift went off call, each having seen that the other was on call. */
-export const nobodyOnCall = observationOf('no doctor is on call', (history) =>
+const nobodyOnCall = observationOf('no doctor is on call', (history) =>
   shiftReads(history).filter((txn) => valuesReadBy(txn).every((register) => register.startsWith('off'))),
 );
 
 /** The rule form of `nobodyOnCall`. */
-export const alwaysOnCall: Rule = { ...nobodyOnCall, checked: (history) => shiftReads(history).length };
+const alwaysOnCall: Rule = { ...nobodyOnCall, checked: (history) => shiftReads(history).length };
 
 type Step = readonly [name: string, group: string, row: unknown];
 
@@ -77,7 +77,7 @@ export const phantom = observationOf(
 );
 
 /** The rule form of `phantom`. */
-export const noPhantom: Rule = { ...phantom, checked: (history) => insertionsIn(history).length };
+const noPhantom: Rule = { ...phantom, checked: (history) => insertionsIn(history).length };
 
 const store = { target: 'transactional', nodes: 3 } as const;
 

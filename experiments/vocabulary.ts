@@ -65,7 +65,7 @@ export function replicasAgree(history: History): boolean {
 }
 
 /** Returns whether any two replicas have different final states. */
-export function replicasDiffer(history: History): boolean {
+function replicasDiffer(history: History): boolean {
   return new Set(finalStates(history).map((state) => JSON.stringify(state))).size > 1;
 }
 

@@ -8,15 +8,14 @@ import { Terminal, type TerminalOptions } from './terminal/text.js';
 export const columns = [' w', ' r', 'writes ok', 'reads ok', 'write latency', 'read latency', 'stale reads'];
 
 /** Returns the fraction of operations that succeeded, from 0 to 1. */
-export const successRate = ({ invoked, succeeded }: Service): number =>
-  invoked === 0 ? 0 : succeeded / invoked;
+const successRate = ({ invoked, succeeded }: Service): number => (invoked === 0 ? 0 : succeeded / invoked);
 
 /** Returns the fraction of successful reads that were stale, from 0 to 1. */
-export const staleShare = ({ stale, reads }: QuorumStatistics): number =>
+const staleShare = ({ stale, reads }: QuorumStatistics): number =>
   reads.succeeded === 0 ? 0 : stale / reads.succeeded;
 
 /** Formats a fraction as a percentage, without rounding it to 0 % or 100 %. */
-export function inPercent(share: number): string {
+function inPercent(share: number): string {
   if (share === 0 || share === 1) return `${share * 100} %`;
   const percent = share * 100;
   return `${Math.min(99.9, Math.max(0.1, percent)).toFixed(1)} %`;

@@ -1,3 +1,6 @@
+// The built-in targets: the reference stores in `reference`, real databases in `databases`, and Maelstrom nodes. All
+// of them use only the public API.
+
 import type { Target } from 'splitbrain';
 import { bucardo } from './databases/bucardo/target.js';
 import { cassandra } from './databases/cassandra/target.js';

@@ -24,7 +24,7 @@ const stopReasons: Readonly<Record<NonNullable<ModelCheckResult['stopped']>, str
 };
 
 /** Formats a number of schedules: `4,812,331`, or `about 3.1·10^18` if it is too large to be exact. */
-export function scheduleCount(count: number): string {
+function scheduleCount(count: number): string {
   if (count <= Number.MAX_SAFE_INTEGER) return formatCount(Math.round(count));
   const [digits, exponent] = count.toExponential(1).split('e+');
   return `about ${digits}·10^${exponent}`;

@@ -83,7 +83,7 @@ function describeFailure({ failure, crash, cell, smallest }: FailureTally): stri
 }
 
 /** Formats the status line of a campaign that has been running for `elapsedMs`. */
-export function campaignStatus(session: CampaignSession, tally: Tally, elapsedMs: number): string {
+function campaignStatus(session: CampaignSession, tally: Tally, elapsedMs: number): string {
   const { seeds, simulatedMs, failures, probes } = tally;
   const { leftMs: budgetMs, seeds: total, doneBefore } = session;
   const rate = ((seeds - doneBefore) / elapsedMs) * 1000;

@@ -110,7 +110,7 @@ export type GivenChecking = ReturnType<ReturnType<typeof withChecking>['opts']> 
  * Returns the options for checking a history, from the command line and the config file.
  * @throws UnknownNameError, SettingsError or ModuleError if a guarantee, the config file or a module is not found
  */
-export async function checkOptions(given: GivenChecking): Promise<CheckOptions> {
+async function checkOptions(given: GivenChecking): Promise<CheckOptions> {
   const { require: required, load, config, as, independent, initial, preloaded, nullReads } = given;
   const { minEvidence, minSuccess, minRecovery, minDuringFaults, maxOutageMs } = given;
   const { require: names, checkers } = await checkersFor({ require: required, load, config });
@@ -141,7 +141,7 @@ async function checkersFor(
  * @throws AmbiguousHistoryError if the verdict depends on something that the file leaves open; the message lists a
  * command for each interpretation
  */
-export function checkImported(history: History, options: CheckOptions): CheckedHistory {
+function checkImported(history: History, options: CheckOptions): CheckedHistory {
   try {
     return checkExternal(history, { ...options, initial: typedValue(options.initial, history.notations) });
   } catch (error) {
@@ -255,7 +255,7 @@ async function checkGuarantees(file: string, given: GivenChecking): Promise<Chec
 }
 
 /** Shows the elapsed time on a terminal until `check` completes. */
-export async function showSeconds<T>(timeoutMs: number, check: () => Promise<T>): Promise<T> {
+async function showSeconds<T>(timeoutMs: number, check: () => Promise<T>): Promise<T> {
   const line = new StatusLine({ inLogs: false });
   const startedAt = performance.now();
   const elapsed = (): number => Math.round((performance.now() - startedAt) / 1000);

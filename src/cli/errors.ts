@@ -134,7 +134,7 @@ function framesOf({ stack = '' }: Error): readonly Frame[] {
  * Describes an error that originated in a user's module, such as a target's client, with that module's stack frames.
  * Returns undefined if splitbrain itself may be at fault.
  */
-export function thrownByModule(error: Error): string | undefined {
+function thrownByModule(error: Error): string | undefined {
   // The error of a failed run wraps the original one.
   if (error.cause instanceof Error) return thrownByModule(error.cause);
   const frames = framesOf(error);

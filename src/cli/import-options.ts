@@ -75,7 +75,7 @@ export const formatHelp = `Formats:
 ${formats.map(({ name, summary }) => `  ${name.padEnd(12)} ${summary}`).join('\n')}`;
 
 /** Parses `f=op,value=arg`, which maps fields to columns. `process=` means that the field has no column. */
-export function parseColumns(
+function parseColumns(
   text: string,
   before: Partial<Record<Field, string>> = {},
 ): Partial<Record<Field, string>> {
@@ -86,7 +86,7 @@ export function parseColumns(
 }
 
 /** Parses `ok=done|return,kill=nuke`, which gives aliases for event types and nemesis actions. */
-export function parseAliases(text: string, before: Mapping['aliases'] = {}): NonNullable<Mapping['aliases']> {
+function parseAliases(text: string, before: Mapping['aliases'] = {}): NonNullable<Mapping['aliases']> {
   const isKnown = (name: string): boolean => eventTypes.includes(name as EventType) || isKnownAction(name);
   const names = `${eventTypes.join(', ')} or nemesis actions such as kill`;
   const aliases = Object.entries(assignments(text, isKnown, 'invoke=call,ok=return|done', names));

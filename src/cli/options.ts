@@ -35,7 +35,7 @@ export function parseShare(text: string): number {
 }
 
 /** Parses a regular expression and appends it to the previous ones. */
-export function parsePattern(text: string, before: readonly string[] = []): string[] {
+function parsePattern(text: string, before: readonly string[] = []): string[] {
   const problem = patternProblem(text);
   if (problem !== undefined)
     throw new InvalidArgumentError(`Expected a regular expression for log lines, but ${problem}.`);
@@ -56,7 +56,7 @@ export function parsePositiveCount(text: string): number {
 }
 
 /** Parses named positive integers, such as `eu=3,us=2`. */
-export function parseCounts(text: string): Record<string, number> {
+function parseCounts(text: string): Record<string, number> {
   const counts = new Map<string, number>();
   for (const part of text.split(',')) {
     const [, name, count] = /^\s*([^=]+?)\s*=\s*(\d+)\s*$/.exec(part) ?? [];
@@ -91,7 +91,7 @@ export function parseList(text: string): string[] {
 }
 
 /** Parses `name=value` and adds it to the previous assignments. A value that is valid JSON is parsed as JSON. */
-export function parseAssignment(text: string, before: Record<string, Value> = {}): Record<string, Value> {
+function parseAssignment(text: string, before: Record<string, Value> = {}): Record<string, Value> {
   const index = text.indexOf('=');
   if (index < 1) throw new InvalidArgumentError('Expected name=value, such as w=3.');
   return { ...before, [text.slice(0, index).trim()]: jsonOrString(text.slice(index + 1).trim(), JSON.parse) };

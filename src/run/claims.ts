@@ -23,7 +23,7 @@ const DEFINED_BY: Readonly<Record<Guarantee, { readonly setting: keyof Plan; rea
 };
 
 /** Guarantees that can be checked only in simulation, which records the writes that each replica receives. */
-export const needsGroundTruth: ReadonlySet<Guarantee> = new Set([
+const needsGroundTruth: ReadonlySet<Guarantee> = new Set([
   'strong-eventual-consistency',
   ...guaranteesNamed(['terry']),
 ]);
@@ -163,7 +163,7 @@ export function withRequired(
 }
 
 /** Returns the guarantees that a workload lists, and the custom ones whose checkers support all of its operations. */
-export function checkableGuarantees(
+function checkableGuarantees(
   workload: Pick<Workload, 'guarantees' | 'optionalGuarantees' | 'operations'>,
   { checkers }: Pick<Catalog, 'checkers'>,
 ): readonly Guarantee[] {

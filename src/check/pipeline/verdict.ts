@@ -252,7 +252,7 @@ const WRITE_STEPS: ReadonlySet<string> = new Set(['w', 'write', 'append', 'send'
  * Returns a cause if a transaction's response alters a requested write or omits a send. Checkers take the writes from the
  * response, so a system that changes a value and reports the changed value would otherwise pass.
  */
-export const alteredWrites = memoize(({ operations }: History): Cause[] => {
+const alteredWrites = memoize(({ operations }: History): Cause[] => {
   const altered = operations.find(altersWrite);
   if (!altered) return [];
   const [request, response] = [altered.input, altered.output].map((steps) => formatJson(steps).slice(0, 200));

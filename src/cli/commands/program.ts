@@ -168,7 +168,7 @@ const delayFlags: Readonly<Record<number, string>> = {
  * Delays V8's optimizing compiler for short commands, where it would take a third of the CPU time. Call this after
  * the command is loaded: once a flag changes, V8 rejects the code cache of Node's own modules.
  */
-export function optimizeLater(command: string): void {
+function optimizeLater(command: string): void {
   const option = delayFlags[Number.parseInt(process.versions.node)];
   if (option && shortCommands.includes(command)) setFlagsFromString(option);
 }

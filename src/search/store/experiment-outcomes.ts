@@ -64,7 +64,7 @@ const tableSchema = z.looseObject({
 export type ExperimentTable = z.infer<typeof tableSchema>;
 
 /** Thrown if `experiments.json` is invalid. */
-export class ExperimentTableError extends Error {
+class ExperimentTableError extends Error {
   override readonly name = 'ExperimentTableError';
 }
 

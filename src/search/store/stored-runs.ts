@@ -151,6 +151,7 @@ export interface RunFilter {
   readonly origin: string;
 }
 
+/** The filter that matches every run. */
 export const noFilter: RunFilter = {
   words: '',
   target: '',
@@ -187,7 +188,7 @@ export function filterRuns(runs: readonly RunSummary[], filter: RunFilter): RunS
 }
 
 /** Returns the UTC date of a time, such as `2026-01-31`. */
-export function dayOf(time: number): string {
+function dayOf(time: number): string {
   return new Date(time).toISOString().slice(0, 10);
 }
 

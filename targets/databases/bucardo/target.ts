@@ -1,3 +1,6 @@
+// PostgreSQL nodes that Bucardo replicates with triggers, asynchronously and in every direction. The findings are in
+// docs/databases/bucardo.md.
+
 import {
   type Claim,
   defineTarget,

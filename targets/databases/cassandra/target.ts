@@ -1,3 +1,6 @@
+// A Cassandra cluster, tested at each consistency level. `options.ts` has the options, and `client.ts` maps
+// operations to the driver and classifies its errors. The findings are in docs/databases/cassandra.md.
+
 import type { Client as Driver } from 'cassandra-driver';
 import { defineTarget, server, type ServerContext, whereCheckable } from 'splitbrain';
 import { dockerImage, nodeIndex, slowStart } from '../database.js';

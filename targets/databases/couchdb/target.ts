@@ -1,3 +1,6 @@
+// CouchDB nodes that replicate to each other and keep conflicting revisions. `client.ts` maps operations to the
+// driver and classifies its errors. The findings are in docs/databases/couchdb.md.
+
 import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
 import { succeeds } from '../connection.js';
 import { claim, dockerImage } from '../database.js';

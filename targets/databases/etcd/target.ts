@@ -1,3 +1,6 @@
+// An etcd cluster, tested with registers and lease-based locks. `client.ts` maps operations to the driver and
+// classifies its errors. The findings are in docs/databases/etcd.md.
+
 import {
   type Claim,
   defineTarget,

@@ -1,3 +1,6 @@
+// An Etherpad server whose clients edit concurrently, using operational transformation. The findings are in
+// docs/databases/etherpad.md.
+
 import {
   type Claim,
   defineTarget,

@@ -1,3 +1,6 @@
+// A MariaDB cluster with Galera's certification-based multi-primary replication. The findings are in
+// docs/databases/galera.md.
+
 import {
   type Claim,
   defineTarget,

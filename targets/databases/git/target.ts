@@ -1,3 +1,5 @@
+// Git clones that merge each other's commits continuously. The findings are in docs/databases/git.md.
+
 import {
   type Claim,
   defineTarget,

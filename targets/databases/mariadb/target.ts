@@ -1,3 +1,6 @@
+// MariaDB with optional replicas, tested at each of InnoDB's isolation levels. `options.ts` has the options, and
+// `client.ts` maps operations to the driver and classifies its errors. The findings are in docs/databases/mariadb.md.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   defineTarget,

@@ -1,3 +1,6 @@
+// A MongoDB replica set, tested with each write concern and read concern. `options.ts` has the options, and
+// `client.ts` maps operations to the driver and classifies its errors. The findings are in docs/databases/mongodb.md.
+
 import type { MongoClient } from 'mongodb';
 import { defineTarget, server, type ServerContext, whereCheckable } from 'splitbrain';
 import { dockerImage } from '../database.js';

@@ -1,3 +1,6 @@
+// A NATS cluster with a JetStream key-value bucket. `client.ts` maps operations to the driver and classifies its
+// errors. The findings are in docs/databases/nats.md.
+
 import { defineTarget, server, whereCheckable, z } from 'splitbrain';
 import { claim, dockerImage, nodeIndex } from '../database.js';
 import { connect, isReplicated, openClient } from './client.js';

@@ -1,3 +1,5 @@
+// PostgreSQL with automatic failover by Patroni. The findings are in docs/databases/patroni.md.
+
 import type { Client as Driver } from 'pg';
 import {
   type Claim,

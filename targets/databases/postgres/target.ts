@@ -1,3 +1,7 @@
+// PostgreSQL with optional streaming or logical replication, tested at each isolation level. `options.ts` has the
+// options, and `client.ts` maps operations to the driver and classifies its errors. The findings are in
+// docs/databases/postgres.md.
+
 import type { Client as Driver } from 'pg';
 import { defineTarget, server, type ServerContext, type ServerDefinition, whereCheckable } from 'splitbrain';
 import { succeeds } from '../connection.js';

@@ -1,3 +1,6 @@
+// A RabbitMQ cluster, tested with quorum queues, classic queues and streams. `client.ts` maps operations to the
+// driver and classifies its errors. The findings are in docs/databases/rabbitmq.md.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConfirmChannel } from 'amqplib';
 import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';

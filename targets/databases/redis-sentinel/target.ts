@@ -1,3 +1,6 @@
+// Redis or Valkey with asynchronous replication and automatic failover by Sentinel. `client.ts` maps operations to
+// the driver and classifies its errors. The findings are in docs/databases/redis-sentinel.md.
+
 import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
 import { claim, dockerImage, majorityOf } from '../database.js';
 import { connect, connectSentinel, MASTER_NAME, masterOf, openClient } from './client.js';
