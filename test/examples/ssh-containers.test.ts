@@ -41,7 +41,7 @@ describe.runIf(canRun)('containers that were started by hand, over ssh (needs Do
     const [, words = ''] = /^ {4}npx splitbrain (.*)$/m.exec(page) ?? [];
     const { code, out, err } = await splitbrain(words.split(' '), { cwd });
     expect(code, `${out}\n${err}`).toBe(0);
-    expect(out).toMatch(/faults: (?=.*pause ×)(?=.*kill ×)(?=.*partition ×)/);
+    expect(out).toMatch(/faults: (?=.*pause \d+×)(?=.*kill \d+×)(?=.*partition \d+×)/);
     for (const node of ['notes1', 'notes2', 'notes3']) {
       expect(sh(`docker exec ${node} iptables -S INPUT`)).toBe('-P INPUT ACCEPT\n');
       // Neither stopped (T) nor dead (Z).

@@ -36,6 +36,6 @@ test('quorums of all replicas block during faults, and small quorums return stal
 test('rejects targets without quorums, and lists those that have them', async () => {
   const other = { ...settings, target: 'single-leader' };
   await expect(measureQuorums(other, 1, builtIn, { signal, onResult: () => {} })).rejects.toThrow(
-    'Targets whose clients do: leaderless.',
+    'Targets that do: leaderless.',
   );
 });

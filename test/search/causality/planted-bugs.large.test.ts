@@ -34,7 +34,7 @@ test.each([
     'send-before-fsync',
     'kill',
     '121',
-    /write k4=37 was sent to n1, and arrived 3\.32 ms later/,
+    /write k4=37 was sent to n1, and the request arrived 3\.32 ms later/,
   ],
 ])('explain finds the cause of a failure: %s, %s, %s, seed %s', async (target, bug, fault, seed, event) => {
   const plan = drawPlan({ ...settings, target, bugs: [bug], faults: [fault], seed }, builtIn);
