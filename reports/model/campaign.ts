@@ -63,7 +63,7 @@ export function campaignSummary(results: Results): string {
       : `${failed}: ${pluralize(newCount, 'new failure')} and ${formatCount(knownCount)} known.`;
   }
   if (canaries.planted > 0 && canaries.reported === 0) {
-    return `No seed failed, but neither did any of the ${pluralize(canaries.planted, 'canary', 'canaries')}, so this campaign would miss a planted bug.`;
+    return 'No canary was detected, so this campaign would miss a planted bug.';
   }
   if (seeds === 0) return 'No seed was run.';
   const caveat = unknownClause(results);

@@ -85,7 +85,7 @@ describe('splitbrain experiment', () => {
       cwd,
       during(child) {
         child.stdout?.on('data', (chunk: Buffer) => {
-          if (chunk.toString().includes('At once')) child.kill('SIGINT');
+          if (chunk.toString().includes('Reproduced')) child.kill('SIGINT');
         });
       },
     });

@@ -28,7 +28,7 @@ test('an incomplete search reports its progress', async () => {
     cwd,
     during: (child) =>
       child.stderr?.on('data', (text: Buffer) => {
-        if (text.includes('estimated')) child.kill('SIGINT');
+        if (text.includes('Estimate from')) child.kill('SIGINT');
       }),
   });
   expect(interrupted.out).toContain('Then the search was interrupted.');

@@ -45,8 +45,8 @@ test.concurrent.each([
   ['--target', 'options', /\.\/options\.ts threw an error: Error: boom\n/],
   ['--workload', 'step', /\.\/step\.ts threw an error: Error: boom\n/],
   ['--workload', 'no-arbitrary', /must return a fast-check arbitrary, such as fc\.constant/],
-  ['--workload', 'no-draft', /drew undefined, but f must be one of its operations: read\./],
-  ['--workload', 'no-operation', /drew .*"raed".*, but f must be one of its operations: read\./],
+  ['--workload', 'no-draft', /generated undefined, but f must be one of its operations: read\./],
+  ['--workload', 'no-operation', /generated .*"raed".*, but f must be one of its operations: read\./],
   ['--workload', 'no-node', /"node":5.*, but node must be an index from 0 to 4/],
 ])('%s ./%s.ts is rejected with an explanation', async (option, name, words) => {
   const { code, err } = await splitbrain(['test', option, `./${name}.ts`, '--time-limit', '500ms'], { cwd });
