@@ -46,9 +46,7 @@ export default defineTarget({
   summary: 'a primary that accepts all writes, and backups that forward reads to it',
   start,
   claims: ['linearizability'],
-  bugs: [
-    { name: 'stale-read', summary: 'backups serve reads from their local copy', causes: ['stale-read'] },
-  ],
+  bugs: [{ name: 'stale-read', summary: 'backups serve reads locally', causes: ['stale-read'] }],
   // Writes go to the primary, reads to any node.
   connect: ({ nodes }) => ({
     invoke: (operation, send, done) =>
