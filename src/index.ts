@@ -2,7 +2,7 @@
 // so it must not import the code that runs tests.
 
 // Projects
-export type { ConfigFile } from './cli/project.js';
+export type { ConfigFile } from './search/config.js';
 export { defineConfig } from './define-config.js';
 export type { Value } from './history/event.js';
 export { formatJson } from './history/json.js';

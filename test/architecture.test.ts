@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import tsconfig from '../tsconfig.json' with { type: 'json' };
 
 const root = join(import.meta.dirname, '..');
 
@@ -40,12 +41,19 @@ const imports = files.flatMap((from) =>
 );
 const internal = imports.filter(({ isRelative }) => isRelative);
 
+/** The imports between files of the project, including those through the package's entry points. */
+const resolved = imports.flatMap((edge) => {
+  const entryPoint = (tsconfig.compilerOptions.paths as Record<string, string[]>)[edge.to]?.[0];
+  if (entryPoint !== undefined) return [{ ...edge, to: join(entryPoint) }];
+  return edge.isRelative ? [edge] : [];
+});
+
 type Import = (typeof imports)[number];
 const listed = (found: readonly Import[]): string[] => found.map(({ from, to }) => `${from} → ${to}`);
 
 /** Returns the imports that lie on a cycle once `nodesOf` has mapped both of their ends to nodes of a graph. */
 function importsOnCycles(nodesOf: (edge: Import) => readonly string[]): string[] {
-  const edges = internal.map((edge) => {
+  const edges = resolved.map((edge) => {
     const [source = '', target = ''] = nodesOf(edge);
     return { edge, source, target };
   });

@@ -1,66 +1,13 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import type { Checker } from '../api/checker.js';
-import type { Experiment } from '../api/experiment.js';
-import type { Fault } from '../api/fault.js';
-import type { Target } from '../api/target.js';
-import type { Workload } from '../api/workload.js';
 import { guaranteeGroups } from '../check/pipeline/registry.js';
 import { type Catalog, findModule, isFile, isInstalled, loadCatalog, ModuleError } from '../run/catalog.js';
-import { SettingsError, settingsSchema } from '../run/settings.js';
-import { knownFailureSchema } from '../search/campaign/failure.js';
-import type { Reporter } from '../search/campaign/record.js';
+import { SettingsError } from '../run/settings.js';
+import { type ConfigFile, configSchema } from '../search/config.js';
 import { builtIn } from './builtins.js';
 import { configFileAt, NO_CONFIG } from './config-path.js';
 import { selectReporters } from './select-reporters.js';
-
-/** The schema of a list of plug-ins: values returned by a `define…` function, or names of modules that export them. */
-const definitions = <T extends object>(defineFunction: string) =>
-  z
-    .array(
-      z.custom<T | string>(
-        (entry) => typeof entry === 'string' || (typeof entry === 'object' && entry !== null),
-        {
-          error: `expected the result of ${defineFunction}() or the name of a module`,
-        },
-      ),
-    )
-    .optional();
-
-const { nodes, options, bugs } = settingsSchema.shape;
-
-const schema = z.strictObject({
-  ...settingsSchema.partial().shape,
-  targets: definitions<Target>('defineTarget'),
-  workloads: definitions<Workload>('defineWorkload'),
-  checkers: definitions<Checker>('defineChecker'),
-  reporters: definitions<Reporter>('defineReporter'),
-  experiments: definitions<Experiment>('defineExperiment'),
-  // In a config file, these may also name modules.
-  target: z.string().optional(),
-  workload: z.string().optional(),
-  faults: definitions<Fault>('defineFault'),
-  reporter: z.array(z.string()).optional(),
-  bin: z.string().optional(),
-  topology: z.string().optional(),
-  matrix: z
-    .strictObject({
-      targets: z.array(z.string()).optional(),
-      workloads: z.array(z.string()).optional(),
-      nodes: z.array(nodes).optional(),
-      options: z.array(options).optional(),
-      bugs: z.array(bugs).optional(),
-    })
-    .optional(),
-  knownFailures: z.array(knownFailureSchema).optional(),
-});
-
-/**
- * The default export of `splitbrain.config.ts`: run settings under their names in plans, custom plug-ins, and the
- * matrix for `torture`.
- */
-export type ConfigFile = z.infer<typeof schema>;
 
 /**
  * Loads the given config file or, if there is one, the one in the working directory.
@@ -79,10 +26,10 @@ export async function loadConfigFile(named?: string): Promise<ConfigFile> {
   } catch (error) {
     throw new SettingsError(`Failed to load ${file}: ${(error as Error).message}`);
   }
-  const result = schema.safeParse(exported);
+  const result = configSchema.safeParse(exported);
   if (!result.success) {
     throw new SettingsError(
-      `${file} must have valid options as its default export:\n${z.prettifyError(result.error)}\nOptions: ${Object.keys(schema.shape).join(', ')}.`,
+      `${file} must have valid options as its default export:\n${z.prettifyError(result.error)}\nOptions: ${Object.keys(configSchema.shape).join(', ')}.`,
     );
   }
   return result.data;
