@@ -40,7 +40,7 @@ export type Facts = { readonly [name: string]: Value };
  *       }
  *     }
  */
-// oxlint-disable-next-line typescript/no-empty-object-type, typescript/no-empty-interface -- filled by declaration merging
+// oxlint-disable-next-line typescript/no-empty-object-type -- filled by declaration merging
 export interface AnomalyFacts {}
 
 /** The payload of one kind of anomaly. It is untyped if the kind is not declared in `AnomalyFacts`. */

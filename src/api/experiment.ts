@@ -105,8 +105,15 @@ export interface Experiment {
 export type ExperimentDefinition = Omit<Experiment, 'topic' | 'options'> &
   Partial<Pick<Experiment, 'topic' | 'options'>>;
 
-/** Defines an experiment, which `splitbrain experiment --load MODULE` can run. */
+/**
+ * Defines an experiment, which `splitbrain experiment --load MODULE` can run.
+ * @throws TypeError if it has no expectations, because it would then always pass
+ */
 export function defineExperiment(definition: ExperimentDefinition): Experiment {
+  const { id, shows, never } = definition;
+  if (!shows && never.length === 0) {
+    throw new TypeError(`Experiment ${id} has no expectations. Set "shows", or list a guarantee in "never".`);
+  }
   return { topic: 'Custom experiments', options: {}, ...definition };
 }
 

@@ -172,6 +172,18 @@ describe('usage errors print a clear message and exit with 254', () => {
     [['replay'], /store\/latest, or --seed/],
     [['check', 'nowhere.jsonl'], /nowhere\.jsonl/],
     [['check', 'x', '--require', 'speed'], /speed/],
+    // Options that a mode would otherwise ignore, and then exit with 0.
+    ...[
+      '--require=linearizability',
+      '--budget=1s',
+      '--canary=amnesia',
+      '--confirm=x.json',
+      '--shard=1/2',
+    ].map((option): [string[], RegExp] => [
+      ['torture', '--compare-quorums', '--nodes=1', '--seeds=1', '--time-limit=100ms', option],
+      /cannot be used with/,
+    ]),
+    [['test', '--dry-run', '--verify-determinism', '--time-limit=1ms'], /cannot be used with/],
     [['frobnicate'], /unknown command/],
     [['list', 'everything'], /targets, workloads, faults, guarantees, models, formats, bugs/],
   ])('%j', async (args, message) => {

@@ -25,6 +25,7 @@ export default defineExperiment({
 const cwd = projectFolder({
   'right.ts': experiment('MY1', 'integrity'),
   'wrong.ts': experiment('MY2', 'linearizability'),
+  'empty.ts': experiment('MY3', 'integrity').replace(/shows: .*\s+never: .*/, 'never: [],'),
   'listed.config.mjs': `export default { experiments: ['./right.ts'] };`,
 });
 
@@ -40,6 +41,14 @@ test('an experiment whose expectation is wrong exits with 1', async () => {
   expect(
     (await splitbrain(['experiment', 'MY2', '--load', './wrong.ts', '--seeds', '0'], { cwd })).code,
   ).toBe(1);
+});
+
+test('an experiment without expectations is rejected, because it could not fail', async () => {
+  const { code, err } = await splitbrain(['experiment', 'MY3', '--load', './empty.ts', '--seeds', '0'], {
+    cwd,
+  });
+  expect(err).toContain('Experiment MY3 has no expectations');
+  expect(code).toBe(254);
 });
 
 test('the experiments of a config file are listed after the built-in ones', async () => {

@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { Option } from '@commander-js/extra-typings';
 import { drawPlan } from '../../run/draw-plan.js';
 import { SettingsError } from '../../run/settings.js';
 import { exitCodeOf } from '../exit-code.js';
@@ -15,7 +16,9 @@ export function testCommand() {
     )
     .addOption(storeOption)
     .addOption(reporterOption)
-    .option('--dry-run', 'print the plan as JSON instead of running it')
+    .addOption(
+      new Option('--dry-run', 'print the plan as JSON instead of running it').conflicts('verifyDeterminism'),
+    )
     .option('--out <file>', 'with --dry-run: write the plan to this file')
     .option(
       '--verify-determinism',

@@ -30,6 +30,18 @@ import { isolatedSeedProgram, workerModule } from '../workers.js';
 const DEFAULT_SEEDS = 100;
 const DEFAULT_QUORUM_SEEDS = 20;
 
+/** The options that ask for a verdict or control a campaign. `--compare-quorums` only measures, so it rejects them. */
+const CHECKING_OPTIONS = [
+  'require',
+  'minAvailability',
+  'failOnLog',
+  'canary',
+  'confirm',
+  'budget',
+  'shard',
+  'shards',
+];
+
 /** Minimum number of seeds per thread. A thread's first seeds take three times as long as later ones. */
 const SEEDS_PER_THREAD = 50;
 
@@ -99,9 +111,11 @@ export function tortureCommand() {
       'with --confirm: the previous failure rate of fresh plans, such as 7/1000 (default: the recorded rate)',
       parseFrequency,
     )
-    .option(
-      '--compare-quorums',
-      'run the same 20 seeds (or --seeds) with different w and r, and compare availability, latency and stale reads',
+    .addOption(
+      new Option(
+        '--compare-quorums',
+        'run the same 20 seeds (or --seeds) with different w and r, and compare availability, latency and stale reads; checks no guarantees',
+      ).conflicts(CHECKING_OPTIONS),
     )
     .addOption(
       new Option('--seed-timeout <duration>', 'report a seed that takes longer as hung')
