@@ -56,7 +56,7 @@ export {
   type ServerContext,
   type ServerDefinition,
 } from './api/server.js';
-export { maelstromNodes, maelstromOptions } from './cluster/maelstrom/definition.js';
+export { maelstromNodes, maelstromOptions } from './cluster/program/maelstrom/definition.js';
 
 // Clients
 export {

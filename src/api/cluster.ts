@@ -1,6 +1,7 @@
 // The interface between the controller and a cluster: client requests, time, and fault injection.
 
 import type { Body } from './message.js';
+import type { FaultMonitor } from './monitor.js';
 
 /** The kinds of cluster. The nodes of an `existing` cluster are already running. */
 export const clusterKinds = ['simulation', 'processes', 'docker', 'existing'] as const;
@@ -13,6 +14,8 @@ export interface Cluster {
   readonly kind: ClusterKind;
   readonly nodes: readonly string[];
   readonly faults: FaultPort;
+  /** Measures the effects of faults. */
+  readonly monitor?: FaultMonitor;
   /** Starts all nodes and resolves when they are ready. If one fails to start, stops all of them and rejects. */
   start(signal?: AbortSignal): Promise<void>;
   /** Measures the 90th percentile of the round-trip time to the nodes. Absent in simulation. */
@@ -101,6 +104,32 @@ export type UnsyncedOutcome = 'kept' | 'lost' | 'torn';
  */
 export type DiskFailure = 'full' | 'error' | 'lying';
 
+/** What a power failure does to the writes that were not fsynced. */
+export interface PowerFailure {
+  /**
+   * - `lost`: none of them reaches the disk.
+   * - `torn`: those up to a random point reach the disk, the last one only in part.
+   * - `reordered`: a random subset of their sectors reaches the disk.
+   */
+  readonly unsynced: 'lost' | 'torn' | 'reordered';
+  /** The seed of the random choices, a 32-bit unsigned integer. */
+  readonly seed: number;
+}
+
+/** A moment at which the power fails: inside the `nth` call of this kind from now on, counting from 1. */
+export interface CrashPoint {
+  readonly call: 'write' | 'fsync' | 'rename';
+  readonly nth: number;
+}
+
+/** Damage to one of a node's data files. */
+export interface FileCorruption {
+  /** `stale` replaces the file with its version in the node's backup (`DiskPort.copy`). */
+  readonly damage: 'bit-flip' | 'truncate' | 'stale';
+  /** The seed that selects the file and the position in it, a 32-bit unsigned integer. */
+  readonly seed: number;
+}
+
 /** The error of a node's wall clock. */
 export interface ClockSetting {
   /** Offset from the correct time, in milliseconds. Negative if the clock is behind. */
@@ -125,6 +154,8 @@ export interface DiskPort {
   copy(nodes: readonly string[]): void | Promise<void>;
   /** Restores the disks of nodes that are down from their backups. */
   restore(nodes: readonly string[]): void | Promise<void>;
+  /** Damages a data file of a node that is down. */
+  corrupt?(node: string, corruption: FileCorruption): void | Promise<void>;
 }
 
 /**
@@ -142,12 +173,24 @@ export interface FaultPort {
   heal(links: readonly Link[]): void | Promise<void>;
   /** Changes the impairment of these links. */
   impair(links: readonly Link[], impairment: LinkImpairment): void | Promise<void>;
+  /** Resets the connections that use these links, discarding the data in flight. New connections are unaffected. */
+  resetConnections?(links: readonly Link[]): void | Promise<void>;
   /** Adds inter-region latency to a link. Absent if the cluster cannot do that, or models regions itself. */
   addLatency?(link: Link, distanceMs: number): Promise<void>;
   /** Kills nodes without warning, like kill -9 or a power failure. */
   kill(nodes: readonly string[], unsynced: UnsyncedOutcome): void | Promise<void>;
   /** Kills nodes and discards everything that they had not fsynced. Requires the capability `power`. */
-  losePower?(nodes: readonly string[]): void | Promise<void>;
+  losePower?(nodes: readonly string[], failure?: PowerFailure): void | Promise<void>;
+  /**
+   * Makes a node lose power by itself when it reaches a crash point, and then calls `onReached`. `losePower` cancels a
+   * crash point that has not been reached. Requires the capability `power`.
+   */
+  setCrashPoint?(
+    node: string,
+    point: CrashPoint,
+    failure: PowerFailure,
+    onReached: () => void,
+  ): void | Promise<void>;
   /** Shuts nodes down gracefully, and kills those that have not exited after a few seconds. */
   shutDown(nodes: readonly string[]): void | Promise<void>;
   /** Restarts nodes from the contents of their disks. Has no effect on running nodes. */

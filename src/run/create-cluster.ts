@@ -11,11 +11,11 @@ import type { Plan } from '../api/plan.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
 import { compiledFile, dist } from '../base/compiled-file.js';
-import type { MaelstromOptions } from '../cluster/maelstrom/definition.js';
-import { createMaelstromCluster } from '../cluster/maelstrom/maelstrom-cluster.js';
-import type { RoutedMessage } from '../cluster/maelstrom/node-message.js';
-import { findProgram } from '../cluster/maelstrom/program.js';
-import { topologyOf } from '../cluster/maelstrom/topologies.js';
+import type { MaelstromOptions } from '../cluster/program/maelstrom/definition.js';
+import { createMaelstromCluster } from '../cluster/program/maelstrom/maelstrom-cluster.js';
+import type { RoutedMessage } from '../cluster/program/maelstrom/node-message.js';
+import { findProgram } from '../cluster/program/maelstrom/program.js';
+import { topologyOf } from '../cluster/program/maelstrom/topologies.js';
 import { withRegionLatency } from '../cluster/real/latency.js';
 import { type RecordedWrite, Simulation } from '../cluster/simulation/simulation.js';
 import { ModuleError, type Source } from './catalog.js';
@@ -60,12 +60,12 @@ async function clusterOf(request: ClusterRequest): Promise<Cluster> {
     const cwd = source ? dirname(source.file) : process.cwd();
     const common = { client, nodes, options, keys, dir: resolve(dir), cwd };
     if (isExisting(target.nodes)) {
-      const { createExistingCluster } = await import('../cluster/existing/existing-cluster.js');
+      const { createExistingCluster } = await import('../cluster/runtime/existing/existing-cluster.js');
       return createExistingCluster({ ...common, definition: target.nodes.definition });
     }
     const servers = { ...common, definition: target.nodes.definition, bugs };
     if (kind === 'docker') {
-      const { createServerContainers } = await import('../cluster/servers/server-containers.js');
+      const { createServerContainers } = await import('../cluster/program/server/server-containers.js');
       return createServerContainers({
         ...servers,
         ...inContainers,
@@ -73,7 +73,7 @@ async function clusterOf(request: ClusterRequest): Promise<Cluster> {
         version: plan.targetVersion,
       });
     }
-    const { createServerCluster } = await import('../cluster/servers/server-cluster.js');
+    const { createServerCluster } = await import('../cluster/program/server/server-cluster.js');
     return createServerCluster(servers);
   }
   const { module, remove } = await replicaModule(target, source);
@@ -84,10 +84,10 @@ async function clusterOf(request: ClusterRequest): Promise<Cluster> {
     dir,
   };
   const cluster = await (kind === 'processes'
-    ? import('../cluster/processes/processes-cluster.js').then(({ createProcessesCluster }) =>
+    ? import('../cluster/runtime/local/processes-cluster.js').then(({ createProcessesCluster }) =>
         createProcessesCluster(replicas),
       )
-    : import('../cluster/docker/docker-cluster.js').then(({ createDockerCluster }) =>
+    : import('../cluster/runtime/docker/docker-cluster.js').then(({ createDockerCluster }) =>
         createDockerCluster({ ...replicas, ...inContainers }),
       ));
   async function stop(): Promise<void> {

@@ -6,7 +6,7 @@ import type { Plan } from '../api/plan.js';
 import { definedFields } from '../base/collections.js';
 import { LineWriter } from '../base/files.js';
 import { latenciesOf } from '../base/statistics.js';
-import { isClient, type RoutedMessage } from '../cluster/maelstrom/node-message.js';
+import { isClient, type RoutedMessage } from '../cluster/program/maelstrom/node-message.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
 import { type HistoryEvent, NEMESIS, type Value } from '../history/event.js';
 import { formatJson } from '../history/json.js';

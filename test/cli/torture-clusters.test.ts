@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Blob } from '../../src/search/campaign/campaign-folder.js';
-import { describeWithDocker } from '../cluster/docker/with-docker.js';
+import { describeWithDocker } from '../cluster/runtime/docker/with-docker.js';
 import { splitbrain } from './splitbrain.js';
 
 let cwd: string;

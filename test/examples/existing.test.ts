@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { splitbrain } from '../cli/splitbrain.js';
-import { type Machine, prepareMachines, startMachine } from '../cluster/existing/ssh-machine.js';
+import { type Machine, prepareMachines, startMachine } from '../cluster/runtime/existing/ssh-machine.js';
 import { projectFolder } from './project-folder.js';
 
 const page = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'servers.md'), 'utf8');

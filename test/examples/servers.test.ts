@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { splitbrain } from '../cli/splitbrain.js';
-import { processTable } from '../cluster/processes/process-table.js';
+import { processTable } from '../cluster/runtime/local/process-table.js';
 import { packedProjectFolder } from './project-folder.js';
 
 const root = join(import.meta.dirname, '..', '..');

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { splitbrain } from '../cli/splitbrain.js';
-import { describeWithDocker } from '../cluster/docker/with-docker.js';
+import { describeWithDocker } from '../cluster/runtime/docker/with-docker.js';
 
 let cwd: string;
 

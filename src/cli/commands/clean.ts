@@ -10,7 +10,7 @@ export function cleanCommand() {
     .option('--all', 'also remove those of runs that may still be active')
     .addHelpText('after', '\nExample:\n  $ npx splitbrain clean')
     .action(async ({ all }) => {
-      const { sweepLeftovers } = await import('../../cluster/docker/resources.js');
+      const { sweepLeftovers } = await import('../../cluster/runtime/docker/resources.js');
       const { containers, networks } = await sweepLeftovers({ all: all ?? false });
       process.stdout.write(
         `Removed ${pluralize(containers, 'container')} and ${pluralize(networks, 'network')}.\n`,

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RequestResult } from '../../../src/api/cluster.js';
 import type { Message } from '../../../src/api/message.js';
+import { claimPorts } from '../../../src/cluster/network/proxy/claim-ports.js';
 import { TcpClients } from '../../../src/cluster/real/tcp-clients.js';
-import { claimPorts } from '../../../src/cluster/relay/claim-ports.js';
 
 let port: number;
 let server: Server | undefined;

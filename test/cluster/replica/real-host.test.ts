@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { claimPorts } from '../../../src/cluster/relay/claim-ports.js';
+import { claimPorts } from '../../../src/cluster/network/proxy/claim-ports.js';
 import {
   createRandom,
   realClock,

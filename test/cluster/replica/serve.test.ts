@@ -11,9 +11,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RequestResult } from '../../../src/api/cluster.js';
 import type { Body } from '../../../src/api/message.js';
 import { dist, serverFile } from '../../../src/base/compiled-file.js';
+import { claimPorts } from '../../../src/cluster/network/proxy/claim-ports.js';
 import { pingServer } from '../../../src/cluster/real/probes.js';
 import { TcpClients } from '../../../src/cluster/real/tcp-clients.js';
-import { claimPorts } from '../../../src/cluster/relay/claim-ports.js';
 
 const scribe = join(import.meta.dirname, 'fixtures', 'scribe.mjs');
 

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Body } from '../../../src/api/message.js';
 import type { Address } from '../../../src/base/address.js';
-import { claimPorts } from '../../../src/cluster/relay/claim-ports.js';
+import { claimPorts } from '../../../src/cluster/network/proxy/claim-ports.js';
 import { Transport } from '../../../src/cluster/replica/transport.js';
 import { createStallingProxy } from './stalling-proxy.js';
 

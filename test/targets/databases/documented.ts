@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { splitbrain } from '../../cli/splitbrain.js';
-import { describeWithDocker } from '../../cluster/docker/with-docker.js';
+import { describeWithDocker } from '../../cluster/runtime/docker/with-docker.js';
 
 /** Maximum number of seeds per command. Real clusters are nondeterministic, so a run may miss the anomaly. */
 const TRIES = 4;

@@ -1,0 +1,134 @@
+// Network faults for local processes, without root privileges, in the manner of Toxiproxy.
+//
+// Each node, and the clients as a group, reach every other node at a distinct address. A TCP proxy (a relay) listens
+// there, so it knows which link a connection uses. Relays preserve TCP's guarantees: faults delay bytes or reset a
+// connection, but never lose, duplicate or reorder them. A connection to a node that is down is refused, not accepted.
+//
+// Reading order: this file, relay.ts, link.ts, claim-ports.ts. relays.ts and relay-process.ts run all this in a separate
+// process.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CLIENTS, type Link, unknownNodeError } from '../../../api/cluster.js';
+import type { Address } from '../../../base/address.js';
+import type { LinkSettings } from '../../real/latency.js';
+import { connectionError } from '../../real/probes.js';
+import type { Addresses } from '../../real/server-clients.js';
+import { type ClaimedPorts, claimPorts } from './claim-ports.js';
+import { LinkCondition } from './link.js';
+import { Relay } from './relay.js';
+
+const POLL_MS = 10;
+
+/** The addresses at which each viewer (a node or `CLIENTS`) reaches each node. A node's own are those it listens on. */
+export type AddressBook = ReadonlyMap<string, ReadonlyMap<string, Addresses>>;
+
+/** Looks up the addresses at which a viewer reaches a node. */
+export function lookUp(book: AddressBook, viewer: string, node: string): Addresses {
+  const addresses = book.get(viewer)?.get(node);
+  if (!addresses) throw unknownNodeError(node, [...(book.get(CLIENTS)?.keys() ?? [])]);
+  return addresses;
+}
+
+/** One port of a node, with the relays in front of it. */
+interface Listener {
+  readonly target: Address;
+  readonly relays: readonly Relay[];
+}
+
+/** The relays of all routes in a cluster. */
+export class RelayNetwork {
+  readonly book: AddressBook;
+  readonly #nodes: readonly string[];
+  readonly #claim: ClaimedPorts;
+  readonly #links = new Map<string, LinkCondition>();
+  readonly #listeners = new Map<string, readonly Listener[]>();
+  /** For each node that is up, a controller that is aborted when it goes down. */
+  readonly #up = new Map<string, AbortController>();
+
+  private constructor(nodes: readonly string[], ports: readonly string[], claim: ClaimedPorts) {
+    this.#nodes = nodes;
+    this.#claim = claim;
+    const free = [...claim.ports];
+    const allocate = (): Addresses =>
+      Object.fromEntries(ports.map((port) => [port, { host: '127.0.0.1', port: free.pop() as number }]));
+    const viewers = [...nodes, CLIENTS];
+    this.book = new Map(viewers.map((viewer) => [viewer, new Map(nodes.map((node) => [node, allocate()]))]));
+    for (const node of nodes) {
+      const others = viewers.filter((viewer) => viewer !== node);
+      const listeners = Object.entries(this.addresses(node, node)).map(([port, target]) => {
+        const relays = others.map((viewer) => {
+          const route = { target, forward: this.#link(viewer, node), backward: this.#link(node, viewer) };
+          return new Relay(this.addresses(viewer, node)[port] as Address, route);
+        });
+        return { target, relays };
+      });
+      this.#listeners.set(node, listeners);
+    }
+  }
+
+  /**
+   * Claims ports and creates the relays.
+   * @param ports the names of each node's ports
+   */
+  static async create(nodes: readonly string[], ports: readonly string[]): Promise<RelayNetwork> {
+    return new RelayNetwork(nodes, ports, await claimPorts((nodes.length + 1) * nodes.length * ports.length));
+  }
+
+  /** Returns the addresses at which a viewer reaches a node. */
+  addresses(viewer: string, node: string): Addresses {
+    return lookUp(this.book, viewer, node);
+  }
+
+  /** Opens the relays of each port of a starting node once it listens there. Resolves when all are open or it is down. */
+  async up(node: string): Promise<void> {
+    this.#up.get(node)?.abort();
+    const up = new AbortController();
+    this.#up.set(node, up);
+    await Promise.all(
+      this.#listenersOf(node).map(async ({ target, relays }) => {
+        while (!up.signal.aborted && (await connectionError(target)) !== undefined) await sleep(POLL_MS);
+        if (!up.signal.aborted) await Promise.all(relays.map((relay) => relay.open()));
+      }),
+    );
+  }
+
+  /** Refuses connections to a node that has exited or is about to. */
+  down(node: string): void {
+    this.#up.get(node)?.abort();
+    for (const { relays } of this.#listenersOf(node)) for (const relay of relays) relay.close();
+  }
+
+  partition(links: readonly Link[]): void {
+    for (const link of links) this.#link(...link).partition();
+  }
+
+  heal(links: readonly Link[]): void {
+    for (const link of links) this.#link(...link).heal();
+  }
+
+  impair(links: readonly Link[], change: LinkSettings): void {
+    for (const link of links) this.#link(...link).impair(change);
+  }
+
+  /** Closes all connections and releases the ports. */
+  stop(): void {
+    for (const up of this.#up.values()) up.abort();
+    for (const { relays } of [...this.#listeners.values()].flat()) for (const relay of relays) relay.stop();
+    this.#claim.release();
+  }
+
+  #listenersOf(node: string): readonly Listener[] {
+    const listeners = this.#listeners.get(node);
+    if (!listeners) throw unknownNodeError(node, this.#nodes);
+    return listeners;
+  }
+
+  #link(from: string, to: string): LinkCondition {
+    const unknown = [from, to].find((end) => !this.book.has(end));
+    if (unknown !== undefined) throw unknownNodeError(unknown, this.#nodes);
+    const key = JSON.stringify([from, to]);
+    const link = this.#links.get(key) ?? new LinkCondition();
+    this.#links.set(key, link);
+    return link;
+  }
+}

@@ -1,0 +1,120 @@
+// The controller's side of the relay process. It is a separate process so that traffic between nodes keeps flowing while
+// the controller is busy, for example checking another run.
+
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { compiledFile } from '../../../base/compiled-file.js';
+import { PendingRequests } from '../../real/pending-requests.js';
+import { describeExit } from '../../real/process-group.js';
+import type { Addresses } from '../../real/server-clients.js';
+import { type AddressBook, lookUp, type RelayNetwork } from './relay-network.js';
+
+/** The first message to the relay process. */
+export interface RelayConfig {
+  readonly nodes: readonly string[];
+  /** The names of each node's ports. */
+  readonly ports: readonly string[];
+}
+
+/** The first message from the relay process. */
+export type RelayGreeting = { readonly book: AddressBook } | { readonly error: string };
+
+/** A remote call of a `RelayNetwork` method. */
+export interface RelayRequest {
+  readonly id: number;
+  readonly method: 'up' | 'down' | 'partition' | 'heal' | 'impair';
+  readonly args: readonly unknown[];
+}
+
+/** The result of a remote call. */
+export interface RelayResponse {
+  readonly id: number;
+  readonly error?: { readonly message: string; readonly code: string | undefined };
+}
+
+const module = new URL(import.meta.url.replace(/relays\.(\w+)$/, 'relay-process.$1'));
+
+/** A `RelayNetwork` in a child process. */
+export class Relays {
+  readonly #child: ChildProcess;
+  readonly #book: AddressBook;
+  readonly #pending = new PendingRequests<RelayResponse['error']>();
+  #lastId = 0;
+  #isStopped = false;
+
+  private constructor(child: ChildProcess, book: AddressBook, onFailure: (error: Error) => void) {
+    this.#child = child;
+    this.#book = book;
+    child.on('message', ({ id, error }: RelayResponse) => {
+      this.#pending.settle(id, error);
+      if (this.#pending.size === 0) child.channel?.unref();
+    });
+    child.once('exit', (code, signal) => {
+      this.#pending.settleAll(undefined);
+      if (this.#isStopped) return;
+      this.#isStopped = true;
+      onFailure(new Error(`The relay process between the nodes unexpectedly ${describeExit(code, signal)}.`));
+    });
+  }
+
+  /**
+   * Starts the process. Rejects if there are not enough free ports.
+   * @param onFailure called if the process exits unexpectedly, which disconnects all nodes
+   */
+  static async start(config: RelayConfig, onFailure: (error: Error) => void): Promise<Relays> {
+    // The argument only identifies the controller in `ps`.
+    const child = fork(compiledFile(module), [`--controller=${process.pid}`], {
+      // The relays must survive a signal to the controller's process group. They exit when the IPC channel closes.
+      detached: true,
+      execArgv: [],
+      env: { ...process.env, NODE_OPTIONS: '' },
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    });
+    const greeting = await new Promise<RelayGreeting>((resolve, reject) => {
+      child.once('message', resolve);
+      child.once('error', reject);
+      child.once('exit', (code, signal) =>
+        reject(new Error(`The relay process ${describeExit(code, signal)}.`)),
+      );
+      child.send(config);
+    });
+    child.unref();
+    child.channel?.unref();
+    if ('book' in greeting) return new Relays(child, greeting.book, onFailure);
+    child.kill('SIGKILL');
+    throw new Error(greeting.error);
+  }
+
+  /** Returns the addresses at which a viewer reaches a node. */
+  addresses(viewer: string, node: string): Addresses {
+    return lookUp(this.#book, viewer, node);
+  }
+
+  /** Calls a method of the network. Does nothing after `stop`. */
+  call<Method extends RelayRequest['method']>(
+    method: Method,
+    ...args: Parameters<RelayNetwork[Method]>
+  ): Promise<void> {
+    if (this.#isStopped) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      const id = ++this.#lastId;
+      this.#pending.add(id, undefined, (error) =>
+        error ? reject(Object.assign(new Error(error.message), error)) : resolve(),
+      );
+      // Keep this process alive until the response arrives.
+      this.#child.channel?.ref();
+      // A send error means that the child has exited, which the `exit` event reports.
+      this.#child.send({ id, method, args } satisfies RelayRequest, () => {});
+    });
+  }
+
+  /** Kills the process, and with it all connections. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    this.#child.ref();
+    this.#child.kill('SIGKILL');
+    await once(this.#child, 'exit');
+  }
+}

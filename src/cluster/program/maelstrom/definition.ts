@@ -1,0 +1,48 @@
+// The public definition of Maelstrom nodes: the counterpart of `server` and `existing` for the `nodes` of a target.
+
+import { z } from 'zod';
+import type { ForeignNodes } from '../../../api/cluster.js';
+import { findProgram } from './program.js';
+import { topologyNames } from './topologies.js';
+
+const probability = z.number().min(0).max(1).default(0);
+
+/** The options schema that a target with `maelstromNodes` needs: the node's command, and the network's behavior. */
+export const maelstromOptions = z.strictObject({
+  bin: z
+    .string({ error: 'expected the command that starts a node, such as --bin "python3 node.py"' })
+    .min(1)
+    .describe('command that starts a node, with its arguments quoted as in a shell (--bin)'),
+  topology: z
+    .enum(topologyNames)
+    .default('grid')
+    .describe('network topology for the broadcast workload (--topology)'),
+  latency: z
+    .number()
+    .nonnegative()
+    .nullable()
+    .default(null)
+    .describe('latency of every message, in milliseconds; null: random per message'),
+  loss: probability.describe('fraction of messages between nodes that are dropped'),
+  duplication: probability.describe('fraction of messages between nodes that are delivered twice'),
+});
+
+/** Parsed options of a target with `maelstromNodes`. */
+export type MaelstromOptions = z.output<typeof maelstromOptions>;
+
+/** Nodes for `defineTarget` that are local programs and speak Maelstrom's protocol on standard input and output. */
+export const maelstromNodes: ForeignNodes = {
+  form: 'maelstrom',
+  clusters: ['processes'],
+  clusterRestriction: 'Its nodes are external programs that run on this machine.',
+  nameOf: (index) => `n${index}`,
+  checkPrerequisites: ({ bin }) => void findProgram(String(bin)),
+  unsupported: () => ({
+    corrupt: 'the protocol has no checksums, so a node could not detect a corrupted message',
+    clock: 'local processes share this machine’s clock',
+    power: 'the page cache keeps the unsynced writes of a killed process',
+    diskFull: 'local processes share this machine’s disk',
+    fsync: 'local processes share this machine’s disk',
+    hardware: 'nodes use real CPUs and disks',
+  }),
+};

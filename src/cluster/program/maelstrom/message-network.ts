@@ -1,0 +1,77 @@
+import type { Link } from '../../../api/cluster.js';
+import type { NetworkPlan } from '../../../api/plan.js';
+import { type DrawsOf, stream } from '../../../base/random.js';
+import type { RealTime } from '../../real/real-time.js';
+import { type LinkChange, Network, type NetworkLink } from '../../simulation/network.js';
+import { isClient, type NodeMessage, type RoutedMessage } from './node-message.js';
+
+interface MessageNetworkOptions {
+  readonly seed: string;
+  readonly plan: NetworkPlan;
+  readonly nodes: readonly string[];
+  readonly time: RealTime;
+  /** Delivers a message, and returns whether its receiver is running. */
+  readonly deliver: (message: NodeMessage) => boolean;
+  readonly onRouted: (routed: RoutedMessage) => void;
+}
+
+type InFlight = Pick<RoutedMessage, 'message' | 'sentAt'>;
+
+/** Routes messages in real time, using the simulator's model of latency, loss, duplication and link faults. */
+export class MessageNetwork {
+  readonly #options: MessageNetworkOptions;
+  readonly #nodes: ReadonlySet<string>;
+  readonly #links: Network<InFlight>;
+  /** The links to and from services, which faults do not affect. */
+  readonly #serviceLinks: Network<InFlight>;
+
+  constructor(options: MessageNetworkOptions) {
+    const { seed, plan, nodes } = options;
+    this.#options = options;
+    this.#nodes = new Set(nodes);
+    const drawsOf: DrawsOf = (label) => stream(seed, label);
+    this.#links = new Network(drawsOf, plan, nodes);
+    this.#serviceLinks = new Network(drawsOf, plan, nodes);
+  }
+
+  send(message: NodeMessage): void {
+    const { from, to } = message;
+    const inFlight = { message, sentAt: this.#options.time.now() };
+    const link = this.#linkOf(message);
+    // Clients have reliable connections, and a node's messages to itself always arrive.
+    const isUnreliable = this.#nodes.has(from) && this.#nodes.has(to) && from !== to;
+    if (isUnreliable && link.loses()) return this.#options.onRouted({ ...inFlight, lost: 'dropped' });
+    this.#transmit(inFlight);
+    if (isUnreliable && link.duplicates()) this.#transmit(inFlight);
+  }
+
+  /** Changes the faults of links. */
+  change(links: readonly Link[], change: LinkChange): void {
+    for (const link of links) {
+      this.#links.change(link, change, (held, isSpread) =>
+        isSpread ? this.#transmit(held) : this.#arrive(held),
+      );
+    }
+  }
+
+  #linkOf({ from, to }: NodeMessage): NetworkLink<InFlight> {
+    const isService = (name: string): boolean => !this.#nodes.has(name) && !isClient(name);
+    return (isService(from) || isService(to) ? this.#serviceLinks : this.#links).link(from, to);
+  }
+
+  #transmit(inFlight: InFlight): void {
+    const { time } = this.#options;
+    const now = time.now();
+    time.after((this.#linkOf(inFlight.message).arrival(now) - now) / 1e6, () => this.#arrive(inFlight));
+  }
+
+  #arrive(inFlight: InFlight): void {
+    const { time, deliver, onRouted } = this.#options;
+    const { message } = inFlight;
+    const { faults } = this.#linkOf(message);
+    const arrived = { ...inFlight, arrivedAt: time.now() };
+    if (faults.cut && message.from !== message.to) onRouted({ ...arrived, lost: 'cut' });
+    else if (faults.clogged) faults.held.push(inFlight);
+    else onRouted(deliver(message) ? arrived : { ...arrived, lost: 'down' });
+  }
+}

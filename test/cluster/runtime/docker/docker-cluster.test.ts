@@ -1,0 +1,167 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, test } from 'vitest';
+import { createDockerCluster } from '../../../../src/cluster/runtime/docker/docker-cluster.js';
+import { clusterForTests, nodes } from './cluster-for-tests.js';
+import { docker, execIn, inDocker } from './inspect-docker.js';
+import { bodyOf, scribe, send, untilReachable } from './requests.js';
+import { timed } from './timed.js';
+import { describeWithDocker } from './with-docker.js';
+
+describeWithDocker('a cluster of containers', () => {
+  const { cluster, dir, logOf, containerOf } = clusterForTests();
+
+  describe('containers', () => {
+    test('start creates a container for each node, and nodes reach each other', async () => {
+      expect(await inDocker(cluster.runId)).toEqual([
+        ...nodes.map((node) => `/${containerOf(node)}`),
+        `splitbrain-${cluster.runId}`,
+      ]);
+      for (const node of nodes) {
+        for (const other of nodes)
+          expect(await bodyOf(cluster, node, { type: 'ask', node: other })).toBeDefined();
+      }
+    });
+
+    test('a container has no capabilities except NET_ADMIN', async () => {
+      for (const node of nodes) {
+        const { HostConfig } = await docker.getContainer(containerOf(node)).inspect();
+        expect(HostConfig).toMatchObject({
+          Privileged: false,
+          CapDrop: ['ALL'],
+          CapAdd: ['NET_ADMIN'],
+          SecurityOpt: ['no-new-privileges'],
+          Binds: null,
+        });
+      }
+      const status = await execIn(containerOf('n1'), ['cat', '/proc/1/status']);
+      // CAP_NET_ADMIN is bit 12.
+      expect(status).toMatch(/^CapEff:\t0{12}1000$/m);
+      expect(status).toMatch(/^NoNewPrivs:\t1$/m);
+    });
+
+    test("logs are streamed to the run's directory", () => {
+      for (const node of nodes) {
+        expect(logOf(node)).toMatch(/^--- started at [\d.]+ ms$/m);
+        expect(logOf(node)).toMatch(/^[\d.]+ options \{"some":"option"\}$/m);
+        expect(logOf(node)).toMatch(new RegExp(`^ready ${node} `, 'm'));
+      }
+    });
+  });
+
+  describe('kill, restart, pause and resume', () => {
+    const pidOf = async (node: string) => (await bodyOf(cluster, node, { type: 'echo' }))['pid'];
+
+    test('a crash is reported, but a kill is not', async () => {
+      const crashes: string[] = [];
+      cluster.onCrash((node, reason) => crashes.push(`${node}: ${reason}`));
+      await cluster.faults.kill(['n1'], 'kept');
+      await send(cluster, 'n2', { type: 'throw' });
+      await expect.poll(() => crashes).toEqual([expect.stringMatching(/^n2: /)]);
+      await cluster.faults.restart(['n1', 'n2']);
+    });
+
+    test('a killed node refuses requests, and after a restart has its data and is reachable by its peers', async () => {
+      await bodyOf(cluster, 'n1', { type: 'append', text: 'x', sync: false });
+      const pid = await pidOf('n1');
+      await timed('kill two nodes', () => cluster.faults.kill(['n1', 'n2'], 'kept'));
+      expect(await send(cluster, 'n1', { type: 'read' })).toEqual({ kind: 'refused' });
+      await timed('restart two nodes', () => cluster.faults.restart(['n1', 'n2', 'n3']));
+      expect(await bodyOf(cluster, 'n1', { type: 'read' })).toMatchObject({ text: 'x' });
+      expect(await pidOf('n1')).not.toBe(pid);
+      await untilReachable(cluster, 'n3', 'n1');
+      expect(logOf('n1')).toMatch(/^--- exited on SIGKILL at [\d.]+ ms$/m);
+    });
+
+    test('a pending request is reset if its node is killed', async () => {
+      const waiting = send(cluster, 'n1', { type: 'silence' }, 10_000);
+      await sleep(50);
+      await cluster.faults.kill(['n1'], 'kept');
+      expect(await waiting).toEqual({ kind: 'reset' });
+      await cluster.faults.restart(['n1']);
+    });
+
+    test('a paused node responds to queued requests when it resumes', async () => {
+      await timed('pause two nodes', () => cluster.faults.pause(['n1', 'n2']));
+      expect(await send(cluster, 'n1', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
+      const waiting = send(cluster, 'n1', { type: 'echo' }, 5_000);
+      await sleep(100);
+      await timed('resume two nodes', () => cluster.faults.resume(['n1', 'n2']));
+      expect((await waiting).kind).toBe('reply');
+      // The node logs its stall as soon as it resumes, which may be before the controller's note.
+      expect(logOf('n2')).toMatch(/^--- paused at [^]*^--- resumed at /m);
+    });
+
+    test('faults work on nodes in any state, including dead and paused ones', async () => {
+      const { faults } = cluster;
+      await faults.pause(['n1']);
+      await faults.pause(['n1']);
+      await faults.partition([['n2', 'n1']]);
+      await faults.setClock('n1', { offsetMs: 1_000, driftPpm: 0 });
+      await faults.kill(['n1'], 'kept');
+      await faults.kill(['n1'], 'kept');
+      await faults.pause(['n1']);
+      await faults.resume(['n1']);
+      await faults.heal([['n2', 'n1']]);
+      await faults.restart(['n1']);
+      await faults.restart(['n1']);
+      expect(await bodyOf(cluster, 'n1', { type: 'echo' })).toBeDefined();
+      // The node is killed while it starts, so the restart has nothing to wait for.
+      await faults.kill(['n1'], 'kept');
+      const restart = faults.restart(['n1']);
+      await faults.kill(['n1'], 'kept');
+      await restart;
+      expect(await send(cluster, 'n1', { type: 'echo' })).toEqual({ kind: 'refused' });
+      await faults.restart(['n1']);
+      await faults.setClock('n1', { offsetMs: 0, driftPpm: 0 });
+    });
+
+    test('a node that crashes stays down, and its log has the reason', async () => {
+      await send(cluster, 'n5', { type: 'throw' });
+      await expect
+        .poll(() => logOf('n5'), { timeout: 10_000 })
+        .toMatch(/^--- exited with code 70 at [\d.]+ ms$/m);
+      expect(await send(cluster, 'n5', { type: 'echo' })).toEqual({ kind: 'refused' });
+      expect(logOf('n5')).toMatch(/crash: Error: deliberate crash/);
+      await cluster.faults.restart(['n5']);
+      expect(await bodyOf(cluster, 'n5', { type: 'echo' })).toBeDefined();
+    });
+  });
+
+  test('start makes five replicas ready, and stop removes them', async () => {
+    const timedDir = join(dir, 'timed');
+    const another = createDockerCluster({ target: scribe, nodes, options: {}, dir: timedDir });
+    try {
+      await timed('five replicas ready', () => another.start());
+    } finally {
+      await timed('five replicas gone', () => another.stop());
+    }
+    expect(await inDocker(another.runId)).toEqual([]);
+    expect(existsSync(join(timedDir, 'logs', 'n5.log'))).toBe(true);
+  });
+
+  test('clients can use ports that are published only on 127.0.0.1', async () => {
+    const few = nodes.slice(0, 2);
+    const published = createDockerCluster({
+      target: scribe,
+      nodes: few,
+      options: {},
+      dir: join(dir, 'published'),
+      reach: 'published-port',
+    });
+    try {
+      await published.start();
+      expect(await bodyOf(published, 'n1', { type: 'ask', node: 'n2' })).toBeDefined();
+      for (const node of few) {
+        const { NetworkSettings } = await docker
+          .getContainer(`splitbrain-${published.runId}-${node}`)
+          .inspect();
+        const bindings = Object.values(NetworkSettings.Ports).flat();
+        expect(bindings.map((binding) => binding?.HostIp)).toEqual(['127.0.0.1']);
+      }
+    } finally {
+      await published.stop();
+    }
+  });
+});
