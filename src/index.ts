@@ -65,8 +65,10 @@ export {
   type ClientFunctions,
   type OpenClient,
   type OperationFunction,
+  Redirect,
   Refused,
 } from './api/client-functions.js';
+export type { FindLeader, LeaderAnswer } from './api/leader.js';
 export {
   type Client,
   type ClientSession,

@@ -5,7 +5,25 @@ import type { NodeAddress } from './server.js';
 
 /** Thrown by a client to report that an operation definitely had no effect and never will. */
 export class Refused extends Error {
-  override readonly name = 'Refused';
+  override readonly name: string = 'Refused';
+}
+
+/**
+ * Thrown by a client to report that its node refused an operation because it is not the leader. The harness retries the
+ * operation on the leader, within the same timeout.
+ */
+export class Redirect extends Refused {
+  override readonly name = 'Redirect';
+  readonly leader: string | undefined;
+
+  /**
+   * @param leader the leader's name, or an address or URL at which clients or peers reach it. Default: the node that the
+   * target's `leader` function finds, or else each other node in turn.
+   */
+  constructor(leader?: string | null) {
+    super(leader ? `The leader is ${leader}` : 'This node is not the leader');
+    this.leader = leader || undefined;
+  }
 }
 
 /** What a client needs to connect to its node. */

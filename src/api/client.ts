@@ -10,6 +10,8 @@ export interface Completion {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value: Value;
   readonly error?: OperationError;
+  /** The node that the operation was last sent to, if that is not the planned one. */
+  readonly node?: string;
 }
 
 /** Sends a request to a node. A client may send any number of requests before the operation times out. */

@@ -38,6 +38,8 @@ export interface Cluster {
   onCrash(listener: (node: string, reason: string) => void): void;
   /** Registers a listener for protocol violations, which are described as what the node did and what was expected. */
   readonly onProtocolViolation?: (listener: (node: string, description: string) => void) => void;
+  /** Starts reporting each change of leader; undefined means that none is known. Absent if the target has no `leader`. */
+  readonly watchLeader?: ((listener: (leader: string | undefined) => void) => void) | undefined;
   /**
    * Waits for a limited time until all nodes have rejoined the cluster, and resolves with those that have not. Absent
    * if the target has no `joined` check.

@@ -2,6 +2,7 @@
 
 import { parseAddress } from '../base/address.js';
 import type { Capability, ClockSetting, ForeignNodes } from './cluster.js';
+import type { FindLeader } from './leader.js';
 
 /** A node, as passed to a fault command. */
 export interface ExistingNode {
@@ -47,6 +48,8 @@ export interface ExistingDefinition {
   readonly addresses: Readonly<Record<string, string>>;
   /** The commands that inject faults. Without them, runs have no faults. */
   readonly commands?: FaultCommands;
+  /** Asks a node for the leader, so that the report can count leader changes and a `Redirect` needs no destination. */
+  readonly leader?: FindLeader<ExistingNode>;
   /** The working directory of the commands. Default: the directory of the target's module. */
   readonly cwd?: string;
   /** How long a command may take. Default: 10,000. */

@@ -3,6 +3,7 @@
 import { createRequire } from 'node:module';
 import type { Value } from '../history/event.js';
 import { type ForeignNodes, unsupportedByCluster, type UnsupportedCapabilities } from './cluster.js';
+import type { FindLeader } from './leader.js';
 
 /** The address of a node, as seen by another node or by a client. */
 export interface NodeAddress {
@@ -88,6 +89,8 @@ export interface ServerDefinition {
   readonly joined?: (context: ServerContext) => boolean | Promise<boolean>;
   /** How long the nodes may take to join. Default: 60,000. */
   readonly joinTimeoutMs?: number;
+  /** Asks a node for the leader, so that the report can count leader changes and a `Redirect` needs no destination. */
+  readonly leader?: FindLeader<ServerContext>;
   /**
    * Promotes a node to leader, for the `promote` fault, or throws if it cannot. May return a function that runs when
    * the fault ends and makes the other nodes follow the new leader.

@@ -56,6 +56,9 @@ export const NOT_JOINED = 'not-joined';
 /** `f` of the nemesis event whose value is a `RecoveryProbe`. */
 export const RECOVERY_PROBE = 'recovery-probe';
 
+/** `f` of the nemesis event whose value is `{ leader }`: the name of the new leader, or null if none is known. */
+export const LEADER_CHANGE = 'leader-change';
+
 /** `f` of the nemesis event whose value is a `LogScan`. */
 export const LOG_SCAN = 'log-scan';
 
@@ -108,7 +111,7 @@ export interface HistoryEvent {
   readonly value: Value;
   /** Nanoseconds since the start of the run, on the controller's monotonic clock. */
   readonly time: number;
-  /** Node that the client sent the request to. */
+  /** Node that the client sent the request to. After a redirect, the completion has the last such node. */
   readonly node?: string | undefined;
   /** User that the client belongs to, if users have several devices. */
   readonly user?: string;

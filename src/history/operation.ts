@@ -37,7 +37,10 @@ export interface Operation {
    * only.
    */
   readonly endedAt: number;
+  /** Node that the operation was last sent to, and so the one that served it. */
   readonly node?: string | undefined;
+  /** Node that the operation was meant for, if the client was redirected to another. */
+  readonly redirectedFrom?: string;
   /** User that the process belongs to, if users have several devices. */
   readonly user?: string;
   readonly error?: OperationError;
@@ -100,6 +103,12 @@ export type RecoveryProbe = {
   readonly served: boolean;
 };
 
+/** The leader from some time on, in nanoseconds. It is null while none is known. */
+export interface LeaderSample {
+  readonly time: number;
+  readonly leader: string | null;
+}
+
 /** The first line of a node's log that matches a forbidden pattern, and the number of matching lines. */
 export type LogMatch = {
   readonly node: string;
@@ -119,6 +128,8 @@ export interface History {
   readonly failedFaults?: readonly FailedFault[];
   /** Present if stalled kinds of operations were retried after the final reads. */
   readonly recoveryProbes?: readonly RecoveryProbe[];
+  /** Present if the target can find its leader, and found one. */
+  readonly leaders?: readonly LeaderSample[];
   /** Present if the nodes' logs were searched for forbidden patterns. */
   readonly logScan?: LogScan;
   /** Present if an imported history has nemesis actions that are not faults. */
@@ -166,7 +177,7 @@ export const unconditionalOperations: ReadonlySet<string> = new Set([
  * tests.
  */
 const OUTAGE =
-  /^error-(0|1|11)$|refused|reset|timeout|timed-out|unavailable|unreachable|connect|leader|primary/i;
+  /^error-(0|1|11)$|refused|reset|timeout|timed-out|unavailable|unreachable|connect|leader|primary|redirect/i;
 
 /** Maelstrom's error for a key that does not exist, which is a valid result of a read. */
 const NO_SUCH_KEY = 'error-20';

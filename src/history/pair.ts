@@ -14,7 +14,9 @@ import {
   eventTypes,
   HistoryError,
   type HistoryEvent,
+  isMap,
   isNil,
+  LEADER_CHANGE,
   LOG_SCAN,
   NEMESIS,
   type OperationError,
@@ -31,6 +33,7 @@ import type {
   FailedFault,
   FaultWindow,
   History,
+  LeaderSample,
   LogMatch,
   LogScan,
   Operation,
@@ -66,6 +69,7 @@ export class HistoryBuilder {
   readonly #windows = new Map<string, Mutable<FaultWindow>>();
   readonly #failedFaults: FailedFault[] = [];
   readonly #recoveryProbes: RecoveryProbe[] = [];
+  readonly #leaders: LeaderSample[] = [];
   #logScan: LogScan | undefined;
   /** Nemesis events recorded by another tool. */
   readonly #foreign: HistoryEvent[] = [];
@@ -107,6 +111,7 @@ export class HistoryBuilder {
       faults: [...this.#windows.values(), ...faults],
       ...(this.#failedFaults.length > 0 && { failedFaults: this.#failedFaults }),
       ...(this.#recoveryProbes.length > 0 && { recoveryProbes: this.#recoveryProbes }),
+      ...(this.#leaders.length > 0 && { leaders: this.#leaders }),
       ...(this.#logScan && { logScan: this.#logScan }),
       ...(others.length > 0 && { otherActions: others }),
       ...(this.#isUntimed && { isUntimed: true }),
@@ -180,6 +185,10 @@ export class HistoryBuilder {
     this.#open.set(process, undefined);
     operation.type = type;
     operation.endedAt = event.time;
+    if (event.node !== operation.node && event.node !== undefined && operation.node !== undefined) {
+      operation.redirectedFrom = operation.node;
+      operation.node = event.node;
+    }
     if (event.error) operation.error = withCurrentKind(event.error);
     if (event.source) operation.completedSource = event.source;
     if (event.consumer) operation.consumer = { ...operation.consumer, ...event.consumer };
@@ -202,6 +211,8 @@ export class HistoryBuilder {
     if (type !== 'info')
       throw new HistoryError(positionOf(event), `nemesis events must be info, but this one is ${type}.`);
     if (f === RECOVERY_PROBE && isRecoveryProbe(value)) return void this.#recoveryProbes.push(value);
+    if (f === LEADER_CHANGE && namesLeader(value))
+      return void this.#leaders.push({ time, leader: value.leader });
     if (f === LOG_SCAN && isLogScan(value)) return void (this.#logScan = value);
     const { id, kind, done } = (value ?? {}) as { readonly [name: string]: Value };
     if ((f !== 'inject' && f !== 'heal') || typeof id !== 'string' || typeof kind !== 'string') {
@@ -231,6 +242,9 @@ const hasFields = (value: Value, types: Readonly<Record<string, string>>): boole
 const isRecoveryProbe = (value: Value): value is RecoveryProbe =>
   hasFields(value, { f: 'string', attempts: 'number', served: 'boolean' }) &&
   (!Object.hasOwn(value as object, 'node') || hasFields(value, { node: 'string' }));
+
+const namesLeader = (value: Value): value is Pick<LeaderSample, 'leader'> =>
+  isMap(value) && (value['leader'] === null || typeof value['leader'] === 'string');
 
 const isLogMatch = (value: Value): value is LogMatch =>
   hasFields(value, { node: 'string', pattern: 'string', line: 'string', count: 'number' });

@@ -11,7 +11,7 @@ import type { Cluster } from '../../api/cluster.js';
 import { type KnownFaults, RECOVERY_MS } from '../../api/fault.js';
 import { defaultFinalRounds, type Plan, type PlannedFault, type PlannedOperation } from '../../api/plan.js';
 import type { Target } from '../../api/target.js';
-import { type HistoryEvent, isList, QUORUM_READERS } from '../../history/event.js';
+import { type HistoryEvent, isList, LEADER_CHANGE, NEMESIS, QUORUM_READERS } from '../../history/event.js';
 import { builtInFaults } from '../../nemesis/registry.js';
 import { type PolledTarget, runFinalPhase } from './final-phase.js';
 import { Nemesis } from './nemesis.js';
@@ -74,6 +74,14 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
 
   const running = cluster.run(
     (finish) => {
+      cluster.watchLeader?.((leader) =>
+        recorder.record({
+          process: NEMESIS,
+          type: 'info',
+          f: LEADER_CHANGE,
+          value: { leader: leader ?? null },
+        }),
+      );
       nemesis.start(plan.faults, (fault, heal) => readFromQuorum(plan, clock, openSession, fault, heal));
       driveClients(plan, clock, openSession, () => {
         phase = 'healing';

@@ -139,8 +139,8 @@ export class Session {
       if (isComplete) return;
       isComplete = true;
       cancelTimeout();
-      const { type, value: result, error } = completion;
-      this.#recorder.record({ process, type, f, key, value: result, node, user, error, final });
+      const { type, value: result, error, node: lastNode = node } = completion;
+      this.#recorder.record({ process, type, f, key, value: result, node: lastNode, user, error, final });
       if (type === 'info') this.#retire();
       done(completion);
     };

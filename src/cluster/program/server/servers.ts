@@ -133,7 +133,15 @@ export class Servers {
     });
     const nodeAddresses = (): NodeAddress[] => nodes.map((id) => nodeAddressOf(id, addresses(id)));
     const downSince = (node: string): number | undefined => supervisor.nodes.get(node)?.downSince;
-    const clients = new ServerClients({ open: client, time, options, addresses: nodeAddresses, downSince });
+    const clients = new ServerClients({
+      open: client,
+      time,
+      options,
+      addresses: nodeAddresses,
+      downSince,
+      peerAddresses: () => nodes.flatMap((node) => contextOf(node).nodes),
+      leader: definition.leader && ((node, call) => definition.leader?.(contextOf(node), call)),
+    });
     const activeNodes = (): string[] => nodes.filter((node) => !operator.isHeld(node));
     return {
       ...cluster,
@@ -153,6 +161,7 @@ export class Servers {
       ...(definition.joined && {
         untilJoined: () => untilJoined({ ...joining, nodes: activeNodes() }, stopped),
       }),
+      watchLeader: clients.watchLeader,
       roundTripMs: () => measureRoundTrip(nodeAddresses(), connectionError),
       request: (_client, node, body, timeoutMs, done) => clients.request(node, body, timeoutMs, done),
       stop() {

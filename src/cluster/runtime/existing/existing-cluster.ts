@@ -125,7 +125,14 @@ export function createExistingCluster(request: ExistingClusterOptions): Cluster 
   );
   const faults = new CommandFaults({ nodes, nodeOf, commands, startTimeoutMs, time, injected });
   const downSince = (node: string): number | undefined => faults.downSince.get(node);
-  const clients = new ServerClients({ open: client, time, options, addresses: () => addresses, downSince });
+  const clients = new ServerClients({
+    open: client,
+    time,
+    options,
+    addresses: () => addresses,
+    downSince,
+    leader: definition.leader && ((node, call) => definition.leader?.(nodeOf(node), call)),
+  });
   let stopping: Promise<void> | undefined;
   let unlock: (() => void) | undefined;
 
@@ -173,6 +180,7 @@ export function createExistingCluster(request: ExistingClusterOptions): Cluster 
     faults: faults.port,
     start,
     stop: () => (stopping ??= supervisor.stop(teardown)),
+    watchLeader: clients.watchLeader,
     roundTripMs: () => measureRoundTrip(addresses, connectionError),
     request(_client, node, { key, value = null, ...body }, timeoutMs, done) {
       const deadline = performance.now() + timeoutMs;
