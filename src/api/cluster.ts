@@ -114,7 +114,7 @@ export interface PowerFailure {
    * - `reordered`: a random subset of their sectors reaches the disk.
    */
   readonly unsynced: 'lost' | 'torn' | 'reordered';
-  /** The seed of the random choices, a 32-bit unsigned integer. */
+  /** The seed of the random choices, a 32-bit unsigned integer. The simulator uses its own random streams. */
   readonly seed: number;
 }
 
@@ -144,8 +144,6 @@ export interface ClockSetting {
 export interface MachinePort {
   /** Makes nodes process messages one at a time, each taking `messageMs`. 0 heals them. */
   slow(nodes: readonly string[], messageMs: number): void;
-  /** Flips a random bit on the disk of a node that is down. */
-  flipBit(node: string): void;
 }
 
 /** Operations on whole disks. */
@@ -250,15 +248,15 @@ export type Capability =
   | 'pause' // suspend and resume a node
   | 'diskFull' // fill a node's disk
   | 'fsync' // make fsync slow, fail or lie
-  | 'diskImage' // wipe, back up and restore a node's disk
-  | 'hardware'; // slow down a CPU or flip bits on a disk
+  | 'diskImage' // wipe, back up, restore and corrupt a node's disk
+  | 'hardware'; // slow down a CPU
 
 /** The capabilities that a cluster lacks, each with the reason as a clause. */
 export type UnsupportedCapabilities = Readonly<Partial<Record<Capability, string>>>;
 
 const unsupportedOnRealClusters: UnsupportedCapabilities = {
   corrupt: 'TCP detects corrupted packets and retransmits them',
-  hardware: 'nodes use real CPUs and disks',
+  hardware: 'nodes use real CPUs',
 };
 
 /** The capabilities that each kind of cluster lacks when its nodes are replicas on a `Host`. */

@@ -42,6 +42,11 @@ export interface Fault<Fields extends object = object> {
   readonly adminCommand?: string;
   /** Whether the fault runs only if `--faults` names it. New faults are opt-in so that existing seeds keep their plans. */
   readonly optIn?: boolean;
+  /**
+   * Whether the fault damages data files for good. `draw` then receives only a minority of the nodes, which is the same for
+   * all such faults of a run.
+   */
+  readonly corruptsFiles?: boolean;
   /** Whether the fault requires `--regions`. */
   readonly needsRegions?: boolean;
   /** Present if the fault occurs once, after all others have healed. */
@@ -60,6 +65,11 @@ export interface Fault<Fields extends object = object> {
   ): Arbitrary<Fields>;
   /** Returns a one-line description such as `kill n1`, or undefined if an imported history lacks a required field. */
   describe(fields: FaultFields): string | undefined;
+  /**
+   * Sets a trigger, such as a crash point, and returns whether it did. If so, `inject` is called when the trigger calls
+   * `fire`, or after half of the fault's duration at the latest. The fault still ends at its planned time.
+   */
+  arm?(port: AdminPort, fields: Fields, fire: () => void): boolean | Promise<boolean>;
   /** Injects the fault and returns a function that heals it. Either may be async, except in simulation. */
   inject(port: AdminPort, fields: Fields): Heal | Promise<Heal>;
 }

@@ -23,7 +23,10 @@ export interface RecordLine {
   toString(): string;
 }
 
-/** Append-only text files. A crash can lose or tear only the data appended after the last completed fsync. */
+/**
+ * Append-only text files. A crash can lose or tear only the data appended after the last completed fsync. The fault
+ * `power-loss` may also leave zeros in some 512-byte sectors of that data.
+ */
 export interface Disk {
   /** Returns the contents of a file, or an empty string if it does not exist. */
   read(file: string): string;

@@ -214,7 +214,7 @@ export class HistoryBuilder {
     if (f === LEADER_CHANGE && namesLeader(value))
       return void this.#leaders.push({ time, leader: value.leader });
     if (f === LOG_SCAN && isLogScan(value)) return void (this.#logScan = value);
-    const { id, kind, done } = (value ?? {}) as { readonly [name: string]: Value };
+    const { id, kind, done, triggered } = (value ?? {}) as { readonly [name: string]: Value };
     if ((f !== 'inject' && f !== 'heal') || typeof id !== 'string' || typeof kind !== 'string') {
       this.#foreign.push(event);
       return;
@@ -225,6 +225,9 @@ export class HistoryBuilder {
     else if (f === 'heal' && window) window.to = time;
     else if (f === 'inject' && !window) {
       this.#windows.set(id, withCurrentKind({ id, kind, value, from: time, to: Infinity }));
+    } else if (window && triggered === false && isMap(window.value)) {
+      // The fault was injected without its trigger, so its description must not mention one.
+      this.#windows.set(id, { ...window, value: { ...window.value, triggered } });
     }
   }
 }

@@ -14,6 +14,12 @@ export const nodeList = z.array(z.string());
 /** The schema of a list of directed links. */
 export const linkList = z.array(z.tuple([z.string(), z.string()]));
 
+/** The schema of a seed for random choices that only the cluster can make, such as a position in a file. */
+export const seedField = z.uint32();
+
+/** Generates such a seed. */
+export const anySeed = fc.integer({ min: 0, max: 0xffff_ffff });
+
 /** Generates the affected nodes: usually a minority, which a quorum system must tolerate, sometimes more, rarely all. */
 export function someNodes(nodes: readonly string[]): fc.Arbitrary<readonly string[]> {
   const minority = Math.max(1, Math.ceil(nodes.length / 2) - 1);

@@ -1,8 +1,7 @@
-// Disk faults: failed writes, failed, slow or ineffective fsyncs, and lost or corrupted contents.
+// Disk faults: failed writes, failed, slow or ineffective fsyncs, and the loss of a whole disk.
 
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { FaultPort } from '../api/cluster.js';
 import { describeNodes } from '../api/fault-fields.js';
 import type { Fault } from '../api/fault.js';
 import { formatDuration } from '../base/format.js';
@@ -72,14 +71,6 @@ export const slowDisk: Fault<NodesFields & { readonly syncMs: number }> = {
     healedBy(port.slowDisk?.(nodes, syncMs), () => port.slowDisk?.(nodes, 0)),
 };
 
-/** Returns an `inject` function that kills nodes and damages their disks. Healing restarts them. */
-function damagingDisks(
-  damage: (port: FaultPort, nodes: readonly string[]) => void | Promise<void>,
-): Fault<NodesFields>['inject'] {
-  return (port, { nodes }) =>
-    andThen(port.kill(nodes, 'kept'), () => healedBy(damage(port, nodes), () => port.restart(nodes)));
-}
-
 /** Restarts nodes with empty disks. */
 export const wipe: Fault<NodesFields> = {
   kind: 'wipe',
@@ -91,22 +82,10 @@ export const wipe: Fault<NodesFields> = {
   },
   ...onSomeNodes,
   describe: describeNodes('disk wiped on'),
-  inject: damagingDisks((port, nodes) => required(port, 'disks').wipe(nodes)),
-};
-
-/** Flips one bit on the disk of each affected node. */
-export const bitFlip: Fault<NodesFields> = {
-  kind: 'bit-flip',
-  summary: 'kills nodes, flips a bit on their disks and restarts them',
-  needs: ['hardware'],
-  mayBreak: {
-    guarantees: 'all',
-    because:
-      'a corrupted last record looks like a torn write, and earlier corruption keeps a node from starting',
-  },
-  ...onSomeNodes,
-  describe: describeNodes('bit flipped on the disk of'),
-  inject: damagingDisks((port, nodes) => nodes.forEach((node) => required(port, 'machines').flipBit(node))),
+  inject: (port, { nodes }) =>
+    andThen(port.kill(nodes, 'kept'), () =>
+      healedBy(required(port, 'disks').wipe(nodes), () => port.restart(nodes)),
+    ),
 };
 
 /** Backs up disks when the fault starts. When it ends, the nodes are killed and restarted from those backups. */

@@ -1,4 +1,4 @@
-// Faults of a node's process: kill, power loss, pause, CPU starvation and rolling restart.
+// Faults of a node's process: kill, pause, CPU starvation and rolling restart.
 
 import fc from 'fast-check';
 import { z } from 'zod';
@@ -35,21 +35,6 @@ export const kill: Fault<NodesFields & { readonly unsynced: UnsyncedOutcome }> =
     return `kill ${list}${typeof unsynced === 'string' ? ` (unsynced data ${showText(unsynced, 20)})` : ''}`;
   },
   inject: (port, { nodes, unsynced }) => healedBy(port.kill(nodes, unsynced), () => port.restart(nodes)),
-};
-
-/** Cuts power to several nodes at the same instant (to all of them, half of the time). Only fsynced data survives. */
-export const powerLoss: Fault<NodesFields> = {
-  kind: 'power-loss',
-  summary: 'cuts power to nodes, which lose all data that was not fsynced',
-  needs: ['kill', 'power'],
-  mayBreak: {
-    guarantees: ['durability', 'set-full', 'at-least-once'],
-    because: 'a replicated system may acknowledge a write before any replica has fsynced it',
-  },
-  fields: onSomeNodes.fields,
-  draw: (nodes) => fc.record({ nodes: fc.oneof(fc.constant([...nodes]), someNodes(nodes)) }),
-  describe: describeNodes('power loss on'),
-  inject: (port, { nodes }) => healedBy(port.losePower?.(nodes), () => port.restart(nodes)),
 };
 
 /** Suspends nodes, like SIGSTOP, a long garbage collection pause or a frozen virtual machine. */

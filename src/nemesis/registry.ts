@@ -5,17 +5,19 @@
 // - `inject` and healing are synchronous whenever the port is, because the simulator cannot await.
 // - The structure of a generator never changes, because seeds would no longer produce the same plans.
 //
-// Each family of faults has a file: partition.ts, links.ts, clock.ts, process.ts, disk.ts and admin.ts. What they
-// have in common is in building-blocks.ts.
+// Each family of faults has a file: partition.ts, links.ts, clock.ts, process.ts, power-loss.ts, disk.ts,
+// file-corruption.ts and admin.ts. What they have in common is in building-blocks.ts.
 
 import type { Fault, KnownFaults } from '../api/fault.js';
 import { findNamed } from '../base/collections.js';
 import { badMemory, members, promote } from './admin.js';
 import { clock } from './clock.js';
-import { bitFlip, diskError, diskFull, lyingDisk, restore, slowDisk, wipe } from './disk.js';
+import { diskError, diskFull, lyingDisk, restore, slowDisk, wipe } from './disk.js';
+import { bitFlip, staleFile, truncate } from './file-corruption.js';
 import { clog, corrupt, loss, slowLink } from './links.js';
 import { minority, outage, partition } from './partition.js';
-import { kill, pause, powerLoss, rollingRestart, slowNode } from './process.js';
+import { powerLoss } from './power-loss.js';
+import { kill, pause, rollingRestart, slowNode } from './process.js';
 
 /** All built-in faults, in the order of `splitbrain list faults`. */
 export const faults: readonly Fault[] = [
@@ -36,6 +38,8 @@ export const faults: readonly Fault[] = [
   lyingDisk,
   slowDisk,
   bitFlip,
+  truncate,
+  staleFile,
   restore,
   wipe,
   badMemory,

@@ -128,10 +128,11 @@ function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
     const fields = draw(fault.draw(nodes, quorum, regions), random);
     return [{ id: `${kind}-1`, kind, atMs: timeLimitMs, durationMs: fault.atEnd.durationMs, ...fields }];
   }
-  const key = JSON.stringify([nodes, regions]);
+  const candidates = fault.corruptsFiles ? drawMinority(request) : nodes;
+  const key = JSON.stringify([candidates, regions]);
   let cached = arbitraryCache.get(fault);
   if (cached?.key !== key)
-    arbitraryCache.set(fault, (cached = { key, fields: fault.draw(nodes, undefined, regions) }));
+    arbitraryCache.set(fault, (cached = { key, fields: fault.draw(candidates, undefined, regions) }));
   const { fields } = cached;
   const around = (mean: number): number => random.nextInt(Math.round(mean / 5), Math.round((mean * 9) / 5));
   const max = Math.ceil(timeLimitMs / ((faultIntervalMs + faultDurationMs) / 5)) + 1;
@@ -147,6 +148,12 @@ function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
     return true;
   });
   return faults;
+}
+
+/** Returns the largest minority of the nodes, but at least one node. It depends only on the seed. */
+function drawMinority({ seed, nodes }: PlanRequest): readonly string[] {
+  const size = Math.max(1, Math.floor((nodes.length - 1) / 2));
+  return draw(fc.subarray([...nodes], { minLength: size, maxLength: size }), randomFor(seed, 'minority'));
 }
 
 /** A probability that is zero half of the time, and otherwise up to 3%. */

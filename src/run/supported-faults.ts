@@ -1,11 +1,6 @@
 // Which clusters can run a target, and which faults they can inject into its nodes.
 
-import {
-  type Capability,
-  type ClusterKind,
-  unsupportedByCluster,
-  type UnsupportedCapabilities,
-} from '../api/cluster.js';
+import { type Capability, type ClusterKind, unsupportedByCluster } from '../api/cluster.js';
 import type { Fault } from '../api/fault.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
@@ -36,10 +31,7 @@ function unsupportedReason(
   cluster: ClusterKind,
   { nodes }: TargetNodes,
 ): string | undefined {
-  const unsupported: UnsupportedCapabilities = {
-    ...(nodes && { diskImage: 'its nodes store their data outside of splitbrain’s control' }),
-    ...(nodes?.unsupported?.(cluster) ?? unsupportedByCluster[cluster]),
-  };
+  const unsupported = nodes?.unsupported?.(cluster) ?? unsupportedByCluster[cluster];
   return needs.map((capability) => unsupported[capability]).find((reason) => reason !== undefined);
 }
 

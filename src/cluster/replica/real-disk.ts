@@ -56,7 +56,10 @@ export class RealDisk implements Disk {
 
   truncate(file: string, length: number): void {
     const descriptor = this.#descriptor(file);
-    if (length < fstatSync(descriptor).size) ftruncateSync(descriptor, length);
+    if (length >= fstatSync(descriptor).size) return;
+    ftruncateSync(descriptor, length);
+    // Otherwise a power failure could mix later appends with the data that they replaced.
+    fdatasyncSync(descriptor);
   }
 
   /** Fsyncs a file and calls `done`. Calls made while an fsync is in progress share the next one (group commit). */

@@ -17,6 +17,9 @@ export class DiskError extends Error {
   }
 }
 
+/** The unit in which a disk writes atomically. */
+export const SECTOR_BYTES = 512;
+
 const hexOfByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
 /** Formats a 32-bit word as 8 hexadecimal digits, several times faster than `toString(16)`. */
@@ -69,7 +72,8 @@ interface RecordLogOptions {
 /**
  * A write-ahead log that tolerates torn writes. Each record is a line that starts with its checksum. Recovery keeps
  * the longest intact prefix and truncates the rest, which was never fsynced and hence never acknowledged. An intact
- * record after a corrupted one means that durable data was corrupted, and recovery fails.
+ * record after a corrupted one means that durable data was corrupted, and recovery fails, unless the corrupted one has
+ * a sector that was never written: a disk may persist unsynced sectors in any order. etcd's log makes the same exception.
  */
 export class RecordLog<Record> {
   readonly #host: Host;
@@ -100,7 +104,7 @@ export class RecordLog<Record> {
       intact = end + 1;
     }
     if (intact < text.length) {
-      if (hasIntactRecord(text, intact)) {
+      if (hasIntactRecord(text, intact) && !hasUnwrittenSector(text, intact)) {
         throw new DiskError('DAMAGED', `${this.#file}: the record at byte ${intact} is corrupted`);
       }
       this.#host.probe?.('torn record truncated during recovery');
@@ -141,6 +145,14 @@ function hasIntactRecord(text: string, from: number): boolean {
     if (text.startsWith(crc32(text, start + 9, end), start)) return true;
   }
   return false;
+}
+
+/** Returns whether the line at `from` has zeros up to the end of a sector. Records never contain a zero byte. */
+function hasUnwrittenSector(text: string, from: number): boolean {
+  const zero = text.indexOf('\0', from);
+  if (zero < 0 || zero > text.indexOf('\n', from)) return false;
+  const length = SECTOR_BYTES - (zero % SECTOR_BYTES);
+  return text.startsWith('\0'.repeat(length), zero);
 }
 
 /** A record that contains a base. It supersedes all earlier records. */

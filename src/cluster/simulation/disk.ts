@@ -1,9 +1,19 @@
-// The simulated disk. Its fault model: a crash keeps, loses or tears the data that was not fsynced; appends and
-// fsyncs can fail; fsync can lie or be slow; a bit can flip. Truncation is always durable.
+// The simulated disk. Its fault model: a crash keeps, loses, tears or reorders the data that was not fsynced; appends and
+// fsyncs can fail; fsync can lie or be slow; a file can be corrupted. Truncation is always durable.
 
-import type { DiskFailure, UnsyncedOutcome } from '../../api/cluster.js';
+import type {
+  CrashPoint,
+  DiskFailure,
+  FileCorruption,
+  PowerFailure,
+  UnsyncedOutcome,
+} from '../../api/cluster.js';
 import type { Disk, RecordLine } from '../../api/host.js';
-import { DiskError } from '../replica/record-log.js';
+import type { DiskCounters } from '../../api/monitor.js';
+import { DiskError, SECTOR_BYTES } from '../replica/record-log.js';
+
+/** What a crash does to the data that was not fsynced. */
+export type CrashOutcome = UnsyncedOutcome | PowerFailure['unsynced'];
 
 interface File {
   /** Everything that was appended. Records are serialized only on demand. */
@@ -30,6 +40,20 @@ export class SimulatedDisk implements Disk {
   failing: DiskFailure | undefined;
   /** Extra latency of each fsync. */
   extraSyncMs = 0;
+  /** What faults have done to this disk. */
+  readonly counters: Record<keyof DiskCounters, number> = {
+    failedCalls: 0,
+    delayedSyncs: 0,
+    ignoredSyncs: 0,
+    discardedWrites: 0,
+    crashPoints: 0,
+    damagedFiles: 0,
+  };
+  /** Whether `corrupt` has changed a file, which entitles the node to stop. */
+  isCorrupted = false;
+  /** Calls `onReached` during a later call. There are no renames, so such a crash point is never reached. */
+  crashPoint: (CrashPoint & { readonly onReached: () => void }) | undefined;
+  #backup: ReadonlyMap<string, Readonly<File['pieces']>> | undefined;
 
   /**
    * @param whenSynced calls back when an fsync that starts now completes; fsyncs complete in order
@@ -59,9 +83,24 @@ export class SimulatedDisk implements Disk {
   }
 
   append(name: string, piece: string | RecordLine): void {
-    if (this.failing === 'full') throw failure('ENOSPC', `${name}: no space left on device`);
-    if (this.failing === 'error') throw failure('EIO', `${name}: write failed`);
+    if (this.failing === 'full') throw this.#fail('ENOSPC', `${name}: no space left on device`);
+    if (this.failing === 'error') throw this.#fail('EIO', `${name}: write failed`);
     this.#file(name).pieces.push(piece);
+    this.#countCall('write');
+  }
+
+  #fail(code: DiskError['code'], message: string): DiskError {
+    this.counters.failedCalls++;
+    return failure(code, message);
+  }
+
+  #countCall(call: CrashPoint['call']): void {
+    const point = this.crashPoint;
+    if (point?.call !== call) return;
+    this.crashPoint = point.nth > 1 ? { ...point, nth: point.nth - 1 } : undefined;
+    if (point.nth > 1) return;
+    this.counters.crashPoints++;
+    point.onReached();
   }
 
   lines(name: string): readonly RecordLine[] | undefined {
@@ -76,28 +115,37 @@ export class SimulatedDisk implements Disk {
   sync(name: string, done: () => void, failed?: () => void): void {
     const file = this.#file(name);
     const { length } = file.pieces;
+    if (this.extraSyncMs > 0) this.counters.delayedSyncs++;
+    // First, so that the power fails before even an instant fsync completes.
+    this.#countCall('fsync');
     this.#whenSynced(() => {
       if (this.failing === 'error') {
-        if (!failed) throw failure('EIO', `${name}: fsync failed`);
+        const error = this.#fail('EIO', `${name}: fsync failed`);
+        if (!failed) throw error;
         failed();
         return;
       }
-      if (this.failing !== 'lying') file.synced = Math.max(file.synced, Math.min(length, file.pieces.length));
+      if (this.failing === 'lying') this.counters.ignoredSyncs++;
+      else file.synced = Math.max(file.synced, Math.min(length, file.pieces.length));
       done();
     });
   }
 
-  /**
-   * Backs up the disk. Returns a function that restores the backup, which may be called only while the node is down.
-   */
-  copy(): () => void {
-    const files = [...this.#files].map(([name, { pieces }]) => [name, [...pieces]] as const);
-    return () => {
-      this.wipe();
-      for (const [name, pieces] of files) {
-        this.#files.set(name, { pieces: [...pieces], synced: pieces.length });
-      }
-    };
+  /** Replaces the backup. */
+  backUp(): void {
+    this.#backup = new Map([...this.#files].map(([name, { pieces }]) => [name, [...pieces]]));
+  }
+
+  /** Restores the backup, if there is one. The node must be down. */
+  restore(): void {
+    if (!this.#backup) return;
+    this.wipe();
+    for (const name of this.#backup.keys()) this.#restoreFile(name);
+  }
+
+  #restoreFile(name: string): void {
+    const pieces = [...(this.#backup?.get(name) ?? [])];
+    this.#files.set(name, { pieces, synced: pieces.length });
   }
 
   /** The files by name. */
@@ -107,40 +155,87 @@ export class SimulatedDisk implements Disk {
 
   /** Removes all files. The node must be down. */
   wipe(): void {
+    for (const { pieces } of this.#files.values()) if (pieces.length > 0) this.counters.damagedFiles++;
     this.#files.clear();
   }
 
-  /** Flips one random bit, keeping the text ASCII. */
-  flipBit(unit: () => number): void {
+  /** Damages one file, unless none is suitable. The node must be down. */
+  corrupt(damage: FileCorruption['damage'], unit: () => number): void {
     const files = [...this.#files.values()];
-    const total = files.reduce((sum, { pieces }) => sum + pieces.join('').length, 0);
-    let offset = Math.floor(unit() * total);
-    for (const { pieces } of files) {
-      for (const [index, piece] of pieces.entries()) {
-        const text = String(piece);
-        if (offset < text.length) {
-          const flipped = String.fromCharCode(text.charCodeAt(offset) ^ (1 << Math.floor(unit() * 7)));
-          pieces[index] = text.slice(0, offset) + flipped + text.slice(offset + 1);
-          return;
-        }
-        offset -= text.length;
-      }
-    }
+    if (damage === 'stale') {
+      const changed = [...(this.#backup ?? [])].filter(
+        ([name, pieces]) => pieces.join('') !== this.read(name),
+      );
+      const [name] = changed[Math.floor(unit() * changed.length)] ?? [];
+      if (name === undefined) return;
+      this.#restoreFile(name);
+    } else if (!(damage === 'truncate' ? truncateOne(files, unit) : flipBit(files, unit))) return;
+    this.counters.damagedFiles++;
+    this.isCorrupted = true;
   }
 
   /**
    * Applies a machine crash to the data that was not fsynced.
-   * @param unit the random source that decides how much of a torn write survives
+   * @param unit the random source that decides which parts of torn and reordered writes survive
    */
-  crash(outcome: UnsyncedOutcome, unit: () => number): void {
+  crash(outcome: CrashOutcome, unit: () => number): void {
     for (const file of this.#files.values()) {
       const { pieces, synced } = file;
-      if (outcome === 'torn')
-        truncateAfter(file, synced, Math.floor(unit() * pieces.slice(synced).join('').length));
+      const unsynced = pieces.slice(synced);
+      if (outcome === 'torn') truncateAfter(file, synced, Math.floor(unit() * unsynced.join('').length));
+      else if (outcome === 'reordered' && unsynced.length > 0) loseSectors(file, unit);
       else if (outcome === 'lost') pieces.length = synced;
+      this.counters.discardedWrites += unsynced.filter(
+        (piece, index) => pieces[synced + index] !== piece,
+      ).length;
       file.synced = pieces.length;
     }
   }
+}
+
+/** Flips one random bit, keeping the text ASCII. Returns false if all files are empty. */
+function flipBit(files: readonly File[], unit: () => number): boolean {
+  const total = files.reduce((sum, { pieces }) => sum + pieces.join('').length, 0);
+  let offset = Math.floor(unit() * total);
+  for (const { pieces } of files) {
+    for (const [index, piece] of pieces.entries()) {
+      const text = String(piece);
+      if (offset < text.length) {
+        const flipped = String.fromCharCode(text.charCodeAt(offset) ^ (1 << Math.floor(unit() * 7)));
+        pieces[index] = text.slice(0, offset) + flipped + text.slice(offset + 1);
+        return true;
+      }
+      offset -= text.length;
+    }
+  }
+  return false;
+}
+
+/** Truncates a random file at a random offset. Returns false if all files are empty. */
+function truncateOne(files: readonly File[], unit: () => number): boolean {
+  const candidates = files.filter(({ pieces }) => pieces.join('') !== '');
+  const file = candidates[Math.floor(unit() * candidates.length)];
+  if (file) truncateAfter(file, 0, Math.floor(unit() * file.pieces.join('').length));
+  return file !== undefined;
+}
+
+/** Loses each sector of a file's unsynced data with probability 1/2. Those before the last survivor read as zeros. */
+function loseSectors(file: File, unit: () => number): void {
+  const { pieces, synced } = file;
+  const start = pieces.slice(0, synced).join('').length;
+  let [offset, end, sector, isKept] = [start, start, -1, false];
+  for (let index = synced; index < pieces.length; index++) {
+    const text = String(pieces[index]);
+    let onDisk = '';
+    for (let position = 0; position < text.length; position++, offset++) {
+      if (Math.floor(offset / SECTOR_BYTES) > sector)
+        [sector, isKept] = [Math.floor(offset / SECTOR_BYTES), unit() < 0.5];
+      if (isKept) end = offset + 1;
+      onDisk += isKept ? text.charAt(position) : '\0';
+    }
+    if (onDisk !== text) pieces[index] = onDisk;
+  }
+  truncateAfter(file, synced, end - start);
 }
 
 /** Truncates a file to `length` characters after the start of the piece at `from`. */

@@ -1,10 +1,10 @@
-import type { ClockSetting, UnsyncedOutcome } from '../../api/cluster.js';
+import type { ClockSetting, FileCorruption } from '../../api/cluster.js';
 import type { AppliedWrite, Clock, Host, Replica, StartReplica, Timer } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
 import { metricsLog, probeLog } from '../../api/node-log.js';
 import type { ClockPlan } from '../../api/plan.js';
 import type { Draws, DrawsOf } from '../../base/random.js';
-import { freezeDeep, SimulatedDisk } from './disk.js';
+import { type CrashOutcome, freezeDeep, SimulatedDisk } from './disk.js';
 import { NS_PER_MS, toDelayNs } from './event-queue.js';
 import { EventGroup, type EventNode } from './events.js';
 import type { Timeline } from './timeline.js';
@@ -135,7 +135,7 @@ export class SimulatedNode implements EventNode {
   }
 
   /** Kills the replica, discarding its memory, timers and pending fsyncs. */
-  kill(unsynced: UnsyncedOutcome): void {
+  kill(unsynced: CrashOutcome): void {
     if (!this.#replica) return;
     this.#replica = undefined;
     this.incarnation++;
@@ -155,9 +155,9 @@ export class SimulatedNode implements EventNode {
     for (const next of this.#inbox.splice(0)) next();
   }
 
-  /** Flips one random bit on the disk. */
-  flipBit(): void {
-    this.disk.flipBit(this.#diskRandom.unit);
+  /** Damages one file on the disk. */
+  corrupt(damage: FileCorruption['damage']): void {
+    this.disk.corrupt(damage, this.#diskRandom.unit);
   }
 
   /** Delivers a message to the replica, with a delay if the node is paused or slow. */

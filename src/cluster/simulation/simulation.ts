@@ -17,7 +17,6 @@ import {
   type RequestResult,
   type RunOptions,
   unknownNodeError,
-  type UnsyncedOutcome,
 } from '../../api/cluster.js';
 import { type AppliedWrite, ReplicaError, type StartReplica } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
@@ -26,7 +25,7 @@ import { distanceBetween } from '../../api/regions.js';
 import { type DrawsOf, stream } from '../../base/random.js';
 import { checkedStart } from '../replica/checked-start.js';
 import { DiskError } from '../replica/record-log.js';
-import { freezeDeep } from './disk.js';
+import { type CrashOutcome, freezeDeep } from './disk.js';
 import { NS_PER_MS, toDelayNs } from './event-queue.js';
 import { type Action, EventGroup, type EventNode, type SimulatedEvent, type Trace } from './events.js';
 import { realNowMs, realPause, withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
@@ -227,14 +226,26 @@ export class Simulation implements Cluster {
     const changeLinks = (links: readonly Link[], change: LinkChange): void => {
       for (const link of links) this.#network.change(link, change, release);
     };
-    const restoreBackup = new Map<string, () => void>();
     return {
       nodes: this.nodes,
       partition: (links) => changeLinks(links, { cut: true }),
       heal: (links) => changeLinks(links, { cut: false }),
       impair: changeLinks,
       kill: (ids, unsynced) => each(ids, (node) => this.#kill(node, unsynced)),
-      losePower: (ids) => each(ids, (node) => this.#kill(node, 'lost')),
+      losePower: (ids, failure) =>
+        each(ids, (node) => {
+          node.disk.crashPoint = undefined;
+          this.#kill(node, failure?.unsynced ?? 'lost');
+        }),
+      setCrashPoint: (id, point, { unsynced }, onReached) => {
+        const node = this.#node(id);
+        const losePower = (): void => {
+          this.#kill(node, unsynced);
+          onReached();
+        };
+        // Events run to completion, so the power fails right after the one that made the call.
+        node.disk.crashPoint = { ...point, onReached: () => void this.after(0, losePower) };
+      },
       shutDown: (ids) => each(ids, (node) => this.#kill(node, 'kept')),
       restart: (ids) => each(ids, start),
       pause: (ids) => each(ids, (node) => (node.paused = node.alive)),
@@ -253,12 +264,12 @@ export class Simulation implements Cluster {
       slowDisk: (ids, syncMs) => each(ids, ({ disk }) => (disk.extraSyncMs = syncMs)),
       disks: {
         wipe: (ids) => each(ids, ({ disk }) => disk.wipe()),
-        copy: (ids) => each(ids, ({ id, disk }) => restoreBackup.set(id, disk.copy())),
-        restore: (ids) => each(ids, ({ id }) => restoreBackup.get(id)?.()),
+        copy: (ids) => each(ids, ({ disk }) => disk.backUp()),
+        restore: (ids) => each(ids, ({ disk }) => disk.restore()),
+        corrupt: (id, { damage }) => this.#node(id).corrupt(damage),
       },
       machines: {
         slow: (ids, messageMs) => each(ids, (node) => this.#runOn(node, () => node.slow(messageMs))),
-        flipBit: (id) => this.#node(id).flipBit(),
       },
       after: (delayMs, action) => this.after(delayMs, action),
     };
@@ -324,11 +335,13 @@ export class Simulation implements Cluster {
     this.#log(node.id, `exited: ${isDisk ? error.message : (error.stack ?? error.message)}`);
     this.#kill(node, isDisk && error.code === 'EIO' ? 'lost' : 'kept');
     node.diedOfDiskFailure = isDisk;
-    if (!isDisk) for (const listener of this.#crashListeners) listener(node.id, error.message);
+    // A replica that finds its files corrupted is right to stop, whatever it throws.
+    if (isDisk || node.disk.isCorrupted) return;
+    for (const listener of this.#crashListeners) listener(node.id, error.message);
   }
 
   /** Kills a node and resets its clients' connections. */
-  #kill(node: SimulatedNode, unsynced: UnsyncedOutcome): void {
+  #kill(node: SimulatedNode, unsynced: CrashOutcome): void {
     node.kill(unsynced);
     this.#requests.resetAll(node.id);
   }

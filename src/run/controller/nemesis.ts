@@ -1,5 +1,11 @@
 import type { AdminPort, Cluster, UnjoinedNode } from '../../api/cluster.js';
-import { FaultError, FaultNotAppliedError, type Heal, type KnownFaults } from '../../api/fault.js';
+import {
+  type Fault,
+  FaultError,
+  FaultNotAppliedError,
+  type Heal,
+  type KnownFaults,
+} from '../../api/fault.js';
 import type { PlannedFault } from '../../api/plan.js';
 import { NEMESIS, NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../history/event.js';
 import type { PlanClock } from './plan-clock.js';
@@ -89,11 +95,53 @@ export class Nemesis {
     const { id, kind, atMs: _at, durationMs, ...fields } = fault;
     const definition = this.#known.fault(kind);
     this.#record('inject', { id, kind, ...fields });
+    this.#whenTriggered(definition, fields, durationMs / 2, (waitedMs, triggered) =>
+      this.#apply({ ...fault, durationMs: Math.max(0, durationMs - waitedMs) }, triggered, injected),
+    );
+  }
+
+  /**
+   * Arms a fault's trigger, and calls back once it has fired or `timeoutMs` has passed. Without a trigger, calls back
+   * immediately. The plan's clock keeps running, because it takes operations to reach a trigger.
+   */
+  #whenTriggered(
+    definition: Fault,
+    fields: object,
+    timeoutMs: number,
+    then: (waitedMs: number, triggered?: boolean) => void,
+  ): void {
+    const armedAtMs = this.#clock.elapsedMs;
+    let [isArmed, hasFired, isDone] = [false, false, false];
+    const finish = (): void => {
+      if (isDone) return;
+      isDone = true;
+      then(this.#clock.elapsedMs - armedAtMs, hasFired);
+    };
+    const fire = (): void => {
+      hasFired = true;
+      // Injecting any earlier would leave the triggers that are still being set in place.
+      if (isArmed) finish();
+    };
+    settle(
+      () => this.#requireSync(definition.kind, 'arm', definition.arm?.(this.#port, fields, fire) ?? false),
+      (hasTrigger) => {
+        isArmed = hasTrigger;
+        if (!hasTrigger) then(0);
+        else if (hasFired) finish();
+        else this.#clock.after(timeoutMs, finish);
+      },
+      finish,
+    );
+  }
+
+  #apply(fault: PlannedFault, triggered: boolean | undefined, injected: Injected): void {
+    const { id, kind, atMs: _at, durationMs, ...fields } = fault;
+    const definition = this.#known.fault(kind);
     const resume = this.#clock.hold();
     settle(
       () => this.#requireSync(kind, 'inject', definition.inject(this.#port, fields)),
       (heal) => {
-        this.#record('inject', { id, kind, done: true });
+        this.#record('inject', { id, kind, done: true, ...(triggered !== undefined && { triggered }) });
         let isHealed = false;
         const healOnce = (): void => {
           if (!isHealed) this.#heal(fault, heal);

@@ -167,3 +167,24 @@ test('compact removes earlier records from the disk once the base is durable', (
   expect(disk.read('log')).toBe('');
   expect(contents(open())).toEqual([1]);
 });
+
+test('recover keeps all fsynced records, and a prefix of the others, whichever sectors a power failure loses', () => {
+  const records = fc.array(fc.string({ maxLength: 700, size: 'max' }), { maxLength: 6 });
+  fc.assert(
+    fc.property(records, records, fc.infiniteStream(fc.constantFrom(0, 0.9)), (synced, unsynced, draws) => {
+      const disk = new SimulatedDisk((done) => done());
+      const log = logOn(disk);
+      for (const record of synced) log.append(record);
+      log.sync(() => {});
+      for (const record of unsynced) log.append(record);
+      disk.crash('reordered', () => draws.next().value as number);
+      const recovered = logOn(disk).recover();
+      expect(recovered.length).toBeGreaterThanOrEqual(synced.length);
+      expect(recovered).toEqual([...synced, ...unsynced].slice(0, recovered.length));
+    }),
+  );
+});
+
+test('recover does not mistake a byte that was corrupted to zero for an unwritten sector', () => {
+  expect(() => corrupted('two', 't\0o').recover()).toThrow(/DAMAGED/);
+});

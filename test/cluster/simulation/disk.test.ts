@@ -59,7 +59,10 @@ test('lazily serialized records behave like text under any sequence of faults', 
   const step = fc.oneof(
     { weight: 6, arbitrary: fc.record({ kind: fc.constant('append' as const), text: fc.string() }) },
     { weight: 3, arbitrary: fc.record({ kind: fc.constant('sync' as const) }) },
-    fc.record({ kind: fc.constantFrom('torn' as const, 'lost' as const, 'kept' as const), unit }),
+    fc.record({
+      kind: fc.constantFrom('torn' as const, 'reordered' as const, 'lost' as const, 'kept' as const),
+      unit,
+    }),
     fc.record({ kind: fc.constant('flip' as const), unit }),
     fc.record({ kind: fc.constant('truncate' as const), length: fc.nat(40) }),
     fc.record({ kind: fc.constant('copy' as const) }),
@@ -68,17 +71,16 @@ test('lazily serialized records behave like text under any sequence of faults', 
     fc.property(fc.array(step), (steps) => {
       const both = [true, false].map((keepsRecords) => {
         const under = new SimulatedDisk((done) => done());
-        let restore = (): void => {};
         for (const step of steps) {
           const line = { record: 0, toString: () => ('text' in step ? `${step.text}\n` : '') };
           if (step.kind === 'append' && keepsRecords) under.appendLine('log', line);
           else if (step.kind === 'append') under.append('log', line.toString());
           else if (step.kind === 'sync') under.sync('log', () => {});
           else if (step.kind === 'truncate') under.truncate('log', step.length);
-          else if (step.kind === 'flip') under.flipBit(() => step.unit);
+          else if (step.kind === 'flip') under.corrupt('bit-flip', () => step.unit);
           else if (step.kind === 'copy') {
-            restore();
-            restore = under.copy();
+            under.restore();
+            under.backUp();
           } else under.crash(step.kind, () => step.unit);
         }
         return under.read('log');
@@ -96,4 +98,33 @@ test('records are returned unserialized unless they were corrupted', () => {
   under.crash('torn', () => 0.9);
   expect(under.lines('log')).toBeUndefined();
   expect(under.read('log')).toBe('one\ntwo');
+});
+
+test('reordering loses whole sectors of the unsynced data, and leaves zeros before those that survive', () => {
+  const { disk: under, syncs } = disk();
+  under.append('log', 's'.repeat(500));
+  under.sync('log', () => {});
+  syncs[0]?.();
+  for (const text of ['a'.repeat(12), 'b'.repeat(512), 'c']) under.append('log', text);
+  const draws = [0.9, 0.1, 0.9];
+  under.crash('reordered', () => draws.shift() as number);
+  expect(under.read('log')).toBe('s'.repeat(500) + '\0'.repeat(12) + 'b'.repeat(512));
+  expect(under.counters.discardedWrites).toBe(2);
+});
+
+test('corruption changes one file, and counts only if it found a suitable one', () => {
+  const { disk: under } = disk();
+  const contents = () => ['empty', 'constant', 'log'].map((name) => under.read(name));
+  expect(contents()).toEqual(['', '', '']);
+  for (const damage of ['bit-flip', 'truncate', 'stale'] as const) under.corrupt(damage, () => 0);
+  expect(under).toMatchObject({ isCorrupted: false, counters: { damagedFiles: 0 } });
+  under.append('constant', 'same');
+  under.append('log', 'old');
+  under.backUp();
+  under.append('log', 'new');
+  under.corrupt('stale', () => 0);
+  expect(contents()).toEqual(['', 'same', 'old']);
+  under.corrupt('truncate', () => 0.4);
+  expect(contents()).toEqual(['', 's', 'old']);
+  expect(under).toMatchObject({ isCorrupted: true, counters: { damagedFiles: 2 } });
 });

@@ -166,7 +166,9 @@ describe('disk faults', () => {
     for (let seed = 0; seed < 30; seed++) {
       const world = new World({ seed: `flip ${seed}` });
       for (const text of ['a', 'b', 'c']) await world.keep(text);
-      const left = await world.meanwhile(() => world.machines.flipBit('n1'));
+      const left = await world.meanwhile(
+        () => void world.simulation.faults.disks?.corrupt?.('n1', { damage: 'bit-flip', seed: 0 }),
+      );
       seen.add(JSON.stringify(left));
       if (left === 'refused')
         expect(world.logs.at(-1)).toMatch(/exited: DAMAGED: log: the record at byte \d+/);

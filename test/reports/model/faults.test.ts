@@ -44,6 +44,17 @@ describe('describeFault', () => {
     ['loss', { links: [['n1', 'n2']], share: 0.35 }, '35% loss: n1→n2'],
     ['slow-disk', { nodes: ['n2'], syncMs: 200 }, 'fsync delayed by 200 ms on n2'],
     ['kill', { nodes: ['n2'], unsynced: 'torn' }, 'kill n2 (unsynced data torn)'],
+    ['power-loss', { nodes: ['n1'] }, 'power loss on n1'],
+    [
+      'power-loss',
+      { nodes: ['n1'], unsynced: 'torn', crashPoint: { call: 'fsync', nth: 3 } },
+      'power loss on n1 during its 3rd fsync (unsynced writes torn)',
+    ],
+    [
+      'power-loss',
+      { nodes: ['n1', 'n2'], crashPoint: { call: 'write', nth: 13 } },
+      'power loss on n1, n2 during the 13th write of one of them',
+    ],
     ['pause', { nodes: ['n1', 'n3'] }, 'pause n1, n3'],
     [
       'flood',

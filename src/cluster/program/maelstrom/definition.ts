@@ -43,6 +43,7 @@ export const maelstromNodes: ForeignNodes = {
     power: 'the page cache keeps the unsynced writes of a killed process',
     diskFull: 'local processes share this machine’s disk',
     fsync: 'local processes share this machine’s disk',
-    hardware: 'nodes use real CPUs and disks',
+    diskImage: 'Maelstrom nodes have no data directory',
+    hardware: 'nodes use real CPUs',
   }),
 };
