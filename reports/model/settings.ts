@@ -44,6 +44,7 @@ export function workloadRows(plan: Plan): Statistic[] {
     ['operation timeout', formatMs(plan.operationTimeoutMs)],
     ['quiescence period', formatMs(plan.quiescenceMs)],
     ['minimum evidence', String(plan.minEvidence)],
+    settings.clockSkewMs !== undefined && ['maximum clock skew', formatMs(settings.clockSkewMs)],
     containerMemoryMb !== undefined && ['container memory', `${containerMemoryMb} MB`],
     required && ['required guarantees', required.map((name) => showText(name, 40)).join(', ')],
     ['planted bugs', bugs.map((bug) => showName(bug)).join(', ') || 'none'],

@@ -3,7 +3,7 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { z, type ZodType } from 'zod';
 import type { Guarantee } from './checker.js';
-import type { AdminPort, Capability } from './cluster.js';
+import type { AdminPort, Capability, ClockSetting } from './cluster.js';
 import type { FaultFields } from './fault-fields.js';
 
 /** Healing that completes later in cluster time. Unlike a promise, this also works in simulation. */
@@ -57,11 +57,13 @@ export interface Fault<Fields extends object = object> {
    * Returns a generator of fields for a cluster of these nodes.
    * @param quorum the number of nodes that the target needs to make progress; default: all
    * @param regions the nodes of each region, if there are regions
+   * @param maxSkew the largest clock offset and drift, in either direction, that `--clock-skew` allows, if it is set
    */
   draw(
     nodes: readonly string[],
     quorum?: number,
     regions?: readonly (readonly string[])[],
+    maxSkew?: ClockSetting,
   ): Arbitrary<Fields>;
   /** Returns a one-line description such as `kill n1`, or undefined if an imported history lacks a required field. */
   describe(fields: FaultFields): string | undefined;

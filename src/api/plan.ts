@@ -97,6 +97,8 @@ export interface PlanSettings {
   readonly faultIntervalMs: number;
   /** The mean duration of a fault. */
   readonly faultDurationMs: number;
+  /** The maximum error of a wall clock. By default, it ranges from a millisecond to an hour. */
+  readonly clockSkewMs?: number | undefined;
   /** The values of all workload options. */
   readonly workloadOptions: { readonly [name: string]: Value };
 }

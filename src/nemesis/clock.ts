@@ -1,6 +1,6 @@
 // Clock skew: wall clocks that jump, drift or strobe.
 
-import fc from 'fast-check';
+import fc, { type Arbitrary } from 'fast-check';
 import { z } from 'zod';
 import type { ClockSetting, FaultPort } from '../api/cluster.js';
 import { nodesOf } from '../api/fault-fields.js';
@@ -21,18 +21,44 @@ type ClockFields = NodesFields &
 
 const CORRECT: ClockSetting = { offsetMs: 0, driftPpm: 0 };
 
+/** The fastest drift: 20%. */
+const MAX_DRIFT_PPM = 200_000;
+
+const eitherSign = (magnitude: Arbitrary<number>): Arbitrary<number> =>
+  fc.record({ size: magnitude, ahead: fc.boolean() }).map(({ size, ahead }) => (ahead ? size : -size));
+
 /** Offsets on the scales that matter: below a message delay, below an operation's latency, seconds, and an hour. */
-const offset = fc
-  .record({
-    size: fc.oneof(
-      fc.integer({ min: 1, max: 20 }),
-      fc.integer({ min: 20, max: 500 }),
-      fc.integer({ min: 500, max: 10_000 }),
-      fc.constant(3_600_000),
-    ),
-    ahead: fc.boolean(),
-  })
-  .map(({ size, ahead }) => (ahead ? size : -size));
+const anyOffset = eitherSign(
+  fc.oneof(
+    fc.integer({ min: 1, max: 20 }),
+    fc.integer({ min: 20, max: 500 }),
+    fc.integer({ min: 500, max: 10_000 }),
+    fc.constant(3_600_000),
+  ),
+);
+
+const anyDrift = fc.integer({ min: -MAX_DRIFT_PPM, max: MAX_DRIFT_PPM });
+
+/** Returns values from a tenth of a limit up to it. Half of them are the limit itself, where a system is most at risk. */
+function upTo(limit: number): Arbitrary<number> {
+  const fraction = fc.integer({ min: 10, max: 100 }).map((percent) => Math.ceil((limit * percent) / 100));
+  return eitherSign(fc.oneof(fc.constant(limit), fraction).map((size) => Math.min(size, limit)));
+}
+
+function drawFields(nodes: readonly string[], maxSkew: ClockSetting | undefined): Arbitrary<ClockFields> {
+  const offsetMs = maxSkew ? upTo(maxSkew.offsetMs) : anyOffset;
+  const driftPpm = maxSkew ? upTo(Math.min(maxSkew.driftPpm, MAX_DRIFT_PPM)) : anyDrift;
+  const periodMs = fc.integer({ min: 200, max: 600 });
+  const jumps = fc.record({ nodes: someNodes(nodes), shape: fc.constant('jump' as const), offsetMs });
+  const drifts = fc.record({ nodes: someNodes(nodes), shape: fc.constant('drift' as const), driftPpm });
+  const strobes = fc.record({
+    nodes: someNodes(nodes),
+    shape: fc.constant('strobe' as const),
+    offsetMs,
+    periodMs,
+  });
+  return maxSkew?.driftPpm === 0 ? fc.oneof(jumps, strobes) : fc.oneof(jumps, drifts, strobes);
+}
 
 /** Sets the clocks of these nodes, synchronously if the port is synchronous. */
 function setAll(port: FaultPort, nodes: readonly string[], setting: ClockSetting): void | Promise<void> {
@@ -79,21 +105,7 @@ export const clock: Fault<ClockFields> = {
       periodMs: z.number().positive(),
     }),
   ]),
-  draw: (nodes) =>
-    fc.oneof(
-      fc.record({ nodes: someNodes(nodes), shape: fc.constant('jump' as const), offsetMs: offset }),
-      fc.record({
-        nodes: someNodes(nodes),
-        shape: fc.constant('drift' as const),
-        driftPpm: fc.integer({ min: -200_000, max: 200_000 }),
-      }),
-      fc.record({
-        nodes: someNodes(nodes),
-        shape: fc.constant('strobe' as const),
-        offsetMs: offset,
-        periodMs: fc.integer({ min: 200, max: 600 }),
-      }),
-    ),
+  draw: (nodes, _quorum, _regions, maxSkew) => drawFields(nodes, maxSkew),
   describe({ nodes, shape, offsetMs, driftPpm, periodMs, offsetsMs }) {
     const list = nodesOf(nodes);
     if (list === undefined) return undefined;

@@ -9,6 +9,7 @@
 // reductions.ts and simplifications.ts, the candidates that src/search/campaign/shrink.ts tries.
 
 import fc, { type Arbitrary } from 'fast-check';
+import type { ClockSetting } from '../api/cluster.js';
 import type { Fault, KnownFaults } from '../api/fault.js';
 import {
   type ClockPlan,
@@ -19,6 +20,7 @@ import {
   type PlannedClient,
   type PlannedFault,
   type PlannedOperation,
+  type PlanSettings,
 } from '../api/plan.js';
 import { nodesByRegion } from '../api/regions.js';
 import type { OperationDraft, StepDraft } from '../api/workload.js';
@@ -42,7 +44,7 @@ export interface PlanRequest extends Omit<
 export function generatePlan(request: PlanRequest): Plan {
   const { quorum: _quorum, known: _known, step: _step, userOf: _userOf, ...fixed } = request;
   const { seed, nodes, settings } = request;
-  const clock = clockPlan(settings.faults.includes('clock'));
+  const clock = clockPlan(settings);
   // fast-check creates half of its records without a prototype, which V8 reads slowly, so they are copied.
   const drawRecord = <T>(arbitrary: Arbitrary<T>, label: string): T => ({
     ...draw(arbitrary, randomFor(seed, label)),
@@ -115,6 +117,15 @@ const arbitraryCache = new WeakMap<
   { readonly key: string; readonly fields: ReturnType<Fault['draw']> }
 >();
 
+/** Returns the longest interval or duration that is generated for a mean. */
+const longest = (meanMs: number): number => Math.round((meanMs * 9) / 5);
+
+/** Returns the limits of `--clock-skew`. At the fastest drift, a clock reaches it at the end of the longest fault. */
+function maxSkewOf({ clockSkewMs, faultDurationMs }: PlanSettings): ClockSetting | undefined {
+  if (clockSkewMs === undefined) return undefined;
+  return { offsetMs: clockSkewMs, driftPpm: Math.floor((clockSkewMs * 1e6) / longest(faultDurationMs)) };
+}
+
 /** Generates the faults of one kind. They never overlap each other, but may overlap faults of other kinds. */
 function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
   const { seed, nodes, timeLimitMs, quorum = nodes.length } = request;
@@ -122,19 +133,23 @@ function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
   const fault = request.known.fault(kind);
   const regions = request.regions && nodesByRegion(request.regions);
   const random = randomFor(seed, `faults/${kind}`);
+  const maxSkew = maxSkewOf(request.settings);
   if (fault.atEnd) {
     // This kind is injected once, after the workload, and only if the target can do without some nodes.
     if (quorum >= nodes.length) return [];
-    const fields = draw(fault.draw(nodes, quorum, regions), random);
+    const fields = draw(fault.draw(nodes, quorum, regions, maxSkew), random);
     return [{ id: `${kind}-1`, kind, atMs: timeLimitMs, durationMs: fault.atEnd.durationMs, ...fields }];
   }
   const candidates = fault.corruptsFiles ? drawMinority(request) : nodes;
-  const key = JSON.stringify([candidates, regions]);
+  const key = JSON.stringify([candidates, regions, maxSkew]);
   let cached = arbitraryCache.get(fault);
   if (cached?.key !== key)
-    arbitraryCache.set(fault, (cached = { key, fields: fault.draw(candidates, undefined, regions) }));
+    arbitraryCache.set(
+      fault,
+      (cached = { key, fields: fault.draw(candidates, undefined, regions, maxSkew) }),
+    );
   const { fields } = cached;
-  const around = (mean: number): number => random.nextInt(Math.round(mean / 5), Math.round((mean * 9) / 5));
+  const around = (mean: number): number => random.nextInt(Math.round(mean / 5), longest(mean));
   const max = Math.ceil(timeLimitMs / ((faultIntervalMs + faultDurationMs) / 5)) + 1;
   const faults: PlannedFault[] = [];
   let atMs = 0;
@@ -175,9 +190,13 @@ const diskPlan: Arbitrary<DiskPlan> = fc
   .record({ min: fc.integer({ min: 1, max: 10 }), more: fc.integer({ min: 0, max: 100 }) })
   .map(({ min, more }) => ({ minSyncMs: min / 10, maxSyncMs: (min + more) / 10 }));
 
-/** Clocks are always slightly off. They start with larger offsets if the run includes clock faults. */
-function clockPlan(hasClockFaults: boolean): Arbitrary<ClockPlan> {
-  const offset = hasClockFaults ? 50 : 2;
+/**
+ * Clocks are slightly off, and start with larger offsets if the run includes clock faults. With `--clock-skew` they are
+ * exact, because any error would add to that of the faults and exceed the limit.
+ */
+function clockPlan({ faults, clockSkewMs }: PlanSettings): Arbitrary<ClockPlan> {
+  if (clockSkewMs !== undefined) return fc.constant({ offsetMs: 0, driftPpm: 0 });
+  const offset = faults.includes('clock') ? 50 : 2;
   return fc.record({
     offsetMs: fc.integer({ min: -offset, max: offset }),
     driftPpm: fc.integer({ min: -100, max: 100 }),

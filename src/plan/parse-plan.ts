@@ -87,6 +87,7 @@ const schema = z.strictObject({
     faults: z.array(z.string()),
     faultIntervalMs: ms,
     faultDurationMs: ms,
+    clockSkewMs: z.number().positive().optional(),
     workloadOptions: z.record(z.string(), anyJson),
   }),
   network: z.strictObject({

@@ -125,6 +125,13 @@ export const settings = {
     notation: 'duration',
     help: 'mean duration of a fault',
   },
+  clockSkewMs: {
+    schema: z.number().positive().optional(),
+    option: '--clock-skew <duration>',
+    notation: 'duration',
+    help: 'maximum error of a wall clock, ahead or behind, under the clock fault',
+    defaultHelp: 'from 1ms to 1h',
+  },
   operationTimeoutMs: {
     schema: ms,
     option: '--operation-timeout <duration>',

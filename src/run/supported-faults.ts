@@ -99,3 +99,7 @@ export function requireFaults(
     }
   }
 }
+
+/** Returns whether any of these kinds of faults sets clocks. */
+export const skewsClocks = (kinds: readonly string[], catalog: Catalog): boolean =>
+  kinds.some((kind) => catalog.fault(kind).needs.includes('clock'));

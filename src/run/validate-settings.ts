@@ -11,7 +11,7 @@ import { formatCount } from '../base/format.js';
 import { INSPECT } from '../history/operation.js';
 import type { Catalog } from './catalog.js';
 import { type RunSettings, SettingsError } from './settings.js';
-import { clustersFor, requireFaults } from './supported-faults.js';
+import { clustersFor, requireFaults, skewsClocks } from './supported-faults.js';
 
 /** The maximum number of operations in a plan, which must fit in memory. */
 const MAX_OPERATIONS = 5_000_000;
@@ -60,6 +60,21 @@ export function validateSettings(
   requireWorkload(target, workload, catalog);
   requireFaults(settings.faults, cluster, target, catalog);
   requireRegions(settings, target, catalog);
+  requireClockSkew(settings, catalog);
+}
+
+function requireClockSkew({ clockSkewMs, faults }: RunSettings, catalog: Catalog): void {
+  if (clockSkewMs === undefined) return;
+  if (clockSkewMs <= 0) {
+    throw new SettingsError(
+      '--clock-skew must be greater than 0. To leave clocks alone, remove clock from --faults.',
+    );
+  }
+  if (!skewsClocks(faults, catalog)) {
+    throw new SettingsError(
+      `--clock-skew sets the size of clock faults, but the faults of this run are: ${faults.join(', ') || 'none'}. Add clock to --faults, or remove --clock-skew.`,
+    );
+  }
 }
 
 /** @throws SettingsError if a target cannot run on a cluster */

@@ -77,7 +77,10 @@ Exit codes: 0 PASS (no counterexample), 1 FAIL, 2 UNKNOWN, 254 bad arguments, 25
       const { verbose, quiet, json, ...given } = more;
       const { catalog, ...project } = await loadProject(given);
       const settings = resolveSettings({ seed: '0', ...project.given }, project.config, catalog);
-      const drawn = drawPlan({ ...settings, timeLimitMs: 1, faults: [], minEvidence: 1 }, catalog);
+      const drawn = drawPlan(
+        { ...settings, timeLimitMs: 1, faults: [], clockSkewMs: undefined, minEvidence: 1 },
+        catalog,
+      );
       const clients = parseOperations(operations, drawn.nodes, catalog.workload(drawn.workload).operations);
       const keys = [...new Set(clients.flatMap((client) => client.operations.map(({ key = '' }) => key)))];
       const search = { crashes, budgetMs, store, verbose, quiet, json };

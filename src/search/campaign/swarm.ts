@@ -9,6 +9,7 @@ import { stream } from '../../base/random.js';
 import type { Value } from '../../history/event.js';
 import type { Catalog } from '../../run/catalog.js';
 import type { RunSettings } from '../../run/settings.js';
+import { skewsClocks } from '../../run/supported-faults.js';
 
 /** The maximum number of fault kinds in most seeds. */
 const FEW_KINDS = 3;
@@ -35,6 +36,8 @@ export function drawSwarm(settings: RunSettings, catalog: Catalog): RunSettings 
   const drawn = arbitrary.generate(new fc.Random(stream(settings.seed, 'swarm').generator), undefined).value;
   return {
     ...settings,
+    // A seed that omits the clock fault has no use for its size.
+    ...(skewsClocks(faults, catalog) && !skewsClocks(drawn.faults, catalog) && { clockSkewMs: undefined }),
     options: drawSwarmOptions(settings, catalog.target(settings.target)),
     faults: drawn.faults,
     rate: Math.max(1, Math.round(rate * drawn.rate)),
