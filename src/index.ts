@@ -96,6 +96,9 @@ export {
 export type { AdminPort } from './api/cluster.js';
 export {
   defineFault,
+  type Exemption,
+  exemptFromCorruption,
+  exemptFromPowerLoss,
   type Fault,
   type FaultDefinition,
   type Heal,

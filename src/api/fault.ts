@@ -2,6 +2,7 @@
 
 import fc, { type Arbitrary } from 'fast-check';
 import { z, type ZodType } from 'zod';
+import { corruptionFaults } from '../history/corrupted-nodes.js';
 import type { Guarantee } from './checker.js';
 import type { AdminPort, Capability, ClockSetting } from './cluster.js';
 import type { FaultFields } from './fault-fields.js';
@@ -18,9 +19,47 @@ export type Heal = () => void | Promise<void> | PendingHeal;
 export interface MayBreak {
   /** The guarantees. Stronger guarantees that imply one of them are included. */
   readonly guarantees: readonly Guarantee[] | 'all';
+  /** Guarantees that still hold. */
+  readonly except?: readonly Guarantee[];
   /** The reason, as a clause that follows "because": `an acknowledged write may have existed only on that disk`. */
   readonly because: string;
 }
+
+/** Claims that a target does not make in runs with certain faults. */
+export interface Exemption extends MayBreak {
+  /** The kinds of faults. */
+  readonly faults: readonly string[];
+}
+
+/**
+ * Declares that a target acknowledges writes before it has fsynced them, so that `power-loss` may lose them.
+ * @param because the reason, as a clause that follows "because"
+ */
+export const exemptFromPowerLoss = (because: string): Exemption => ({
+  faults: ['power-loss'],
+  guarantees: [
+    'durability',
+    'write-quorum',
+    'set-full',
+    'set-total',
+    'at-least-once',
+    'counter-total',
+    'record-total',
+  ],
+  because,
+});
+
+/**
+ * Declares that a target relies on each node's files being intact, so that `bit-flip`, `truncate` and `stale-file` may
+ * violate its claims even on a minority. It still must not return a value that nobody wrote, if it claims `integrity`.
+ * @param because the reason, as a clause that follows "because"
+ */
+export const exemptFromCorruption = (because: string): Exemption => ({
+  faults: corruptionFaults,
+  guarantees: 'all',
+  except: ['integrity'],
+  because,
+});
 
 /** A kind of fault. `Fields` are the parameters that a plan stores for each occurrence. */
 export interface Fault<Fields extends object = object> {
@@ -42,11 +81,6 @@ export interface Fault<Fields extends object = object> {
   readonly adminCommand?: string;
   /** Whether the fault runs only if `--faults` names it. New faults are opt-in so that existing seeds keep their plans. */
   readonly optIn?: boolean;
-  /**
-   * Whether the fault damages data files for good. `draw` then receives only a minority of the nodes, which is the same for
-   * all such faults of a run.
-   */
-  readonly corruptsFiles?: boolean;
   /** Whether the fault requires `--regions`. */
   readonly needsRegions?: boolean;
   /** Present if the fault occurs once, after all others have healed. */

@@ -7,6 +7,7 @@ import type { Guarantee } from './checker.js';
 import { type OpenClient, operationsOf } from './client-functions.js';
 import { type Client, type ClientSession, defaultClient, functionClient } from './client.js';
 import type { ForeignNodes } from './cluster.js';
+import type { Exemption } from './fault.js';
 import type { Host, Replica, StartReplica } from './host.js';
 import type { Quorum } from './staleness.js';
 import type { Claim } from './verdict.js';
@@ -111,6 +112,11 @@ export interface Target<Options extends Record<string, Value> = Record<string, V
    * @param roundTripMs longest round-trip time between regions; 0 or undefined without regions
    */
   claims(options: Options, nodeCount: number, workload?: string, roundTripMs?: number): readonly Claim[];
+  /**
+   * Returns the claims that the target does not make under certain faults. Default: none, so claims must survive power loss
+   * on all nodes, and corrupted files on a minority.
+   */
+  exemptions?(options: Options, nodeCount: number): readonly Exemption[];
   /**
    * Returns how long replicas may take to converge after these kinds of faults. Earlier final reads cannot fail a run, and
    * divergent replicas are polled for twice the bound, or 10 s if that is longer. Default: the default quiescence period.

@@ -26,11 +26,9 @@ type CorruptionFields = NodesFields & {
 
 const corruption = {
   needs: ['kill', 'diskImage'],
-  corruptsFiles: true,
   mayBreak: {
-    guarantees: 'all',
-    because:
-      'a corrupted last record looks like a torn write, and earlier corruption keeps a node from starting',
+    guarantees: ['liveness', 'write-quorum'],
+    because: 'a node with a corrupted file may stay down, or lack some writes',
   },
   fields: z.object({ nodes: nodeList, seed: seedField.optional() }),
   draw: (minority) =>

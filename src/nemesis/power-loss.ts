@@ -33,10 +33,7 @@ export const powerLoss: Fault<PowerLossFields> = {
   kind: 'power-loss',
   summary: 'cuts power, often inside a write, fsync or rename; unsynced writes are lost, torn or reordered',
   needs: ['kill', 'power'],
-  mayBreak: {
-    guarantees: ['durability', 'set-full', 'at-least-once'],
-    because: 'a replicated system may acknowledge a write before any replica has fsynced it',
-  },
+  optIn: true,
   fields: z.object({
     nodes: nodeList,
     unsynced: z.enum(['lost', 'torn', 'reordered']).optional(),

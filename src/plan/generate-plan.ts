@@ -25,6 +25,7 @@ import {
 import { nodesByRegion } from '../api/regions.js';
 import type { OperationDraft, StepDraft } from '../api/workload.js';
 import { stream } from '../base/random.js';
+import { corruptionFaults } from '../history/corrupted-nodes.js';
 
 /** The input of `generatePlan`: the fields of a plan that are not random, and the generators of the rest. */
 export interface PlanRequest extends Omit<
@@ -140,7 +141,8 @@ function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
     const fields = draw(fault.draw(nodes, quorum, regions, maxSkew), random);
     return [{ id: `${kind}-1`, kind, atMs: timeLimitMs, durationMs: fault.atEnd.durationMs, ...fields }];
   }
-  const candidates = fault.corruptsFiles ? drawMinority(request) : nodes;
+  // Corruption does not heal, so on changing nodes it would eventually destroy every replica.
+  const candidates = corruptionFaults.includes(kind) ? drawMinority(request) : nodes;
   const key = JSON.stringify([candidates, regions, maxSkew]);
   let cached = arbitraryCache.get(fault);
   if (cached?.key !== key)

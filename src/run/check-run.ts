@@ -18,7 +18,14 @@ import type { History } from '../history/operation.js';
 import { pair } from '../history/pair.js';
 import { faultKindsOf } from '../plan/edit-plan.js';
 import type { Catalog } from './catalog.js';
-import { claimsOf, requiredClaim, suspendClaims, whyUnsupported, withRequired } from './claims.js';
+import {
+  claimsOf,
+  requiredClaim,
+  suspendClaims,
+  suspensionsOf,
+  whyUnsupported,
+  withRequired,
+} from './claims.js';
 import { firstFinalProcess } from './controller/session.js';
 import { simulate, type SimulatedRun, type SimulateOptions } from './controller/simulate.js';
 import { startTimeout } from './deadline.js';
@@ -56,10 +63,7 @@ export function checkRun(
   const quorum = catalog.target(plan.target).quorum?.(plan.options, plan.nodes.length);
   const faultKinds = faultKindsOf(plan);
   const { checkable, claims: stated, unchecked } = claimsOf(plan, groundTruth !== undefined, catalog);
-  const { claims: active, suspended } = suspendClaims(
-    stated,
-    faultKinds.map((kind) => catalog.fault(kind)),
-  );
+  const { claims: active, suspended } = suspendClaims(stated, suspensionsOf(plan, catalog));
   const isSelected = ({ guarantee }: Claim): boolean => only === undefined || guarantee === only;
   const claims = withCounterparts(withRequired(active, plan.required), checkable).filter(isSelected);
   const operational = operationalClaims(plan).filter(isSelected);

@@ -2,7 +2,7 @@
 // the run and recorded in its verdict.
 
 import { type Checker, type Guarantee, supportsOperation } from '../api/checker.js';
-import type { Fault, MayBreak } from '../api/fault.js';
+import { exemptFromCorruption, type Fault, type MayBreak } from '../api/fault.js';
 import type { Plan } from '../api/plan.js';
 import { longestRoundTripMs } from '../api/regions.js';
 import type { Target } from '../api/target.js';
@@ -11,6 +11,8 @@ import type { Workload } from '../api/workload.js';
 import { weakerThan, withCounterparts } from '../check/pipeline/hierarchy.js';
 import { guaranteesNamed, isBuiltIn } from '../check/pipeline/registry.js';
 import { checkerFor } from '../check/pipeline/run-checkers.js';
+import { nodesCorruptedBy } from '../history/corrupted-nodes.js';
+import { faultKindsOf } from '../plan/edit-plan.js';
 import type { Catalog } from './catalog.js';
 
 /** The minimum operation timeout for checking liveness. With less, clients may give up before any system can respond. */
@@ -189,22 +191,47 @@ export function customCheckersOf(
   return [...names].filter((name) => !isBuiltIn(name)).map((name) => catalog.checker(name));
 }
 
+/** A kind of fault, and claims that it is allowed to violate. */
+type Suspension = Pick<Fault, 'kind' | 'mayBreak'>;
+
+/**
+ * Returns what the faults of a plan may violate: what no system withstands, and what its target does not claim to.
+ * @param plan a plan with all options filled in
+ */
+export function suspensionsOf(plan: Plan, catalog: Catalog): Suspension[] {
+  const exemptions = [...(catalog.target(plan.target).exemptions?.(plan.options, plan.nodes.length) ?? [])];
+  if (2 * nodesCorruptedBy(plan.faults).size >= plan.nodes.length)
+    exemptions.unshift(exemptFromCorruption('no majority of the nodes has intact files'));
+  // A misspelled kind would otherwise go unnoticed.
+  for (const { faults } of exemptions) for (const kind of faults) catalog.fault(kind);
+  return faultKindsOf(plan).flatMap((kind) => [
+    ...exemptions.filter(({ faults }) => faults.includes(kind)).map((mayBreak) => ({ kind, mayBreak })),
+    catalog.fault(kind),
+  ]);
+}
+
 /** Separates the claims that still apply under the given faults from those that the faults are allowed to violate. */
 export function suspendClaims(
   claims: readonly Claim[],
-  faults: readonly Pick<Fault, 'kind' | 'mayBreak'>[],
+  faults: readonly Suspension[],
 ): { claims: readonly Claim[]; suspended: readonly SuspendedClaims[] } {
-  const suspended = faults.flatMap(({ kind, mayBreak }) => {
-    if (!mayBreak) return [];
-    const guarantees = claims.map(({ guarantee }) => guarantee).filter((name) => isAffected(name, mayBreak));
-    return guarantees.length > 0 ? [{ fault: kind, guarantees, because: mayBreak.because }] : [];
-  });
+  const suspended: SuspendedClaims[] = [];
+  for (const { kind, mayBreak } of faults) {
+    if (!mayBreak) continue;
+    // One reason per claim and fault is enough.
+    const listed = suspended.flatMap(({ fault, guarantees }) => (fault === kind ? guarantees : []));
+    const guarantees = claims
+      .map(({ guarantee }) => guarantee)
+      .filter((name) => isAffected(name, mayBreak) && !listed.includes(name));
+    if (guarantees.length > 0) suspended.push({ fault: kind, guarantees, because: mayBreak.because });
+  }
   const names = new Set(suspended.flatMap(({ guarantees }) => guarantees));
   return { claims: claims.filter(({ guarantee }) => !names.has(guarantee)), suspended };
 }
 
 /** A fault that may violate a guarantee may also violate every stronger one. */
-function isAffected(guarantee: Guarantee, { guarantees }: MayBreak): boolean {
+function isAffected(guarantee: Guarantee, { guarantees, except }: MayBreak): boolean {
+  if (except?.includes(guarantee)) return false;
   return (
     guarantees === 'all' || guarantees.some((name) => name === guarantee || weakerThan(guarantee).has(name))
   );

@@ -51,7 +51,6 @@ const planOf = (target: string, seed: number, nodes = 1): Plan => ({
     },
     catalog,
   ),
-  required: ['set-full'],
   disk: { minSyncMs: 0.1, maxSyncMs: 0.1 },
 });
 

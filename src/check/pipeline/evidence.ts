@@ -23,6 +23,7 @@ import { upperBound } from '../../base/binary-search.js';
 import { groupBy } from '../../base/collections.js';
 import { showText } from '../../base/escape.js';
 import { formatCount, formatDuration, formatPercent, pluralize } from '../../base/format.js';
+import { corruptedNodes } from '../../history/corrupted-nodes.js';
 import { PROTOCOL_VIOLATION } from '../../history/event.js';
 import {
   type FaultWindow,
@@ -105,6 +106,7 @@ export interface PlanExpectations {
 
 function measureEvidence(history: History, expected?: PlanExpectations): RunEvidence {
   const { operations, faults, recoveryProbes } = history;
+  const corrupted = corruptedNodes(history);
   const isDuringFault = overlapWith(faults);
   const kinds = new Map<string, { -readonly [Field in keyof KindEvidence]: KindEvidence[Field] }>();
   let [executed, succeeded, duringFaults] = [0, 0, 0];
@@ -134,17 +136,25 @@ function measureEvidence(history: History, expected?: PlanExpectations): RunEvid
     ...(faults.length > 0 && { duringFaults }),
     workloadMs: Math.round((lastInvocation - start) / 1e6),
     finalOutageMs: Math.round(Math.max(0, lastInvocation - lastSuccess) / 1e6),
-    finalReads: finalReadsIn(operations),
-    ...(recoveryProbes && { recoveryProbes }),
+    finalReads: finalReadsIn(operations, corrupted),
+    ...(recoveryProbes && { recoveryProbes: recoveryProbes.filter(({ node = '' }) => !corrupted.has(node)) }),
   };
 }
 
-function finalReadsIn(operations: readonly Operation[]): RunEvidence['finalReads'] {
+function finalReadsIn(
+  operations: readonly Operation[],
+  corrupted: ReadonlySet<string>,
+): RunEvidence['finalReads'] {
   const reads = new Map<string, Operation>();
   for (const operation of operations) {
     if (!operation.final) continue;
     const name = JSON.stringify([operation.node, operation.f, operation.key ?? operation.input]);
     if (!reads.has(name) || showsProgress(operation)) reads.set(name, operation);
+  }
+  // Corrupted nodes may stay down, but without any other node there is no final state to check.
+  if ([...reads.values()].some(({ node = '' }) => !corrupted.has(node))) {
+    for (const [name, read] of reads)
+      if (corrupted.has(read.node ?? '') && !showsProgress(read)) reads.delete(name);
   }
   const failed = [...reads.values()].filter((read) => !showsProgress(read));
   return {

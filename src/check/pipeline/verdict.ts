@@ -14,6 +14,7 @@ import { compareNames } from '../../base/collections.js';
 import { pluralize } from '../../base/format.js';
 import { memoize } from '../../base/memoize.js';
 import { enumerate, plainText } from '../../base/sentence.js';
+import { corruptedNodes } from '../../history/corrupted-nodes.js';
 import {
   isList,
   MALFORMED_RESPONSE,
@@ -196,12 +197,16 @@ export function nodeFailures(history: History): Cause[] {
     history.faults
       .filter(({ kind }) => kind === wanted)
       .map(({ value, from }) => ({ ...(value as { nodes: readonly string[]; why: string }), time: from }));
+  const unjoined = eventsOf(NOT_JOINED);
+  const corrupted = corruptedNodes(history);
+  // A corrupted node may stay down, and the `joined` check of the others may be waiting for it.
+  const isExcused = unjoined.some(({ nodes }) => nodes.some((node) => corrupted.has(node)));
   return [
     ...eventsOf(REPLICA_CRASH).map(({ nodes, why, time }): Cause => {
       const text = `Replica ${nodes.join(', ')} crashed unexpectedly at ${seconds(time)}: ${why}`;
       return { kind: 'crash', valid: false, nodes, time, text };
     }),
-    ...eventsOf(NOT_JOINED).map(({ nodes, why }): Cause => {
+    ...(isExcused ? [] : unjoined).map(({ nodes, why }): Cause => {
       const text = `Node ${nodes.join(', ')} ${why} after all faults had healed`;
       return { kind: 'no-recovery', valid: false, nodes, text };
     }),

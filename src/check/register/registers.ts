@@ -9,6 +9,7 @@
 
 import { lowerBound, upperBound } from '../../base/binary-search.js';
 import { memoize } from '../../base/memoize.js';
+import { corruptedNodes } from '../../history/corrupted-nodes.js';
 import { describePosition, HistoryError, positionOf, type Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import type { History, Operation } from '../../history/operation.js';
@@ -232,13 +233,17 @@ export interface Registers {
   readonly inspections: readonly Inspection[];
   /** The nodes that received requests. */
   readonly nodes: ReadonlySet<string>;
+  /** The nodes whose files were corrupted. */
+  readonly corrupted: ReadonlySet<string>;
 }
 
 /**
  * Returns the cached register index of a history.
  * @throws HistoryError if a write repeats a value of its key, including the initial null, or a result is malformed
  */
-export const registersOf = memoize((history: History): Registers => buildRegisters(history.operations));
+export const registersOf = memoize((history: History): Registers =>
+  buildRegisters(history.operations, corruptedNodes(history)),
+);
 
 /** Like `registersOf`, but returns undefined if a value is repeated. */
 export function uniqueValueRegisters(history: History): Registers | undefined {
@@ -251,7 +256,10 @@ export function uniqueValueRegisters(history: History): Registers | undefined {
 }
 
 /** Indexes operations, which must be in invocation order. */
-export function buildRegisters(operations: readonly Operation[]): Registers {
+export function buildRegisters(
+  operations: readonly Operation[],
+  corrupted: ReadonlySet<string> = new Set(),
+): Registers {
   const byKey = new Map<string | undefined, Register>();
   const registerOf = (key: string | undefined): Register => {
     let register = byKey.get(key);
@@ -286,7 +294,7 @@ export function buildRegisters(operations: readonly Operation[]): Registers {
 
   const inspections = inspectionsOf(operations);
   for (const { values } of inspections) for (const key of values.keys()) registerOf(key);
-  return { byKey, versions, reads, inspections, nodes };
+  return { byKey, versions, reads, inspections, nodes, corrupted };
 }
 
 /** Returns whether a read could have observed a write, or the initial value if `write` is undefined. */

@@ -2,6 +2,7 @@ import type { Anomaly } from '../../api/anomaly.js';
 import { defineChecker, type Findings, unsupportedOperations } from '../../api/checker.js';
 import { actorName } from '../../api/explainer.js';
 import { say, strong } from '../../base/sentence.js';
+import { corruptedNodes } from '../../history/corrupted-nodes.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import { type History, INSPECT, type Operation } from '../../history/operation.js';
@@ -76,7 +77,7 @@ function compareRegisters(registers: Registers): Findings {
 
 function compareFinalReads(registers: Registers): Findings {
   const anomalies: Anomaly[] = [];
-  const unread = new Set(registers.nodes);
+  const unread = new Set([...registers.nodes].filter((node) => !registers.corrupted.has(node)));
   let checked = 0;
   for (const [register, reads] of finalReads(registers)) {
     for (const { operation } of reads) unread.delete(operation.node ?? '');
@@ -91,7 +92,8 @@ function compareFinalReads(registers: Registers): Findings {
 }
 
 /** Compares objects of any data type, whose values cannot be traced to a write. */
-function compareObjects({ operations }: History): Findings {
+function compareObjects(history: History): Findings {
+  const { operations } = history;
   const inspections = inspectionsOf(operations);
   const anomalies: Anomaly[] = [];
   let checked = 0;
@@ -109,7 +111,11 @@ function compareObjects({ operations }: History): Findings {
     );
   }
   const nodes = new Set(operations.flatMap(({ node }) => node ?? []));
-  return { anomalies, checked, ...unknownNodes(nodesNotInspected({ nodes, inspections })) };
+  return {
+    anomalies,
+    checked,
+    ...unknownNodes(nodesNotInspected({ nodes, inspections, corrupted: corruptedNodes(history) })),
+  };
 }
 
 /** One replica's final value of a key. Two replicas agree if they have the same `identity`. */

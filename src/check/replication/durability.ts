@@ -87,7 +87,8 @@ export const writeQuorum = defineRegisterChecker({
     if (registers.inspections.length === 0) {
       return { anomalies, checked, why: 'No replica was inspected in the final phase.' };
     }
-    const missing = nodesNotInspected(registers);
+    // The count needs every replica, even a corrupted one.
+    const missing = nodesNotInspected({ nodes: registers.nodes, inspections: registers.inspections });
     if (missing.length > 0) return { anomalies, checked, ...unknownNodes(missing) };
 
     for (const register of registers.byKey.values()) {

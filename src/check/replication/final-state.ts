@@ -26,13 +26,17 @@ export function finalReads({ reads }: Registers): Map<Register, Read[]> {
   );
 }
 
-/** Returns the nodes that received requests but did not report their final state. */
+/**
+ * Returns the nodes that received requests but did not report their final state. Corrupted nodes are omitted: they may stay
+ * down, and what only they store is then lost.
+ */
 export function nodesNotInspected({
   nodes,
   inspections,
-}: Pick<Registers, 'nodes' | 'inspections'>): string[] {
+  corrupted,
+}: Pick<Registers, 'nodes' | 'inspections'> & Partial<Pick<Registers, 'corrupted'>>): string[] {
   const inspected = new Set(inspections.map(({ node }) => node));
-  return [...nodes].filter((node) => !inspected.has(node)).sort();
+  return [...nodes].filter((node) => !inspected.has(node) && !corrupted?.has(node)).sort();
 }
 
 /** Returns the reason why findings are inconclusive if the final state of some nodes is unknown. */

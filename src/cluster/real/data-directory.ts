@@ -6,6 +6,7 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { FileCorruption } from '../../api/cluster.js';
+import { corruptFile } from './corrupt-file.js';
 
 /** Empties a directory without removing it, because it may be a mount point. */
 async function empty(directory: string): Promise<void> {
@@ -32,6 +33,8 @@ async function copy(source: string, target: string): Promise<void> {
 export class DataDirectory {
   /** The number of files that were deleted, corrupted or replaced so far. */
   damagedFiles = 0;
+  /** Whether `corrupt` has changed a file, which entitles the node to stop. */
+  isCorrupted = false;
   readonly #path: string;
   readonly #backup: string;
 
@@ -58,8 +61,12 @@ export class DataDirectory {
     await copy(this.#backup, this.#path);
   }
 
-  /** Damages one file, and returns a description for the node's log. */
-  corrupt({ damage }: FileCorruption): Promise<string> {
-    return Promise.reject(new Error(`Unsupported damage: ${damage}.`));
+  /** Damages one file, unless none is suitable, and returns a description for the node's log. */
+  async corrupt(corruption: FileCorruption): Promise<string> {
+    const description = await corruptFile(this.#path, this.#backup, corruption);
+    if (description === undefined) return 'found no data file to corrupt';
+    this.damagedFiles++;
+    this.isCorrupted = true;
+    return `corrupted ${description}`;
   }
 }

@@ -8,6 +8,7 @@ import { defaultFinalRounds, type FinalRound, type Plan, type PlannedOperation }
 import { longestRoundTripMs } from '../../api/regions.js';
 import type { Target } from '../../api/target.js';
 import { checkers } from '../../check/pipeline/registry.js';
+import { nodesCorruptedBy } from '../../history/corrupted-nodes.js';
 import type { Value } from '../../history/event.js';
 import { formatJson } from '../../history/json.js';
 import { INSPECT } from '../../history/operation.js';
@@ -179,6 +180,9 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
   // Every repetition but the last two returns a planned message or a duplicate. The limit stops a node that invents
   // more.
   const maxRepeats = 2 * plan.clients.reduce((sum, { operations }) => sum + operations.length, 0) + 2;
+  // A corrupted node may stay down. In real time, retrying each of its keys would take minutes.
+  const mayStayDown = nodesCorruptedBy(cluster.kind === 'simulation' ? [] : plan.faults);
+  const abandoned = new Set<string>();
   return function runRounds(
     [round, ...later]: readonly FinalRound[],
     done: (responses: readonly Response[]) => void,
@@ -189,7 +193,7 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
     for (const [index, { node, session }] of sessions.entries()) {
       const operations = roundOperations(round, node, plan);
       const next = (position: number, retriesLeft: number, repeats = 0, previous?: string): void => {
-        const operation = operations[position];
+        const operation = abandoned.has(node) ? undefined : operations[position];
         if (!operation) {
           if (--waiting > 0) return;
           return later.length > 0 ? runRounds(later, done) : done(responses.flat());
@@ -197,6 +201,7 @@ function roundRunner({ plan, cluster, openSession }: FinalPhase) {
         session.invoke(operation, limits, ({ type, value }) => {
           if (type === 'ok') responses[index]?.push({ operation, value });
           const result = type === 'ok' && round.untilUnchanged ? formatJson(value) : previous;
+          if (type !== 'ok' && retriesLeft === 0 && mayStayDown.has(node)) abandoned.add(node);
           if (result !== previous && repeats < maxRepeats) next(position, retriesLeft, repeats + 1, result);
           else if (type === 'ok' || retriesLeft === 0) next(position + 1, MAX_RETRIES);
           else cluster.after(RETRY_PAUSE_MS, () => next(position, retriesLeft - 1, repeats));

@@ -4,6 +4,7 @@
 import {
   type Claim,
   defineTarget,
+  exemptFromCorruption,
   type NodeAddress,
   type OpenClient,
   server,
@@ -65,6 +66,9 @@ export const bucardo = defineTarget({
   options,
   operations: sqlOperations,
   claims: whereCheckable(claims),
+  exemptions: () => [
+    exemptFromCorruption('Bucardo replicates only changes, and never compares or repairs tables'),
+  ],
   defaults: { workload: 'register', nodes: 3, faults: [] },
   nodes: server({
     ...dockerImage('bucardo'),

@@ -2,7 +2,7 @@
 // operations to the driver and classifies its errors. The findings are in docs/databases/cassandra.md.
 
 import type { Client as Driver } from 'cassandra-driver';
-import { defineTarget, server, type ServerContext, whereCheckable } from 'splitbrain';
+import { defineTarget, exemptFromCorruption, server, type ServerContext, whereCheckable } from 'splitbrain';
 import { dockerImage, nodeIndex, slowStart } from '../database.js';
 import { connect, openClient, select } from './client.js';
 import { type CassandraOptions, claims, dataCenterSizes, options } from './options.js';
@@ -49,6 +49,9 @@ export const cassandra = defineTarget<CassandraOptions>({
   summary: 'Cassandra 5 at each consistency level, with last-write-wins or lightweight transactions',
   options,
   claims: whereCheckable(claims),
+  exemptions: () => [
+    exemptFromCorruption('only an operator’s nodetool repair restores what a replica has lost'),
+  ],
   defaults: slowStart,
   nodes: server({
     ...dockerImage('cassandra'),

@@ -1,7 +1,15 @@
 // CouchDB nodes that replicate to each other and keep conflicting revisions. `client.ts` maps operations to the
 // driver and classifies its errors. The findings are in docs/databases/couchdb.md.
 
-import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
+import {
+  type Claim,
+  defineTarget,
+  exemptFromCorruption,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
 import { succeeds } from '../connection.js';
 import { claim, dockerImage } from '../database.js';
 import { sendHttp } from '../http.js';
@@ -75,6 +83,9 @@ export const couchdb = defineTarget({
     'CouchDB 3.3: multi-master replication that keeps conflicting revisions until a client merges them',
   options,
   claims: whereCheckable(claims),
+  exemptions: () => [
+    exemptFromCorruption('replication resumes from checkpoints, and never compares or repairs databases'),
+  ],
   defaults: { workload: 'wiki', nodes: 3 },
   nodes: server({
     ...dockerImage('conda-forge', 'couchdb.Dockerfile'),

@@ -4,6 +4,7 @@
 import {
   type Claim,
   defineTarget,
+  exemptFromCorruption,
   type OpenClient,
   type OperationFunction,
   Refused,
@@ -73,6 +74,7 @@ export const etherpad = defineTarget({
   summary: 'Etherpad 1.8: collaborative editing by operational transformation, with a central server',
   options,
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('the server has the only copy of each pad')],
   // Kills would mostly measure the server's startup time.
   defaults: {
     workload: 'text',

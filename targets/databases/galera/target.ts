@@ -4,6 +4,7 @@
 import {
   type Claim,
   defineTarget,
+  exemptFromCorruption,
   type OpenClient,
   server,
   type ServerContext,
@@ -64,6 +65,7 @@ export const galera = defineTarget({
   options,
   operations: sqlOperations,
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('nodes compare sequence numbers, but never their data')],
   defaults: { workload: 'txn-list-append', nodes: 3, faults: [] },
   nodes: server({
     ...dockerImage('mariadb'),

@@ -3,6 +3,8 @@
 import {
   type Claim,
   defineTarget,
+  exemptFromCorruption,
+  exemptFromPowerLoss,
   type OpenClient,
   server,
   type ServerContext,
@@ -58,6 +60,14 @@ export const git = defineTarget({
   summary: 'Git: users append to files in their own clones, which are merged continuously',
   options,
   claims: whereCheckable(claims),
+  exemptions: () => [
+    // See core.fsync in git-config(1). An empty object or reference can break the whole repository.
+    {
+      ...exemptFromPowerLoss('by default, Git does not fsync loose objects and references'),
+      guarantees: 'all',
+    },
+    exemptFromCorruption('Git detects a corrupted object, but does not fetch it again'),
+  ],
   defaults: { workload: 'append-log', nodes: 3, operationTimeoutMs: 5_000 },
   nodes: server({
     cwd: imageDirectory('git'),

@@ -1,4 +1,11 @@
-import { defineTarget, server, type ServerContext, whereCheckable } from 'splitbrain';
+import {
+  defineTarget,
+  exemptFromCorruption,
+  exemptFromPowerLoss,
+  server,
+  type ServerContext,
+  whereCheckable,
+} from 'splitbrain';
 import { dockerImage, nodeIndex, slowStart } from '../database.js';
 import { openClient } from './client.js';
 import { claims, type KafkaOptions, options } from './options.js';
@@ -34,6 +41,13 @@ export const kafka = defineTarget<KafkaOptions>({
     return undefined;
   },
   claims: whereCheckable(claims),
+  exemptions: () => [
+    // See "Application vs. OS Flush Management" in Kafka's documentation, and KIP-966.
+    exemptFromPowerLoss(
+      'Kafka relies on replication, and does not fsync records before it acknowledges them',
+    ),
+    exemptFromCorruption('a replica that has lost records can still be elected as an in-sync replica'),
+  ],
   defaults: { workload: 'kafka', ...slowStart },
   nodes: server({
     ...dockerImage('kafka'),

@@ -4,6 +4,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   defineTarget,
+  exemptFromCorruption,
+  exemptFromPowerLoss,
   type NodeAddress,
   server,
   type ServerContext,
@@ -144,6 +146,15 @@ export const mariadb = defineTarget<MariadbOptions>({
     return validateFailover(options, adminCommands);
   },
   claims: whereCheckable(claims),
+  exemptions: () => [
+    // Crash recovery rolls back the transactions that the binary log lacks, even if replicas have applied them. See "Binary
+    // Log Group Commit and InnoDB Flushing Performance" in MariaDB's documentation.
+    {
+      ...exemptFromPowerLoss('with the default sync_binlog=0, the binary log is not fsynced'),
+      guarantees: 'all',
+    },
+    exemptFromCorruption('replication never compares or repairs tables'),
+  ],
   // With one node, faults would only reduce concurrency.
   defaults: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({

@@ -1,7 +1,7 @@
 // A NATS cluster with a JetStream key-value bucket. `client.ts` maps operations to the driver and classifies its
 // errors. The findings are in docs/databases/nats.md.
 
-import { defineTarget, server, whereCheckable, z } from 'splitbrain';
+import { defineTarget, exemptFromPowerLoss, server, whereCheckable, z } from 'splitbrain';
 import { claim, dockerImage, nodeIndex } from '../database.js';
 import { connect, isReplicated, openClient } from './client.js';
 
@@ -31,6 +31,8 @@ export const nats = defineTarget({
   claims: whereCheckable(() => [
     claim('durability', 'a write is acknowledged after a majority of replicas has it'),
   ]),
+  exemptions: ({ sync }) =>
+    sync === 'always' ? [] : [exemptFromPowerLoss('NATS fsyncs only every two minutes (sync_interval)')],
   defaults: { nodes: 3 },
   nodes: server({
     ...dockerImage('nats'),

@@ -4,6 +4,7 @@ import type { Client as Driver } from 'pg';
 import {
   type Claim,
   defineTarget,
+  exemptFromCorruption,
   type NodeAddress,
   type OpenClient,
   server,
@@ -127,6 +128,7 @@ export const patroni = defineTarget({
   options,
   operations: sqlOperations,
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('PostgreSQL treats a damaged WAL record as the end of the WAL')],
   defaults: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
     ...dockerImage('patroni'),

@@ -3,7 +3,14 @@
 // docs/databases/postgres.md.
 
 import type { Client as Driver } from 'pg';
-import { defineTarget, server, type ServerContext, type ServerDefinition, whereCheckable } from 'splitbrain';
+import {
+  defineTarget,
+  exemptFromCorruption,
+  server,
+  type ServerContext,
+  type ServerDefinition,
+  whereCheckable,
+} from 'splitbrain';
 import { succeeds } from '../connection.js';
 import { dockerImage } from '../database.js';
 import { sqlOperations, validateFailover } from '../sql.js';
@@ -106,6 +113,7 @@ export const postgres = defineTarget<PostgresOptions>({
     return validateFailover(options, adminCommands);
   },
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('PostgreSQL treats a damaged WAL record as the end of the WAL')],
   // With one node, faults would only reduce concurrency.
   defaults: { workload: 'txn-list-append', nodes: 1, faults: [] },
   nodes: server({

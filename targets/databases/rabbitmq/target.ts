@@ -3,7 +3,15 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConfirmChannel } from 'amqplib';
-import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
+import {
+  type Claim,
+  defineTarget,
+  exemptFromPowerLoss,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
 import { succeeds, withTimeout } from '../connection.js';
 import { claim, dockerImage, slowStart } from '../database.js';
 import { connect, openClient, readStream } from './client.js';
@@ -89,6 +97,9 @@ export const rabbitmq = defineTarget({
     return undefined;
   },
   claims: whereCheckable(claims),
+  // See "Data Safety" in "Streams". Quorum queues fsync before they confirm.
+  exemptions: ({ queues }) =>
+    queues === 'stream' ? [exemptFromPowerLoss('streams confirm messages without fsyncing them')] : [],
   // Operations on a queue without a leader block until one is elected.
   defaults: { workload: 'queue', ...slowStart, operationTimeoutMs: 5_000 },
   nodes: server({

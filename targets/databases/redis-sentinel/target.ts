@@ -1,7 +1,15 @@
 // Redis or Valkey with asynchronous replication and automatic failover by Sentinel. `client.ts` maps operations to
 // the driver and classifies its errors. The findings are in docs/databases/redis-sentinel.md.
 
-import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
+import {
+  type Claim,
+  defineTarget,
+  exemptFromCorruption,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
 import { claim, dockerImage, majorityOf } from '../database.js';
 import { connect, connectSentinel, MASTER_NAME, masterOf, openClient } from './client.js';
 
@@ -63,6 +71,7 @@ export const redisSentinel = defineTarget({
   options,
   operations: ['read', 'write', 'append', 'add', 'remove', 'increment', 'inspect'],
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('Redis does not checksum the commands in its append-only file')],
   defaults: { workload: 'append-log', nodes: 3 },
   nodes: server({
     ...dockerImage('redis-sentinel'),

@@ -14,7 +14,7 @@
 // writes), storage.ts, replica.ts, client.ts. Then hinted-handoff.ts, anti-entropy.ts and membership.ts, which are
 // independent of each other, and claims.ts and bugs.ts.
 
-import { whereCheckable, type Preset, defineTarget } from 'splitbrain';
+import { whereCheckable, type Preset, defineTarget, exemptFromCorruption } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { updateOperations } from './cell.js';
 import { claims } from './claims.js';
@@ -97,6 +97,7 @@ export const leaderless = defineTarget<LeaderlessOptions>({
   validate: validateCluster,
   presets,
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('a node cannot tell a damaged end of its log from a torn write')],
   convergenceBound: ({ antiEntropyMs, handoff }) => ({
     withinMs: 1_000 + 12 * antiEntropyMs + (handoff === 'none' ? 0 : 1_000),
     because: antiEntropyMs > 0 ? `anti-entropy runs every ${antiEntropyMs} ms` : 'hints take time to deliver',

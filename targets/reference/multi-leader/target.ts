@@ -9,7 +9,7 @@
 // Reading order: options.ts, write.ts, objects.ts, data-types.ts (with conflict-rules.ts and text.ts), topology.ts,
 // exchange.ts, write-exchange.ts, replica.ts (with unanimous-lock.ts), client.ts, claims.ts, bugs.ts.
 
-import { whereCheckable, type Preset, defineTarget } from 'splitbrain';
+import { whereCheckable, type Preset, defineTarget, exemptFromCorruption } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { claims } from './claims.js';
 import { connect } from './client.js';
@@ -103,6 +103,7 @@ export const multiLeader = defineTarget<MultiLeaderOptions>({
   adminCommands: ['members'],
   presets,
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('a node cannot tell a damaged end of its log from a torn write')],
   convergenceBound: ({ retryMs }) => ({
     withinMs: 1_000 + 5 * retryMs,
     because: `a leader backs off for up to ${retryMs} ms between retransmissions`,

@@ -15,7 +15,7 @@
 // 3. Extensions: token.ts and token-reads.ts, chain.ts, change-capture.ts, server.ts (partitions).
 // 4. The outside: router.ts, client.ts, claims.ts, bugs.ts.
 
-import { type Preset, defineTarget, whereCheckable } from 'splitbrain';
+import { type Preset, defineTarget, exemptFromCorruption, whereCheckable } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { claims, convergenceBound, quorumSize } from './claims.js';
 import { operations, SingleLeaderClient } from './client.js';
@@ -143,6 +143,7 @@ export const singleLeader = defineTarget<SingleLeaderOptions>({
   adminCommands: ['promote', 'members', 'damage'],
   presets,
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('a node cannot tell a damaged end of its log from a torn write')],
   convergenceBound,
   quorumSize,
   start,

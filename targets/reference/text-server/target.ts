@@ -8,7 +8,7 @@
 //
 // Reading order: ../parts/text-edits.ts, jupiter.ts, replica.ts, bugs.ts.
 
-import { defineTarget, whereCheckable } from 'splitbrain';
+import { defineTarget, exemptFromCorruption, whereCheckable } from 'splitbrain';
 import { bugs } from './bugs.js';
 import { operations, start } from './replica.js';
 
@@ -27,6 +27,7 @@ export const textServer = defineTarget({
     { guarantee: 'intention-preservation', because },
     { guarantee: 'liveness', because: 'an editor applies edits locally, without contacting the server' },
   ]),
+  exemptions: () => [exemptFromCorruption('a node cannot tell a damaged end of its log from a torn write')],
   quorumSize: () => 1,
   start,
   module: new URL('./replica.js', import.meta.url),

@@ -16,6 +16,7 @@ import {
   type ClientSession,
   completionOf,
   defineTarget,
+  exemptFromCorruption,
   whereCheckable,
 } from 'splitbrain';
 import { withImplied } from 'splitbrain/checkers';
@@ -108,6 +109,7 @@ export const transactional = defineTarget<TransactionalOptions>({
     'torn record truncated during recovery',
   ],
   claims: whereCheckable(claims),
+  exemptions: () => [exemptFromCorruption('a node cannot tell a damaged end of its log from a torn write')],
   convergenceBound: ({ pullMs, pauseMs, requestTimeoutMs }) => ({
     withinMs: 1_000 + 4 * pullMs + 20 * pauseMs + 2 * requestTimeoutMs,
     because: `transactions may still be running (pauseMs=${pauseMs}, requestTimeoutMs=${requestTimeoutMs}), and followers poll for commits every ${pullMs} ms`,
