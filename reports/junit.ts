@@ -8,7 +8,7 @@ import { insufficientEvidence } from '../src/search/campaign/evidence.js';
 import type { CampaignRecord } from '../src/search/campaign/record.js';
 import { describeActivity } from './model/activity.js';
 import { explainViolation } from './model/anomalies.js';
-import { describeGaps } from './model/campaign-evidence.js';
+import { describeCampaignEffects, describeGaps } from './model/campaign-evidence.js';
 import {
   describeFailure,
   describeKnown,
@@ -17,6 +17,7 @@ import {
   failureTitle,
   reproduceCommands,
 } from './model/campaign.js';
+import { listEffects } from './model/fault-effects.js';
 import { describeEvidence, titleOf } from './model/guarantees.js';
 import { present } from './model/phrases.js';
 import { headline, verdictLabel, verdictSummary } from './model/verdict.js';
@@ -32,8 +33,8 @@ interface TestCase {
 export function renderRunJunit(run: RunRecord): string {
   const { title, plan, verdict } = run;
   const claims = verdict.results.filter(({ claim }) => claim).map((result) => claimCase(result, run));
-  const gaps = (verdict.causes ?? []).filter(
-    ({ kind }) => kind === 'too-little-activity' || kind === 'recovery-not-shown',
+  const gaps = (verdict.causes ?? []).filter(({ kind }) =>
+    ['too-little-activity', 'recovery-not-shown', 'unmet-fault', 'ineffective-fault'].includes(kind),
   );
   const cases = present([
     ...claims,
@@ -43,6 +44,7 @@ export function renderRunJunit(run: RunRecord): string {
   const properties = {
     verdict: `${verdictLabel(verdict.valid)}: ${headline(run, { detailed: true, maxNames: Infinity })}`,
     evidence: describeActivity(verdict.evidence).join('; '),
+    faults: listEffects(verdict),
   };
   return testSuite(
     { name: `splitbrain ${title}${plan ? `, seed ${plan.seed}` : ''}` },
@@ -94,7 +96,7 @@ export function renderJunit(record: CampaignRecord): string {
   const skipped = describeSkippedSeeds(record);
   if (skipped !== undefined) cases.push({ name: 'all seeds', skipped });
   const suite = { name: `splitbrain torture, seeds ${campaign.seed}-…`, time: (wallMs / 1000).toFixed(3) };
-  return testSuite(suite, 'splitbrain torture', cases);
+  return testSuite(suite, 'splitbrain torture', cases, { faults: describeCampaignEffects(tally) ?? '' });
 }
 
 function testSuite(

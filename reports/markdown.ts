@@ -8,7 +8,12 @@ import type { CampaignRecord } from '../src/search/campaign/record.js';
 import { campaignVerdict } from '../src/search/campaign/tally.js';
 import { availabilityWarning, describeShortfall } from './model/activity.js';
 import { explainViolation } from './model/anomalies.js';
-import { describeCampaignFaults, describeGaps, evidenceRows } from './model/campaign-evidence.js';
+import {
+  describeCampaignEffects,
+  describeCampaignFaults,
+  describeGaps,
+  evidenceRows,
+} from './model/campaign-evidence.js';
 import {
   campaignSummary,
   campaignTotals,
@@ -20,6 +25,7 @@ import {
   failureTitle,
   reproduceCommands,
 } from './model/campaign.js';
+import { ineffectiveNotes, listEffects } from './model/fault-effects.js';
 import { listInjected } from './model/faults.js';
 import { coverageNotes, statusOf, titleOf, violatesClaim } from './model/guarantees.js';
 import { listSome, present } from './model/phrases.js';
@@ -45,6 +51,8 @@ export function renderRunMarkdown(run: RunRecord): string {
     ...coverageNotes(verdict),
     describeShortfall(verdict.evidence),
     describeUnclaimed(verdict),
+    listEffects(verdict) && `Effects: ${listEffects(verdict)}.`,
+    ...ineffectiveNotes(verdict),
     ...(valid === 'unknown' ? reasons : []),
   ]);
   const totals = present([
@@ -102,7 +110,11 @@ export function renderMarkdown(record: CampaignRecord): string {
     failures.length > MAX_FAILURES && `… and ${pluralize(failures.length - MAX_FAILURES, 'more failure')}`,
     ...describeUnseenFailures(record).map(escapeMarkdown),
     table(['cell', 'passed', 'failed', 'unknown'], cells),
-    ...present([...describeGaps(tally.cells), describeCampaignFaults(tally)]).map(escapeMarkdown),
+    ...present([
+      ...describeGaps(tally.cells),
+      describeCampaignFaults(tally),
+      describeCampaignEffects(tally),
+    ]).map(escapeMarkdown),
     evidence.length > 0 &&
       table(['claim', 'cases checked', 'fewest in a cell', 'required per cell'], evidence),
   ]);

@@ -3,13 +3,17 @@
 import { groupBy } from '../../src/base/collections.js';
 import { showText } from '../../src/base/escape.js';
 import { formatCount } from '../../src/base/format.js';
+import { explainNoEffect } from '../../src/check/pipeline/fault-evidence.js';
+import { sumMeasurements } from '../../src/history/fault-effect.js';
 import {
+  ANY_FAULT,
   type Evidence,
   faultEvidenceName,
   impliedIn,
   insufficientEvidence,
 } from '../../src/search/campaign/evidence.js';
 import type { Outcomes, Tally } from '../../src/search/campaign/tally.js';
+import { describeMeasurements } from './fault-effects.js';
 import { present, withCount } from './phrases.js';
 
 /** The evidence for one claim across all cells. */
@@ -25,11 +29,13 @@ export interface EvidenceRow {
   readonly impliedBy?: string;
 }
 
-/** How often a kind of fault was injected, and how many client operations overlapped it. */
+/** How often a kind of fault was injected, and how many client operations overlapped its effects. */
 export interface FaultRow {
   readonly kind: string;
   readonly injected: number;
   readonly operations: number;
+  /** What the injections did, or that they had no effect. Empty if nothing was measured. */
+  readonly effect: string;
 }
 
 /** Returns the evidence for each claim, least evidence first and implied claims last. */
@@ -57,7 +63,7 @@ export function evidenceRows({ cells }: Tally): EvidenceRow[] {
   );
 }
 
-/** Explains why cells are unknown: the first unknown seed of each, and any activity below its threshold. */
+/** Explains why cells are unknown: the first unknown seed of each, activity below its threshold, and ineffective faults. */
 export function describeGaps(cells: Tally['cells']): string[] {
   const hasSeveral = Object.keys(cells).length > 1;
   return Object.entries(cells).flatMap(([cell, { firstUnknown, evidence, invalid }]) => {
@@ -72,7 +78,20 @@ export function describeGaps(cells: Tally['cells']): string[] {
     return present([
       firstUnknown && `Seed ${firstUnknown.seed} is unknown: ${firstUnknown.why}`,
       ...shortfalls,
+      ...(invalid === 0 ? describeFaultGaps(evidence) : []),
     ]).map((sentence) => showText(hasSeveral ? `${cell}: ${sentence}` : sentence, 600));
+  });
+}
+
+/** Explains the kinds of faults that keep a cell from passing. */
+function describeFaultGaps(evidence: Outcomes['evidence']): string[] {
+  const insufficient = insufficientEvidence(evidence);
+  return Object.entries(evidence).flatMap(([name, { kind, observed, noEffect }]) => {
+    const isMissing = insufficient.includes(name) || (insufficient.includes(ANY_FAULT) && observed === 0);
+    if (kind !== 'fault' || name === ANY_FAULT || !isMissing) return [];
+    if (!noEffect) return `There were no ${name}. Raise --seeds or --time-limit.`;
+    const [reason, advice] = explainNoEffect(noEffect);
+    return `No ${name} count, because the fault had no effect: ${reason}. ${advice}`;
   });
 }
 
@@ -84,7 +103,10 @@ export const operationsDuring = ({ evidence }: Outcomes, kind: string): number =
 export function faultRows({ cells, faults }: Tally): FaultRow[] {
   const rows = Object.entries(faults).map(([kind, injected]) => {
     const operations = Object.values(cells).reduce((sum, cell) => sum + operationsDuring(cell, kind), 0);
-    return { kind, injected, operations };
+    const all = Object.values(cells).flatMap(({ evidence }) => evidence[faultEvidenceName(kind)] ?? []);
+    const measured = describeMeasurements(sumMeasurements(all.map((inCell) => inCell.measured ?? {})));
+    const effect = measured || (all.some(({ noEffect }) => noEffect) ? 'no effect' : '');
+    return { kind, injected, operations, effect };
   });
   return rows.sort((a, b) => a.injected - b.injected);
 }
@@ -93,4 +115,12 @@ export function faultRows({ cells, faults }: Tally): FaultRow[] {
 export function describeCampaignFaults(tally: Tally): string | undefined {
   const counts = faultRows(tally).map(({ kind, injected }) => withCount(kind, injected));
   return counts.length === 0 ? undefined : `Faults: ${counts.join(', ')}.`;
+}
+
+/** Lists what the faults of a campaign did: `Effects: kill: killed 30 processes.` Returns undefined if none was measured. */
+export function describeCampaignEffects(tally: Tally): string | undefined {
+  const effects = present(
+    faultRows(tally).map(({ kind, effect }) => effect && `${showText(kind, 30)}: ${effect}`),
+  );
+  return effects.length === 0 ? undefined : `Effects: ${effects.join('; ')}.`;
 }

@@ -4,7 +4,12 @@ import { showText } from '../../src/base/escape.js';
 import { formatCount, pluralize } from '../../src/base/format.js';
 import type { CampaignRecord, SavedFailure } from '../../src/search/campaign/record.js';
 import { campaignVerdict, type Tally } from '../../src/search/campaign/tally.js';
-import { describeCampaignFaults, describeGaps, evidenceRows } from '../model/campaign-evidence.js';
+import {
+  describeCampaignEffects,
+  describeCampaignFaults,
+  describeGaps,
+  evidenceRows,
+} from '../model/campaign-evidence.js';
 import {
   campaignSummary,
   campaignTone,
@@ -63,6 +68,7 @@ function headerLines(record: CampaignRecord, terminal: Terminal): string[] {
     valid === true && unclaimedHint(record),
     leastEvidence.length > 0 && `Least evidence (cases checked): ${leastEvidence.join(' · ')}.`,
     describeCampaignFaults(tally),
+    describeCampaignEffects(tally),
   ];
   return [
     ...terminal.banner(campaignTone(record), label, campaignSummary(record)),

@@ -6,7 +6,7 @@ import { groupBy } from '../../src/base/collections.js';
 import { showText } from '../../src/base/escape.js';
 import { formatCount, pluralize } from '../../src/base/format.js';
 import { plainText } from '../../src/base/sentence.js';
-import { describeFaultFailure } from '../../src/check/pipeline/evidence.js';
+import { describeFaultFailure } from '../../src/check/pipeline/fault-evidence.js';
 import { isObservable, resultsToReport } from '../../src/check/pipeline/hierarchy.js';
 import { nodeFailures } from '../../src/check/pipeline/verdict.js';
 import type { History } from '../../src/history/operation.js';
@@ -26,6 +26,7 @@ import {
   isClaimed,
   severityOf,
 } from '../model/anomalies.js';
+import { describeKindEffect, ineffectiveNotes, summarizeEffects } from '../model/fault-effects.js';
 import { describeFault, describeFaultsDuring, listInjected } from '../model/faults.js';
 import {
   coverageNotes,
@@ -53,6 +54,8 @@ const MAX_REASONS = 8;
 const MAX_NODE_FAILURES = 3;
 /** Maximum number of anomalies that a summary names besides the one that it explains. */
 const MAX_OTHER_ANOMALIES = 3;
+/** Maximum number of ineffective kinds of faults that a summary explains. */
+const MAX_INEFFECTIVE = 2;
 const MAX_OTHER_ACTIONS = 6;
 
 /**
@@ -146,6 +149,10 @@ function overview(run: RunRecord): string[] {
     .find((count) => typeof count === 'number');
   return present([
     present([counts, describeShortfall(verdict.evidence)]).join(' '),
+    // The summary of a failure needs its space for the anomaly.
+    ...(verdict.valid === false
+      ? []
+      : [summarizeEffects(verdict.faults), ...ineffectiveNotes(verdict).slice(0, MAX_INEFFECTIVE)]),
     ...verdict.faults.map(describeFaultFailure),
     ...describePerformance(run).map(([name, value]) => `${capitalize(name)}: ${value}.`),
     isolation,
@@ -272,6 +279,16 @@ function activityLines({ verdict, history, plan }: RunRecord, terminal: Terminal
   ];
   return [
     ...(faultRows.length > 0 ? terminal.table(faultRows) : [dim('  no faults')]),
+    ...terminal.paragraphs(
+      verdict.faults.map(
+        (fault) =>
+          fault.effective !== undefined && `${showText(fault.kind, 30)}: ${describeKindEffect(fault)}`,
+      ),
+    ),
+    ...terminal.paragraphs(
+      [...ineffectiveNotes(verdict), ...verdict.faults.map(describeFaultFailure)],
+      yellow,
+    ),
     ...terminal.paragraphs(
       [actions.length > 0 && `Not counted as faults: ${listSome(actions, MAX_OTHER_ACTIONS)}`],
       dim,

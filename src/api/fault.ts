@@ -108,6 +108,11 @@ export interface Fault<Fields extends object = object> {
   arm?(port: AdminPort, fields: Fields, fire: () => void): boolean | Promise<boolean>;
   /** Injects the fault and returns a function that heals it. Either may be async, except in simulation. */
   inject(port: AdminPort, fields: Fields): Heal | Promise<Heal>;
+  /**
+   * Returns whether the fault is in effect. It is called just before healing. Only a fault that acts by its own means,
+   * such as by running a command, needs it: the effects of the port's methods are measured automatically.
+   */
+  verify?(fields: Fields): boolean | Promise<boolean>;
 }
 
 /** The argument of `defineFault`. Only `kind` and `inject` are required. */

@@ -36,6 +36,9 @@ export interface DiskCounters {
   readonly damagedFiles: number;
 }
 
+/** The commands of an existing cluster whose effect another command can verify. */
+export type VerifiableFault = 'pause' | 'partition' | 'setClock' | 'fillDisk';
+
 /**
  * Observes a cluster independently of the commands that inject its faults. Each method returns undefined if the cluster
  * cannot observe that aspect.
@@ -48,4 +51,8 @@ export interface FaultMonitor {
   disk(node: string): Measured<Partial<DiskCounters> | undefined>;
   /** Returns the totals of directed links, each of which connects two nodes, or a node and `CLIENTS`. */
   links(links: readonly (readonly [from: string, to: string])[]): Measured<LinkCounters | undefined>;
+  /** Returns the pairs of nodes that have a connection on which faults cannot act, because it bypasses a proxy. */
+  bypasses?(): Measured<readonly (readonly [from: string, to: string])[] | undefined>;
+  /** Returns whether the user's own check finds a fault on a node, or on the link to it from the node `from`. */
+  confirm?(fault: VerifiableFault, node: string, from?: string): Measured<boolean | undefined>;
 }

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import type { SourcePosition } from '../history/event.js';
+import type { Measurements, NoEffect } from '../history/fault-effect.js';
 import type { RecoveryProbe } from '../history/operation.js';
 import type { CheckResult, Guarantee, ParameterValues } from './checker.js';
 import type { Staleness } from './staleness.js';
@@ -30,7 +31,13 @@ export interface FaultEvidence {
   readonly kind: string;
   /** The number of injections. */
   readonly injected: number;
-  /** The number of client operations that overlapped the fault. */
+  /** The number of injections that had an effect. Absent if the history has no measurements. */
+  readonly effective?: number;
+  /** The total effect of those injections. */
+  readonly measured?: Measurements;
+  /** The most informative reason why an injection had no effect. */
+  readonly noEffect?: NoEffect;
+  /** The number of client operations that overlapped an effective injection. */
   readonly operations: number;
   /** Present if an attempt to inject or heal the fault failed. */
   readonly failed?: {
@@ -60,7 +67,7 @@ export interface RunEvidence {
   readonly succeeded: number;
   /** The same counts for each kind of operation. */
   readonly kinds: readonly KindEvidence[];
-  /** The number of operations that succeeded during a fault; absent if there was no fault. */
+  /** The number of operations that succeeded during an effective fault; absent if there was no fault. */
   readonly duringFaults?: number;
   /** Milliseconds from the first invocation to the last. */
   readonly workloadMs: number;
@@ -158,7 +165,9 @@ type Gap =
   /** No guarantee was checked at all. */
   | { readonly kind: 'nothing-checked' }
   /** A kind of fault was planned, but no operation overlapped one. */
-  | { readonly kind: 'unmet-fault'; readonly fault: string };
+  | { readonly kind: 'unmet-fault'; readonly fault: string }
+  /** A required kind of fault never had an effect, or this kind is an example from a run in which no fault had one. */
+  | { readonly kind: 'ineffective-fault'; readonly fault: string };
 
 /** A reason why a verdict is not `true`, as tagged data with a readable `text`. */
 export type Cause = { readonly text: string } & (
@@ -200,6 +209,8 @@ export const requirementSchemas = {
   minAvailability: share.optional(),
   /** Regular expressions that no log line may match. */
   failOnLog: z.array(pattern).readonly().optional(),
+  /** The kinds of faults that must have an effect. An empty list also waives the rule that some fault must have one. */
+  requireEffect: z.array(z.string()).readonly().optional(),
   // The evidence thresholds. Their defaults are in check/pipeline/evidence.ts.
   minSuccess: share.optional(),
   minExecuted: share.optional(),

@@ -138,9 +138,11 @@ export function resolveSettings(
   );
   const programs = programOptions({ bin, topology }, chosen.target);
   const named: Partial<RunSettings> = withoutUndefined({ ...chosen, ...(programs && { target: MAELSTROM }) });
+  const namedFaults = typed.faults ?? (preset?.faults ? undefined : config.faults);
   return {
     seed: randomSeed(),
     ...defaultsFor(named, catalog),
+    ...(namedFaults?.length && { requireEffect: namedFaults }),
     ...named,
     options: { ...config.options, ...programs, ...preset?.options, ...given.options },
     workloadOptions: { ...config.workloadOptions, ...given.workloadOptions },
@@ -252,6 +254,7 @@ export function commandLine(command: string, settings: RunSettings, catalog: Cat
   for (const name of Object.keys(definitions) as SettingName[]) {
     const isDefault =
       formatJson(named[name] ?? null) === formatJson(defaults[name as keyof typeof defaults] ?? null);
+    if (name === 'requireEffect' && words.includes('--faults') && requiresAllFaults(settings)) continue;
     if (name === 'target' ? isProgram : isDefault && !(name === 'faults' && hasCustomFaults)) continue;
     words.push(...argumentsFor(name, named[name]));
   }
@@ -263,6 +266,10 @@ export function commandLine(command: string, settings: RunSettings, catalog: Cat
   if (configFileAt() !== undefined) words.push('--config', NO_CONFIG);
   return words.map(shellQuote).join(' ');
 }
+
+/** Returns whether the settings require an effect from each of their faults, as `--faults` implies. */
+const requiresAllFaults = ({ faults, requireEffect }: RunSettings): boolean =>
+  faults.every((kind) => requireEffect?.includes(kind));
 
 /** Formats a setting as command-line arguments. */
 function argumentsFor(name: SettingName, value: unknown): string[] {

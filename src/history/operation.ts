@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../base/format.js';
 import type { ConsumerEvents, OperationError, SourcePosition, Value } from './event.js';
+import type { FaultEffect } from './fault-effect.js';
 import { isReadStep, stepsOf } from './steps.js';
 
 /** An invocation paired with its completion. */
@@ -62,6 +63,8 @@ export interface FaultWindow {
   /** Start and end in nanoseconds. The end is `Infinity` if the fault was never healed. */
   readonly from: number;
   readonly to: number;
+  /** What the fault did. Absent if that was not measured, as in an imported history. */
+  readonly effect?: FaultEffect;
 }
 
 /** A failed attempt to inject or heal a fault. */

@@ -26,6 +26,7 @@ import {
   TimeOrderError,
   type Value,
 } from './event.js';
+import { faultEffectSchema } from './fault-effect.js';
 import { excerpt, isTooDeep, TOO_DEEP } from './json.js';
 import { importFaults } from './nemesis.js';
 import { renamedKinds } from './old-terminology.js';
@@ -214,7 +215,7 @@ export class HistoryBuilder {
     if (f === LEADER_CHANGE && namesLeader(value))
       return void this.#leaders.push({ time, leader: value.leader });
     if (f === LOG_SCAN && isLogScan(value)) return void (this.#logScan = value);
-    const { id, kind, done, triggered } = (value ?? {}) as { readonly [name: string]: Value };
+    const { id, kind, done, triggered, effect } = (value ?? {}) as { readonly [name: string]: Value };
     if ((f !== 'inject' && f !== 'heal') || typeof id !== 'string' || typeof kind !== 'string') {
       this.#foreign.push(event);
       return;
@@ -222,8 +223,11 @@ export class HistoryBuilder {
     if (error) this.#failedFaults.push({ kind, attempt: f, why: error.text ?? error.kind });
     const window = this.#windows.get(id);
     if (f === 'inject' && (error || done === false)) this.#windows.delete(id);
-    else if (f === 'heal' && window) window.to = time;
-    else if (f === 'inject' && !window) {
+    else if (f === 'heal' && window) {
+      window.to = time;
+      const measured = effect === undefined ? undefined : faultEffectSchema.safeParse(effect).data;
+      if (measured) window.effect = measured;
+    } else if (f === 'inject' && !window) {
       this.#windows.set(id, withCurrentKind({ id, kind, value, from: time, to: Infinity }));
     } else if (window && triggered === false && isMap(window.value)) {
       // The fault was injected without its trigger, so its description must not mention one.

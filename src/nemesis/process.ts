@@ -99,8 +99,11 @@ export const rollingRestart: Fault<RollingRestartFields> = {
   inject: restartInTurn,
 };
 
-/** The healing of each cluster's last rolling restart. The next one waits for it, so that only one node is ever down. */
-const lastHealing = new WeakMap<AdminPort, Promise<void>>();
+/**
+ * The healing of each cluster's last rolling restart. The next one waits for it, so that only one node is ever down. Each
+ * fault has its own port, so the cluster is identified by its timer function.
+ */
+const lastHealing = new WeakMap<AdminPort['after'], Promise<void>>();
 
 function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingRestartFields): Heal {
   let isHealed = false;
@@ -129,7 +132,7 @@ function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingResta
       });
     });
   };
-  const previous = lastHealing.get(port);
+  const previous = lastHealing.get(port.after);
   if (previous) afterStep(previous, 0, () => restart(0));
   else restart(0);
   return () => {
@@ -139,7 +142,7 @@ function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingResta
       downNode === undefined ? undefined : port.restart([downNode]),
     );
     const settled = healing?.catch(() => {});
-    if (settled) lastHealing.set(port, settled);
+    if (settled) lastHealing.set(port.after, settled);
     return healing;
   };
 }

@@ -6,7 +6,7 @@
 // - The structure of a generator never changes, because seeds would no longer produce the same plans.
 //
 // Each family of faults has a file: partition.ts, links.ts, clock.ts, process.ts, power-loss.ts, disk.ts,
-// file-corruption.ts and admin.ts. What they have in common is in building-blocks.ts.
+// file-corruption.ts and admin.ts. What they have in common is in building-blocks.ts. The folder verification/ measures what each fault did.
 
 import type { Fault, KnownFaults } from '../api/fault.js';
 import { findNamed } from '../base/collections.js';

@@ -118,6 +118,7 @@ function expectationsOf(plan: Plan): PlanExpectations {
     operations,
     firstFinalProcess: firstFinalProcess(plan),
     hasFinalReads: final.some(({ each }) => each === 'node' || keys.length > 0),
+    faultKinds: plan.settings.faults,
   };
 }
 

@@ -95,6 +95,13 @@ export const settings = {
     help: 'kinds of faults to inject, or "none"',
     defaultHelp: 'all that the cluster supports and the target’s claims tolerate',
   },
+  requireEffect: {
+    schema: requirementSchemas.requireEffect,
+    option: '--require-effect <kinds>',
+    notation: 'list',
+    help: 'kinds of faults that must have an effect for a pass; with "none", no fault has to',
+    defaultHelp: 'those that --faults names',
+  },
   timeLimitMs: {
     schema: ms,
     option: '--time-limit <duration>',

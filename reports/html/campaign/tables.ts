@@ -199,10 +199,11 @@ export function campaignEvidenceSection(tally: Tally): Content {
     ],
     formatCount(least.required),
   ]);
-  const faults = faultRows(tally).map(({ kind, injected, operations }) => [
+  const faults = faultRows(tally).map(({ kind, injected, operations, effect }) => [
     showText(kind, 60),
     injected > 0 ? `${formatCount(injected)}×` : tag('strong', {}, 'never'),
     formatCount(operations),
+    effect,
   ]);
   if (claims.length + faults.length === 0) return false;
   return section(
@@ -212,7 +213,7 @@ export function campaignEvidenceSection(tally: Tally): Content {
     table('Evidence by claim', ['Claim', 'Cases checked', 'Fewest in a cell', 'Required per cell'], claims),
     faults.length > 0 && [
       tag('h3', {}, 'Faults'),
-      table('Faults', ['Fault', 'Injected', 'Operations during it'], faults),
+      table('Faults', ['Fault', 'Injected', 'Operations during it', 'Effect'], faults),
     ],
   );
 }

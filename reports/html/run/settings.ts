@@ -2,10 +2,11 @@
 
 import { showName, showText } from '../../../src/base/escape.js';
 import { formatCount, formatDuration, pluralize, timeFormat } from '../../../src/base/format.js';
-import { describeFaultFailure } from '../../../src/check/pipeline/evidence.js';
+import { describeFaultFailure } from '../../../src/check/pipeline/fault-evidence.js';
 import type { History } from '../../../src/history/operation.js';
 import type { RunRecord } from '../../../src/run/record.js';
 import { describePerformance } from '../../model/activity.js';
+import { describeEffect, ineffectiveNotes } from '../../model/fault-effects.js';
 import { describeFault, describeOtherAction, listInjected } from '../../model/faults.js';
 import { present } from '../../model/phrases.js';
 import { optionRows, regionRows, simulationRows, workloadRows } from '../../model/settings.js';
@@ -90,7 +91,9 @@ function environmentRows({
 }
 
 function faultsMarkup({ history: { faults, endedAt }, verdict }: RunRecord): Content {
-  const failures = verdict.faults.map((fault) => paragraph(describeFaultFailure(fault), 'lead'));
+  const failures = [...verdict.faults.map(describeFaultFailure), ...ineffectiveNotes(verdict)].map((text) =>
+    paragraph(text, 'lead'),
+  );
   if (faults.length === 0)
     return [tag('h3', {}, 'Faults'), paragraph('No faults were injected.', 'empty'), failures];
   const times = timeFormat([endedAt]);
@@ -100,10 +103,14 @@ function faultsMarkup({ history: { faults, endedAt }, verdict }: RunRecord): Con
   );
   const rows = faults
     .slice(0, MAX_FAULTS)
-    .map(({ kind, value, from, to }) => [
+    .map(({ kind, value, from, to, effect }) => [
       tag('span', { class: 'when' }, times.range(from, to)),
       Number.isFinite(to) ? formatDuration(to - from) : 'never healed',
-      [tag('span', { class: `swatch ${faultClass(kind)}` }), isolated(describeFault(kind, value))],
+      [
+        tag('span', { class: `swatch ${faultClass(kind)}` }),
+        isolated(describeFault(kind, value)),
+        effect && tag('div', { class: 'secondary' }, describeEffect(effect)),
+      ],
     ]);
   const content = [
     paragraph(counts.join(' '), 'lead'),

@@ -11,6 +11,7 @@ import { hasTimes } from '../../../src/history/operation.js';
 import type { RunRecord } from '../../../src/run/record.js';
 import { availabilityWarning, describeActivity } from '../../model/activity.js';
 import { anomalyGroups, isClaimed } from '../../model/anomalies.js';
+import { describeKindEffect } from '../../model/fault-effects.js';
 import {
   coverageNotes,
   definitionOf,
@@ -124,6 +125,9 @@ export function evidenceSection(run: RunRecord): Markup {
     'Operations during faults': verdict.faults
       .filter(({ injected }) => injected > 0)
       .map(({ kind, operations }) => `${showText(kind, 30)} ${formatCount(operations)}`),
+    'Effects of faults': verdict.faults
+      .filter(({ effective }) => effective !== undefined)
+      .map((fault) => `${showText(fault.kind, 30)}: ${describeKindEffect(fault)}`),
     Activity: describeActivity(verdict.evidence),
     'Cases checked': casesChecked(verdict),
     'Probes hit': Object.entries(hits)

@@ -6,12 +6,12 @@
 //   least once, and the workload did not end in a long outage.
 // - Recovery: after all faults had healed, the final reads completed on every node, and every kind of operation was
 //   served again. There was no long outage without a fault.
+// - Faults that had an effect, as described in fault-evidence.ts.
 //
 // A shortfall turns a pass into unknown, but never hides a failure. Campaigns sum the activity of their seeds, because
 // faults may legitimately block most of one seed. Recovery is required of every seed.
 import {
   type Cause,
-  type FaultEvidence,
   type KindEvidence,
   outcomeOf,
   type Requirements,
@@ -19,20 +19,12 @@ import {
   type RunEvidence,
   type Verdict,
 } from '../../api/verdict.js';
-import { upperBound } from '../../base/binary-search.js';
-import { groupBy } from '../../base/collections.js';
 import { showText } from '../../base/escape.js';
 import { formatCount, formatDuration, formatPercent, pluralize } from '../../base/format.js';
 import { corruptedNodes } from '../../history/corrupted-nodes.js';
-import { PROTOCOL_VIOLATION } from '../../history/event.js';
-import {
-  type FaultWindow,
-  type History,
-  kindOf,
-  type Operation,
-  showsProgress,
-} from '../../history/operation.js';
+import { type History, kindOf, type Operation, showsProgress } from '../../history/operation.js';
 import { isWorkloadOperation } from '../system/availability.js';
+import { effectiveFaults, ineffectiveFaults, overlapWith } from './fault-evidence.js';
 
 /** The thresholds for runs and plans that set none. */
 export const defaultThresholds = {
@@ -102,12 +94,14 @@ export interface PlanExpectations {
   readonly firstFinalProcess: number;
   /** True if the run ends with final reads. */
   readonly hasFinalReads: boolean;
+  /** The kinds of faults that the plan was generated with, even if none of some kind occurs. */
+  readonly faultKinds?: readonly string[];
 }
 
 function measureEvidence(history: History, expected?: PlanExpectations): RunEvidence {
   const { operations, faults, recoveryProbes } = history;
   const corrupted = corruptedNodes(history);
-  const isDuringFault = overlapWith(faults);
+  const isDuringFault = overlapWith(effectiveFaults(faults));
   const kinds = new Map<string, { -readonly [Field in keyof KindEvidence]: KindEvidence[Field] }>();
   let [executed, succeeded, duringFaults] = [0, 0, 0];
   const start = operations[0]?.invokedAt ?? 0;
@@ -182,10 +176,24 @@ export function withEvidence(
     ...recoveryGaps(evidence, thresholds, expected).map(gap('recovery-not-shown')),
     ...outageGaps(history, evidence, thresholds, expected).map(gap('recovery-not-shown')),
     ...activityGaps(evidence, thresholds).map(gap('too-little-activity')),
+    ...faultGaps(verdict, thresholds, expected),
   ];
   // A counterexample is valid however little else happened.
   if (verdict.valid === false || causes.length === 0) return { ...verdict, evidence };
   return { ...verdict, ...outcomeOf([...causes, ...verdict.causes]), evidence };
+}
+
+function faultGaps(
+  { faults }: Verdict,
+  { requireEffect }: Requirements,
+  expected?: PlanExpectations,
+): Cause[] {
+  if (!expected || requireEffect?.length === 0) return [];
+  // A seed of a campaign has only some of the required kinds.
+  return ineffectiveFaults(
+    faults,
+    requireEffect?.filter((kind) => expected.faultKinds?.includes(kind)) ?? [],
+  );
 }
 
 const outOf = (part: number, all: number): string => `${formatCount(part)} of ${formatCount(all)}`;
@@ -284,55 +292,4 @@ function activityGaps(
       `Only ${outOf(executed, planned)} planned operations were executed (${formatPercent(executed / planned)}); a pass needs ${formatPercent(minExecuted)} (--min-executed). Clients wait for each response: lower --rate or raise --concurrency.`,
   ];
   return gaps.filter((text) => text !== false);
-}
-
-/**
- * Counts, for each kind of fault, its injections and the operations that overlapped them.
- * @param planned the kinds to list even if they were never injected
- */
-export function faultEvidence(
-  { faults, operations, failedFaults = [] }: History,
-  planned: readonly string[],
-): FaultEvidence[] {
-  const injected = groupBy(
-    faults.filter(({ kind }) => kind !== PROTOCOL_VIOLATION),
-    ({ kind }) => kind,
-  );
-  const kinds = new Set([...planned, ...failedFaults.map(({ kind }) => kind), ...injected.keys()]);
-  return [...kinds].map((kind) => {
-    const windows = injected.get(kind) ?? [];
-    const overlaps = overlapWith(windows);
-    let overlapping = 0;
-    for (const { invokedAt, endedAt } of operations) if (overlaps(invokedAt, endedAt)) overlapping++;
-    const failures = failedFaults.filter((failedFault) => failedFault.kind === kind);
-    const [first] = failures;
-    const why =
-      first && `it could not be ${first.attempt === 'inject' ? 'injected' : 'healed'}: ${first.why}`;
-    return {
-      kind,
-      injected: windows.length,
-      operations: overlapping,
-      ...(why !== undefined && { failed: { count: failures.length, why } }),
-    };
-  });
-}
-
-/** Returns a predicate for whether an interval overlaps any of the windows. */
-function overlapWith(windows: readonly FaultWindow[]): (from: number, to: number) => boolean {
-  const sorted = windows.toSorted((a, b) => a.from - b.from);
-  const starts = sorted.map(({ from }) => from);
-  const latestEnds = [-Infinity];
-  for (const { to } of sorted) latestEnds.push(Math.max(to, latestEnds.at(-1) as number));
-  return (from, to) => (latestEnds[upperBound(starts, to)] as number) >= from;
-}
-
-/** Describes the failed attempts to inject or heal a fault, if there were any. */
-export function describeFaultFailure({
-  kind,
-  failed,
-}: Pick<FaultEvidence, 'kind' | 'failed'>): string | undefined {
-  return (
-    failed &&
-    `The fault ${showText(kind, 30)} failed ${formatCount(failed.count)}×: ${showText(failed.why, 300)}`
-  );
 }

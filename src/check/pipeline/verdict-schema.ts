@@ -3,6 +3,7 @@
 
 import { z } from 'zod';
 import type { ParameterValues } from '../../api/checker.js';
+import { measurementsSchema } from '../../history/fault-effect.js';
 import { parameters } from './registry.js';
 
 const count = z.int().nonnegative();
@@ -106,7 +107,13 @@ const cause = z.looseObject({
 const fault = z.object({
   kind: z.string(),
   injected: count,
-  operations: count,
+  effective: count.optional().describe('Injections that had an effect. Absent if effects were not measured.'),
+  measured: measurementsSchema.optional().describe('The total effect of those injections.'),
+  noEffect: z
+    .object({ kind: name, nodes: z.array(z.string()), amount: z.number().optional() })
+    .optional()
+    .describe('Why an injection had no effect, such as no-traffic. Later versions may add more kinds.'),
+  operations: count.describe('Operations that overlapped an effective injection.'),
   failed: z.object({ count, why: z.string() }).optional().describe('Failed attempts and the first error.'),
 });
 

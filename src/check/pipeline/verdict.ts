@@ -3,13 +3,7 @@
 // The verdict is false if any cause is a failure, unknown if there are only gaps in the evidence, and otherwise true.
 
 import { beforeDeadline } from '../../api/checker.js';
-import {
-  type Cause,
-  type FaultEvidence,
-  type GuaranteeResult,
-  outcomeOf,
-  type Verdict,
-} from '../../api/verdict.js';
+import { type Cause, type GuaranteeResult, outcomeOf, type Verdict } from '../../api/verdict.js';
 import { compareNames } from '../../base/collections.js';
 import { pluralize } from '../../base/format.js';
 import { memoize } from '../../base/memoize.js';
@@ -29,7 +23,7 @@ import type { History, Operation } from '../../history/operation.js';
 import { isLogTransaction, keyOfStep, type Step, stepsOf } from '../../history/steps.js';
 import { isSameValue } from '../core/values.js';
 import { measureStaleness } from '../staleness/measure.js';
-import { faultEvidence } from './evidence.js';
+import { faultEvidence, unmetFaults } from './fault-evidence.js';
 import { latticeOf, withoutVariants } from './hierarchy.js';
 import { checksRegisters, type PipelineOptions } from './run-checkers.js';
 
@@ -151,20 +145,6 @@ function whyUnchecked({ notCheckable, isSurvey, requested, suspended = [] }: Pip
   return reasons.length > 0
     ? `All claims are suspended because ${reasons.join(', and because ')}.`
     : 'The target claims no guarantees, so there is nothing to violate. Use --require to name the guarantees that must hold.';
-}
-
-function unmetFaults(faults: readonly FaultEvidence[], planned: readonly string[]): Cause[] {
-  return faults
-    .filter(({ kind, operations }) => operations === 0 && planned.includes(kind))
-    .map(({ kind, injected, failed }) => ({
-      kind: 'unmet-fault',
-      valid: 'unknown',
-      fault: kind,
-      text:
-        injected === 0 && failed
-          ? `Faults of kind ${kind} were planned, but none was injected: ${failed.why.replace(/\.$/, '')}. Fix the cause, or run without them.`
-          : `Faults of kind ${kind} were planned, but none overlapped an operation.`,
-    }));
 }
 
 function stalenessOf({ history, options, results }: Evaluation): Verdict['staleness'] {

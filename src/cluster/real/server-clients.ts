@@ -121,9 +121,11 @@ export class ServerClients {
       this.#inFlight.delete(finished);
       if (outcome.type === 'ok') routes.set(route, node);
       else routes.delete(route);
+      // If the driver chooses nodes by itself, a success does not show that this node is running.
+      const mayBeRouted = this.#opened.get(process)?.get(node)?.usesOtherNodes();
       if (outcome.type === 'info') this.#close(process);
       const completion = node === planned ? outcome : { ...outcome, node };
-      done({ kind: 'reply', body: { type: 'completed', completion } });
+      done({ kind: 'reply', body: { type: 'completed', completion, mayBeRouted } });
     });
     // An operation that times out before it is sent will never be sent.
     const cancelTimeout = time.after(timeoutMs, () => {

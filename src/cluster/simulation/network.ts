@@ -2,6 +2,7 @@
 // message in flight, which is an event in the simulator.
 
 import { CLIENTS, type Link, type LinkImpairment } from '../../api/cluster.js';
+import type { LinkCounters } from '../../api/monitor.js';
 import type { NetworkPlan } from '../../api/plan.js';
 import type { Draws, DrawsOf } from '../../base/random.js';
 import { NS_PER_MS } from './event-queue.js';
@@ -25,6 +26,7 @@ class LinkFaults<Held> {
   corruption = 0;
   /** The messages that a clogged link is holding, in arrival order. */
   held: Held[] = [];
+  readonly counters = { sent: 0, dropped: 0, delayed: 0, corrupted: 0, resets: 0 };
 
   constructor(drawsOf: DrawsOf, name: string) {
     this.#drawsOf = drawsOf;
@@ -48,12 +50,16 @@ class LinkFaults<Held> {
 
   /** Draws whether the next message is lost. */
   loses(): boolean {
-    return this.loss > 0 && this.random.unit('loss') < this.loss;
+    const isLost = this.loss > 0 && this.random.unit('loss') < this.loss;
+    if (isLost) this.counters.dropped++;
+    return isLost;
   }
 
   /** Draws whether the next message is corrupted. */
   corrupts(): boolean {
-    return this.corruption > 0 && this.random.unit('damage') < this.corruption;
+    const isCorrupted = this.corruption > 0 && this.random.unit('damage') < this.corruption;
+    if (isCorrupted) this.counters.corrupted++;
+    return isCorrupted;
   }
 }
 
@@ -92,6 +98,7 @@ export class NetworkLink<Held> {
   /** Draws whether the next message between nodes is lost. */
   loses(): boolean {
     const { loss } = this.#plan;
+    this.faults.counters.sent++;
     return this.faults.loses() || (loss > 0 && this.#random.unit('loss') < loss);
   }
 
@@ -110,6 +117,7 @@ export class NetworkLink<Held> {
 
   /** Draws the arrival time of a message between a client and a node, whose connection preserves order. */
   connectionArrival(now: number): number {
+    this.faults.counters.sent++;
     this.#lastArrival = Math.max(this.#lastArrival, now + this.#latency());
     return this.#lastArrival;
   }
@@ -125,6 +133,7 @@ export class NetworkLink<Held> {
       latency === 'heavy-tailed' ? Math.min(1 / (1 - u) - 1, 100) / TAIL_MEAN : 2 * u * this.#pace;
     const latencyMs = minLatencyMs + meanLatencyMs * factor + this.#distanceMs;
     const { latencyFactor } = this.faults;
+    if (latencyFactor !== 1) this.faults.counters.delayed++;
     return Math.round((latencyFactor === 1 ? latencyMs : slowed(latencyMs, latencyFactor)) * NS_PER_MS);
   }
 }
@@ -186,6 +195,21 @@ export class Network<Held> {
     let faults = this.#faults.get(name);
     if (!faults) this.#faults.set(name, (faults = new LinkFaults(this.#drawsOf, name)));
     return faults;
+  }
+
+  /** Implements `FaultMonitor.links`. */
+  counters(links: readonly Link[]): LinkCounters {
+    const total = { unit: 'messages' as const, sent: 0, dropped: 0, delayed: 0, corrupted: 0, resets: 0 };
+    for (const [from, to] of links) {
+      const counters = this.#faults.get(`${from}→${to}`)?.counters;
+      if (!counters) continue;
+      total.sent += counters.sent;
+      total.dropped += counters.dropped;
+      total.delayed += counters.delayed;
+      total.corrupted += counters.corrupted;
+      total.resets += counters.resets;
+    }
+    return total;
   }
 
   /** Whether any link is partitioned or clogged. */

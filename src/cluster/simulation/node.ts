@@ -32,8 +32,12 @@ class SimulatedClock implements Clock {
   wall(): number {
     const now = this.#nowMs();
     const initial = this.#initial.offsetMs + (this.#initial.driftPpm * now) / 1e6;
-    const fault = this.#fault.offsetMs + (this.#fault.driftPpm * (now - this.#faultSinceMs)) / 1e6;
-    return EPOCH_MS + now + initial + fault;
+    return EPOCH_MS + now + initial + this.injectedSkewMs(now);
+  }
+
+  /** Returns the part of the wall clock's error that is due to a fault. */
+  injectedSkewMs(nowMs = this.#nowMs()): number {
+    return this.#fault.offsetMs + (this.#fault.driftPpm * (nowMs - this.#faultSinceMs)) / 1e6;
   }
 
   monotonic(): number {

@@ -8,7 +8,7 @@
 // - Observers (logs, traces, ground truth) do not change the run.
 //
 // Reading order: this file, events.ts, timeline.ts, event-queue.ts, node.ts, disk.ts, messaging.ts, network.ts. Then
-// forbidden-globals.ts (enforcement) and message-trace.ts (diagrams).
+// forbidden-globals.ts (enforcement), monitor.ts (the effects of faults) and message-trace.ts (diagrams).
 
 import {
   type Cluster,
@@ -20,6 +20,7 @@ import {
 } from '../../api/cluster.js';
 import { type AppliedWrite, ReplicaError, type StartReplica } from '../../api/host.js';
 import type { Body } from '../../api/message.js';
+import type { FaultMonitor } from '../../api/monitor.js';
 import type { Plan } from '../../api/plan.js';
 import { distanceBetween } from '../../api/regions.js';
 import { type DrawsOf, stream } from '../../base/random.js';
@@ -31,6 +32,7 @@ import { type Action, EventGroup, type EventNode, type SimulatedEvent, type Trac
 import { realNowMs, realPause, withForbiddenGlobals, withOutputCopied } from './forbidden-globals.js';
 import type { MessageTrace } from './message-trace.js';
 import { ClientRequests, NodeMessages, numbered } from './messaging.js';
+import { createMonitor } from './monitor.js';
 import { type LinkChange, Network, type NetworkLink } from './network.js';
 import { SimulatedNode } from './node.js';
 import { type Checkpoint, Timeline } from './timeline.js';
@@ -78,6 +80,7 @@ export class Simulation implements Cluster {
   readonly kind = 'simulation';
   readonly nodes: readonly string[];
   readonly faults: FaultPort;
+  readonly monitor: FaultMonitor;
   readonly #timeline: Timeline;
   readonly #network: Network<SimulatedEvent>;
   readonly #requests: ClientRequests;
@@ -141,6 +144,7 @@ export class Simulation implements Cluster {
       this.#byName.set(id, new SimulatedNode(id, skew, world, startChecked, replicaOptions));
     }
     this.faults = this.#createFaultPort();
+    this.monitor = createMonitor(this.#byName, this.#network);
   }
 
   /** The hash of all events, as 16 hexadecimal digits. Equal hashes mean the same events in the same order. */
@@ -308,8 +312,11 @@ export class Simulation implements Cluster {
 
   /** Returns whether a link blocks an arriving message. A partition drops the message, and a clog holds it. */
   #isBlocked(event: SimulatedEvent, { faults }: NetworkLink<SimulatedEvent>): boolean {
-    if (faults.cut) this.#options.messages?.lost(event, 'cut');
-    else if (faults.clogged) {
+    if (faults.cut) {
+      faults.counters.dropped++;
+      this.#options.messages?.lost(event, 'cut');
+    } else if (faults.clogged) {
+      faults.counters.delayed++;
       faults.held.push(event);
       this.#options.messages?.held(event);
     }

@@ -6,23 +6,32 @@ import {
   type Heal,
   type KnownFaults,
 } from '../../api/fault.js';
+import type { Measured } from '../../api/monitor.js';
 import type { PlannedFault } from '../../api/plan.js';
 import { NEMESIS, NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } from '../../history/event.js';
+import type { FaultEffect } from '../../history/fault-effect.js';
+import { withValue } from '../../nemesis/verification/observer.js';
+import { type UnhealedFault, Verifier } from '../../nemesis/verification/verifier.js';
 import type { PlanClock } from './plan-clock.js';
-import type { Recorder } from './session.js';
+import type { Recorder, Transport } from './session.js';
 
 const ADMIN_TIMEOUT_MS = 1_000;
 
 /** Called when a fault has been injected. `heal` ends the fault early. */
 type Injected = (fault: PlannedFault, heal: () => void) => void;
 
-/** Injects and heals a plan's faults on schedule, and records both in the history. */
+/** Injects and heals a plan's faults on schedule, and records both in the history, along with their effects. */
 export class Nemesis {
+  /** What clients must use to send requests, because their responses are evidence of what faults did. */
+  readonly transport: Transport;
   readonly #cluster: Pick<Cluster, 'kind' | 'untilJoined'>;
   readonly #clock: PlanClock;
   readonly #port: AdminPort;
   readonly #recorder: Recorder;
   readonly #known: KnownFaults;
+  /** Absent if the cluster has no monitor. */
+  readonly #verifier: Verifier | undefined;
+  #findUnhealed: ReturnType<Verifier['watchHealedLinks']> | undefined;
   /** The number of faults that have not been healed yet. */
   #unhealed = 0;
   #whenAllHealed: (() => void) | undefined;
@@ -48,6 +57,16 @@ export class Nemesis {
     };
     this.#recorder = recorder;
     this.#known = known;
+    this.#verifier = cluster.monitor && new Verifier(cluster, cluster.monitor);
+    // The simulator's monitor leaves no doubt, and its requests are a hot path.
+    this.transport =
+      cluster.kind === 'simulation' || !this.#verifier
+        ? cluster
+        : {
+            now: () => cluster.now(),
+            after: cluster.after.bind(cluster),
+            request: this.#verifier.watch(cluster.request.bind(cluster)),
+          };
   }
 
   /** Schedules all faults, relative to the current time. */
@@ -60,6 +79,16 @@ export class Nemesis {
   whenAllHealed(done: () => void): void {
     if (this.#unhealed === 0) done();
     else this.#whenAllHealed = done;
+  }
+
+  /** Records a fault that has kept dropping traffic since all faults healed, if there is one, and then calls back. */
+  verifyHealed(done: () => void): void {
+    const record = (fault: UnhealedFault | undefined): void => {
+      if (fault)
+        this.#record('heal', { id: fault.id, kind: fault.kind, done: false, effect: fault.effect as Value });
+      done();
+    };
+    settle(() => this.#findUnhealed?.(), record, done);
   }
 
   /** Records that a replica crashed even though no fault killed it. */
@@ -95,7 +124,7 @@ export class Nemesis {
     const { id, kind, atMs: _at, durationMs, ...fields } = fault;
     const definition = this.#known.fault(kind);
     this.#record('inject', { id, kind, ...fields });
-    this.#whenTriggered(definition, fields, durationMs / 2, (waitedMs, triggered) =>
+    this.#whenTriggered(definition, this.#portFor(id), fields, durationMs / 2, (waitedMs, triggered) =>
       this.#apply({ ...fault, durationMs: Math.max(0, durationMs - waitedMs) }, triggered, injected),
     );
   }
@@ -106,6 +135,7 @@ export class Nemesis {
    */
   #whenTriggered(
     definition: Fault,
+    port: AdminPort,
     fields: object,
     timeoutMs: number,
     then: (waitedMs: number, triggered?: boolean) => void,
@@ -123,7 +153,7 @@ export class Nemesis {
       if (isArmed) finish();
     };
     settle(
-      () => this.#requireSync(definition.kind, 'arm', definition.arm?.(this.#port, fields, fire) ?? false),
+      () => this.#requireSync(definition.kind, 'arm', definition.arm?.(port, fields, fire) ?? false),
       (hasTrigger) => {
         isArmed = hasTrigger;
         if (!hasTrigger) then(0);
@@ -139,7 +169,7 @@ export class Nemesis {
     const definition = this.#known.fault(kind);
     const resume = this.#clock.hold();
     settle(
-      () => this.#requireSync(kind, 'inject', definition.inject(this.#port, fields)),
+      () => this.#requireSync(kind, 'inject', definition.inject(this.#portFor(id), fields)),
       (heal) => {
         this.#record('inject', { id, kind, done: true, ...(triggered !== undefined && { triggered }) });
         let isHealed = false;
@@ -154,23 +184,28 @@ export class Nemesis {
       (error) => {
         this.#record('inject', { id, kind, done: false }, error);
         resume();
-        this.#finishFault();
+        this.#conclude(fault, () => {});
       },
     );
   }
 
-  #heal({ id, kind }: PlannedFault, heal: Heal): void {
+  #heal(fault: PlannedFault, heal: Heal): void {
+    const { id, kind } = fault;
     this.#record('heal', { id, kind });
     const resume = this.#clock.hold();
-    const end = (error?: Error): void => {
-      // A fault that never took effect is recorded like one that could not be injected.
-      if (error instanceof FaultNotAppliedError)
-        this.#record('inject', { id, kind, done: false }, error.cause as Error | undefined);
-      else this.#record('heal', { id, kind, done: !error }, error);
-      this.#finishFault();
-    };
+    const end = (error?: Error): void =>
+      this.#conclude(fault, (effect) => {
+        // A fault that never took effect is recorded like one that could not be injected.
+        if (error instanceof FaultNotAppliedError)
+          this.#record('inject', { id, kind, done: false }, error.cause as Error | undefined);
+        else
+          this.#record('heal', { id, kind, done: !error, ...(effect && { effect: effect as Value }) }, error);
+      });
     settle(
-      () => this.#requireSync(kind, 'the heal function', heal()),
+      () =>
+        withValue(this.#verifier?.beforeHealing(id, this.#ownCheck(fault)), () =>
+          this.#requireSync(kind, 'the heal function', heal()),
+        ),
       (pending) => {
         resume();
         if (pending) pending.onSettled(end, end);
@@ -183,6 +218,43 @@ export class Nemesis {
     );
   }
 
+  #portFor(id: string): AdminPort {
+    return this.#verifier?.portFor(id, this.#port) ?? this.#port;
+  }
+
+  /** Calls a fault's `verify`, if it has one. An exception means no, as it does for an assertion or a failed command. */
+  #ownCheck({
+    id: _id,
+    kind,
+    atMs: _at,
+    durationMs: _duration,
+    ...fields
+  }: PlannedFault): Measured<boolean> | undefined {
+    const definition = this.#known.fault(kind);
+    if (!definition.verify) return undefined;
+    let result: Measured<boolean>;
+    try {
+      result = definition.verify(fields);
+    } catch {
+      return false;
+    }
+    result = this.#requireSync(kind, 'verify', result);
+    return result instanceof Promise ? result.then(Boolean, () => false) : Boolean(result);
+  }
+
+  /** Passes a fault's effect to `record`, and counts the fault as finished. */
+  #conclude(fault: PlannedFault, record: (effect?: FaultEffect) => void): void {
+    const finish = (effect?: FaultEffect): void => {
+      record(effect);
+      this.#finishFault();
+    };
+    settle(
+      () => this.#verifier?.conclude(fault),
+      finish,
+      () => finish(),
+    );
+  }
+
   /** Rejects a promise in simulation, where time does not advance while it is awaited. */
   #requireSync<T>(kind: string, what: string, result: T | Promise<T>): T | Promise<T> {
     if (this.#cluster.kind !== 'simulation' || !(result instanceof Promise)) return result;
@@ -192,7 +264,9 @@ export class Nemesis {
   }
 
   #finishFault(): void {
-    if (--this.#unhealed === 0) this.#whenAllHealed?.();
+    if (--this.#unhealed > 0) return;
+    this.#findUnhealed = this.#verifier?.watchHealedLinks();
+    this.#whenAllHealed?.();
   }
 
   /** Records an incident without a duration. */

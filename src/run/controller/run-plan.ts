@@ -70,7 +70,7 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
     return target.connect({ options: targetOptions, nodes, workload, keys, process, client, nowMs });
   };
   const openSession: OpenSession = (process, step = plan.nodes.length, user) =>
-    new Session(cluster, connect, recorder, process, step, user);
+    new Session(nemesis.transport, connect, recorder, process, step, user);
 
   const running = cluster.run(
     (finish) => {
@@ -92,7 +92,7 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
             cluster.after(plan.quiescenceMs, () => {
               phase = 'final reads';
               runFinalPhase({ plan, cluster, target, recorder, openSession }, () =>
-                prober.probe(cluster, connect, recorder, finish),
+                prober.probe(cluster, connect, recorder, () => nemesis.verifyHealed(finish)),
               );
             });
           }),

@@ -83,12 +83,15 @@ export class Recorder {
   }
 }
 
+/** The part of a cluster that clients use. */
+export type Transport = Pick<Cluster, 'now' | 'after' | 'request'>;
+
 /**
  * A running client, which invokes one operation at a time. As in Jepsen, an indeterminate result (`info`) retires its
  * process, because the operation may still take effect. The session continues with a new process and a new client.
  */
 export class Session {
-  readonly #cluster: Cluster;
+  readonly #cluster: Transport;
   readonly #connect: (process: number) => Client;
   readonly #recorder: Recorder;
   readonly #name: string;
@@ -104,7 +107,7 @@ export class Session {
    * @param user the user to whom all of these processes belong
    */
   constructor(
-    cluster: Cluster,
+    cluster: Transport,
     connect: (process: number) => Client,
     recorder: Recorder,
     process: number,

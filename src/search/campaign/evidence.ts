@@ -7,6 +7,14 @@ import type { Cause, Requirements, RunEvidence, Verdict } from '../../api/verdic
 import { definedFields } from '../../base/collections.js';
 import { defaultThresholds, MIN_SAMPLE } from '../../check/pipeline/evidence.js';
 import { weakerThan } from '../../check/pipeline/hierarchy.js';
+import {
+  mainReason,
+  type Measurements,
+  measurementsSchema,
+  type NoEffect,
+  noEffectSchema,
+  sumMeasurements,
+} from '../../history/fault-effect.js';
 
 /** The amount of evidence that was observed, and the amount that a pass requires. */
 export interface Evidence {
@@ -16,6 +24,10 @@ export interface Evidence {
   readonly kind?: 'activity' | 'fault';
   /** Present if `required` is a fraction of the seed's operations, and so is summed like `observed`. */
   readonly isShare?: true;
+  /** For a kind of fault: the total effect of its injections. */
+  readonly measured?: Measurements;
+  /** For a kind of fault: why an injection had no effect. */
+  readonly noEffect?: NoEffect;
 }
 
 /** Evidence by the name of a guarantee, or by a description of the operations that it counts. */
@@ -24,14 +36,27 @@ export type EvidenceByName = Readonly<Record<string, Evidence>>;
 /** The schema of stored evidence. */
 export const evidenceSchema = z.record(
   z.string(),
-  z.looseObject({ observed: z.number().nonnegative(), required: z.number().nonnegative() }),
+  z.looseObject({
+    observed: z.number().nonnegative(),
+    required: z.number().nonnegative(),
+    measured: measurementsSchema.optional(),
+    noEffect: noEffectSchema.optional(),
+  }),
 );
 
 /** Returns the name of the evidence that counts operations during a kind of fault. */
 export const faultEvidenceName = (kind: string): string => `operations under ${kind}`;
 
+/** The name of the evidence that counts operations during faults of all kinds. */
+export const ANY_FAULT = faultEvidenceName('any fault');
+
 /** The gaps in one seed's evidence that other seeds can fill. */
-const POOLED_CAUSES: readonly Cause['kind'][] = ['too-little-evidence', 'too-little-activity', 'unmet-fault'];
+const POOLED_CAUSES: readonly Cause['kind'][] = [
+  'too-little-evidence',
+  'too-little-activity',
+  'unmet-fault',
+  'ineffective-fault',
+];
 
 /**
  * Returns what one seed contributes to a campaign. Insufficient evidence alone does not make it unknown. `why` explains
@@ -51,9 +76,7 @@ export function seedOutcome(
     const isImplied = claimed.some(({ guarantee }) => guarantee === result.impliedBy);
     evidence[result.guarantee] = { observed: isImplied ? 0 : result.evidence.checked, required };
   }
-  for (const { kind, operations } of faults) {
-    evidence[faultEvidenceName(kind)] = { observed: operations, required: 1, kind: 'fault' };
-  }
+  Object.assign(evidence, evidenceOfFaults(faults, thresholds));
   const undecided = claimed.find(
     (result) =>
       result.holds === 'unknown' &&
@@ -66,6 +89,21 @@ export function seedOutcome(
     evidence,
     ...definedFields({ why: gap?.text ?? undecided?.why }),
   };
+}
+
+/** Returns the operations during effective faults. A kind that only occurs without effect must be required to matter. */
+function evidenceOfFaults(faults: Verdict['faults'], { requireEffect }: Requirements): EvidenceByName {
+  const evidence: Record<string, Evidence> = {};
+  for (const kind of requireEffect ?? [])
+    evidence[faultEvidenceName(kind)] = { observed: 0, required: 1, kind: 'fault' };
+  for (const { kind, operations, effective, measured, noEffect } of faults) {
+    const required = Number(effective !== 0 || requireEffect?.includes(kind) === true);
+    const details = definedFields({ measured, noEffect });
+    evidence[faultEvidenceName(kind)] = { observed: operations, required, kind: 'fault', ...details };
+  }
+  if (faults.length === 0 || requireEffect?.length === 0) return evidence;
+  const observed = faults.reduce((sum, { operations }) => sum + operations, 0);
+  return { ...evidence, [ANY_FAULT]: { observed, required: 1, kind: 'fault' } };
 }
 
 /** Returns a seed's operation counts, each with the minimum that the thresholds require. */
@@ -97,11 +135,19 @@ function activityOf(
 export function sumEvidence(a: EvidenceByName, b: EvidenceByName): EvidenceByName {
   const sum = { ...a };
   for (const [name, added] of Object.entries(b)) {
-    const { observed = 0, required = 0 } = sum[name] ?? {};
+    const { observed = 0, required = 0, measured, noEffect } = sum[name] ?? {};
+    const { measured: _measured, noEffect: _noEffect, ...rest } = added;
     sum[name] = {
-      ...added,
+      ...rest,
       observed: observed + added.observed,
       required: added.isShare ? required + added.required : Math.max(required, added.required),
+      ...definedFields({
+        measured:
+          measured && added.measured
+            ? sumMeasurements([measured, added.measured])
+            : (measured ?? added.measured),
+        noEffect: mainReason([noEffect, added.noEffect]),
+      }),
     };
   }
   return sum;
@@ -117,7 +163,9 @@ export function impliedIn(evidence: EvidenceByName, guarantee: string): string |
 
 /** Returns the names with too little evidence, except guarantees that a claim with enough evidence implies. */
 export function insufficientEvidence(evidence: EvidenceByName): string[] {
-  return Object.entries(evidence).flatMap(([name, { observed, required }]) =>
-    observed < required && impliedIn(evidence, name) === undefined ? [name] : [],
-  );
+  return Object.entries(evidence).flatMap(([name, { observed, required, noEffect }]) => {
+    // As within a run, nodes that bypass the proxy once discredit all of its measurements.
+    const counted = noEffect?.kind === 'bypassed' ? 0 : observed;
+    return counted < required && impliedIn(evidence, name) === undefined ? [name] : [];
+  });
 }

@@ -78,8 +78,10 @@ const firstNumbers = (length: number): number[] => Array.from({ length }, (_, nu
  */
 export async function shrink(given: ShrinkOptions): Promise<ShrinkResult | undefined> {
   // Minimum availability applies to the whole workload. The few remaining operations might all fall within a fault.
-  const { minAvailability: _, ...withoutMinimum } = given.plan;
-  const options = given.failure.guarantee === 'availability' ? given : { ...given, plan: withoutMinimum };
+  // And a counterexample must be able to pass once the bug is fixed, whichever kinds of faults are left in it.
+  const { minAvailability, requireEffect: _, ...relaxed } = given.plan;
+  const keepsMinimum = given.failure.guarantee === 'availability' && minAvailability !== undefined;
+  const options = { ...given, plan: keepsMinimum ? { ...relaxed, minAvailability } : relaxed };
   const { plan, failure, runner, catalog, attempts } = options;
   const search = new Search(options);
   const first = await runner.reproduce({ plan, failure, perturbations: firstNumbers(attempts ?? 1) });

@@ -128,6 +128,7 @@ export function planOf(
     quiescenceMs: defaultSettings.quiescenceMs,
     minEvidence: 0,
     minRecovery: 0,
+    requireEffect: [],
     keys: [...keys].sort(),
     ...(final && { final }),
     clients: clients.map((operations, index) => ({

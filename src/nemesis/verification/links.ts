@@ -1,0 +1,135 @@
+// Verifies faults of the network by comparing the counters of the affected links before and after.
+
+import { CLIENTS, type Link, type LinkImpairment } from '../../api/cluster.js';
+import type { LinkCounters, Measured } from '../../api/monitor.js';
+import { linksBetween } from '../building-blocks.js';
+import { IndirectEvidence } from './indirect.js';
+import {
+  allValues,
+  type Context,
+  type Finding,
+  forEach,
+  noEffect,
+  type Observer,
+  withValue,
+} from './observer.js';
+
+/** What a fault does to traffic. All traffic to a slow node is `slowed`. */
+export type LinkEffect = 'dropped' | 'delayed' | 'corrupted' | 'resets' | 'slowed';
+
+/** Returns what an impairment does. One that heals a link does nothing. */
+export function effectsOf({ clogged, latencyFactor = 1, loss, corruption }: LinkImpairment): LinkEffect[] {
+  const effects = [
+    loss && 'dropped',
+    (clogged || latencyFactor !== 1) && 'delayed',
+    corruption && 'corrupted',
+  ];
+  return effects.filter((effect): effect is LinkEffect => typeof effect === 'string');
+}
+
+/** Some links, and their counters when the fault reached them. */
+interface Group {
+  readonly effect: LinkEffect;
+  readonly links: readonly Link[];
+  readonly hasClients: boolean;
+  readonly before: Measured<LinkCounters | undefined>;
+}
+
+type Change = Pick<LinkCounters, 'unit' | 'sent'> & { readonly affected: number };
+
+/** Observes the primitives that partition, impair and reset links. */
+export class LinkObserver implements Observer {
+  readonly #context: Context;
+  readonly #groups: Group[] = [];
+  /** The effects and links that are already in a group. */
+  readonly #seen = new Set<string>();
+  readonly #indirect: IndirectEvidence;
+  /** All links between nodes. It is measured if the fault affects clients. */
+  #peers: Group | undefined;
+  #bypasses: readonly Link[] = [];
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#indirect = new IndirectEvidence(context, 'partition');
+  }
+
+  /** The links on which the fault dropped traffic. */
+  get blockedLinks(): readonly Link[] {
+    return this.#groups.flatMap(({ effect, links }) => (effect === 'dropped' ? links : []));
+  }
+
+  /** Starts counting. Call it just before the primitive. */
+  add(effect: LinkEffect, links: readonly Link[]): void {
+    const { nodes, fault, cluster } = this.#context;
+    const added = links.filter((link) => !this.#seen.has(`${effect} ${link.join()}`));
+    for (const link of added) this.#seen.add(`${effect} ${link.join()}`);
+    const ofClients = added.filter((link) => link.includes(CLIENTS));
+    const ofPeers = added.filter((link) => !link.includes(CLIENTS));
+    if (ofPeers.length > 0) {
+      this.#groups.push(this.#group(effect, ofPeers, false));
+      if (cluster !== 'simulation') this.#indirect.add(ofPeers);
+    }
+    if (ofClients.length === 0) return;
+    this.#groups.push(this.#group(effect, ofClients, true));
+    for (const node of ofClients.flat()) fault.clientLinks.add(node);
+    const allPeers = linksBetween(nodes, nodes).filter(([from, to]) => from !== to);
+    this.#peers ??= this.#group(effect, allPeers, false);
+  }
+
+  #group(effect: LinkEffect, links: readonly Link[], hasClients: boolean): Group {
+    return { effect, links, hasClients, before: this.#context.monitor.links(links) };
+  }
+
+  beforeHealing(): Measured<unknown> {
+    if (this.#groups.length === 0) return undefined;
+    const bypasses = withValue(
+      this.#context.monitor.bypasses(),
+      (links = []) => void (this.#bypasses = links),
+    );
+    return allValues<unknown>([bypasses, this.#indirect.beforeHealing()]);
+  }
+
+  afterHealing(): Measured<readonly Finding[]> {
+    const [bypass] = this.#bypasses;
+    if (bypass) return [noEffect('bypassed', bypass)];
+    return forEach(this.#groups, (group) =>
+      withValue(this.#changeOf(group), (change) =>
+        group.hasClients ? this.#onClientLinks(group, change) : this.#onPeerLinks(group, change),
+      ),
+    );
+  }
+
+  #changeOf({ effect, links, before }: Group): Measured<Change | undefined> {
+    const counter = effect === 'slowed' ? 'sent' : effect;
+    return withValue(allValues([before, this.#context.monitor.links(links)]), ([from, to]) =>
+      from && to
+        ? { unit: to.unit, sent: to.sent - from.sent, affected: to[counter] - from[counter] }
+        : undefined,
+    );
+  }
+
+  #onPeerLinks(group: Group, change: Change | undefined): Finding {
+    if (!change) return this.#indirect.finding();
+    const isSilentProxy = change.unit === 'segments' && change.sent === 0 && change.affected === 0;
+    return isSilentProxy ? noEffect('no-proxy-traffic', group.links[0]) : findingOf(group, change);
+  }
+
+  /**
+   * The harness controls its own clients, so it can always cut them off. That must not vouch for a kind of fault that
+   * cannot reach the traffic between nodes.
+   */
+  #onClientLinks(group: Group, change: Change | undefined): Measured<Finding> {
+    const peers = this.#peers as Group;
+    if (peers.links.length === 0) return change ? findingOf(group, change) : { measured: { confirmed: 1 } };
+    if (!change) return noEffect('clients-only');
+    if (change.unit !== 'segments') return findingOf(group, change);
+    return withValue(this.#changeOf(peers), (betweenNodes) =>
+      betweenNodes?.sent ? findingOf(group, change) : noEffect('no-proxy-traffic', peers.links[0]),
+    );
+  }
+}
+
+function findingOf({ effect, links: [example] }: Group, { unit, sent, affected }: Change): Finding {
+  if (affected > 0) return { measured: { [effect]: affected, unit } };
+  return sent > 0 ? noEffect('traffic-unaffected', example, sent) : noEffect('no-traffic', example);
+}
