@@ -32,5 +32,5 @@ test('the package includes each database’s Dockerfile and the files that it co
   );
   expect(files.length).toBeGreaterThan(8);
   for (const file of files) expect(packed).toContain(`"${file.slice(home.length + 1)}"`);
-  expect(packed).toContain('"src/cluster/runtime/docker/image/wrong-clock.c"');
+  expect(packed).toContain('"src/cluster/runtime/docker/image/launcher.c"');
 });

@@ -45,8 +45,17 @@ export interface Cluster {
    * if the target has no `joined` check.
    */
   readonly untilJoined?: () => Promise<readonly UnjoinedNode[]>;
+  /** Makes `stop` leave the nodes' data and containers in place. Absent if the cluster creates neither. */
+  readonly keep?: () => Promise<KeptCluster>;
   /** Stops all nodes and removes everything that the cluster created. Idempotent, and safe to call at any time. */
   stop(): Promise<void>;
+}
+
+/** What a cluster has left in place for inspection. */
+export interface KeptCluster {
+  /** Text that says what was kept, and how to inspect it. */
+  readonly description: string;
+  remove(): Promise<void>;
 }
 
 /** Options for `Cluster.run`. */
@@ -175,7 +184,7 @@ export interface FaultPort {
   impair(links: readonly Link[], impairment: LinkImpairment): void | Promise<void>;
   /** Resets the connections that use these links, discarding the data in flight. New connections are unaffected. */
   resetConnections?(links: readonly Link[]): void | Promise<void>;
-  /** Adds inter-region latency to a link. Absent if the cluster cannot do that, or models regions itself. */
+  /** Adds inter-region latency to a link. Absent in simulation, which models regions itself. */
   addLatency?(link: Link, distanceMs: number): Promise<void>;
   /** Kills nodes without warning, like kill -9 or a power failure. */
   kill(nodes: readonly string[], unsynced: UnsyncedOutcome): void | Promise<void>;
@@ -301,5 +310,5 @@ export const unknownNodeError = (node: string, nodes: readonly string[]): Error 
 /** The default memory limit of a container. */
 export const DEFAULT_MEMORY_MB = 1_024;
 
-/** The smallest allowed limit. The agent and an idle replica need about 100 MB. */
+/** The smallest allowed limit. An idle replica needs about 50 MB. */
 export const MIN_MEMORY_MB = 128;

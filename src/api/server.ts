@@ -67,17 +67,28 @@ export type ServerCluster = 'processes' | 'docker';
 
 /** The argument of `server`: how to install, start and operate a server. */
 export interface ServerDefinition {
-  /** Returns the program and its arguments. The program must stay in the foreground and listen on `host` and `port`. */
-  readonly command: (context: ServerContext) => readonly (string | number)[];
+  /**
+   * Returns the program and its arguments. The program must stay in the foreground and listen on `host` and `port`. In a
+   * container it replaces the image's entrypoint, and runs in a copy of `cwd`. Default: the image's entrypoint.
+   */
+  readonly command?: (context: ServerContext) => readonly (string | number)[];
+  /** Returns arguments for `command`, or for the image's entrypoint in place of its `CMD`, as in Kubernetes. */
+  readonly args?: (context: ServerContext) => readonly (string | number)[];
   /** Returns additional environment variables. */
   readonly env?: (context: ServerContext) => Readonly<Record<string, string | number>>;
   /** The working directory of the commands. Default: the directory of the target's module. */
   readonly cwd?: string;
   /** A command that runs once before the first server starts, such as `['npm', 'ci']`. */
   readonly install?: readonly string[];
-  /** The names of the server's ports, if it needs more than one. Clients use the first. */
-  readonly ports?: readonly [string, ...string[]];
-  /** A readiness check, which is polled after each start. Default: all ports accept connections. */
+  /**
+   * The names of the server's ports, if it needs more than one. Clients use the first. For an image that listens on
+   * fixed ports, give their numbers: `{ client: 2379, peer: 2380 }`.
+   */
+  readonly ports?: readonly [string, ...string[]] | Readonly<Record<string, number>>;
+  /**
+   * A readiness check, which is polled after each start, once all ports accept connections. An error counts as false.
+   * Default: no check.
+   */
   readonly ready?: (context: ServerContext) => boolean | Promise<boolean>;
   /** How long a node may take to become ready. Default: 30,000. */
   readonly startTimeoutMs?: number;
@@ -106,15 +117,17 @@ export interface ServerDefinition {
   readonly clusters?: readonly [ServerCluster, ...ServerCluster[]];
   /** Debian packages to install in the containers, such as `['python3']`. */
   readonly packages?: readonly string[];
-  /** The base image of the containers, which must be derived from Debian 12 or later. */
+  /** Any Linux image, which runs unmodified and as its own user. Default: Debian with Node.js. */
   readonly image?: string;
-  /** A Dockerfile for such an image, relative to `cwd`. */
+  /** A Dockerfile that builds the image, relative to `cwd`. */
   readonly dockerfile?: string;
+  /** The absolute path at which the image keeps its data, which disk faults affect. It becomes the context's `dir`. */
+  readonly dataDir?: string;
   /** The choices for `--target-version`, passed to the Dockerfile as `ARG VERSION`. The first is the default. */
   readonly versions?: readonly string[];
   /**
-   * Capabilities that do not work on these servers, each with the reason as a clause, such as `{ clock: 'Go programs
-   * bypass libc to read the time' }`.
+   * Capabilities that do not work on these servers, each with the reason as a clause, such as `{ diskImage: 'the data
+   * is stored outside of the data directory' }`.
    */
   readonly unsupported?: UnsupportedCapabilities;
 }
@@ -138,13 +151,34 @@ export interface ServerNodes extends ForeignNodes {
  * @example server({ command: ({ port }) => ['python3', 'notes.py', port] })
  */
 export function server(definition: ServerDefinition): ServerNodes {
-  if (typeof definition.command !== 'function') {
+  const { command, args, packages = [], image, dockerfile, dataDir, ports = [] } = definition;
+  const { unsupported, driver, promote, members } = definition;
+  if (typeof command !== 'function' && (command !== undefined || (image ?? dockerfile) === undefined)) {
     throw new TypeError(
-      "A server needs a command: server({ command: ({ id, port, peers }) => ['python3', 'notes.py', '--port', port] }).",
+      "A server needs a command: server({ command: ({ id, port, peers }) => ['python3', 'notes.py', '--port', port] }). With an image or a dockerfile, omit it to run the image's entrypoint.",
     );
   }
-  const { packages = [], image, dockerfile, unsupported, driver, promote, members } = definition;
-  const { clusters = ['processes', 'docker'] } = definition;
+  if (args !== undefined && typeof args !== 'function')
+    throw new TypeError("A server's args must be a function: args: ({ port }) => ['--port', port].");
+  if (dataDir !== undefined && !/^\/[^/]/.test(dataDir))
+    throw new TypeError(
+      `A server's dataDir must be an absolute path such as '/data', but it is '${dataDir}'.`,
+    );
+  const hasFixedPorts = !Array.isArray(ports);
+  const isPort = (port: unknown): boolean =>
+    Number.isInteger(port) && Number(port) > 0 && Number(port) < 65_536;
+  if (hasFixedPorts && !(Object.keys(ports).length > 0 && Object.values(ports).every(isPort))) {
+    throw new TypeError(
+      `A server's ports must be names, as in ['client', 'peer'], or names with numbers, as in { client: 2379 }, but they are ${JSON.stringify(ports)}.`,
+    );
+  }
+  const needsContainers = command === undefined || hasFixedPorts;
+  const { clusters = needsContainers ? ['docker'] : ['processes', 'docker'] } = definition;
+  if (needsContainers && clusters.includes('processes')) {
+    throw new TypeError(
+      "A server that has no command, or has fixed ports, cannot run as local processes. Remove 'processes' from its clusters.",
+    );
+  }
   const invalid = packages.find((name) => !PACKAGE.test(name));
   if (invalid !== undefined) {
     throw new TypeError(
@@ -179,13 +213,13 @@ export function server(definition: ServerDefinition): ServerNodes {
  * Converts a server's command to an argument vector.
  * @throws ServerError if the command is not an array of strings and numbers
  */
-export function toArgv(command: unknown): [program: string, ...args: string[]] {
+export function toArgv(command: unknown, field = 'command'): [program: string, ...args: string[]] {
   const isArgument = (value: unknown): boolean => typeof value === 'number' || typeof value === 'string';
   if (Array.isArray(command) && command.length > 0 && command[0] !== '' && command.every(isArgument)) {
     return command.map(String) as [string, ...string[]];
   }
   throw new ServerError(
-    `A server's command must be an array such as ['python3', 'notes.py', port], but it is ${JSON.stringify(command)}.`,
+    `A server's ${field} must be an array such as ['python3', 'notes.py', port], but it is ${JSON.stringify(command)}.`,
   );
 }
 

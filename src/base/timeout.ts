@@ -49,3 +49,21 @@ export async function within<Result>(
     clearTimeout(timer);
   }
 }
+
+/** Like `Promise.all`, but waits for all promises before rejecting, so that cleanup does not race with the others. */
+export async function whenAllSettled<T extends readonly unknown[] | []>(
+  promises: T,
+): Promise<{ -readonly [Index in keyof T]: Awaited<T[Index]> }> {
+  await Promise.allSettled(promises);
+  return Promise.all(promises);
+}
+
+/** Returns a function that runs actions one at a time, in the order of the calls. */
+export function createQueue(): <Result>(action: () => Result | Promise<Result>) => Promise<Result> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (action) => {
+    const result = last.then(action);
+    last = result.catch(() => {});
+    return result;
+  };
+}

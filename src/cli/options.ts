@@ -187,3 +187,9 @@ export const reporterOption = new Option(
   '--reporter <names>',
   'reporters to run, by name or module path (default: html,junit,markdown)',
 ).argParser(parseList);
+
+/** `--keep`, for commands that run one plan. */
+export const keepOption = new Option(
+  '--keep',
+  'unless the run passes, leave its containers running and keep the nodes’ data, for inspection',
+);

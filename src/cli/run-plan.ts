@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import pc from 'picocolors';
-import type { ClusterKind } from '../api/cluster.js';
+import type { ClusterKind, KeptCluster } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
 import type { Verdict } from '../api/verdict.js';
 import { showName, showText } from '../base/escape.js';
@@ -14,6 +14,7 @@ import { describeDivergence, verifyDeterminism } from '../run/determinism.js';
 import { runnablePlan, withAllOptions } from '../run/draw-plan.js';
 import { executeRun } from '../run/execute-run.js';
 import { type RunEnvironment, RunFolder } from '../run/run-folder.js';
+import { SettingsError } from '../run/settings.js';
 import { checkStage, reportStage, runRecordOf } from '../run/stages.js';
 import { commandForRun } from '../run/trust.js';
 import { interruptible } from './interrupt.js';
@@ -26,6 +27,7 @@ export async function runStage(
   store: string,
   signal: AbortSignal,
   catalog: Catalog,
+  onKept?: (kept: KeptCluster) => void,
 ): Promise<{ folder: RunFolder; environment: RunEnvironment }> {
   // Validate first, so that an invalid plan leaves no directory behind.
   runnablePlan(plan, cluster, catalog);
@@ -38,6 +40,7 @@ export async function runStage(
       cluster,
       folder,
       signal,
+      onKept,
       onProgress: (progress) => line.show(() => progressBar(progress, plan.timeLimitMs + plan.quiescenceMs)),
       onNote: (text) => process.stderr.write(pc.dim(`${text}\n`)),
       onReady: (ms) => {
@@ -71,6 +74,8 @@ export interface TestOptions extends Detail {
   readonly verifyTwice?: boolean;
   /** Time limit for checking, in milliseconds. */
   readonly timeout?: number | undefined;
+  /** True to leave the containers and data of a run that does not pass. */
+  readonly keep?: boolean | undefined;
 }
 
 /** Runs a plan, checks its history, writes the reports and prints the verdict. */
@@ -78,7 +83,7 @@ export async function testPlan(
   plan: Plan,
   cluster: ClusterKind,
   catalog: Catalog,
-  { store, replay, verifyTwice = false, timeout, ...detail }: TestOptions,
+  { store, replay, verifyTwice = false, timeout, keep, ...detail }: TestOptions,
 ): Promise<{ verdict: Verdict; folder: RunFolder }> {
   return interruptible(async (signal) => {
     const operations = plan.clients.reduce((sum, client) => sum + client.operations.length, 0);
@@ -88,8 +93,16 @@ export async function testPlan(
       ),
     );
     printClaimNotices([{ plan, cluster }], catalog);
-    const { folder, environment } = await runStage(plan, cluster, store, signal, catalog);
+    if (keep && cluster !== 'processes' && cluster !== 'docker') {
+      throw new SettingsError(
+        `--keep requires --cluster docker or processes, but the cluster is ${cluster}, which creates no containers or data.`,
+      );
+    }
+    let kept: KeptCluster | undefined;
+    const onKept = keep ? (nodes: KeptCluster) => void (kept = nodes) : undefined;
+    const { folder, environment } = await runStage(plan, cluster, store, signal, catalog, onKept);
     const { history, verdict } = await checkStage(folder, plan, catalog, startTimeout(timeout));
+    if (verdict.valid === true) await kept?.remove();
     const record = runRecordOf(folder, plan, history, verdict, environment, catalog);
     const report = replay === undefined ? record : { ...record, replay };
     await reportStage(folder, report, signal, catalog);
@@ -103,6 +116,7 @@ export async function testPlan(
       },
       detail,
     );
+    if (kept && verdict.valid !== true) process.stderr.write(`${kept.description}\n`);
     if (verifyTwice) await verify(plan, catalog);
     return { verdict, folder };
   });

@@ -1,22 +1,23 @@
-// Selects and configures the cluster implementation for a target. Real clusters are imported on demand.
+// Creates the cluster of a run: the simulator, or a runtime and a program. Those are imported on demand.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Cluster, ClusterKind } from '../api/cluster.js';
+import type { Capability, Cluster, ClusterKind } from '../api/cluster.js';
 import { isExisting } from '../api/existing.js';
 import type { Plan } from '../api/plan.js';
 import { isServer } from '../api/server.js';
 import type { Target } from '../api/target.js';
 import { compiledFile, dist } from '../base/compiled-file.js';
 import type { MaelstromOptions } from '../cluster/program/maelstrom/definition.js';
-import { createMaelstromCluster } from '../cluster/program/maelstrom/maelstrom-cluster.js';
+import { findExecutable } from '../cluster/program/maelstrom/executable.js';
 import type { RoutedMessage } from '../cluster/program/maelstrom/node-message.js';
-import { findProgram } from '../cluster/program/maelstrom/program.js';
 import { topologyOf } from '../cluster/program/maelstrom/topologies.js';
 import { withRegionLatency } from '../cluster/real/latency.js';
+import type { RealClusterOptions } from '../cluster/real/real-cluster.js';
+import type { Runtime } from '../cluster/real/runtime.js';
 import { type RecordedWrite, Simulation } from '../cluster/simulation/simulation.js';
 import { ModuleError, type Source } from './catalog.js';
 
@@ -29,8 +30,10 @@ export interface ClusterRequest {
   readonly source: Source | undefined;
   /** The run's directory, which also stores the data of local nodes. */
   readonly dir: string;
-  /** See `needsFaultyDisks`. */
-  readonly hasFaultyDisks: boolean;
+  /** The capabilities that the plan's faults need. */
+  readonly needs: readonly Capability[];
+  /** Whether `Cluster.keep` may be called. */
+  readonly mayKeep?: boolean | undefined;
   /** Called for each line that a node logs, unless the cluster writes the logs itself. */
   readonly onLog: (node: string, atMs: number, quote: string) => void;
   /** Called for each write that a simulated replica records. */
@@ -49,70 +52,67 @@ export async function createCluster(request: ClusterRequest): Promise<Cluster> {
 }
 
 async function clusterOf(request: ClusterRequest): Promise<Cluster> {
-  const { kind, plan, target, source, dir, hasFaultyDisks, onLog, onGroundTruth, onNote } = request;
+  const { kind, plan, target, source, dir, onLog, onGroundTruth } = request;
   if (kind === 'simulation') return new Simulation(plan, target.start, { onLog, onGroundTruth });
-  if (target.nodes?.form === 'maelstrom') return maelstromCluster(request);
-  const inContainers = { memoryMb: plan.containerMemoryMb, hasFaultyDisks, note: onNote };
-  if (isServer(target.nodes) || isExisting(target.nodes)) {
-    const { client } = target;
-    if (!client) throw new ModuleError(`Target ${target.name} has nodes, but no client.`);
-    const { nodes, options, bugs, keys } = plan;
-    const cwd = source ? dirname(source.file) : process.cwd();
-    const common = { client, nodes, options, keys, dir: resolve(dir), cwd };
-    if (isExisting(target.nodes)) {
-      const { createExistingCluster } = await import('../cluster/runtime/existing/existing-cluster.js');
-      return createExistingCluster({ ...common, definition: target.nodes.definition });
-    }
-    const servers = { ...common, definition: target.nodes.definition, bugs };
-    if (kind === 'docker') {
-      const { createServerContainers } = await import('../cluster/program/server/server-containers.js');
-      return createServerContainers({
-        ...servers,
-        ...inContainers,
-        image: plan.image,
-        version: plan.targetVersion,
-      });
-    }
-    const { createServerCluster } = await import('../cluster/program/server/server-cluster.js');
-    return createServerCluster(servers);
+  if (target.nodes?.form === 'maelstrom') return realCluster(request, await maelstromNodes(request));
+  if (!isServer(target.nodes) && !isExisting(target.nodes)) return replicaCluster(request);
+  const { client } = target;
+  if (!client) throw new ModuleError(`Target ${target.name} has nodes, but no client.`);
+  const { nodes, options, bugs, keys, image, targetVersion: version } = plan;
+  const common = { client, options, keys, cwd: source ? dirname(source.file) : process.cwd() };
+  if (isExisting(target.nodes)) {
+    const { createExistingCluster } = await import('../cluster/runtime/existing/existing-cluster.js');
+    return createExistingCluster({
+      ...common,
+      nodes,
+      dir: resolve(dir),
+      definition: target.nodes.definition,
+    });
   }
-  const { module, remove } = await replicaModule(target, source);
-  const replicas = {
-    target: { name: target.name, module },
-    nodes: plan.nodes,
-    options: { ...plan.options, bugs: plan.bugs },
-    dir,
-  };
-  const cluster = await (kind === 'processes'
-    ? import('../cluster/runtime/local/processes-cluster.js').then(({ createProcessesCluster }) =>
-        createProcessesCluster(replicas),
-      )
-    : import('../cluster/runtime/docker/docker-cluster.js').then(({ createDockerCluster }) =>
-        createDockerCluster({ ...replicas, ...inContainers }),
-      ));
-  async function stop(): Promise<void> {
-    try {
-      await cluster.stop();
-    } finally {
-      await remove();
-    }
-  }
-  return { ...cluster, stop };
+  const { serverProgram } = await import('../cluster/program/server/server-program.js');
+  const { definition } = target.nodes;
+  return realCluster(request, serverProgram({ ...common, definition, bugs, image, version }));
 }
 
-function maelstromCluster({ plan, dir, onMessage }: ClusterRequest): Cluster {
+async function runtimeOf({ kind, plan, needs, mayKeep, onNote }: ClusterRequest): Promise<Runtime> {
+  if (kind === 'docker') {
+    const { DockerRuntime } = await import('../cluster/runtime/docker/docker-runtime.js');
+    return new DockerRuntime({ memoryMb: plan.containerMemoryMb, needs, mayKeep, note: onNote });
+  }
+  const { LocalRuntime } = await import('../cluster/runtime/local/local-runtime.js');
+  return new LocalRuntime();
+}
+
+async function realCluster(
+  request: ClusterRequest,
+  program: RealClusterOptions['program'],
+): Promise<Cluster> {
+  const { createRealCluster } = await import('../cluster/real/real-cluster.js');
+  const runtime = await runtimeOf(request);
+  return createRealCluster({ nodes: request.plan.nodes, dir: resolve(request.dir), runtime, program });
+}
+
+async function replicaCluster(request: ClusterRequest): Promise<Cluster> {
+  const { options, bugs } = request.plan;
+  const { replicaProgram } = await import('../cluster/program/replica.js');
+  const { module, remove } = await replicaModule(request.target, request.source);
+  const cluster = await realCluster(request, replicaProgram(module, { ...options, bugs }));
+  return { ...cluster, stop: () => cluster.stop().finally(remove) };
+}
+
+async function maelstromNodes({ plan, onMessage }: ClusterRequest): Promise<RealClusterOptions['program']> {
+  const { maelstromProgram } = await import('../cluster/program/maelstrom/maelstrom-program.js');
   const { bin, topology, latency, loss, duplication } = plan.options as unknown as MaelstromOptions;
   const fixedLatency = latency === null ? {} : { minLatencyMs: latency, meanLatencyMs: 0 };
-  return createMaelstromCluster({
-    program: findProgram(bin),
-    nodes: plan.nodes,
+  const options = {
+    executable: findExecutable(bin),
     seed: plan.seed,
     // As in Maelstrom, messages are lost or duplicated only on request.
     network: { ...plan.network, ...fixedLatency, loss, duplication },
     ...(plan.workload === 'broadcast' && { topology: topologyOf(topology, plan.nodes) }),
-    dir,
     onMessage,
-  });
+  };
+  return (context) => maelstromProgram(options, context);
 }
 
 /** The module that replica processes load, which exports `start`, and a function that removes its temporary files. */

@@ -6,7 +6,7 @@
 // Reading order: settings.ts and catalog.ts (the inputs); draw-plan.ts; this file and controller/ (execution);
 // claims.ts and check-run.ts (the verdict); stages.ts and record.ts (reporting); run-folder.ts and trust.ts (files).
 
-import type { Cluster, ClusterKind } from '../api/cluster.js';
+import type { Cluster, ClusterKind, KeptCluster } from '../api/cluster.js';
 import type { Plan } from '../api/plan.js';
 import { definedFields } from '../base/collections.js';
 import { LineWriter } from '../base/files.js';
@@ -26,7 +26,6 @@ import { MessageLog } from './message-log.js';
 import { NodeLogWriter, readNodeLogs, scanLogFiles } from './node-logs.js';
 import type { RunEnvironment, RunFolder } from './run-folder.js';
 import { stallsOf, watchController } from './stalls.js';
-import { needsFaultyDisks } from './supported-faults.js';
 import { scaleClientTimeout, scaleReplicaTimeouts } from './timeouts.js';
 import { version } from './version.js';
 
@@ -42,6 +41,8 @@ export interface ExecuteOptions {
   readonly onReady?: (ms: number) => void;
   /** Called with a description of each slow startup step. */
   readonly onNote?: (text: string) => void;
+  /** If given, a run that completes leaves its containers and data in place, and calls this with them. */
+  readonly onKept?: ((kept: KeptCluster) => void) | undefined;
 }
 
 /**
@@ -49,7 +50,7 @@ export interface ExecuteOptions {
  * the I/O error if a file cannot be written.
  */
 export async function executeRun(options: ExecuteOptions): Promise<RunEnvironment> {
-  const { folder, catalog, cluster: kind, onProgress, onReady, onNote = () => {} } = options;
+  const { folder, catalog, cluster: kind, onProgress, onReady, onKept, onNote = () => {} } = options;
   const plan = runnablePlan(options.plan, kind, catalog);
   const target = catalog.target(plan.target);
   const isSimulated = kind === 'simulation';
@@ -81,9 +82,8 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
       target,
       source: catalog.sources.get(target),
       dir: folder.path,
-      hasFaultyDisks: faultKindsOf(plan).some((fault) =>
-        needsFaultyDisks(catalog.fault(fault), kind, target),
-      ),
+      needs: faultKindsOf(plan).flatMap((fault) => catalog.fault(fault).needs),
+      mayKeep: onKept !== undefined,
       onLog(node, atMs, text) {
         scanner?.add(node, text);
         record(() => logs.add(node, atMs, text));
@@ -137,6 +137,7 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
         },
         signal,
       });
+      if (onKept && cluster.keep) onKept(await cluster.keep());
       if (cluster instanceof Simulation) {
         Object.assign(observed, { eventHash: cluster.hash, checkpoints: cluster.checkpoints });
       }
@@ -164,7 +165,11 @@ export async function executeRun(options: ExecuteOptions): Promise<RunEnvironmen
 
   try {
     await runOnCluster();
-    if (scanner && (isSimulated || (await scanLogFiles(scanner, folder.path, plan.nodes)))) {
+    // A match proves a failure, but its absence proves nothing unless the logs are complete.
+    if (
+      scanner &&
+      (isSimulated || (await scanLogFiles(scanner, folder.path, plan.nodes)) || scanner.hasMatches)
+    ) {
       record(() => history.append(scanner.eventAfter(lastEvent)));
     }
   } catch (error) {

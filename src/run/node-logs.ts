@@ -17,7 +17,7 @@ import {
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
-import { formatOmittedLines, parseLogRecord } from '../api/node-log.js';
+import { formatOmittedLines, parseLogRecord, parseOmittedLines } from '../api/node-log.js';
 import { compareNames } from '../base/collections.js';
 import { fileNameFor } from '../base/file-name.js';
 import { logFileOf, OPERATIONS_BEGIN } from '../cluster/real/node-log.js';
@@ -198,7 +198,7 @@ function* linesOf(file: string): Generator<string> {
 
 /**
  * Passes every line that a real cluster's nodes logged to a scanner, without the controller's notes and timestamps.
- * Returns false if a node has no log.
+ * Returns false if a node has no log, or logged so much that lines were dropped.
  */
 export async function scanLogFiles(
   scanner: LogScanner,
@@ -206,11 +206,13 @@ export async function scanLogFiles(
   nodes: readonly string[],
 ): Promise<boolean> {
   const logged = nodes.filter((node) => existsSync(logFileOf(dir, node)));
+  let isComplete = logged.length === nodes.length;
   for (const node of logged) {
     const input = createReadStream(logFileOf(dir, node));
     for await (const line of createInterface({ input, crlfDelay: Infinity })) {
-      if (!CONTROLLER_NOTE.test(line)) scanner.add(node, line.replace(/^\d+\.\d{3} /, ''));
+      if (parseOmittedLines(line) > 0) isComplete = false;
+      else if (!CONTROLLER_NOTE.test(line)) scanner.add(node, line.replace(/^\d+\.\d{3} /, ''));
     }
   }
-  return logged.length === nodes.length;
+  return isComplete;
 }

@@ -8,7 +8,7 @@ import type { Plan } from '../../src/api/plan.js';
 import type { Verdict } from '../../src/api/verdict.js';
 import { builtIn } from '../../src/cli/builtins.js';
 import { splitbrainProgram } from '../../src/cli/commands/program.js';
-import { splitCommand } from '../../src/cluster/program/maelstrom/program.js';
+import { splitCommand } from '../../src/cluster/program/maelstrom/executable.js';
 import { projectFolder } from '../examples/project-folder.js';
 import { runInProcess } from './run-in-process.js';
 import { splitbrain } from './splitbrain.js';

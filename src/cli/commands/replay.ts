@@ -14,7 +14,7 @@ import { commandForRun } from '../../run/trust.js';
 import { isRegressionFile, readRegression } from '../../search/campaign/regression.js';
 import { exitCodeOf } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
-import { reporterOption, storeOption, timeoutOption } from '../options.js';
+import { keepOption, reporterOption, storeOption, timeoutOption } from '../options.js';
 import { jsonOption, quietOption, verboseOption, warnOnce } from '../output.js';
 import { bisect } from '../regression.js';
 import { runStage, type TestOptions, testPlan } from '../run-plan.js';
@@ -36,6 +36,7 @@ export function replayCommand() {
       '--bisect',
       'also run perturbed and fresh plans, and exit as `git bisect run` expects: 0 good, 1 bad, 125 skip',
     )
+    .addOption(keepOption)
     .addOption(timeoutOption)
     .addOption(verboseOption)
     .addOption(quietOption)
@@ -50,23 +51,31 @@ Examples:
   $ npx splitbrain replay corpus/lost-on-restart.json
   $ git bisect run npx splitbrain replay corpus/lost-on-restart.json --bisect`,
     )
-    .action(async (run, { store, check, bisect: isBisecting, timeout, verbose, quiet, json, ...given }) => {
-      const output = { store, check, timeout, verbose, quiet, json };
-      if (run !== undefined) {
-        process.exitCode = isBisecting ? await bisect(run, given) : await replayFile(run, given, output);
-        return;
-      }
-      if (isBisecting) throw new SettingsError('--bisect needs a run directory, a plan or a regression.');
-      if (given.seed === undefined) {
-        throw new SettingsError(
-          'Expected a run to replay, such as store/latest, or --seed with the options of the original run.',
-        );
-      }
-      const { catalog, settings } = await loadSettings(given);
-      const replay = commandLine('test', settings, catalog);
-      const plan = drawPlan(settings, catalog);
-      process.exitCode = (await replayPlan(plan, settings.cluster, catalog, { ...output, replay })).exitCode;
-    });
+    .action(
+      async (run, { store, check, bisect: isBisecting, keep, timeout, verbose, quiet, json, ...given }) => {
+        if (keep && (isBisecting || !check))
+          throw new SettingsError(
+            '--keep depends on the verdict of one run, so it cannot be used with --bisect or --no-check.',
+          );
+        const output = { store, check, keep, timeout, verbose, quiet, json };
+        if (run !== undefined) {
+          process.exitCode = isBisecting ? await bisect(run, given) : await replayFile(run, given, output);
+          return;
+        }
+        if (isBisecting) throw new SettingsError('--bisect needs a run directory, a plan or a regression.');
+        if (given.seed === undefined) {
+          throw new SettingsError(
+            'Expected a run to replay, such as store/latest, or --seed with the options of the original run.',
+          );
+        }
+        const { catalog, settings } = await loadSettings(given);
+        const replay = commandLine('test', settings, catalog);
+        const plan = drawPlan(settings, catalog);
+        process.exitCode = (
+          await replayPlan(plan, settings.cluster, catalog, { ...output, replay })
+        ).exitCode;
+      },
+    );
 }
 
 type ReplayOptions = TestOptions & { readonly check: boolean };

@@ -3,7 +3,7 @@ import { Option } from '@commander-js/extra-typings';
 import { drawPlan } from '../../run/draw-plan.js';
 import { SettingsError } from '../../run/settings.js';
 import { exitCodeOf } from '../exit-code.js';
-import { reporterOption, storeOption, timeoutOption } from '../options.js';
+import { keepOption, reporterOption, storeOption, timeoutOption } from '../options.js';
 import { jsonOption, quietOption, verboseOption } from '../output.js';
 import { testPlan } from '../run-plan.js';
 import { commandLine, loadSettings, withSettings } from '../settings.js';
@@ -17,13 +17,17 @@ export function testCommand() {
     .addOption(storeOption)
     .addOption(reporterOption)
     .addOption(
-      new Option('--dry-run', 'print the plan as JSON instead of running it').conflicts('verifyDeterminism'),
+      new Option('--dry-run', 'print the plan as JSON instead of running it').conflicts([
+        'verifyDeterminism',
+        'keep',
+      ]),
     )
     .option('--out <file>', 'with --dry-run: write the plan to this file')
     .option(
       '--verify-determinism',
       'run the plan twice more in simulation and report the first event that differs',
     )
+    .addOption(keepOption)
     .addOption(timeoutOption)
     .addOption(verboseOption)
     .addOption(quietOption)
@@ -41,7 +45,7 @@ Examples:
 Exit codes: 0 PASS, 1 FAIL, 2 UNKNOWN, 254 bad arguments, 255 crash.`,
     )
     .action(async ({ store, dryRun, out, verifyDeterminism: twice, ...options }) => {
-      const { timeout, verbose, quiet, json, ...given } = options;
+      const { timeout, keep, verbose, quiet, json, ...given } = options;
       if (out !== undefined && !dryRun) throw new SettingsError('--out requires --dry-run.');
       const { catalog, settings } = await loadSettings(given);
       if (dryRun) {
@@ -56,7 +60,7 @@ Exit codes: 0 PASS, 1 FAIL, 2 UNKNOWN, 254 bad arguments, 255 crash.`,
         );
       }
       const { verdict } = await testPlan(drawPlan(settings, catalog), settings.cluster, catalog, {
-        ...{ store, timeout, verbose, quiet, json },
+        ...{ store, timeout, keep, verbose, quiet, json },
         verifyTwice: twice ?? false,
         ...(settings.cluster === 'simulation' && { replay: commandLine('test', settings, catalog) }),
       });

@@ -33,8 +33,6 @@ async function copy(source: string, target: string): Promise<void> {
 export class DataDirectory {
   /** The number of files that were deleted, corrupted or replaced so far. */
   damagedFiles = 0;
-  /** Whether `corrupt` has changed a file, which entitles the node to stop. */
-  isCorrupted = false;
   readonly #path: string;
   readonly #backup: string;
 
@@ -66,7 +64,6 @@ export class DataDirectory {
     const description = await corruptFile(this.#path, this.#backup, corruption);
     if (description === undefined) return 'found no data file to corrupt';
     this.damagedFiles++;
-    this.isCorrupted = true;
     return `corrupted ${description}`;
   }
 }

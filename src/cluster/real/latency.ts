@@ -25,7 +25,7 @@ export function linkLatency({ latencyFactor = 1, distanceMs = 0 }: LinkSettings)
   return { minMs: clamp(mean / 2), maxMs: clamp(mean * 1.5) };
 }
 
-/** Adds inter-region latency to client requests and, if the cluster has `addLatency`, to the links between nodes. */
+/** Adds inter-region latency to client requests and to the links between nodes. */
 export function withRegionLatency(cluster: Cluster, regions: Regions): Cluster {
   const { nodes, faults } = cluster;
   return {

@@ -2,13 +2,11 @@
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Address, formatAddress } from '../../base/address.js';
 import { withTimeout } from '../../base/timeout.js';
 import { isPong, LineConnection, type Ping, type Pong } from '../replica/connection.js';
 
 const PING_TIMEOUT_MS = 1_000;
-const POLL_MS = 20;
 const ROUND_TRIPS = 10;
 
 /** Tries to open a TCP connection. Returns the error, such as `ECONNREFUSED`, or undefined on success. */
@@ -44,33 +42,6 @@ export function pingServer(address: Address, signal?: AbortSignal): Promise<Pong
       socket.once('connect', () => connection.send(JSON.stringify({ ping: 'controller' } satisfies Ping)));
     });
   return withTimeout(PING_TIMEOUT_MS, noResponse, ping, signal);
-}
-
-/** Pings an address until the expected replica server responds, which means that it has recovered. */
-export async function awaitServer(
-  address: Address,
-  expected: { readonly id: string; readonly pid: number | undefined },
-  timeoutMs: number,
-  signal: AbortSignal,
-): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    let lastProblem: string;
-    try {
-      const { pong, pid } = await pingServer(address, signal);
-      if (pong === expected.id && pid === expected.pid) return;
-      lastProblem = `a different server responded (${pong}, process ${pid})`;
-    } catch (error) {
-      lastProblem = (error as Error).message;
-    }
-    signal.throwIfAborted();
-    if (performance.now() > deadline) {
-      throw new Error(
-        `it did not respond at ${formatAddress(address)} within ${timeoutMs} ms: ${lastProblem}`,
-      );
-    }
-    await sleep(POLL_MS, undefined, { signal }).catch(() => {});
-  }
 }
 
 /**

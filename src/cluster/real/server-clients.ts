@@ -18,17 +18,15 @@ import type { Cluster, RequestResult } from '../../api/cluster.js';
 import type { FindLeader } from '../../api/leader.js';
 import type { Body } from '../../api/message.js';
 import type { NodeAddress } from '../../api/server.js';
-import { type Address, formatAddress } from '../../base/address.js';
+import { formatAddress } from '../../base/address.js';
 import { getOrInsert } from '../../base/collections.js';
 import type { OperationError, Value } from '../../history/event.js';
 import { INSPECT, kindOf } from '../../history/operation.js';
 import { pollLeader, resolveNode } from './leader.js';
 import type { RealTime } from './real-time.js';
+import type { Addresses } from './runtime.js';
 
 const readOnlyOperations: ReadonlySet<string> = new Set(['read', 'multi-read', 'look-up', 'inspect']);
-
-/** The addresses of a node's ports, by port name. */
-export type Addresses = Readonly<Record<string, Address>>;
 
 /** Converts a node's addresses to the form that servers and clients receive. */
 export function nodeAddressOf(id: string, addresses: Addresses): NodeAddress {

@@ -1,14 +1,11 @@
 // Clients of replica servers, which exchange newline-delimited JSON over TCP.
 
 import { connect, type Socket } from 'node:net';
-import type { Cluster, RequestResult } from '../../api/cluster.js';
+import type { RequestResult } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
 import type { Address } from '../../base/address.js';
 import { isSelfConnected, LineConnection, parseMessage } from '../replica/connection.js';
 import { PendingRequests } from './pending-requests.js';
-import { measureRoundTrip, pingServer } from './probes.js';
-import type { RealTime } from './real-time.js';
-import type { ClusterWithoutClients } from './supervisor.js';
 
 /** A connection attempt is restarted after this long, because a partition may have healed in the meantime. */
 const CONNECT_TIMEOUT_MS = 1_000;
@@ -122,23 +119,4 @@ export class TcpClients {
     for (const connection of this.#connections.values()) connection.close('reset');
     this.#connections.clear();
   }
-}
-
-/** Completes a cluster of replica servers with TCP clients. */
-export function withTcpClients(
-  cluster: ClusterWithoutClients,
-  time: RealTime,
-  addressOf: (node: string) => Address,
-): Cluster {
-  const clients = new TcpClients(addressOf);
-  return {
-    ...cluster,
-    roundTripMs: () => measureRoundTrip(cluster.nodes.map(addressOf), pingServer),
-    request: (client, node, body, timeoutMs, done) =>
-      clients.request(client, node, body, timeoutMs, time.guard(done)),
-    stop() {
-      clients.close();
-      return cluster.stop();
-    },
-  };
 }

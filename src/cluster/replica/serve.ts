@@ -9,7 +9,7 @@ import { type RunningServer, startServer } from './real-host.js';
 import { ConfigError, parseServerConfig, type ServerConfig } from './server-config.js';
 import { startHeartbeat } from './timers.js';
 
-const usage = `Usage: node serve.js <config.json>   (or - to read standard input)
+const usage = `Usage: node serve.js <config.json>   (or the JSON itself, or - to read standard input)
 
 Runs one replica server. Configuration:
   {
@@ -18,8 +18,7 @@ Runs one replica server. Configuration:
     "listen": "0.0.0.0:7001",          default: this node's address
     "dataDir": "data/n1",
     "module": "replica.js",            exports start(host, options); relative to the configuration
-    "options": {},                     passed to the replica
-    "supervised": false                if true, exit when standard input closes
+    "options": {}                      passed to the replica
   }
 Prints "ready <id> <address>" once it has recovered and is listening.`;
 
@@ -37,6 +36,7 @@ function readConfig(argument: string | undefined): { config: ServerConfig; base:
     process.stdout.write(`${usage}\n`);
     process.exit(argument === undefined ? serverExit.badConfig : 0);
   }
+  if (argument.startsWith('{')) return { config: parseServerConfig(argument), base: process.cwd() };
   const path = argument === '-' ? 0 : resolve(argument);
   let json: string;
   try {
@@ -81,16 +81,9 @@ async function main(): Promise<void> {
     server?.close();
     process.exit(0);
   };
-  process.on('SIGTERM', () => stop('SIGTERM'));
+  for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stop(signal));
   try {
     const { config, base } = readConfig(process.argv[2]);
-    if (config.supervised) {
-      process.on('SIGINT', () => {});
-      process.stdin.on('error', () => stop('standard input failed'));
-      process.stdin.on('end', () => stop('standard input was closed')).resume();
-    } else {
-      process.on('SIGINT', () => stop('SIGINT'));
-    }
     const start = await loadReplica(config.module, base);
     server = await startServer({ config: { ...config, dataDir: resolve(base, config.dataDir) }, start, log });
     startHeartbeat((ms) => log(formatLogRecord('stall', { ms })));

@@ -15,14 +15,9 @@ export interface ServerConfig {
   readonly module: string;
   /** Options that are passed to the replica unchanged. */
   readonly options: Record<string, unknown>;
-  /**
-   * Whether a supervisor holds the server's standard input. The server then exits when that closes, and ignores
-   * SIGINT.
-   */
-  readonly supervised: boolean;
 }
 
-const fields = ['id', 'nodes', 'listen', 'dataDir', 'module', 'options', 'supervised'];
+const fields = ['id', 'nodes', 'listen', 'dataDir', 'module', 'options'];
 
 /** An invalid server configuration. */
 export class ConfigError extends Error {
@@ -82,10 +77,6 @@ export function parseServerConfig(json: string): ServerConfig {
   }
   const options = record['options'] ?? {};
   if (!isRecord(options)) throw new ConfigError(`"options" must be an object; got ${describe(options)}.`);
-  const supervised = record['supervised'] ?? false;
-  if (typeof supervised !== 'boolean') {
-    throw new ConfigError(`"supervised" must be true or false; got ${describe(supervised)}.`);
-  }
   return {
     id,
     nodes,
@@ -93,7 +84,6 @@ export function parseServerConfig(json: string): ServerConfig {
     dataDir: text('dataDir'),
     module: text('module'),
     options,
-    supervised,
   };
 }
 

@@ -18,6 +18,11 @@ export class LogScanner {
     this.#patterns = patterns.map((pattern) => ({ pattern, expression: new RegExp(pattern) }));
   }
 
+  /** Whether any line has matched. */
+  get hasMatches(): boolean {
+    return this.#matches.size > 0;
+  }
+
   /** Searches one or more lines that a node logged. */
   add(node: string, text: string): void {
     for (const line of text.split(/\r?\n/)) {

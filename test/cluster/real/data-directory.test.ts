@@ -53,7 +53,7 @@ test('a bit flip changes one bit of data, and spares zeros, lock files and the t
     expected.writeUInt8(log.readUInt8(offset) ^ (1 << bit), offset);
     expect(readFileSync(path('wal/1')).equals(expected)).toBe(true);
   }
-  expect(directory).toMatchObject({ damagedFiles: 8, isCorrupted: true });
+  expect(directory).toMatchObject({ damagedFiles: 8 });
 });
 
 test('truncation removes data, and not just preallocated space', async () => {
@@ -81,7 +81,7 @@ test('a stale file is one that has changed since the backup', async () => {
   const { directory, path, changed } = directoryWith({ a: 'old', b: 'old', constant: 'same' });
   await directory.backUp();
   expect(await directory.corrupt({ damage: 'stale', seed: 0 })).toBe('found no data file to corrupt');
-  expect(directory).toMatchObject({ damagedFiles: 0, isCorrupted: false });
+  expect(directory).toMatchObject({ damagedFiles: 0 });
   for (const name of ['a', 'b', 'created']) writeFileSync(path(name), 'old and new');
   await directory.corrupt({ damage: 'stale', seed: 0 });
   expect(changed()).toHaveLength(1);

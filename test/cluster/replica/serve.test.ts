@@ -118,17 +118,6 @@ test('an error in the replica makes the server log the stack trace and exit with
   expect(all).toContain('scribe.mjs');
 });
 
-test('a supervised server exits when its standard input closes, and ignores SIGINT', async () => {
-  const subprocess = serve({ supervised: true });
-  await ready(subprocess);
-  subprocess.kill('SIGINT');
-  expect((await send({ type: 'echo' })).kind).toBe('reply');
-  subprocess.stdin.end();
-  const { exitCode, all } = await subprocess;
-  expect(exitCode).toBe(0);
-  expect(all).toMatch(/stopping: standard input was closed/);
-});
-
 describe('exit codes', () => {
   test('the server exits with 78 for a bad configuration', async () => {
     const { exitCode, all } = await serve({ nodes: 3 });

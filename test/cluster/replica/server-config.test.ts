@@ -20,16 +20,14 @@ describe('parseServerConfig', () => {
       dataDir: 'data',
       module: 'replica.js',
       options: {},
-      supervised: false,
     });
   });
 
   test('parseServerConfig accepts every field', () => {
-    const given = { ...good, listen: '0.0.0.0:9', options: { w: 2 }, supervised: true };
+    const given = { ...good, listen: '0.0.0.0:9', options: { w: 2 } };
     expect(parseServerConfig(JSON.stringify(given))).toMatchObject({
       listen: { host: '0.0.0.0', port: 9 },
       options: { w: 2 },
-      supervised: true,
     });
   });
 
@@ -49,11 +47,6 @@ describe('parseServerConfig', () => {
     ],
     ['no module', JSON.stringify({ ...good, module: null }), /"module" must be a nonempty string.*got null/],
     ['invalid options', JSON.stringify({ ...good, options: 1 }), /"options" must be an object; got 1/],
-    [
-      'an invalid supervised flag',
-      JSON.stringify({ ...good, supervised: 'yes' }),
-      /"supervised" must be true or false/,
-    ],
   ])('parseServerConfig rejects %s', (_what, json, message) => {
     expect(() => parseServerConfig(json)).toThrow(ConfigError);
     expect(() => parseServerConfig(json)).toThrow(message);

@@ -12,7 +12,7 @@ import { CLIENTS, type Link, unknownNodeError } from '../../../api/cluster.js';
 import type { Address } from '../../../base/address.js';
 import type { LinkSettings } from '../../real/latency.js';
 import { connectionError } from '../../real/probes.js';
-import type { Addresses } from '../../real/server-clients.js';
+import type { Addresses, LinkChange } from '../../real/runtime.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
 import { LinkCondition } from './link.js';
 import { Relay } from './relay.js';
@@ -96,6 +96,12 @@ export class RelayNetwork {
   down(node: string): void {
     this.#up.get(node)?.abort();
     for (const { relays } of this.#listenersOf(node)) for (const relay of relays) relay.close();
+  }
+
+  change(links: readonly Link[], { cut, ...settings }: LinkChange): void {
+    if (cut === undefined) this.impair(links, settings);
+    else if (cut) this.partition(links);
+    else this.heal(links);
   }
 
   partition(links: readonly Link[]): void {

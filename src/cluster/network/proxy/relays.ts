@@ -5,8 +5,9 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { compiledFile } from '../../../base/compiled-file.js';
 import { PendingRequests } from '../../real/pending-requests.js';
-import { describeExit } from '../../real/process-group.js';
-import type { Addresses } from '../../real/server-clients.js';
+import { describeExit } from '../../real/process-control.js';
+import type { Addresses, LinkChange, Network } from '../../real/runtime.js';
+import type { Link } from '../../../api/cluster.js';
 import { type AddressBook, lookUp, type RelayNetwork } from './relay-network.js';
 
 /** The first message to the relay process. */
@@ -22,7 +23,7 @@ export type RelayGreeting = { readonly book: AddressBook } | { readonly error: s
 /** A remote call of a `RelayNetwork` method. */
 export interface RelayRequest {
   readonly id: number;
-  readonly method: 'up' | 'down' | 'partition' | 'heal' | 'impair';
+  readonly method: 'up' | 'down' | 'change';
   readonly args: readonly unknown[];
 }
 
@@ -35,7 +36,7 @@ export interface RelayResponse {
 const module = new URL(import.meta.url.replace(/relays\.(\w+)$/, 'relay-process.$1'));
 
 /** A `RelayNetwork` in a child process. */
-export class Relays {
+export class Relays implements Network {
   readonly #child: ChildProcess;
   readonly #book: AddressBook;
   readonly #pending = new PendingRequests<RelayResponse['error']>();
@@ -86,13 +87,24 @@ export class Relays {
     throw new Error(greeting.error);
   }
 
-  /** Returns the addresses at which a viewer reaches a node. */
-  addresses(viewer: string, node: string): Addresses {
+  addresses(node: string, viewer = node): Addresses {
     return lookUp(this.#book, viewer, node);
   }
 
+  change(links: readonly Link[], change: LinkChange): Promise<void> {
+    return this.#call('change', links, change);
+  }
+
+  up(node: string): Promise<void> {
+    return this.#call('up', node);
+  }
+
+  down(node: string): Promise<void> {
+    return this.#call('down', node);
+  }
+
   /** Calls a method of the network. Does nothing after `stop`. */
-  call<Method extends RelayRequest['method']>(
+  #call<Method extends RelayRequest['method']>(
     method: Method,
     ...args: Parameters<RelayNetwork[Method]>
   ): Promise<void> {

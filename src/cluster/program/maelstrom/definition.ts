@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { ForeignNodes } from '../../../api/cluster.js';
-import { findProgram } from './program.js';
+import { findExecutable } from './executable.js';
 import { topologyNames } from './topologies.js';
 
 const probability = z.number().min(0).max(1).default(0);
@@ -36,7 +36,7 @@ export const maelstromNodes: ForeignNodes = {
   clusters: ['processes'],
   clusterRestriction: 'Its nodes are external programs that run on this machine.',
   nameOf: (index) => `n${index}`,
-  checkPrerequisites: ({ bin }) => void findProgram(String(bin)),
+  checkPrerequisites: ({ bin }) => void findExecutable(String(bin)),
   unsupported: () => ({
     corrupt: 'the protocol has no checksums, so a node could not detect a corrupted message',
     clock: 'local processes share this machine’s clock',

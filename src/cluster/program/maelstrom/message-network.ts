@@ -2,7 +2,8 @@ import type { Link } from '../../../api/cluster.js';
 import type { NetworkPlan } from '../../../api/plan.js';
 import { type DrawsOf, stream } from '../../../base/random.js';
 import type { RealTime } from '../../real/real-time.js';
-import { type LinkChange, Network, type NetworkLink } from '../../simulation/network.js';
+import type { Addresses, LinkChange, Network } from '../../real/runtime.js';
+import { Network as LinkModel, type NetworkLink } from '../../simulation/network.js';
 import { isClient, type NodeMessage, type RoutedMessage } from './node-message.js';
 
 interface MessageNetworkOptions {
@@ -18,20 +19,22 @@ interface MessageNetworkOptions {
 type InFlight = Pick<RoutedMessage, 'message' | 'sentAt'>;
 
 /** Routes messages in real time, using the simulator's model of latency, loss, duplication and link faults. */
-export class MessageNetwork {
+export class MessageNetwork implements Network {
   readonly #options: MessageNetworkOptions;
   readonly #nodes: ReadonlySet<string>;
-  readonly #links: Network<InFlight>;
+  readonly #links: LinkModel<InFlight>;
   /** The links to and from services, which faults do not affect. */
-  readonly #serviceLinks: Network<InFlight>;
+  readonly #serviceLinks: LinkModel<InFlight>;
+  /** The inter-region latency of each link that has one. */
+  readonly #distancesMs = new Map<string, number>();
 
   constructor(options: MessageNetworkOptions) {
     const { seed, plan, nodes } = options;
     this.#options = options;
     this.#nodes = new Set(nodes);
     const drawsOf: DrawsOf = (label) => stream(seed, label);
-    this.#links = new Network(drawsOf, plan, nodes);
-    this.#serviceLinks = new Network(drawsOf, plan, nodes);
+    this.#links = new LinkModel(drawsOf, plan, nodes);
+    this.#serviceLinks = new LinkModel(drawsOf, plan, nodes);
   }
 
   send(message: NodeMessage): void {
@@ -45,13 +48,19 @@ export class MessageNetwork {
     if (isUnreliable && link.duplicates()) this.#transmit(inFlight);
   }
 
-  /** Changes the faults of links. */
-  change(links: readonly Link[], change: LinkChange): void {
+  /** Nodes have no ports. */
+  addresses(): Addresses {
+    return {};
+  }
+
+  change(links: readonly Link[], { distanceMs, ...change }: LinkChange): Promise<void> {
     for (const link of links) {
+      if (distanceMs !== undefined) this.#distancesMs.set(link.join(' '), distanceMs);
       this.#links.change(link, change, (held, isSpread) =>
         isSpread ? this.#transmit(held) : this.#arrive(held),
       );
     }
+    return Promise.resolve();
   }
 
   #linkOf({ from, to }: NodeMessage): NetworkLink<InFlight> {
@@ -62,7 +71,9 @@ export class MessageNetwork {
   #transmit(inFlight: InFlight): void {
     const { time } = this.#options;
     const now = time.now();
-    time.after((this.#linkOf(inFlight.message).arrival(now) - now) / 1e6, () => this.#arrive(inFlight));
+    const { message } = inFlight;
+    const distanceMs = this.#distancesMs.get(`${message.from} ${message.to}`) ?? 0;
+    time.after((this.#linkOf(message).arrival(now) - now) / 1e6 + distanceMs, () => this.#arrive(inFlight));
   }
 
   #arrive(inFlight: InFlight): void {

@@ -3,14 +3,13 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import { pack } from 'tar-stream';
 import { compiledFile, dist } from '../../../base/compiled-file.js';
-import { type ContainerContents, ROOT_DIR } from './container-settings.js';
+import { SHARED_DIR } from './agent/protocol.js';
 
-/** A tar archive of code, to be extracted at a container's root. */
-interface CodeArchive {
-  readonly tar: Buffer;
+/** Code for a container. */
+export interface CodeArchive {
+  /** The text of each file, by its path in the container. */
+  readonly files: Readonly<Record<string, string>>;
   /** Returns the path of a packed module in the container. */
   readonly pathOf: (entry: string) => string;
 }
@@ -69,35 +68,28 @@ function packageOf(file: string): string | undefined {
  * @param directory their destination in the container
  * @throws Error if one of them imports a package
  */
-export async function packCode(entries: readonly string[], directory: string): Promise<CodeArchive> {
-  const files = reachable(entries);
-  const common = commonDirectory(files);
+export function packCode(entries: readonly string[], directory: string): CodeArchive {
+  const modules = reachable(entries);
+  const common = commonDirectory(modules);
   const inside = (file: string): string => relative(common, file).split(sep).join('/');
-  const entryName = (name: string): string => `${directory}/${name}`.slice(1);
-  const tar = pack();
-  const packages = new Map<string, string>();
-  for (const file of files) {
-    tar.entry({ name: entryName(inside(file)) }, readFileSync(file));
-    const source = packageOf(file);
+  const pathOf = (file: string): string => `${directory}/${inside(file)}`;
+  const files: Record<string, string> = {};
+  for (const module of modules) {
+    files[pathOf(module)] = readFileSync(module, 'utf8');
+    const source = packageOf(module);
     if (source === undefined) continue;
-    const within = inside(source).startsWith('..') ? 'package.json' : inside(source);
-    packages.set(within, source);
-  }
-  for (const [name, source] of packages) {
     const manifest = JSON.parse(readFileSync(source, 'utf8')) as { type?: string };
     // The built-in stores resolve `splitbrain/replica` through the exports of the compiled package.
     const kept = dirname(source) === dist ? manifest : { type: manifest.type ?? 'commonjs' };
-    tar.entry({ name: entryName(name) }, JSON.stringify(kept));
+    files[inside(source).startsWith('..') ? `${directory}/package.json` : pathOf(source)] =
+      JSON.stringify(kept);
   }
-  tar.finalize();
-  return { tar: await buffer(tar), pathOf: (entry) => `/${entryName(inside(entry))}` };
+  return { files, pathOf };
 }
 
-/** Packs the compiled agent and these modules for a container. */
-export async function packAgent(
-  modules: readonly string[] = [],
-): Promise<Omit<ContainerContents, 'image'> & Pick<CodeArchive, 'pathOf'>> {
+/** Packs the compiled agent and these modules for a container. `agent` is the agent's path there. */
+export function packAgent(modules: readonly string[] = []): CodeArchive & { readonly agent: string } {
   const agent = compiledFile(new URL('./agent/agent.js', import.meta.url));
-  const { tar, pathOf } = await packCode([agent, ...modules], `${ROOT_DIR}/code`);
-  return { files: [{ tar, path: '/' }], agent: pathOf(agent), pathOf };
+  const code = packCode([agent, ...modules], `${SHARED_DIR}/code`);
+  return { ...code, agent: code.pathOf(agent) };
 }

@@ -1,77 +1,74 @@
-// What runs in a node's container, and the settings with which the container is created.
+// The settings with which a node's two containers are created. All privileges that splitbrain uses are listed here.
 
-import type { ContainerCreateOptions } from 'dockerode';
-import type { Exit } from '../../real/process-group.js';
-import type { ServerCommand } from './agent/protocol.js';
-import type { Engine } from './engine.js';
-import type { ImageOptions } from './images.js';
-import { NODE_LABEL, runLabels, type RunNetwork } from './resources.js';
+import type { ContainerCreateOptions, HostConfig } from 'dockerode';
+import { BOOTSTRAP } from './agent-channel.js';
+import { LAUNCHER, SHARED_DIR } from './agent/protocol.js';
+import { NODE_LABEL, ROLE_LABEL, type RunNetwork } from './resources.js';
 
-/** The directory for all of splitbrain's files in a container. */
-export const ROOT_DIR = '/splitbrain';
-/** The node's disk, which is a tmpfs if its size is limited. */
-const DISK_DIR = `${ROOT_DIR}/disk`;
-/** The server's data directory. */
-export const DATA_DIR = `${DISK_DIR}/data`;
+/** The parent of the default data directory. It is a tmpfs if the disk's size is limited. */
+const DISK_DIR = `${SHARED_DIR}/disk`;
+/** The data directory, unless the image has its own. */
+export const DEFAULT_DATA_DIR = `${DISK_DIR}/data`;
 
-/** The image and files of a cluster's containers. */
-export interface ContainerContents {
-  readonly image: string;
-  /** Archives to extract into each container before it starts. */
-  readonly files: readonly { readonly tar: Buffer; readonly path: string }[];
-  /** The path of the agent in the container. */
-  readonly agent: string;
-}
+const HOLDER_CAPABILITIES = [
+  // To filter packets, and to check that clients can reach the server's port.
+  ...['NET_ADMIN', 'NET_BIND_SERVICE'],
+  // To signal the server's processes, see their files and skew their clocks, whoever they run as.
+  ...['KILL', 'SYS_PTRACE'],
+  // To back up, restore and corrupt the server's files.
+  ...['DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'],
+];
+/** To mount FUSE inside the server's container. */
+const FAULTY_DISK_CAPABILITIES = ['SYS_ADMIN', 'SYS_CHROOT', 'MKNOD'];
 
-/** What a cluster's containers run: replica servers, or a user's servers. */
-export interface ContainerProgram {
-  /** Returns the ports of the node with this zero-based index. Clients use the first. */
-  readonly portsOf: (index: number) => readonly number[];
-  readonly prepare: (engine: Engine, options: ImageOptions) => Promise<ContainerContents>;
-  /** Returns a node's command. Called before each start, when all containers have addresses. */
-  readonly commandOf: (node: string) => ServerCommand;
-  /** Resolves when a node's server, running as this process, is ready. Rejects on a timeout or an abort. */
-  readonly untilReady: (node: string, pid: number, signal: AbortSignal) => Promise<void>;
-  /** Returns the reason for an exit that counts as a crash of the target, or else undefined. */
-  readonly crashReasonOf: (
-    exit: Omit<Exit, 'wasSpawned'> & { wasReady: boolean; logTail: string },
-  ) => string | undefined;
-  /** The size of a private disk that can be filled. Without one, nodes write to this machine's disk. */
-  readonly diskMb?: number;
-  /** Whether the server may fork and needs root's default capabilities, for example to switch users. */
-  readonly isFullSystem: boolean;
-}
-
-/** The specification of a node's container. */
+/** The specification of a node's containers. */
 export interface ContainerSpec {
-  readonly runId: string;
   readonly id: string;
+  /** The name of the server's container and of the shared volume. */
+  readonly name: string;
+  /** The labels of everything that belongs to the run. */
+  readonly labels: Readonly<Record<string, string>>;
   readonly network: RunNetwork;
-  readonly program: ContainerProgram;
-  readonly contents: ContainerContents;
+  readonly holderImage: string;
+  readonly image: string;
+  /** The user to run the server as. Default: the image's. */
+  readonly user: string | undefined;
   readonly ports: readonly number[];
+  /** The image's data directory, if it has its own. */
+  readonly dataDir: string | undefined;
   /** The memory limit, excluding the disk. */
   readonly memoryMb: number;
+  /** The size of the disk if it is a tmpfs, and otherwise 0. */
+  readonly diskMb: number;
   /** Whether the data directory is a FUSE mount that supports all disk faults. */
   readonly hasFaultyDisk: boolean;
 }
 
-/** Returns the Docker options for a node's container. */
-export function containerSettings(spec: ContainerSpec): ContainerCreateOptions {
-  const { runId, id, network, program, contents, ports, memoryMb, hasFaultyDisk } = spec;
-  const { diskMb = 0, isFullSystem } = program;
-  const isPublished = network.reach === 'published-port';
+function commonHostConfig({ name, memoryMb, diskMb }: ContainerSpec): HostConfig {
   const memory = (memoryMb + diskMb) * 1024 ** 2;
+  return {
+    Binds: [`${name}:${SHARED_DIR}`],
+    SecurityOpt: ['no-new-privileges'],
+    PidsLimit: 2_048,
+    Memory: memory,
+    // This disables swap, which would make a server look slow.
+    MemorySwap: memory,
+    LogConfig: { Type: 'none', Config: {} },
+  };
+}
+
+/** Returns the Docker options for the container that owns a node's namespaces and runs its agent. */
+export function holderSettings(spec: ContainerSpec): ContainerCreateOptions {
+  const { id, name, labels, network, holderImage, ports, hasFaultyDisk } = spec;
+  const isPublished = network.reach === 'published-port';
   const forEachPort = <Value>(value: Value): Record<string, Value> =>
     Object.fromEntries(ports.map((port) => [`${port}/tcp`, value]));
   return {
-    name: `splitbrain-${runId}-${id}`,
+    name: `${name}-holder`,
     Hostname: id,
-    Image: contents.image,
-    // This overrides the entry point of a custom image.
-    Entrypoint: ['node'],
-    Cmd: [contents.agent, ROOT_DIR, ...(hasFaultyDisk ? ['faulty-disk'] : [])],
-    Labels: { ...runLabels(runId), [NODE_LABEL]: id },
+    Image: holderImage,
+    Cmd: ['node', '--eval', BOOTSTRAP],
+    Labels: { ...labels, [NODE_LABEL]: id, [ROLE_LABEL]: 'holder' },
     // The agent's standard input closes as soon as the controller disconnects.
     OpenStdin: true,
     StdinOnce: true,
@@ -79,25 +76,41 @@ export function containerSettings(spec: ContainerSpec): ContainerCreateOptions {
     AttachStdout: true,
     AttachStderr: true,
     ...(isPublished && { ExposedPorts: forEachPort({}) }),
+    NetworkingConfig: { EndpointsConfig: { [network.name]: { Aliases: [id] } } },
     HostConfig: {
+      ...commonHostConfig(spec),
       NetworkMode: network.name,
-      AutoRemove: true,
-      // Docker's init reaps the orphans of a killed server. A replica has no children.
-      Init: isFullSystem,
-      ...(!isFullSystem && { CapDrop: ['ALL'] }),
-      CapAdd: ['NET_ADMIN', ...(hasFaultyDisk ? ['SYS_ADMIN'] : [])],
-      SecurityOpt: ['no-new-privileges', ...(hasFaultyDisk ? ['apparmor=unconfined'] : [])],
+      CapDrop: ['ALL'],
+      CapAdd: [...HOLDER_CAPABILITIES, ...(hasFaultyDisk ? FAULTY_DISK_CAPABILITIES : [])],
       ...(hasFaultyDisk && {
+        SecurityOpt: ['no-new-privileges', 'apparmor=unconfined'],
         Devices: [{ PathOnHost: '/dev/fuse', PathInContainer: '/dev/fuse', CgroupPermissions: 'rwm' }],
       }),
-      PidsLimit: 512,
-      Memory: memory,
-      // This disables swap, which would make a replica look slow.
-      MemorySwap: memory,
+      ...(isPublished && { PortBindings: forEachPort([{ HostIp: '127.0.0.1', HostPort: '' }]) }),
+    },
+  };
+}
+
+/** Returns the Docker options for the container of the server's image, which joins the namespaces of its holder. */
+export function serverSettings(spec: ContainerSpec, holderId: string): ContainerCreateOptions {
+  const { id, name, labels, image, user, dataDir, diskMb } = spec;
+  return {
+    name,
+    Image: image,
+    Entrypoint: [...LAUNCHER],
+    ...(user !== undefined && { User: user }),
+    Labels: { ...labels, [NODE_LABEL]: id, [ROLE_LABEL]: 'server' },
+    // A health check would keep running while the node is supposed to be down.
+    Healthcheck: { Test: ['NONE'] },
+    ...(dataDir !== undefined && { Volumes: { [dataDir]: {} } }),
+    HostConfig: {
+      ...commonHostConfig(spec),
+      NetworkMode: `container:${holderId}`,
+      PidMode: `container:${holderId}`,
+      // An entrypoint that starts as root needs the default capabilities to switch users. Raw sockets evade filters.
+      CapDrop: user === undefined ? ['NET_RAW'] : ['ALL'],
       // A tmpfs can be size-limited without any privileges on this machine's file systems.
       ...(diskMb > 0 && { Tmpfs: { [DISK_DIR]: `rw,exec,mode=755,size=${diskMb}m` } }),
-      LogConfig: { Type: 'none', Config: {} },
-      ...(isPublished && { PortBindings: forEachPort([{ HostIp: '127.0.0.1', HostPort: '' }]) }),
     },
   };
 }

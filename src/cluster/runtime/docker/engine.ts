@@ -69,7 +69,7 @@ export async function openEngine(): Promise<Engine> {
   const address = modem.host === undefined ? await modem.getSocketPath() : `${modem.host}:${modem.port}`;
   if (!LOCAL_HOSTS.includes(modem.host)) {
     throw new DockerError(
-      `The Docker engine at ${address} is on another machine, where clients could not reach the nodes. Run splitbrain there, or unset DOCKER_HOST.`,
+      `The Docker engine at ${address} is on another machine, where clients could not reach the nodes. Run splitbrain there, or unset DOCKER_HOST. With Docker-in-Docker, run it in a container of that engine, with --network host and the engine's socket mounted.`,
     );
   }
   const { Os } = await versionOf(engine, address);

@@ -1,7 +1,7 @@
 // Pulls and builds images. Tags are content hashes, so an image is rebuilt only when its inputs change.
 
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addAbortSignal, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -159,34 +159,29 @@ export async function buildImage(engine: Engine, build: ImageBuild, signal?: Abo
   throw new DockerError(`The image ${tag} could not be built from ${from}: ${error}\n${tail}`);
 }
 
-const readImageFile = (name: string): string =>
-  readFileSync(join(shippedFolder('src/cluster/runtime/docker/image'), name), 'utf8');
-const replicaDockerfile = readImageFile('Dockerfile');
-/** The sources of the fault injection tools, which the replica image compiles. */
-const toolSources = new Map(
-  ['wrong-clock.c', 'faulty-disk.c', 'late-packets.c'].map((name) => [name, readImageFile(name)]),
+const holderSources = shippedFolder('src/cluster/runtime/docker/image');
+/** The Dockerfile of the holder image and the sources of the tools that it compiles, by name. */
+const holderFiles = new Map(
+  readdirSync(holderSources)
+    .sort()
+    .map((name) => [name, readFileSync(join(holderSources, name), 'utf8')]),
 );
 
-/** Returns the replica image's Dockerfile, rebased on another image. */
-export const replicaDockerfileOn = (base: string): string =>
-  replicaDockerfile.replace(new RegExp(`^FROM ${BASE_IMAGE}$`, 'm'), () => `FROM ${base}\nUSER root`);
+/** Returns the tag of the holder image, which changes with its Dockerfile and the tools' sources. */
+export const holderImageTag = (): string =>
+  `splitbrain-holder:${shortHash([...holderFiles.values()].join(''))}`;
 
-/** Returns the tag of the replica image, which changes with its Dockerfile and the tools' sources. */
-export const replicaImageTag = (): string =>
-  `splitbrain-replica:${shortHash([replicaDockerfile, ...toolSources.values()].join(''))}`;
-
-/** Builds an image from the text of a Dockerfile, with the tools' sources as its context, unless the engine has the tag. */
+/** Builds an image from a Dockerfile and other text files, unless the engine has the tag. */
 export async function ensureImage(
   engine: Engine,
-  { tag, from, text }: Pick<ImageBuild, 'tag' | 'from'> & { readonly text: string },
+  { tag, from, files }: Pick<ImageBuild, 'tag' | 'from'> & { readonly files: ReadonlyMap<string, string> },
   { signal, note }: ImageOptions,
 ): Promise<string> {
   await withImageLock(tag, signal, async () => {
     if (await hasImage(engine, tag)) return;
     note?.(`Building the image ${tag}, which is needed only once…`);
     const context = pack();
-    for (const [name, content] of [['Dockerfile', text] as const, ...toolSources])
-      context.entry({ name }, content);
+    for (const [name, content] of files) context.entry({ name }, content);
     context.finalize();
     await buildImage(engine, { tag, from, context: await buffer(context) }, signal);
   });
@@ -194,23 +189,23 @@ export async function ensureImage(
 }
 
 /**
- * Builds the replica image unless the engine has it, and returns its tag.
+ * Builds the holder image unless the engine has it, and returns its tag.
  * @throws DockerError if its base cannot be pulled or the build fails
  */
-export async function ensureReplicaImage(engine: Engine, options: ImageOptions = {}): Promise<string> {
-  const tag = replicaImageTag();
+export async function ensureHolderImage(engine: Engine, options: ImageOptions = {}): Promise<string> {
+  const tag = holderImageTag();
   if (await hasImage(engine, tag)) return tag;
   await ensureBaseImage(engine, options);
-  return ensureImage(engine, { tag, from: BASE_IMAGE, text: replicaDockerfile }, options);
+  return ensureImage(engine, { tag, from: BASE_IMAGE, files: holderFiles }, options);
 }
 
-/** Checks that a usable engine has the replica image or its base, pulling the base if necessary. `why` says what to do. */
+/** Checks that a usable engine has the holder image or its base, pulling the base if necessary. `why` says what to do. */
 export async function dockerAvailability(): Promise<
   { readonly available: true; readonly image: string } | { readonly available: false; readonly why: string }
 > {
   try {
     const engine = await openEngine();
-    const image = replicaImageTag();
+    const image = holderImageTag();
     if (!(await hasImage(engine, image))) await ensureBaseImage(engine);
     return { available: true, image };
   } catch (error) {

@@ -1,13 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLIENTS, type ClockSetting, type FaultPort, type Link } from '../../../api/cluster.js';
+import { CLIENTS, type ClockSetting, type Link } from '../../../api/cluster.js';
 import type { Command, ExistingNode, FaultCommands } from '../../../api/existing.js';
 import { formatAddress } from '../../../base/address.js';
 import { ExistingClusterError } from '../../real/errors.js';
 import { connectionError } from '../../real/probes.js';
 import type { RealTime } from '../../real/real-time.js';
+import { correctClock, healthyDisk, type LinkChange, type NodeControl } from '../../real/runtime.js';
 import { errorsOf, type InjectedFaults, type NodeCommand } from './injected-faults.js';
 
 const POLL_MS = 50;
+const PROBE_TIMEOUT_MS = 1_000;
 
 /** The command that undoes each fault command. */
 const inverseOf = {
@@ -40,11 +42,10 @@ interface CommandFaultsOptions {
   readonly injected: InjectedFaults;
 }
 
-/** Implements `FaultPort` with the user's commands. However faults overlap, each is injected once and undone once. */
+/** Injects faults with the user's commands. However faults overlap, each is injected once and undone once. */
 export class CommandFaults {
-  readonly port: FaultPort;
   /** For each killed node, when it was first seen to refuse connections, by `performance.now()`. */
-  readonly downSince = new Map<string, number>();
+  readonly #downSince = new Map<string, number>();
   readonly #options: CommandFaultsOptions;
   /** Partitioned client links. They are emulated here, because a real one could also block the commands. */
   readonly #blockedClientLinks = new Set<string>();
@@ -52,23 +53,44 @@ export class CommandFaults {
 
   constructor(options: CommandFaultsOptions) {
     this.#options = options;
-    const kill = (nodes: readonly string[]): Promise<void> => this.#each(nodes, (node) => this.#kill(node));
-    this.port = {
-      nodes: options.nodes,
-      after: options.time.after,
-      partition: (links) => this.#setBlocked(links, true),
-      heal: (links) => this.#setBlocked(links, false),
-      impair: () => Promise.reject(new Error('The links of an existing cluster can only be partitioned.')),
-      kill,
-      shutDown: kill,
-      restart: (nodes) => this.#restart(nodes),
-      pause: (nodes) =>
-        this.#each(nodes, async (node) => this.#has('kill', node) || this.#inject('pause', node)),
-      resume: (nodes) => this.#each(nodes, (node) => this.#undo('pause', node)),
-      setClock: (node, setting) => this.#each([node], () => this.#setClock(node, setting)),
-      failDisk: (nodes) => this.#each(nodes, (node) => this.#inject('fillDisk', node)),
-      healDisk: (nodes) => this.#each(nodes, (node) => this.#undo('fillDisk', node)),
+  }
+
+  /** Returns the control of a node. Its processes cannot be observed, except that a dead one refuses connections. */
+  node(id: string): NodeControl {
+    const downSince = this.#downSince;
+    const queued = (action: () => Promise<unknown>) => (): Promise<void> => this.#enqueue(id, action);
+    return {
+      dataDir: '',
+      get downSince() {
+        return downSince.get(id);
+      },
+      start: () => this.#restart(id),
+      kill: queued(() => this.#kill(id)),
+      shutDown: queued(() => this.#kill(id)),
+      pause: queued(async () => this.#has('kill', id) || this.#inject('pause', id)),
+      resume: queued(() => this.#undo('pause', id)),
+      state: async () => ((await this.#refusesConnections(id)) ? 'down' : undefined),
+      clock: { ...correctClock, set: (setting) => this.#enqueue(id, () => this.#setClock(id, setting)) },
+      disk: {
+        ...healthyDisk,
+        fail: queued(() => this.#inject('fillDisk', id)),
+        heal: queued(() => this.#undo('fillDisk', id)),
+      },
     };
+  }
+
+  /** Implements `Network.change`. */
+  async changeLinks(links: readonly Link[], { cut }: LinkChange): Promise<void> {
+    if (cut === undefined) throw new Error('The links of an existing cluster can only be partitioned.');
+    const changes = links.map(async ([from, to]) => {
+      if (from === CLIENTS || to === CLIENTS)
+        this.#blockedClientLinks[cut ? 'add' : 'delete'](`${from} ${to}`);
+      else
+        await this.#enqueue(to, () =>
+          cut ? this.#inject('partition', to, from) : this.#undo('partition', to, from),
+        );
+    });
+    await Promise.all(changes);
   }
 
   /** Returns whether a link to or from the clients is partitioned. */
@@ -112,34 +134,26 @@ export class CommandFaults {
     return this.#options.injected.undo(idOf(name, node, from));
   }
 
-  /** Queues an action on each of these nodes. */
-  #each(nodes: readonly string[], action: (node: string) => Promise<unknown>): Promise<void> {
-    const run = async (node: string): Promise<void> => {
-      if (!this.#isStopping) await action(node);
+  /** Queues an action on a node. */
+  #enqueue(node: string, action: () => Promise<unknown>): Promise<void> {
+    const run = async (): Promise<void> => {
+      if (!this.#isStopping) await action();
     };
-    return this.#failingRun(nodes.map((node) => this.#options.injected.enqueue(node, () => run(node))));
+    return this.#failingRun(this.#options.injected.enqueue(node, run));
   }
 
-  /** Waits for all steps. An error also rejects the run, because the state of the cluster is then unknown. */
-  async #failingRun(steps: readonly Promise<void>[]): Promise<void> {
+  /** Waits for a step. An error also rejects the run, because the state of the cluster is then unknown. */
+  async #failingRun(step: Promise<void>): Promise<void> {
     try {
-      await Promise.all(steps);
+      await step;
     } catch (error) {
       this.#options.time.fail(error as Error);
       throw error;
     }
   }
 
-  async #setBlocked(links: readonly Link[], isBlocked: boolean): Promise<void> {
-    const changes = links.map(async ([from, to]) => {
-      if (from === CLIENTS || to === CLIENTS)
-        this.#blockedClientLinks[isBlocked ? 'add' : 'delete'](`${from} ${to}`);
-      else
-        await this.#each([to], () =>
-          isBlocked ? this.#inject('partition', to, from) : this.#undo('partition', to, from),
-        );
-    });
-    await Promise.all(changes);
+  async #refusesConnections(node: string): Promise<boolean> {
+    return (await connectionError(this.#options.nodeOf(node), PROBE_TIMEOUT_MS)) === 'ECONNREFUSED';
   }
 
   async #kill(node: string): Promise<void> {
@@ -147,17 +161,16 @@ export class CommandFaults {
     // Some tools cannot kill a frozen process.
     await this.#undo('pause', node);
     await this.#inject('kill', node);
-    const error = await connectionError(this.#options.nodeOf(node));
-    if (error === 'ECONNREFUSED') this.downSince.set(node, performance.now());
+    if (await this.#refusesConnections(node)) this.#downSince.set(node, performance.now());
   }
 
-  async #restart(nodes: readonly string[]): Promise<void> {
-    await this.#each(nodes, (node) => {
-      this.downSince.delete(node);
+  async #restart(node: string): Promise<void> {
+    await this.#enqueue(node, () => {
+      this.#downSince.delete(node);
       return this.#undo('kill', node);
     });
     // This waits outside the node's queue, because the node may become reachable only after a partition has healed.
-    await this.#failingRun(nodes.map((node) => this.#untilReachable(node)));
+    await this.#failingRun(this.#untilReachable(node));
   }
 
   #setClock(node: string, setting: ClockSetting): Promise<void> {

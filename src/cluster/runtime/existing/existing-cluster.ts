@@ -13,15 +13,17 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OpenClient } from '../../../api/client-functions.js';
 import type { Completion } from '../../../api/client.js';
-import { CLIENTS, type Cluster, unknownNodeError } from '../../../api/cluster.js';
+import { CLIENTS, type Cluster, type Link } from '../../../api/cluster.js';
 import type { ExistingDefinition, ExistingNode } from '../../../api/existing.js';
-import { parseAddress } from '../../../base/address.js';
+import type { ServerDefinition } from '../../../api/server.js';
+import { formatAddress, parseAddress } from '../../../base/address.js';
 import type { Value } from '../../../history/event.js';
+import { serverProgram } from '../../program/server/server-program.js';
 import { ExistingClusterError } from '../../real/errors.js';
 import { acquireFileLock } from '../../real/owner.js';
-import { connectionError, measureRoundTrip } from '../../real/probes.js';
-import { nodeAddressOf, ServerClients } from '../../real/server-clients.js';
-import { Supervisor } from '../../real/supervisor.js';
+import { connectionError } from '../../real/probes.js';
+import { createRealCluster } from '../../real/real-cluster.js';
+import type { ClusterContext, Deployment, Program, Runtime } from '../../real/runtime.js';
 import { CommandFaults } from './command-faults.js';
 import { FaultJournal } from './fault-journal.js';
 import { formatCommand, InjectedFaults, type NodeCommand, runCommand } from './injected-faults.js';
@@ -102,94 +104,114 @@ function writeUndoScript(
   writeFileSync(file, `${lines.join('\n')}\n`);
 }
 
-/** Creates a cluster whose nodes are already running. Their processes are not monitored, so crashes go unnoticed. */
-export function createExistingCluster(request: ExistingClusterOptions): Cluster {
-  const { definition, client, nodes, options, dir } = request;
-  const { commands = {}, commandTimeoutMs = 10_000, startTimeoutMs = 30_000, cwd = request.cwd } = definition;
-  const supervisor = new Supervisor<never>(nodes, dir);
-  const { time } = supervisor;
-  const keys = new KeyNamespace(request.keys);
-  const nodeOf = (node: string): ExistingNode => {
-    if (!nodes.includes(node)) throw unknownNodeError(node, nodes);
-    return resolveNode(node, definition);
-  };
-  const addresses = nodes.map(nodeOf).map(({ node, ...main }) => nodeAddressOf(node, { main }));
+/** The machines of an existing cluster. Their processes are not monitored, so crashes go unnoticed. */
+class ExistingRuntime implements Runtime {
+  readonly kind = 'existing';
+  readonly #definition: ExistingDefinition;
+  readonly #cwd: string;
+  #faults: CommandFaults | undefined;
+  #injected: InjectedFaults | undefined;
+  #unlock: (() => void) | undefined;
 
-  const journal = new FaultJournal(definition);
-  const injected = new InjectedFaults(
-    (command) => runCommand(command, supervisor.log(command.node), cwd, commandTimeoutMs),
-    (undos) => {
-      journal.record(undos);
-      writeUndoScript(join(dir, 'undo.sh'), cwd, journal.file, undos);
-    },
-  );
-  const faults = new CommandFaults({ nodes, nodeOf, commands, startTimeoutMs, time, injected });
-  const downSince = (node: string): number | undefined => faults.downSince.get(node);
-  const clients = new ServerClients({
-    open: client,
-    time,
-    options,
-    addresses: () => addresses,
-    downSince,
-    leader: definition.leader && ((node, call) => definition.leader?.(nodeOf(node), call)),
-  });
-  let stopping: Promise<void> | undefined;
-  let unlock: (() => void) | undefined;
-
-  /** Handles an exit without `stop`. */
-  const printInstructions = (): void => {
-    const instructions = injected.instructions();
-    if (instructions !== undefined) process.stderr.write(`${instructions}\n`);
-  };
-
-  async function start(signal?: AbortSignal): Promise<void> {
-    const identity = Object.values(definition.addresses).sort().join(' ');
-    unlock = await acquireFileLock(
-      `splitbrain-${createHash('sha256').update(identity).digest('hex').slice(0, 16)}`,
-      signal,
-    );
-    // Warn first, because a node that an earlier run left killed makes the check below fail.
-    for (const warning of journal.warnings(cwd)) process.stderr.write(`${warning}\n`);
-    mkdirSync(join(dir, 'logs'), { recursive: true });
-    const errors = await Promise.all(addresses.map((address) => connectionError(address)));
-    signal?.throwIfAborted();
-    const unreachable = addresses.flatMap(({ id, address }, index) =>
-      errors[index] === undefined ? [] : [`Node ${id} is not reachable at ${address}: ${errors[index]}.`],
-    );
-    if (unreachable.length > 0) {
-      throw new ExistingClusterError(
-        `${unreachable.join('\n')}\nsplitbrain does not start the nodes of an existing cluster. Start them, or correct their addresses in existing({ addresses }).`,
-      );
-    }
-    process.on('exit', printInstructions);
+  constructor(definition: ExistingDefinition, cwd: string) {
+    this.#definition = definition;
+    this.#cwd = definition.cwd ?? cwd;
   }
 
-  async function teardown(): Promise<void> {
-    clients.close();
-    const errors = await faults.stop();
-    process.off('exit', printInstructions);
-    unlock?.();
+  async create(context: ClusterContext, _program: Program, signal: AbortSignal): Promise<Deployment> {
+    const definition = this.#definition;
+    const { commands = {}, commandTimeoutMs = 10_000, startTimeoutMs = 30_000 } = definition;
+    const { nodes, dir, time } = context;
+    const nodeOf = (node: string): ExistingNode => resolveNode(node, definition);
+    const identity = createHash('sha256').update(Object.values(definition.addresses).sort().join(' '));
+    this.#unlock = await acquireFileLock(`splitbrain-${identity.digest('hex').slice(0, 16)}`, signal);
+    const journal = new FaultJournal(definition);
+    // Warn first, because a node that an earlier run left killed makes the check below fail.
+    for (const warning of journal.warnings(this.#cwd)) process.stderr.write(`${warning}\n`);
+    mkdirSync(join(dir, 'logs'), { recursive: true });
+    await requireReachable(nodes.map(nodeOf));
+    const injected = (this.#injected = new InjectedFaults(
+      (command) => runCommand(command, context.log(command.node), this.#cwd, commandTimeoutMs),
+      (undos) => {
+        journal.record(undos);
+        writeUndoScript(join(dir, 'undo.sh'), this.#cwd, journal.file, undos);
+      },
+    ));
+    const faults = (this.#faults = new CommandFaults({
+      nodes,
+      nodeOf,
+      commands,
+      startTimeoutMs,
+      time,
+      injected,
+    }));
+    process.on('exit', this.#printInstructions);
+    return {
+      nodes: new Map(nodes.map((node) => [node, faults.node(node)])),
+      network: {
+        addresses: (node) => ({ main: { host: nodeOf(node).host, port: nodeOf(node).port } }),
+        change: (links, change) => faults.changeLinks(links, change),
+      },
+    };
+  }
+
+  /** Returns whether a link to or from the clients is partitioned. */
+  isBlocked(...link: Link): boolean {
+    return this.#faults?.isBlocked(...link) ?? false;
+  }
+
+  async remove(): Promise<void> {
+    const errors = (await this.#faults?.stop()) ?? [];
+    this.#faults = undefined;
+    process.off('exit', this.#printInstructions);
+    this.#unlock?.();
+    this.#unlock = undefined;
     if (errors.length === 0) return;
-    const lines = [...errors.map(({ message }) => message), injected.instructions()];
+    const lines = [...errors.map(({ message }) => message), this.#injected?.instructions()];
     throw new ExistingClusterError(lines.filter((line) => line !== undefined).join('\n'));
   }
 
+  /** Handles an exit without `remove`. */
+  readonly #printInstructions = (): void => {
+    const instructions = this.#injected?.instructions();
+    if (instructions !== undefined) process.stderr.write(`${instructions}\n`);
+  };
+}
+
+async function requireReachable(nodes: readonly ExistingNode[]): Promise<void> {
+  const errors = await Promise.all(nodes.map((node) => connectionError(node)));
+  const unreachable = nodes.flatMap((node, index) =>
+    errors[index] === undefined
+      ? []
+      : [`Node ${node.node} is not reachable at ${formatAddress(node)}: ${errors[index]}.`],
+  );
+  if (unreachable.length === 0) return;
+  throw new ExistingClusterError(
+    `${unreachable.join('\n')}\nsplitbrain does not start the nodes of an existing cluster. Start them, or correct their addresses in existing({ addresses }).`,
+  );
+}
+
+/** Creates a cluster whose nodes are already running. To its clients, they are servers like any others. */
+export function createExistingCluster(options: ExistingClusterOptions): Cluster {
+  const { definition, nodes, dir, cwd } = options;
+  const { leader } = definition;
+  const runtime = new ExistingRuntime(definition, cwd);
+  const server: ServerDefinition = {
+    ...(leader && { leader: ({ id }, call) => leader(resolveNode(id, definition), call) }),
+  };
+  const program = serverProgram({ ...options, definition: server, bugs: [] });
+  const cluster = createRealCluster({ nodes, dir, runtime, program });
+  const keys = new KeyNamespace(options.keys);
   return {
-    ...supervisor.cluster,
-    kind: 'existing',
-    faults: faults.port,
-    start,
-    stop: () => (stopping ??= supervisor.stop(teardown)),
-    watchLeader: clients.watchLeader,
-    roundTripMs: () => measureRoundTrip(addresses, connectionError),
-    request(_client, node, { key, value = null, ...body }, timeoutMs, done) {
+    ...cluster,
+    request(client, node, { key, value = null, ...body }, timeoutMs, done) {
       const deadline = performance.now() + timeoutMs;
       const timeOut = (): void =>
-        void time.after(deadline - performance.now(), () => done({ kind: 'timeout' }));
-      if (faults.isBlocked(CLIENTS, node)) return timeOut();
+        void cluster.after(deadline - performance.now(), () => done({ kind: 'timeout' }));
+      if (runtime.isBlocked(CLIENTS, node)) return timeOut();
       const qualified = keys.qualify(key as string | undefined, value as Value);
-      clients.request(node, { ...body, ...qualified }, timeoutMs, (result) => {
-        if (faults.isBlocked(node, CLIENTS)) return timeOut();
+      cluster.request(client, node, { ...body, ...qualified }, timeoutMs, (result) => {
+        if (runtime.isBlocked(node, CLIENTS)) return timeOut();
         if (result.kind !== 'reply') return done(result);
         const completion = result.body['completion'] as Completion;
         const plain = { ...completion, value: keys.unqualify(body.type, completion.value) };

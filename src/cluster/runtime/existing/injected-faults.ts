@@ -7,7 +7,8 @@ import type { Command } from '../../../api/existing.js';
 import { shellQuote } from '../../../base/escape.js';
 import { ExistingClusterError } from '../../real/errors.js';
 import type { NodeLog } from '../../real/node-log.js';
-import { describeExit, signalGroup } from '../../real/process-group.js';
+import { describeExit } from '../../real/process-control.js';
+import { trySignal } from '../../real/process-tree.js';
 
 /** Maximum number of characters of a command's output in an error message. */
 const MAX_OUTPUT = 2_000;
@@ -54,7 +55,7 @@ export async function runCommand(
   const failure = await new Promise<string | undefined>((resolve) => {
     timer = setTimeout(() => {
       resolve(`timed out after ${timeoutMs / 1000} s`);
-      signalGroup(child.pid, 'SIGKILL');
+      if (child.pid !== undefined) trySignal(-child.pid, 'SIGKILL');
     }, timeoutMs);
     child.once('error', (error) => resolve(`cannot be run: ${error.message}`));
     child.once('exit', (code, signal) => resolve(code === 0 ? undefined : describeExit(code, signal)));

@@ -2,8 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import type { DockerCluster } from '../../../../src/cluster/runtime/docker/container-cluster.js';
-import { createDockerCluster } from '../../../../src/cluster/runtime/docker/docker-cluster.js';
+import { createDockerCluster, type DockerCluster } from '../../clusters.js';
 import { scribe } from './requests.js';
 
 /** A cluster that is shared by the tests of a describe block. */
@@ -21,7 +20,13 @@ export const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 /** Starts a cluster of five replicas before the tests of this block, and stops it after them. */
 export function clusterForTests(): ClusterForTests {
   const dir = mkdtempSync(join(tmpdir(), 'splitbrain-docker-'));
-  const cluster = createDockerCluster({ target: scribe, nodes, options: { some: 'option' }, dir });
+  const cluster = createDockerCluster({
+    target: scribe,
+    nodes,
+    options: { some: 'option' },
+    dir,
+    needs: ['clock'],
+  });
   // The first start on a machine builds the image.
   beforeAll(() => cluster.start());
   afterAll(async () => {

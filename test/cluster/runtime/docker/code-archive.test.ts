@@ -1,9 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
-import { extract } from 'tar-stream';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { dist, serverFile } from '../../../../src/base/compiled-file.js';
 import { packCode } from '../../../../src/cluster/runtime/docker/code-archive.js';
@@ -19,15 +16,7 @@ function write(files: Record<string, string>): void {
   }
 }
 
-async function unpack(tar: Buffer): Promise<Record<string, string>> {
-  const files: Record<string, string> = {};
-  for await (const entry of Readable.from([tar]).pipe(extract())) {
-    files[entry.header.name] = await text(entry);
-  }
-  return files;
-}
-
-test('packCode packs a module and its relative imports, and nothing else', async () => {
+test('packCode packs a module and its relative imports, and nothing else', () => {
   write({
     'package.json': '{ "name": "x", "type": "module", "scripts": {} }',
     'a/main.js': `import fs from 'node:fs';\nimport {\n  b,\n} from './b.js';\nexport * from "../c/c.mjs";\n// import x from './commented.js'\nawait import('./d.js');\n`,
@@ -38,46 +27,44 @@ test('packCode packs a module and its relative imports, and nothing else', async
     'a/text.js': '',
     'c/c.mjs': `/** As in \`import x from 'package'\`. */\n`,
   });
-  const { tar, pathOf } = await packCode([join(dir, 'a', 'main.js')], '/code');
-  const files = await unpack(tar);
+  const { files, pathOf } = packCode([join(dir, 'a', 'main.js')], '/code');
   expect(Object.keys(files).sort()).toEqual([
-    'code/a/b.js',
-    'code/a/d.js',
-    'code/a/main.js',
-    'code/c/c.mjs',
-    'code/package.json',
+    '/code/a/b.js',
+    '/code/a/d.js',
+    '/code/a/main.js',
+    '/code/c/c.mjs',
+    '/code/package.json',
   ]);
-  expect(JSON.parse(files['code/package.json'] as string)).toEqual({ type: 'module' });
-  expect(files['code/a/b.js']).toContain('./text.js');
+  expect(JSON.parse(files['/code/package.json'] as string)).toEqual({ type: 'module' });
+  expect(files['/code/a/b.js']).toContain('./text.js');
   expect(pathOf(join(dir, 'a', 'main.js'))).toBe('/code/a/main.js');
 });
 
-test('packCode preserves the module type of the nearest package.json, even from a parent directory', async () => {
+test('packCode preserves the module type of the nearest package.json, even from a parent directory', () => {
   write({
     'package.json': '{ "type": "module" }',
     'src/one/main.js': `import '../two/old.js';`,
     'src/two/package.json': '{}',
     'src/two/old.js': '',
   });
-  const files = await unpack((await packCode([join(dir, 'src', 'one', 'main.js')], '/code')).tar);
-  expect(files['code/package.json']).toBe('{"type":"module"}');
-  expect(files['code/two/package.json']).toBe('{"type":"commonjs"}');
+  const { files } = packCode([join(dir, 'src', 'one', 'main.js')], '/code');
+  expect(files['/code/package.json']).toBe('{"type":"module"}');
+  expect(files['/code/two/package.json']).toBe('{"type":"commonjs"}');
 });
 
-test('packCode rejects a module that imports a package', async () => {
+test('packCode rejects a module that imports a package', () => {
   write({ 'main.js': `import { chunk } from 'lodash';` });
-  await expect(packCode([join(dir, 'main.js')], '/code')).rejects.toThrow(
+  expect(() => packCode([join(dir, 'main.js')], '/code')).toThrow(
     /main\.js imports "lodash", but in a container .* Bundle it into one file/,
   );
 });
 
-test('the replica server and the built-in replicas import no packages', async () => {
+test('the replica server and the built-in replicas import no packages', () => {
   const replica = join(dist, 'targets', 'reference', 'leaderless', 'replica.js');
-  const { tar, pathOf } = await packCode([serverFile(), replica], '/code');
+  const { files, pathOf } = packCode([serverFile(), replica], '/code');
   expect(pathOf(replica)).toBe('/code/targets/reference/leaderless/replica.js');
-  const files = Object.keys(await unpack(tar));
-  expect(files).toContain('code/src/cluster/replica/real-host.js');
+  expect(Object.keys(files)).toContain('/code/src/cluster/replica/real-host.js');
   const allowed =
-    /^code\/(src\/(api|base|history|cluster\/replica)|targets\/reference)\/|src\/replica\.js$|package\.json$/;
-  expect(files.filter((file) => !allowed.test(file))).toEqual([]);
+    /^\/code\/(src\/(api|base|history|cluster\/replica)|targets\/reference)\/|src\/replica\.js$|package\.json$/;
+  expect(Object.keys(files).filter((file) => !allowed.test(file))).toEqual([]);
 });

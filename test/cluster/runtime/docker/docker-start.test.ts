@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import type { DockerCluster } from '../../../../src/cluster/runtime/docker/container-cluster.js';
-import { createDockerCluster } from '../../../../src/cluster/runtime/docker/docker-cluster.js';
+import { createDockerCluster, type DockerCluster } from '../../clusters.js';
 import { inDocker } from './inspect-docker.js';
 import { scribe } from './requests.js';
 import { describeWithDocker } from './with-docker.js';
@@ -17,7 +16,7 @@ afterAll(() => rmSync(dir, { recursive: true }));
 const created: DockerCluster[] = [];
 
 function create(options: Record<string, unknown> = {}, module = scribe.module): DockerCluster {
-  const cluster = createDockerCluster({ target: { name: 'scribe', module }, nodes, options, dir });
+  const cluster = createDockerCluster({ target: { module }, nodes, options, dir });
   created.push(cluster);
   return cluster;
 }
@@ -43,22 +42,22 @@ describeWithDocker('a failed start leaves no containers or networks behind', () 
     );
   });
 
-  /** The stages of a start, with the number of containers and networks that exist at each. */
+  /** The stages of a start, with the number of containers, volumes and networks that exist at each. */
   const stages = {
     'before anything is created': 0,
     'when there is a network': 1,
-    'when there is a container': 2,
-    'while the replicas start': 4,
+    'when there is a container': 5,
+    'while the replicas start': 10,
   };
 
-  /** Starts a cluster that never becomes ready. Resolves when the given number of containers and networks exist. */
+  /** Starts a cluster that never becomes ready. Resolves when the given number of containers, volumes and networks exist. */
   async function startUntil(count: number, signal?: AbortSignal) {
     const cluster = create({}, stuck());
     const starting = cluster.start(signal);
     // The test checks the outcome later.
     starting.catch(() => {});
     while ((await inDocker(cluster.runId)).length < count) await sleep(5);
-    if (count === 4) await sleep(500);
+    if (count === 10) await sleep(2_500);
     return { cluster, outcome: () => starting };
   }
 

@@ -11,8 +11,8 @@ import { dist } from '../../../../src/base/compiled-file.js';
 import { openEngine } from '../../../../src/cluster/runtime/docker/engine.js';
 import {
   dockerAvailability,
-  ensureReplicaImage,
-  replicaImageTag,
+  ensureHolderImage,
+  holderImageTag,
 } from '../../../../src/cluster/runtime/docker/images.js';
 import { describeWithDocker } from './with-docker.js';
 
@@ -72,7 +72,7 @@ describe('dockerAvailability explains what is wrong', () => {
 
   // Root may use any socket, so the check runs as another user.
   test.runIf(process.getuid?.() === 0)('if this user may not use the engine', async () => {
-    const module = pathToFileURL(join(dist, 'src', 'cluster', 'docker', 'images.js')).href;
+    const module = pathToFileURL(join(dist, 'src', 'cluster', 'runtime', 'docker', 'images.js')).href;
     const script = `const { dockerAvailability } = await import(${JSON.stringify(module)});
       process.setuid(65534);
       console.log((await dockerAvailability()).why);`;
@@ -158,25 +158,25 @@ describe('dockerAvailability explains what is wrong', () => {
 });
 
 describeWithDocker('dockerAvailability with an engine', () => {
-  test('dockerAvailability returns the replica image', async () => {
-    expect(await dockerAvailability()).toEqual({ available: true, image: replicaImageTag() });
+  test('dockerAvailability returns the holder image', async () => {
+    expect(await dockerAvailability()).toEqual({ available: true, image: holderImageTag() });
   });
 });
 
 test('the image tag is a content hash, and is the same in the compiled project', () => {
-  const tag = replicaImageTag();
-  expect(tag).toMatch(/^splitbrain-replica:[0-9a-f]{12}$/);
-  const module = pathToFileURL(join(dist, 'src', 'cluster', 'docker', 'images.js')).href;
-  const script = `console.log((await import(${JSON.stringify(module)})).replicaImageTag())`;
+  const tag = holderImageTag();
+  expect(tag).toMatch(/^splitbrain-holder:[0-9a-f]{12}$/);
+  const module = pathToFileURL(join(dist, 'src', 'cluster', 'runtime', 'docker', 'images.js')).href;
+  const script = `console.log((await import(${JSON.stringify(module)})).holderImageTag())`;
   expect(execaSync('node', ['--input-type=module', '-e', script]).stdout).toBe(tag);
 });
 
-describeWithDocker('the replica’s image', () => {
-  test('ensureReplicaImage builds the image once', async () => {
+describeWithDocker('the holder image', () => {
+  test('ensureHolderImage builds the image once', async () => {
     const engine = await openEngine();
     const notes: string[] = [];
-    expect(await ensureReplicaImage(engine)).toBe(replicaImageTag());
-    expect(await ensureReplicaImage(engine, { note: (text) => notes.push(text) })).toBe(replicaImageTag());
+    expect(await ensureHolderImage(engine)).toBe(holderImageTag());
+    expect(await ensureHolderImage(engine, { note: (text) => notes.push(text) })).toBe(holderImageTag());
     expect(notes).toEqual([]);
   });
 });

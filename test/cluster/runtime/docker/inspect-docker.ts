@@ -42,10 +42,15 @@ export async function execIn(container: string, command: readonly string[]): Pro
   return (await runIn(container, command)).printed;
 }
 
-/** Returns the names of a run's containers and networks that exist in Docker. */
+/** Returns the names of a run's containers, volumes and networks that exist in Docker. */
 export async function inDocker(runId: string): Promise<string[]> {
   const filters = JSON.stringify({ label: [`splitbrain.run=${runId}`] });
   const containers = await docker.listContainers({ all: true, filters });
   const networks = await docker.listNetworks({ filters });
-  return [...containers.flatMap(({ Names }) => Names), ...networks.map(({ Name }) => Name)].sort();
+  const { Volumes } = await docker.listVolumes({ filters });
+  return [
+    ...containers.flatMap(({ Names }) => Names),
+    ...networks.map(({ Name }) => Name),
+    ...(Volumes ?? []).map(({ Name }) => `volume ${Name}`),
+  ].sort();
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { builtIn } from '../../../../src/cli/builtins.js';
-import { createDockerCluster } from '../../../../src/cluster/runtime/docker/docker-cluster.js';
+import { createDockerCluster } from '../../clusters.js';
 import { parsePlan } from '../../../../src/plan/parse-plan.js';
 import { drawPlan } from '../../../../src/run/draw-plan.js';
 import { defaultSettings } from '../../../../src/run/settings.js';
@@ -28,7 +28,7 @@ describeWithDocker('a replica that exceeds its memory limit', () => {
       await cluster.start();
       const run = cluster.run(() => cluster.request('c1', 'n1', { type: 'hoard' }, 60_000, () => {}));
       await expect(run).rejects.toThrow(
-        /^Replica n1 was terminated by SIGKILL, most likely for lack of memory: its container is limited to 200 MB/,
+        /^Node n1 ran out of memory and exited on SIGKILL: its container is limited to 200 MB/,
       );
       expect(crashes).toEqual([]);
     } finally {

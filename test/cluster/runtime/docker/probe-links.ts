@@ -29,7 +29,7 @@ async function addressesOf(runId: string): Promise<Map<string, string>> {
   };
   return new Map(
     Object.values(Containers).map(({ Name, IPv4Address }) => [
-      Name.slice(`splitbrain-${runId}-`.length),
+      Name.slice(`splitbrain-${runId}-`.length, -'-holder'.length),
       IPv4Address.replace(/\/.*/, ''),
     ]),
   );

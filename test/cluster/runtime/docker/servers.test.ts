@@ -5,7 +5,8 @@ import { afterAll, afterEach, expect, test } from 'vitest';
 import type { OpenClient } from '../../../../src/api/client-functions.js';
 import type { Completion } from '../../../../src/api/client.js';
 import { server, type ServerDefinition } from '../../../../src/api/server.js';
-import { createServerContainers } from '../../../../src/cluster/program/server/server-containers.js';
+import { createServerContainers } from '../../clusters.js';
+import { holderImageTag } from '../../../../src/cluster/runtime/docker/images.js';
 import { docker, execIn, inDocker } from './inspect-docker.js';
 import { timed } from './timed.js';
 import { describeWithDocker } from './with-docker.js';
@@ -141,11 +142,11 @@ describeWithDocker('servers in any language, in containers', () => {
         ],
         ports: ['client', 'peer'],
       },
-      { cwd, nodes: ['n1'], reach: 'published-port' },
+      { cwd, nodes: ['n1'], reach: 'published-port', needs: ['clock'] },
     );
     await cluster.start();
     await cluster.faults.kill(['n1'], 'kept');
-    // Zombies count against the container's limit of 512 processes.
+    // Zombies count against the container's limit on processes.
     const zombies = () =>
       execIn(`splitbrain-${cluster.runId}-n1`, [
         'sh',
@@ -178,10 +179,10 @@ describeWithDocker('servers in any language, in containers', () => {
          answer.end(String(readFileSync(file).length));
        }).listen(port, host);`,
     );
-    const command: ServerDefinition['command'] = ({ host, port, dir: data }) => [
+    const command: NonNullable<ServerDefinition['command']> = ({ host, port, dir: data }) => [
       ...['node', 'journal.mjs', host, port, data],
     ];
-    const cluster = create({ command }, { cwd, nodes: ['n1'], hasFaultyDisks: true });
+    const cluster = create({ command }, { cwd, nodes: ['n1'], needs: ['power'] });
     const crashes: string[] = [];
     cluster.onCrash((_, reason) => crashes.push(reason));
     await cluster.start();
@@ -223,10 +224,10 @@ describeWithDocker('servers in any language, in containers', () => {
          else answer.end(JSON.stringify(readFileSync(folder + '/journal', 'utf8')));
        }).listen(port, host);`,
     );
-    const command: ServerDefinition['command'] = ({ host, port, dir: data }) => [
+    const command: NonNullable<ServerDefinition['command']> = ({ host, port, dir: data }) => [
       ...['node', 'journal.mjs', host, port, data],
     ];
-    const cluster = create({ command, stopSignal: 'SIGINT' }, { cwd, nodes: ['n1'], hasFaultyDisks: true });
+    const cluster = create({ command, stopSignal: 'SIGINT' }, { cwd, nodes: ['n1'], needs: ['power'] });
     await cluster.start();
     // Writes from before the run are durable, as if they had been fsynced.
     await new Promise<void>((begin) => {
@@ -241,9 +242,7 @@ describeWithDocker('servers in any language, in containers', () => {
     await timed('cut power to a node', () => cluster.faults.losePower?.(['n1']));
     await cluster.faults.restart(['n1']);
     expect(await read(cluster, 'n1')).toBe('s01s');
-    expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toContain(
-      'power loss discarded 3 unsynced writes',
-    );
+    expect(await cluster.monitor?.disk('n1')).toMatchObject({ discardedWrites: 3 });
 
     await cluster.faults.slowDisk?.(['n1'], 300);
     expect(await timed('write with a slow sync', () => invoke(cluster, 'n1', 'write', 1))).toBeGreaterThan(
@@ -272,36 +271,61 @@ describeWithDocker('servers in any language, in containers', () => {
     expect(crashes).toEqual([]);
   });
 
-  // This test builds two images.
   test(
-    'a server runs in a custom image, given by name or built from a Dockerfile',
+    'an image runs with its own entrypoint, user, ports and data directory',
     { timeout: 400_000 },
     async () => {
       const cwd = join(dir, 'image');
       mkdirSync(cwd, { recursive: true });
-      writeFileSync(join(cwd, 'Dockerfile'), 'FROM debian:trixie-slim\nCOPY answer /srv/\nUSER nobody\n');
-      writeFileSync(join(cwd, 'answer'), '42');
-      const script = `require('node:http').createServer((_, answer) => answer.end(require('node:fs').readFileSync('/srv/answer'))).listen(process.argv[2], process.argv[1])`;
-      const command: ServerDefinition['command'] = ({ host, port }) => ['node', '-e', script, host, port];
-      const built = create({ command, dockerfile: 'Dockerfile' }, { cwd, nodes: ['n1'] });
+      writeFileSync(
+        join(cwd, 'Dockerfile'),
+        `FROM ${holderImageTag()}
+       COPY server.cjs /srv/
+       RUN install -d -o 1234 /var/lib/app && echo seed > /var/lib/app/file
+       USER 1234
+       ENV GREETING=hello
+       WORKDIR /var/lib/app
+       ENTRYPOINT ["node", "/srv/server.cjs"]
+       CMD ["default"]`,
+      );
+      writeFileSync(
+        join(cwd, 'server.cjs'),
+        `const fs = require('node:fs');
+       const facts = [process.getuid(), process.env.GREETING, process.cwd(), ...process.argv.slice(2), ...fs.readdirSync('.')];
+       fs.writeFileSync('unsynced', 'x');
+       require('node:http').createServer((_, response) => response.end(JSON.stringify(facts.join(' ')))).listen(80);`,
+      );
+      const fixed = { ports: { http: 80 }, dataDir: '/var/lib/app' };
+      const built = create({ ...fixed, dockerfile: 'Dockerfile' }, { cwd, nodes: ['n1'], needs: ['power'] });
       await built.start();
-      expect(await read(built, 'n1')).toBe(42);
-      const { Config } = await docker.getContainer(`splitbrain-${built.runId}-n1`).inspect();
-      const custom = docker.getImage(String(Config.Labels['splitbrain.base']));
-      await custom.tag({ repo: 'splitbrain-test', tag: 'own' });
+      expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default file');
+      await built.faults.losePower?.(['n1']);
+      await built.faults.restart(['n1']);
+      expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default file');
+      await built.faults.kill(['n1'], 'kept');
+      await built.faults.disks?.wipe(['n1']);
+      await built.faults.restart(['n1']);
+      expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default');
+
+      const { Image, Mounts } = await docker.getContainer(`splitbrain-${built.runId}-n1`).inspect();
+      const image = 'splitbrain-test:own';
+      await docker.getImage(Image).tag({ repo: 'splitbrain-test', tag: 'own' });
       try {
-        const named = create({ command, image: 'splitbrain-test:own' }, { cwd, nodes: ['n1'] });
+        const named = create({ ...fixed, image, args: ({ id }) => [id] }, { cwd, nodes: ['n1'] });
         await named.start();
-        expect(await read(named, 'n1')).toBe(42);
-        // The user's image replaces the base.
+        expect(await read(named, 'n1')).toBe('1234 hello /var/lib/app n1 file');
+        // An image from the command line replaces the base of a Dockerfile.
         writeFileSync(join(cwd, 'OnBase'), 'ARG BASE=debian:trixie-slim\nFROM $BASE\n');
-        const image = 'splitbrain-test:own';
-        const chosen = create({ command, dockerfile: 'OnBase' }, { cwd, nodes: ['n1'], image });
+        const chosen = create({ ...fixed, dockerfile: 'OnBase' }, { cwd, nodes: ['n1'], image });
         await chosen.start();
-        expect(await read(chosen, 'n1')).toBe(42);
+        expect(await read(chosen, 'n1')).toBe('1234 hello /var/lib/app default file');
       } finally {
-        await docker.getImage('splitbrain-test:own').remove();
+        await docker.getImage(image).remove();
       }
+      // The data volume is anonymous, so it has no label.
+      await built.stop();
+      for (const { Name = '' } of Mounts)
+        await expect(docker.getVolume(Name).inspect()).rejects.toThrow('404');
     },
   );
 
@@ -322,4 +346,9 @@ test('server rejects an invalid image definition', () => {
   const command = () => ['true'];
   expect(() => server({ command, packages: ['python3; reboot'] })).toThrow('is not a Debian package name');
   expect(() => server({ command, image: 'own', dockerfile: 'Dockerfile' })).toThrow('not both');
+  expect(() => server({ args: command })).toThrow('A server needs a command');
+  expect(() => server({ image: 'own', dataDir: 'data' })).toThrow('must be an absolute path');
+  expect(() => server({ image: 'own', ports: { http: 0 } })).toThrow('names with numbers');
+  expect(() => server({ image: 'own', clusters: ['processes'] })).toThrow('cannot run as local processes');
+  expect(server({ command, ports: { http: 80 } }).clusters).toEqual(['docker']);
 });

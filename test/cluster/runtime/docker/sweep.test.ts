@@ -1,24 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { execa, type Subprocess } from 'execa';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { dist } from '../../../../src/base/compiled-file.js';
 import { thisOwner } from '../../../../src/cluster/real/owner.js';
-import { createDockerCluster } from '../../../../src/cluster/runtime/docker/docker-cluster.js';
-import { replicaImageTag } from '../../../../src/cluster/runtime/docker/images.js';
+import type { DockerOptions } from '../../../../src/cluster/runtime/docker/docker-runtime.js';
+import { CLUSTER_IMPORTS, createDockerCluster } from '../../clusters.js';
+import { holderImageTag } from '../../../../src/cluster/runtime/docker/images.js';
 import { OWNER_LABEL, sweepLeftovers } from '../../../../src/cluster/runtime/docker/resources.js';
-import { docker, inDocker } from './inspect-docker.js';
+import { docker, execIn, inDocker } from './inspect-docker.js';
 import { bodyOf, scribe } from './requests.js';
 import { describeWithDocker } from './with-docker.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'splitbrain-docker-'));
 afterAll(() => rmSync(dir, { recursive: true }));
-
-const nodes = ['n1', 'n2', 'n3'];
 
 interface Controller {
   readonly runId: string;
@@ -27,18 +23,16 @@ interface Controller {
 }
 
 /** Starts a controller in a separate process. Resolves when its cluster is ready. */
-async function spawnController(then: string): Promise<Controller> {
+async function spawnController(then: string, options: DockerOptions = {}): Promise<Controller> {
   const script = join(dir, 'controller.mjs');
-  const module = pathToFileURL(join(dist, 'src', 'cluster', 'docker', 'docker-cluster.js')).href;
   writeFileSync(
     script,
-    `import { createDockerCluster } from ${JSON.stringify(module)};
-     const cluster = createDockerCluster({
-       target: { name: 'scribe', module: new URL(${JSON.stringify(scribe.module.href)}) },
-       nodes: ${JSON.stringify(nodes)}, options: {}, dir: ${JSON.stringify(dir)},
-     });
+    `${CLUSTER_IMPORTS}
+     const runtime = new DockerRuntime(${JSON.stringify(options)});
+     const program = replicaProgram(new URL(${JSON.stringify(scribe.module.href)}), {});
+     const cluster = createRealCluster({ runtime, program, nodes: ['n1'], dir: ${JSON.stringify(dir)} });
      await cluster.start();
-     console.log(cluster.runId);
+     console.log(runtime.runId);
      ${then}`,
   );
   const controller = execa('node', [script], { reject: false, stdout: 'pipe' });
@@ -51,30 +45,48 @@ async function spawnController(then: string): Promise<Controller> {
 
 const network = (runId: string): string => `splitbrain-${runId}`;
 
-/** Waits until a run's containers have stopped on their own. The network remains until it is swept. */
-async function untilNoContainers(runId: string): Promise<void> {
-  const deadline = performance.now() + 10_000;
-  while ((await inDocker(runId)).length > 1 && performance.now() < deadline) await sleep(50);
-  expect((await inDocker(runId)).filter((name) => name !== network(runId))).toEqual([]);
+async function runningContainers(runId: string): Promise<number> {
+  return (await docker.listContainers({ filters: { label: [`splitbrain.run=${runId}`] } })).length;
 }
 
+/** Waits until a run's containers have stopped on their own. They remain until they are swept. */
+const untilStopped = (runId: string): Promise<void> =>
+  expect.poll(() => runningContainers(runId), { timeout: 30_000 }).toBe(0);
+
 describeWithDocker('leftovers in Docker', () => {
-  test('the containers of a killed controller stop on their own, and sweepLeftovers removes their network', async () => {
-    const { runId, process, ended } = await spawnController('setInterval(() => {}, 1000);');
+  test('the containers of a killed controller stop on their own, and sweepLeftovers removes everything, mounts included', async () => {
+    const { runId, process, ended } = await spawnController('setInterval(() => {}, 1000);', {
+      needs: ['power', 'clock'],
+    });
     expect(await inDocker(runId)).toHaveLength(4);
     await sweepLeftovers();
     expect(await inDocker(runId)).toHaveLength(4);
     process.kill('SIGKILL');
     await ended;
-    await untilNoContainers(runId);
+    await untilStopped(runId);
     await sweepLeftovers();
+    expect(await inDocker(runId)).toEqual([]);
+    expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(runId);
+  });
+
+  test('kept containers outlive their controller and later runs, until they are swept explicitly', async () => {
+    const { runId, ended } = await spawnController('await cluster.keep(); await cluster.stop();', {
+      mayKeep: true,
+    });
+    await ended;
+    await sweepLeftovers();
+    expect(await runningContainers(runId)).toBe(2);
+    expect(await execIn(`splitbrain-${runId}-n1`, ['sh', '-c', 'cat /proc/[0-9]*/cmdline'])).toContain(
+      'serve.js',
+    );
+    await sweepLeftovers({ kept: true });
     expect(await inDocker(runId)).toEqual([]);
   });
 
-  test('the containers of a controller that exits without stop go away, and the next run removes the rest', async () => {
+  test('the containers of a controller that exits without stop exit too, and the next run removes them', async () => {
     const { runId, ended } = await spawnController('process.exit(3);');
     await ended;
-    await untilNoContainers(runId);
+    await untilStopped(runId);
     const next = createDockerCluster({ target: scribe, nodes: ['n1'], options: {}, dir });
     try {
       await next.start();
@@ -111,7 +123,7 @@ describeWithDocker('leftovers in Docker', () => {
       for (const node of name === 'dead' ? ['n1', 'n2', 'paused', 'restarting'] : ['n1', 'n2']) {
         const container = await docker.createContainer({
           name: `${network(runId)}-${node}`,
-          Image: replicaImageTag(),
+          Image: holderImageTag(),
           Cmd: node === 'restarting' ? ['false'] : ['sleep', 'infinity'],
           Labels: labels,
           HostConfig: {

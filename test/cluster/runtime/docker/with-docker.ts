@@ -1,12 +1,12 @@
 import { describe } from 'vitest';
 import { openEngine } from '../../../../src/cluster/runtime/docker/engine.js';
-import { dockerAvailability, ensureReplicaImage } from '../../../../src/cluster/runtime/docker/images.js';
+import { dockerAvailability, ensureHolderImage } from '../../../../src/cluster/runtime/docker/images.js';
 
 const availability = await dockerAvailability();
 
 if (availability.available) {
   // The image is built here, because the first build would exceed a test's timeout.
-  await ensureReplicaImage(await openEngine(), { note: (text) => console.log(text) });
+  await ensureHolderImage(await openEngine(), { note: (text) => console.log(text) });
 } else {
   const line = '!'.repeat(100);
   console.warn(

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
-import { signalGroup } from '../../../../src/cluster/real/process-group.js';
+import { trySignal } from '../../../../src/cluster/real/process-tree.js';
 import { openClient } from '../../../../targets/databases/git/target.js';
 
 const call = { signal: AbortSignal.timeout(60_000) };
@@ -35,7 +35,7 @@ async function startClone(folder: string, port: number): Promise<ChildProcess> {
   const script = join(import.meta.dirname, '../../../../targets/databases/git/image/clone.mjs');
   const words = [script, folder, '127.0.0.1', port, await freePort(), 'anywhere'].map(String);
   const clone = spawn(process.execPath, words, { detached: true, stdio: 'inherit' });
-  ends.push(() => signalGroup(clone.pid, 'SIGKILL'));
+  ends.push(() => trySignal(-(clone.pid as number), 'SIGKILL'));
   const client = await clientAt(port);
   for (;;) {
     try {
@@ -57,7 +57,7 @@ test('appends survive a kill, and keys cannot escape the clone', { timeout: 60_0
   await client['append']?.('../x', { a: ':' }, call);
   await client['append']?.('y', 2, call);
   expect(await client['read']?.('../x', null, call)).toEqual([1, { a: ':' }]);
-  signalGroup(clone.pid, 'SIGKILL');
+  trySignal(-(clone.pid as number), 'SIGKILL');
   await once(clone, 'exit');
   await startClone(folder, port);
   expect(await client['read']?.('z', null, call)).toEqual([]);

@@ -1,87 +1,78 @@
-// The agent: the main process of a node's container, which executes the controller's calls there.
+// The agent: the main process of a node's holder, which executes the controller's calls there.
 //
-// The server is the agent's child, so it can be killed and restarted while the container keeps its address, packet
-// filters and files. A call takes milliseconds, where `docker exec` takes about a hundred. The agent exits when its
-// standard input closes, which ends the container. It runs without node_modules, so it must not import packages.
+// A call takes milliseconds, where `docker exec` takes about a hundred. The agent exits when its standard input closes.
+// It is the first process of the PID namespace that both containers share, so that ends them both. It runs without
+// node_modules, so it must not import packages.
 //
-// Reading order: protocol.ts, this file, server-process.ts, then network.ts, disk.ts and clock.ts for the faults.
-//
-// Usage: node agent.js <directory> [faulty-disk]
+// Reading order: protocol.ts, this file, launcher.ts, then network.ts, disk.ts and clock.ts for the faults.
 
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { connectionError } from '../../../real/probes.js';
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:net';
+import type { Interface } from 'node:readline';
+import { createQueue } from '../../../../base/timeout.js';
+import { ProcessControl } from '../../../real/process-control.js';
+import { correctClock } from '../../../real/runtime.js';
 import { SkewedClock } from './clock.js';
 import { ContainerDisk } from './disk.js';
-import { dropPackets, PacketDelayer } from './network.js';
-import type { AgentLine, AgentMethods, AgentRequest } from './protocol.js';
-import { ServerProcess } from './server-process.js';
-
-type Handlers = {
-  [Name in keyof AgentMethods]: (
-    ...args: Parameters<AgentMethods[Name]>
-  ) => ReturnType<AgentMethods[Name]> | Promise<ReturnType<AgentMethods[Name]>>;
-};
-
-const CONNECT_TIMEOUT_MS = 1_000;
-
-const [dir, diskKind] = process.argv.slice(2);
-if (dir === undefined) throw new Error('usage: agent.js <directory> [faulty-disk]');
+import { Launcher } from './launcher.js';
+import { ContainerFilter } from './network.js';
+import type { AgentLine, AgentRequest, AgentServices, Holder, ServerSetup } from './protocol.js';
 
 const send = (line: AgentLine): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
-const disk = await ContainerDisk.create(dir, diskKind === 'faulty-disk');
-const clock = new SkewedClock(join(dir, 'clock'));
-const delayer = new PacketDelayer();
-const server = new ServerProcess(clock.environment, (code, signal) => send({ event: 'exit', code, signal }));
 
-const handlers: Handlers = {
-  async start(command) {
-    if (command.config)
-      writeFileSync(join(dir, 'config.json'), `${JSON.stringify(command.config, null, 2)}\n`);
-    if (!server.isRunning) await disk.reopen();
-    return server.start(command);
-  },
-  async isListening(host, ports) {
-    const errors = await Promise.all(
-      ports.map((port) => connectionError({ host, port }, CONNECT_TIMEOUT_MS)),
-    );
-    return errors.every((error) => error === undefined);
-  },
-  shutDown: () => server.shutDown(),
-  kill: () => server.kill(),
-  signal: (signal) => server.signal(signal),
-  setDrops: dropPackets,
-  setDelays: (delays) => delayer.set(delays),
-  setClock: (setting) => clock.set(setting),
-  failDisk: (failure) => disk.fail(failure),
-  async healDisk() {
-    // The controller must learn of an exit that the disk caused before it learns that the disk has healed.
-    await server.untilExitReported();
-    await disk.heal();
-  },
-  slowDisk: (syncMs) => disk.slow(syncMs),
-  losePower: () => disk.losePower(),
-  flushDisk: () => disk.flush(),
-  wipeDisk: () => disk.wipe(),
-  backUpDisk: () => disk.backUp(),
-  restoreDisk: () => disk.restore(),
-};
-
-async function handle({ id, method, args }: AgentRequest): Promise<void> {
-  try {
-    send({ id, result: await (handlers[method] as (...args: readonly unknown[]) => unknown)(...args) });
-  } catch (error) {
-    send({ id, error: (error as Error).message });
-  }
+async function serverServices(
+  launcher: Launcher,
+  setup: ServerSetup,
+): Promise<Pick<AgentServices, 'processes' | 'disk' | 'clock'>> {
+  const disk = await ContainerDisk.create(launcher, setup, () => send({ event: 'crashPoint' }));
+  const clock = setup.skewsClock ? await SkewedClock.attach(launcher.pid) : correctClock;
+  const processes = new ProcessControl(
+    async (command) => {
+      await disk.powerOn();
+      // After a round trip to the disk, a crash point is sure to have been reported before the exit that it caused.
+      return launcher.spawn(command, () => disk.counters());
+    },
+    (exit) => send({ event: 'exit', exit }),
+  );
+  return { processes, disk, clock };
 }
 
-let queue = Promise.resolve();
-createInterface({ input: process.stdin })
-  .on('line', (line) => void (queue = queue.then(() => handle(JSON.parse(line) as AgentRequest))))
-  .on('close', () => process.exit(0));
-// PID 1 has no default signal handlers.
-process.on('SIGTERM', () => process.exit(0));
-process.stdout.on('error', () => process.exit(0));
+/** Serves the requests that arrive as lines. */
+export async function runAgent(lines: Interface): Promise<void> {
+  let isDetached = false;
+  const exit = (): void => void (isDetached || process.exit(0));
+  lines.on('close', exit);
+  process.stdout.on('error', exit);
+  process.stderr.on('error', exit);
+  // PID 1 has no default signal handlers.
+  process.on('SIGTERM', () => process.exit(0));
 
-send({ event: 'hello' });
+  const { connected } = await Launcher.install();
+  let greeter: Server | undefined;
+  const holder: Holder = {
+    async setUp(setup) {
+      greeter?.close();
+      Object.assign(services, await serverServices(await connected, setup));
+    },
+    async greet(port, greeting) {
+      greeter = createServer((socket) => socket.on('error', () => {}).end(greeting)).listen(port, '0.0.0.0');
+      await once(greeter, 'listening');
+    },
+    detach: () => Promise.resolve(void (isDetached = true)),
+  };
+  const services: Partial<AgentServices> = { holder, filter: new ContainerFilter() };
+  const queues = new Map<string, ReturnType<typeof createQueue>>();
+
+  lines.on('line', (line) => {
+    const { id, service, method, args } = JSON.parse(line) as AgentRequest;
+    const enqueue = queues.get(service) ?? createQueue();
+    queues.set(service, enqueue);
+    const methods = services[service] as unknown as Record<string, (...args: unknown[]) => unknown>;
+    // JSON has turned undefined arguments into null.
+    enqueue(() => methods[method]?.(...args.map((arg) => arg ?? undefined))).then(
+      (result) => send({ id, result }),
+      (error: Error) => send({ id, error: error.message }),
+    );
+  });
+  send({ event: 'hello' });
+}

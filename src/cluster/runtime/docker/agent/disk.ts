@@ -1,13 +1,17 @@
-import { closeSync, cpSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
-import { join } from 'node:path';
-import type { DiskFailure } from '../../../../api/cluster.js';
-import { type ImageTool, startImageTool } from './image-tool.js';
+// The server's data directory, as the agent controls it from the holder.
 
-/** Empties a directory without removing it, because it may be a mount point. */
-function empty(directory: string): void {
-  mkdirSync(directory, { recursive: true });
-  for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
-}
+import { chownSync, closeSync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { CrashPoint, DiskFailure, FileCorruption, PowerFailure } from '../../../../api/cluster.js';
+import type { DiskCounters } from '../../../../api/monitor.js';
+import { DataDirectory } from '../../../real/data-directory.js';
+import { type Disk, healthyDisk } from '../../../real/runtime.js';
+import { FaultyDisk } from './faulty-disk.js';
+import type { Launcher } from './launcher.js';
+import type { ServerSetup } from './protocol.js';
+
+/** The backup is in the holder, because the disk may be full. */
+const BACKUP_DIR = '/var/backups/data';
 
 /** Grows a file until its file system is full. */
 function fill(file: string): void {
@@ -22,73 +26,95 @@ function fill(file: string): void {
   }
 }
 
-/** The server's data directory: a plain one, or a FUSE mount of `faulty-disk.c`. `AgentMethods` documents the faults. */
-export class ContainerDisk {
-  readonly #data: string;
-  /** The file that fills a plain disk. */
-  readonly #ballast: string;
-  /** The backup is outside the disk, which may be full. */
-  readonly #backup: string;
-  #fuse: ImageTool | undefined;
+/** A plain directory, one on a small file system that can be filled, or one with a `FaultyDisk` mounted over it. */
+export class ContainerDisk implements Disk {
+  readonly #files: DataDirectory;
+  readonly #fuse: FaultyDisk | undefined;
+  /** The file that fills a small disk. */
+  readonly #ballast: string | undefined;
 
-  private constructor(dir: string) {
-    this.#data = join(dir, 'disk', 'data');
-    this.#ballast = join(dir, 'disk', 'ballast');
-    this.#backup = join(dir, 'backup');
+  private constructor(files: DataDirectory, fuse: FaultyDisk | undefined, ballast: string | undefined) {
+    this.#files = files;
+    this.#fuse = fuse;
+    this.#ballast = ballast;
   }
 
-  /** Creates the data directory under the agent's directory. */
-  static async create(dir: string, isFaulty: boolean): Promise<ContainerDisk> {
-    const disk = new ContainerDisk(dir);
-    mkdirSync(disk.#data, { recursive: true });
-    if (!isFaulty) return disk;
-    const backing = join(dir, 'disk', 'backing');
-    mkdirSync(backing);
-    const failure = 'Cannot mount a faulty disk: the container needs /dev/fuse and SYS_ADMIN.';
-    disk.#fuse = await startImageTool('faulty-disk', [backing, disk.#data], failure);
-    return disk;
+  /** Creates the data directory if the image lacks it. An empty one is given to the image's user. */
+  static async create(
+    launcher: Launcher,
+    setup: ServerSetup,
+    onCrashPoint: () => void,
+  ): Promise<ContainerDisk> {
+    const path = launcher.root + setup.dataDir;
+    mkdirSync(path, { recursive: true });
+    const [uid, gid] = launcher.owner;
+    if (uid !== 0 && readdirSync(path).length === 0) chownSync(path, uid, gid);
+    // A descriptor keeps referring to the files underneath a mount.
+    const files = new DataDirectory(`/proc/${process.pid}/fd/${openSync(path, 'r')}`, BACKUP_DIR);
+    const mount = { launcherPid: launcher.pid, path: setup.dataDir, onCrashPoint };
+    const fuse = setup.disk === 'faulty' ? await FaultyDisk.mount(mount) : undefined;
+    return new ContainerDisk(
+      files,
+      fuse,
+      setup.disk === 'small' ? join(dirname(path), 'ballast') : undefined,
+    );
+  }
+
+  /** Must be called before each start of the server. */
+  async powerOn(): Promise<void> {
+    await this.#fuse?.powerOn();
   }
 
   async fail(failure: DiskFailure): Promise<void> {
-    if (this.#fuse) await this.#fuse(failure);
-    else if (failure === 'full') fill(this.#ballast);
-    else throw new Error('This disk can only be filled.');
+    if (this.#ballast !== undefined && failure === 'full') fill(this.#ballast);
+    else await this.#faults.fail(failure);
   }
 
   async heal(): Promise<void> {
-    await this.#fuse?.('sound');
-    rmSync(this.#ballast, { force: true });
+    if (this.#ballast !== undefined) rmSync(this.#ballast, { force: true });
+    await this.#faults.heal();
   }
 
-  async slow(syncMs: number): Promise<void> {
-    await this.#fuse?.(`slow ${Math.round(syncMs)}`);
+  slow(syncMs: number): Promise<void> {
+    return this.#faults.slow(syncMs);
   }
 
-  async losePower(): Promise<number> {
-    return Number((await this.#fuse?.('lose')) ?? 0);
+  losePower(failure?: PowerFailure): Promise<void> {
+    return this.#faults.losePower(failure);
   }
 
-  async flush(): Promise<void> {
-    await this.#fuse?.('settle');
+  setCrashPoint(point: CrashPoint, failure: PowerFailure): Promise<void> {
+    return this.#faults.setCrashPoint(point, failure);
   }
 
-  /** Rolls back the writes to files whose last fsync failed. Must be called before a new server opens them. */
-  async reopen(): Promise<void> {
-    await this.#fuse?.('reopen');
+  flush(): Promise<void> {
+    return this.#faults.flush();
   }
 
-  wipe(): void {
-    empty(this.#data);
+  backUp(): Promise<void> {
+    return this.#files.backUp();
   }
 
-  backUp(): void {
-    empty(this.#backup);
-    cpSync(this.#data, this.#backup, { recursive: true });
+  async wipe(): Promise<void> {
+    await this.flush();
+    await this.#files.wipe();
   }
 
-  restore(): void {
-    if (!existsSync(this.#backup)) throw new Error('The disk has no backup.');
-    empty(this.#data);
-    cpSync(this.#backup, this.#data, { recursive: true });
+  async restore(): Promise<void> {
+    await this.flush();
+    await this.#files.restore();
+  }
+
+  async corrupt(corruption: FileCorruption): Promise<string> {
+    await this.flush();
+    return this.#files.corrupt(corruption);
+  }
+
+  async counters(): Promise<Partial<DiskCounters>> {
+    return { ...(await this.#fuse?.counters()), damagedFiles: this.#files.damagedFiles };
+  }
+
+  get #faults(): FaultyDisk | Disk {
+    return this.#fuse ?? healthyDisk;
   }
 }

@@ -1,9 +1,11 @@
 // Network faults inside a container: nftables drops packets, and NFQUEUE hands them to `late-packets.c` to be delayed.
 
 import { spawnSync } from 'node:child_process';
+import type { Delays, Drops, PacketFilter } from '../../../network/packet-filter.js';
+import { connectionError } from '../../../real/probes.js';
 import { type ImageTool, startImageTool } from './image-tool.js';
-import type { Delays, Drops } from './protocol.js';
 
+const CONNECT_TIMEOUT_MS = 1_000;
 const TABLE = 'inet splitbrain';
 /** Each packet on a lossy link draws a number below this. */
 const RESOLUTION = 1_000;
@@ -50,18 +52,41 @@ function loadRules(program: string, args: readonly string[], input: string): voi
   if (status !== 0) throw new Error(`${program} rejected the rules: ${stderr.trim()}`);
 }
 
-/** Replaces the drop rules of this network namespace. */
-export const dropPackets = (drops: Drops): void => loadRules('nft', ['-f', '-'], dropRules(drops));
+/** Returns the nft script that blocks connections and datagrams to the outside. Responses to clients still pass. */
+export function confinementRules(peers: readonly string[], ports: readonly number[]): string {
+  const outbound = `add rule ${TABLE} egress oif != lo ip daddr != { ${peers.join(', ')} }`;
+  return [
+    `add table ${TABLE}`,
+    `add chain ${TABLE} egress { type filter hook output priority 0; policy accept; }`,
+    `${outbound} tcp flags & (syn | ack) == syn drop`,
+    `${outbound} udp sport != { ${ports.join(', ')} } drop`,
+    '',
+  ].join('\n');
+}
 
-/** Delays incoming packets in this network namespace. */
-export class PacketDelayer {
-  #tool: ImageTool | undefined;
+/** The packet filter of this network namespace. */
+export class ContainerFilter implements PacketFilter {
+  #delayer: ImageTool | undefined;
 
-  /** Replaces the set of delayed sources. */
-  async set(delays: Delays): Promise<void> {
+  confine(peers: readonly string[], ports: readonly number[]): Promise<void> {
+    return Promise.resolve(loadRules('nft', ['-f', '-'], confinementRules(peers, ports)));
+  }
+
+  setDrops(drops: Drops): Promise<void> {
+    return Promise.resolve(loadRules('nft', ['-f', '-'], dropRules(drops)));
+  }
+
+  async setDelays(delays: Delays): Promise<void> {
     const failure = 'Cannot delay packets: the kernel lacks nfnetlink_queue (modprobe nfnetlink_queue).';
-    this.#tool ??= await startImageTool('late-packets', [], failure);
-    await this.#tool(delays.map(([source, { minMs, maxMs }]) => `${source} ${minMs} ${maxMs}`).join(' '));
+    this.#delayer ??= await startImageTool('late-packets', [], failure);
+    await this.#delayer(delays.map(([source, { minMs, maxMs }]) => `${source} ${minMs} ${maxMs}`).join(' '));
     loadRules('iptables-restore', ['--noflush'], queueRules(delays.map(([source]) => source)));
+  }
+
+  async isListening(host: string, ports: readonly number[]): Promise<boolean> {
+    const errors = await Promise.all(
+      ports.map((port) => connectionError({ host, port }, CONNECT_TIMEOUT_MS)),
+    );
+    return errors.every((error) => error === undefined);
   }
 }

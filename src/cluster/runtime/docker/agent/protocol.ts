@@ -1,83 +1,60 @@
-// The protocol between the controller and a container's agent: remote calls as newline-delimited JSON on the agent's
-// standard input and output. Calls are executed one at a time, in order.
+// The protocol between the controller and a holder's agent: remote calls as newline-delimited JSON on the agent's
+// standard input and output. Calls to one service are executed in order; different services do not wait for each other.
 
-import type { ClockSetting, DiskFailure } from '../../../../api/cluster.js';
-import type { LinkLatency } from '../../../real/latency.js';
+import type { PacketFilter } from '../../../network/packet-filter.js';
+import type { Processes } from '../../../real/process-control.js';
+import type { Clock, Disk, Exit } from '../../../real/runtime.js';
 
-/** The incoming packets that a container drops, by IPv4 source address. */
-export interface Drops {
-  /** The sources whose packets are all dropped. */
-  readonly sources: readonly string[];
-  /** The sources for which a fraction in (0, 1] of the packets is dropped. */
-  readonly lossy: readonly (readonly [source: string, fraction: number])[];
-  /** Client traffic on these ports to drop. Any address that is not a peer's belongs to a client. */
-  readonly clients?: {
-    readonly ports: readonly number[];
-    readonly peers: readonly string[];
-    readonly requests: boolean;
-    readonly responses: boolean;
-  };
+/** The volume that a node's two containers share. */
+export const SHARED_DIR = '/splitbrain';
+/** The main program of the server's container, and the socket on which it reaches the agent. */
+export const LAUNCHER = [`${SHARED_DIR}/launcher`, `${SHARED_DIR}/launcher.sock`] as const;
+/** Where the working directory is copied to. */
+export const WORK_DIR = `${SHARED_DIR}/work`;
+
+/** What the agent has to provide to the server. */
+export interface ServerSetup {
+  /** The data directory in the server's container. */
+  readonly dataDir: string;
+  /** `plain` cannot fail, `small` is a file system that can be filled, and `faulty` supports all disk faults. */
+  readonly disk: 'plain' | 'small' | 'faulty';
+  readonly skewsClock: boolean;
 }
 
-/** The IPv4 sources whose packets are delayed. */
-export type Delays = readonly (readonly [source: string, latency: LinkLatency])[];
-
-/** How to run a container's server. */
-export interface ServerCommand {
-  readonly argv: readonly string[];
-  /** Additional environment variables. */
-  readonly env?: Readonly<Record<string, string>>;
-  readonly cwd?: string;
-  /** The signal for a graceful shutdown. Default: SIGTERM. */
-  readonly stopSignal?: NodeJS.Signals | undefined;
-  /** Written to `config.json` in the agent's directory before each start. */
-  readonly config?: object;
-  /** Whether to prefix each line of output with the milliseconds since the start. */
-  readonly addsTimestamps?: boolean;
+/** The operations on a holder itself. */
+export interface Holder {
+  /** Waits for the server's container, and sets up its disk and clock. The other services need this, except `filter`. */
+  setUp(setup: ServerSetup): Promise<void>;
+  /** Sends a greeting to whoever connects to a port, until `setUp`. This shows whether clients can reach the node. */
+  greet(port: number, greeting: string): Promise<void>;
+  /** Keeps the node running after the controller has disconnected. */
+  detach(): Promise<void>;
 }
 
-/** The methods of an agent. Those marked "FUSE" have an effect only if the container has a faulty disk. */
-export interface AgentMethods {
-  /** Starts the server unless it is running, and returns its process ID without waiting for it to be ready. */
-  start(command: ServerCommand): number;
-  /** Returns whether all these ports accept connections. */
-  isListening(host: string, ports: readonly number[]): boolean;
-  /** Sends the stop signal, without waiting. */
-  shutDown(): void;
-  /** Kills the server and its descendants, and waits until they have exited. */
-  kill(): void;
-  /** Signals the server and its descendants, and returns whether it is running. */
-  signal(signal: 'SIGSTOP' | 'SIGCONT'): boolean;
-  /** Replaces the rules that drop packets. */
-  setDrops(drops: Drops): void;
-  /** Replaces the rules that delay packets. */
-  setDelays(delays: Delays): void;
-  /** Sets the error of the server's wall clock, which persists across restarts. */
-  setClock(setting: ClockSetting): void;
-  /** Makes the disk fail. Failures other than `full` need FUSE. */
-  failDisk(failure: DiskFailure): void;
-  healDisk(): void;
-  /** FUSE: adds latency to every fsync. */
-  slowDisk(syncMs: number): void;
-  /** FUSE: rolls back the writes that were not fsynced, and returns their number. The server must be down. */
-  losePower(): number;
-  /** FUSE: makes all writes durable. */
-  flushDisk(): void;
-  wipeDisk(): void;
-  backUpDisk(): void;
-  restoreDisk(): void;
+/** The services of an agent. */
+export interface AgentServices {
+  readonly holder: Holder;
+  readonly processes: Processes;
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly filter: PacketFilter;
 }
 
-/** A call of an agent's method. */
+/** A call of a service's method. */
 export interface AgentRequest {
   readonly id: number;
-  readonly method: keyof AgentMethods;
+  readonly service: keyof AgentServices;
+  readonly method: string;
   readonly args: readonly unknown[];
 }
+
+/** A notification from the agent. */
+export type AgentEvent =
+  | { readonly event: 'hello' | 'crashPoint' }
+  | { readonly event: 'exit'; readonly exit: Exit };
 
 /** A line from the agent: the response to a call, or an event. */
 export type AgentLine =
   | { readonly id: number; readonly result: unknown }
   | { readonly id: number; readonly error: string }
-  | { readonly event: 'hello' }
-  | { readonly event: 'exit'; readonly code: number | null; readonly signal: string | null };
+  | AgentEvent;

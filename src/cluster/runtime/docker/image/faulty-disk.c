@@ -1,342 +1,231 @@
-// A FUSE file system that injects disk faults, in the manner of LazyFS.
+// A FUSE file system that injects disk faults and power failures, in the manner of LazyFS.
 //
-//     faulty-disk FOLDER MOUNTPOINT
+//     faulty-disk LAUNCHER_PID PATH
 //
-// Writes to MOUNTPOINT pass through to FOLDER immediately. Until a file is fsynced, an undo log keeps the bytes that each
-// write replaced. Standard input takes one command per line, and each response is the number of writes affected:
+// It is mounted over the directory PATH in the launcher's mount namespace, and passes every change through to that
+// backing directory at once. Undo logs record what is not durable yet, and a power failure rolls that back.
 //
-//     lose      rolls back all unsynced writes, latest first, as in a power failure
-//     settle    makes all writes durable
-//     reopen    rolls back the writes to files whose last fsync failed, which a new process must not see
-//     full      keeps files from growing
-//     error     makes fsync fail and discard the writes that it should have flushed
-//     lying     makes fsync succeed without doing anything
-//     sound     ends full, error and lying
-//     slow MS   adds this latency to every fsync
+// The crash model follows Pillai et al., "All File Systems Are Not Created Equal" (ALICE, OSDI 2014), and Mohan et al.,
+// "Finding Crash-Consistency Bugs with Bounded Black-Box Crash Testing" (CrashMonkey, OSDI 2018). POSIX would allow
+// more to be lost, but a program may rely on what ext4, XFS and Btrfs all guarantee.
 //
-// Creating, renaming and removing files is always durable, as on a journaling file system.
+// - The contents and size of a file are durable after fsync, fdatasync, msync or an O_SYNC write. Until then, sectors
+//   of 512 bytes reach the disk atomically and in any order, except that no write passes a truncation.
+// - Creating, linking, renaming or removing an entry is atomic. It is durable after an fsync of its directory, or of
+//   the file that it names. It does not wait for the file's contents, so a renamed file can be empty after a crash.
+// - A durable directory change makes the earlier ones that it depends on durable: those of the same name or file, and
+//   all of them if either change creates, moves or removes a directory.
+// - An fsync of a file whose name is already durable, such as a log, commits all earlier directory changes. ext4 and
+//   XFS do that whenever an fsync commits their journal, and ZooKeeper, for one, depends on it.
+// - The remaining directory changes reach the disk in order. Owners, modes and times are durable at once.
+// - sync and syncfs have no effect, because the kernel does not send them to a FUSE file system.
+//
+// Standard input takes one command per line. The response is a line with the counters.
+//
+//     full                 keeps files from growing
+//     error                makes fsync fail and discard the writes that it should have flushed
+//     lying                makes fsync succeed without doing anything
+//     heal                 ends full, error and lying
+//     slow MS              adds this latency to every fsync
+//     flush                makes everything durable
+//     power-off HOW SEED   kills the server, and leaves unsynced changes lost, torn or reordered
+//     crash-point HOW SEED CALL N    does that inside the Nth write, fsync or rename, and prints "!crash-point"
+//     power-on             mounts the file system again, for a server that is about to start
+//     counters             does nothing else
+//
+// There is one thread, which never blocks on a request, so commands and power failures are atomic.
 
-#define FUSE_USE_VERSION 31
-#define _GNU_SOURCE
+#include "faulty-disk.h"
 #include <dirent.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <fuse3/fuse.h>
-#include <pthread.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/stat.h>
-#include <sys/statvfs.h>
-#include <unistd.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/mount.h>
+#include <sys/resource.h>
 
-// An undo record: the bytes that an unsynced write replaced, and the previous size of the file.
-struct change {
-  struct change *previous;
-  off_t offset;
-  off_t file_size;
-  size_t length;
-  char old[];
-};
+static pid_t launcher;
+static const char *mount_point;
+static int own_namespace, server_namespace;
+// The connection to the kernel, which is NULL while the power is off.
+static struct fuse_session *session;
+static struct fuse_buf request;
 
-// A file with unsynced writes.
-struct unsynced {
-  struct unsynced *next;
-  ino_t inode;
-  int file;
-  int has_failed; // whether the last fsync failed
-  struct change *last;
-};
-
-static struct unsynced *all_unsynced;
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static int root;
-
-static enum { HEALTHY, FULL, ERROR, LYING } failure;
-static long sync_ms;
-
-static struct unsynced *unsynced_of(int file, ino_t inode) {
-  struct unsynced *entry = all_unsynced;
-  while (entry != NULL && entry->inode != inode) entry = entry->next;
-  if (entry != NULL) return entry;
-  // The file is reopened, because it may be closed or unlinked before the power fails.
-  char path[32];
-  snprintf(path, sizeof path, "/proc/self/fd/%d", file);
-  entry = malloc(sizeof *entry);
-  *entry = (struct unsynced){.next = all_unsynced, .inode = inode, .file = open(path, O_RDWR | O_CLOEXEC)};
-  return all_unsynced = entry;
+// Aborts the connection. All calls fail from now on, and the kernel can no longer write back memory-mapped pages.
+static void disconnect(void) {
+  if (session == NULL) return;
+  abandon_delayed_syncs();
+  fuse_session_destroy(session);
+  session = NULL;
+  free(request.mem);
+  request = (struct fuse_buf){0};
+  forget_lookups();
 }
 
-// Appends an undo record for a range that is about to be overwritten.
-static void remember(int file, off_t offset, size_t length) {
-  struct stat state;
-  if (fstat(file, &state) < 0) return;
-  size_t left = offset < state.st_size ? (size_t)(state.st_size - offset) : 0;
-  size_t kept = left < length ? left : length;
-  struct unsynced *entry = unsynced_of(file, state.st_ino);
-  struct change *change = malloc(sizeof *change + kept);
-  ssize_t was_read = kept > 0 ? pread(entry->file, change->old, kept, offset) : 0;
-  change->previous = entry->last;
-  change->offset = offset;
-  change->file_size = state.st_size;
-  change->length = was_read > 0 ? (size_t)was_read : 0;
-  entry->last = change;
+// Mounts the file system, in place of its previous mount if there is one. A new mount has empty caches.
+static void mount_disk(void) {
+  static bool is_mounted;
+  int device = require(open("/dev/fuse", O_RDWR | O_NONBLOCK), "open /dev/fuse");
+  char text[128];
+  snprintf(text, sizeof text, "fd=%d,rootmode=40000,user_id=0,group_id=0,allow_other,default_permissions", device);
+  require(setns(server_namespace, CLONE_NEWNS), "enter the server's mount namespace");
+  if (is_mounted) require(umount2(mount_point, MNT_DETACH), "unmount the data directory");
+  require(mount("faulty-disk", mount_point, "fuse", MS_NOSUID | MS_NODEV, text), "mount the data directory");
+  is_mounted = true;
+  require(setns(own_namespace, CLONE_NEWNS), "leave the server's mount namespace");
+
+  struct fuse_args arguments = FUSE_ARGS_INIT(1, (char *[]){"faulty-disk"});
+  session = fuse_session_new(&arguments, &operations, sizeof operations, NULL);
+  fuse_opt_free_args(&arguments);
+  snprintf(text, sizeof text, "/dev/fd/%d", device);
+  require(session == NULL ? -1 : fuse_session_mount(session, text), "start a FUSE session");
 }
 
-enum outcome { DURABLE, LOST };
-
-// Removes a file from the list, rolling back its writes if they are lost. Returns their number.
-static long settle(struct unsynced **slot, enum outcome outcome) {
-  struct unsynced *entry = *slot;
-  long count = 0;
-  for (struct change *change = entry->last; change != NULL; count++) {
-    if (outcome == LOST) {
-      if (pwrite(entry->file, change->old, change->length, change->offset) < 0) perror("faulty-disk: pwrite");
-      if (ftruncate(entry->file, change->file_size) < 0) perror("faulty-disk: ftruncate");
-    }
-    struct change *previous = change->previous;
-    free(change);
-    change = previous;
-  }
-  *slot = entry->next;
-  close(entry->file);
-  free(entry);
-  return count;
-}
-
-static long settle_all(enum outcome outcome) {
-  long count = 0;
-  while (all_unsynced != NULL) count += settle(&all_unsynced, outcome);
-  return count;
-}
-
-static long take_back_failed(void) {
-  long count = 0;
-  for (struct unsynced **slot = &all_unsynced; *slot != NULL;) {
-    if ((*slot)->has_failed) count += settle(slot, LOST);
-    else slot = &(*slot)->next;
-  }
-  return count;
-}
-
-// Discards the writes since the last fsync. The writer still sees the same file size, padded with zeros.
-static void fail_to_sync(struct unsynced **slot, off_t size) {
-  int file = dup((*slot)->file);
-  settle(slot, LOST);
-  remember(file, size, 0);
-  if (ftruncate(file, size) < 0) perror("faulty-disk: ftruncate");
-  all_unsynced->has_failed = 1;
+// Returns the parent of a process, or 0 if the process is gone.
+static pid_t parent_of(pid_t process) {
+  char text[256];
+  snprintf(text, sizeof text, "/proc/%d/stat", process);
+  int file = open(text, O_RDONLY);
+  if (file < 0) return 0;
+  ssize_t length = read(file, text, sizeof text - 1);
   close(file);
+  text[length < 0 ? 0 : length] = '\0';
+  // The name of the program is in parentheses, and may contain any character.
+  char *name_end = strrchr(text, ')');
+  pid_t parent;
+  return name_end != NULL && sscanf(name_end, ") %*c %d", &parent) == 1 ? parent : 0;
 }
 
-// Performs an fsync under the current faults. Returns 0 or a negative errno.
-static int sync_file(int file) {
-  struct stat state;
-  usleep(sync_ms * 1000);
-  if (fstat(file, &state) < 0) return -errno;
-  pthread_mutex_lock(&lock);
-  int fails = failure == ERROR;
-  struct unsynced **slot = &all_unsynced;
-  while (*slot != NULL && (*slot)->inode != state.st_ino) slot = &(*slot)->next;
-  if (*slot != NULL && fails) fail_to_sync(slot, state.st_size);
-  else if (*slot != NULL && failure != LYING) settle(slot, DURABLE);
-  pthread_mutex_unlock(&lock);
-  return fails ? -EIO : 0;
+static bool contains(const pid_t *processes, size_t count, pid_t process) {
+  while (count > 0)
+    if (processes[--count] == process) return true;
+  return false;
 }
 
-static void *obey(void *unused) {
-  char line[32];
-  while (fgets(line, sizeof line, stdin) != NULL) {
-    long count = 0;
-    line[strcspn(line, "\n")] = '\0';
-    pthread_mutex_lock(&lock);
-    if (strcmp(line, "lose") == 0) count = settle_all(LOST);
-    if (strcmp(line, "settle") == 0) count = settle_all(DURABLE);
-    if (strcmp(line, "reopen") == 0) count = take_back_failed();
-    if (strcmp(line, "full") == 0) failure = FULL;
-    if (strcmp(line, "error") == 0) failure = ERROR;
-    if (strcmp(line, "lying") == 0) failure = LYING;
-    if (strcmp(line, "sound") == 0) failure = HEALTHY;
-    if (strncmp(line, "slow ", 5) == 0) sync_ms = atol(line + 5);
-    pthread_mutex_unlock(&lock);
-    printf("%ld\n", count);
-    fflush(stdout);
+// Sends SIGKILL to all descendants of the launcher. A killed process cannot fork, so the search ends.
+static void kill_server(void) {
+  pid_t *tree = reallocate(NULL, sizeof *tree);
+  tree[0] = launcher;
+  for (size_t count = 1, previous = 0; count > previous;) {
+    previous = count;
+    DIR *processes = opendir("/proc");
+    require(processes == NULL ? -1 : 0, "list processes");
+    for (struct dirent *entry; (entry = readdir(processes)) != NULL;) {
+      pid_t process = atoi(entry->d_name);
+      if (process <= 0 || contains(tree, count, process) || !contains(tree, count, parent_of(process))) continue;
+      kill(process, SIGKILL);
+      tree = reallocate(tree, (count + 1) * sizeof *tree);
+      tree[count++] = process;
+    }
+    closedir(processes);
   }
-  return unused;
+  free(tree);
 }
 
-// The FUSE operations. Those that do not change the contents of a file are passed through.
-
-static const char *below(const char *path) { return path[1] == '\0' ? "." : path + 1; }
-static int result(int returned) { return returned < 0 ? -errno : 0; }
-
-// Makes the calling process the owner of a file that this program created for it.
-static void give_to_caller(const char *path) {
-  struct fuse_context *caller = fuse_get_context();
-  if (fchownat(root, below(path), caller->uid, caller->gid, AT_SYMLINK_NOFOLLOW) < 0) perror("faulty-disk: chown");
+// The server is killed first so that it never sees an error, and cannot exit until its calls are aborted.
+static void power_off(struct power_failure failure) {
+  kill_server();
+  disconnect();
+  faults.crash_point = (struct crash_point){0};
+  // Contents come first, because restoring a removed file copies them.
+  counters.discarded_writes += lose_writes(&failure);
+  counters.discarded_writes += lose_entries(&failure);
 }
 
-static int on_getattr(const char *path, struct stat *state, struct fuse_file_info *info) {
-  return result(info ? fstat(info->fh, state) : fstatat(root, below(path), state, AT_SYMLINK_NOFOLLOW));
+static void power_on(void) {
+  disconnect();
+  counters.discarded_writes += discard_failed_writes();
+  mount_disk();
 }
 
-static int on_open(const char *path, struct fuse_file_info *info) {
-  // The undo log needs read access, and the kernel computes the offset of appends.
-  int access_mode = (info->flags & O_ACCMODE) == O_RDONLY ? O_RDONLY : O_RDWR;
-  int file = openat(root, below(path), access_mode | O_CLOEXEC);
-  info->fh = file;
-  return result(file);
+// Returns the index of a word in a list that ends with NULL. Exits if it is not there.
+static int choose(const char *word, const char *const *choices) {
+  for (int index = 0; choices[index] != NULL; index++)
+    if (strcmp(word, choices[index]) == 0) return index;
+  fprintf(stderr, "faulty-disk: expected a word such as \"%s\", but found \"%s\"\n", choices[0], word);
+  exit(2);
 }
 
-static int on_create(const char *path, mode_t mode, struct fuse_file_info *info) {
-  int file = openat(root, below(path), O_RDWR | O_CREAT | O_CLOEXEC | (info->flags & O_EXCL), mode);
-  if (file < 0) return -errno;
-  give_to_caller(path);
-  info->fh = file;
-  return 0;
+static void execute(const char *line) {
+  static const char *const outcomes[] = {[LOST] = "lost", [TORN] = "torn", [REORDERED] = "reordered", NULL};
+  static const char *const calls[] = {[WRITE] = "write", [FSYNC] = "fsync", [RENAME] = "rename", NULL};
+  static const char *const failures[] = {[HEALTHY] = "heal", [FULL] = "full", [ERROR] = "error", [LYING] = "lying", NULL};
+  char outcome[16], call[16];
+  unsigned long seed;
+  long number;
+  if (sscanf(line, "power-off %15s %lu", outcome, &seed) == 2) {
+    power_off((struct power_failure){choose(outcome, outcomes), seed});
+  } else if (sscanf(line, "crash-point %15s %lu %15s %ld", outcome, &seed, call, &number) == 4) {
+    faults.crash_point = (struct crash_point){choose(call, calls), number, false, {choose(outcome, outcomes), seed}};
+  } else if (sscanf(line, "slow %ld", &number) == 1) {
+    faults.sync_ms = number;
+  } else if (strcmp(line, "power-on") == 0) {
+    power_on();
+  } else if (strcmp(line, "flush") == 0) {
+    persist_all_writes();
+    persist_all_entries();
+  } else if (strcmp(line, "counters") != 0) {
+    faults.failure = choose(line, failures);
+  }
+  printf("{\"failedCalls\":%ld,\"delayedSyncs\":%ld,\"ignoredSyncs\":%ld,\"discardedWrites\":%ld,\"crashPoints\":%ld}\n",
+         counters.failed_calls, counters.delayed_syncs, counters.ignored_syncs, counters.discarded_writes,
+         counters.crash_points);
 }
 
-static int on_read(const char *path, char *buffer, size_t length, off_t offset, struct fuse_file_info *info) {
-  (void)path;
-  ssize_t count = pread(info->fh, buffer, length, offset);
-  return count < 0 ? -errno : (int)count;
+static void serve_request(void) {
+  int size = fuse_session_receive_buf(session, &request);
+  if (size > 0) fuse_session_process_buf(session, &request);
+  else if (size != -EAGAIN && size != -EINTR) disconnect();
+  if (!faults.crash_point.is_reached) return;
+  counters.crash_points++;
+  // The agent must learn the cause before it sees the server exit.
+  puts("!crash-point");
+  power_off(faults.crash_point.failure);
 }
 
-// Returns whether the disk is full and the file would have to grow.
-static int lacks_space(int file, off_t size) {
-  struct stat state;
-  return failure == FULL && fstat(file, &state) == 0 && size > state.st_size;
+static void open_backing_directory(void) {
+  char path[32];
+  snprintf(path, sizeof path, "/proc/%d/ns/mnt", launcher);
+  server_namespace = require(open(path, O_RDONLY), "open the server's mount namespace");
+  own_namespace = require(open("/proc/self/ns/mnt", O_RDONLY), "open the holder's mount namespace");
+  // Symbolic links in the path must be resolved as the server resolves them.
+  require(setns(server_namespace, CLONE_NEWNS), "enter the server's mount namespace");
+  struct inode backing = {.fd = require(open(mount_point, O_PATH | O_DIRECTORY), "open the data directory")};
+  require(setns(own_namespace, CLONE_NEWNS), "leave the server's mount namespace");
+  root = find_inode(&backing, ".");
+  require(root == NULL ? -1 : 0, "open the data directory");
+  root->references++;
+  close(backing.fd);
 }
 
-static int on_write(const char *path, const char *buffer, size_t length, off_t offset, struct fuse_file_info *info) {
-  (void)path;
-  if (lacks_space(info->fh, offset + length)) return -ENOSPC;
-  pthread_mutex_lock(&lock);
-  remember(info->fh, offset, length);
-  int status = result(pwrite(info->fh, buffer, length, offset));
-  pthread_mutex_unlock(&lock);
-  if (status == 0 && info->flags & (O_SYNC | O_DSYNC)) status = sync_file(info->fh);
-  return status < 0 ? status : (int)length;
-}
-
-static int on_fsync(const char *path, int only_data, struct fuse_file_info *info) {
-  (void)path, (void)only_data;
-  return sync_file(info->fh);
-}
-
-static int on_truncate(const char *path, off_t size, struct fuse_file_info *info) {
-  int file = info ? (int)info->fh : openat(root, below(path), O_RDWR | O_CLOEXEC);
-  struct stat state;
-  if (file < 0 || fstat(file, &state) < 0) return -errno;
-  pthread_mutex_lock(&lock);
-  remember(file, size, state.st_size > size ? state.st_size - size : 0);
-  int status = result(ftruncate(file, size));
-  pthread_mutex_unlock(&lock);
-  if (!info) close(file);
-  return status;
-}
-
-static int on_fallocate(const char *path, int mode, off_t offset, off_t length, struct fuse_file_info *info) {
-  (void)path;
-  if (lacks_space(info->fh, offset + length)) return -ENOSPC;
-  pthread_mutex_lock(&lock);
-  remember(info->fh, offset, length);
-  int status = result(fallocate(info->fh, mode, offset, length));
-  pthread_mutex_unlock(&lock);
-  return status;
-}
-
-static int on_release(const char *path, struct fuse_file_info *info) {
-  (void)path;
-  close(info->fh);
-  return 0;
-}
-
-static int on_readdir(const char *path, void *list, fuse_fill_dir_t add, off_t from, struct fuse_file_info *info,
-                      enum fuse_readdir_flags flags) {
-  (void)from, (void)info, (void)flags;
-  int file = openat(root, below(path), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  DIR *directory = file < 0 ? NULL : fdopendir(file);
-  if (directory == NULL) return -errno;
-  for (struct dirent *entry; (entry = readdir(directory)) != NULL;) add(list, entry->d_name, NULL, 0, 0);
-  closedir(directory);
-  return 0;
-}
-
-static int on_mkdir(const char *path, mode_t mode) {
-  int status = result(mkdirat(root, below(path), mode));
-  if (status == 0) give_to_caller(path);
-  return status;
-}
-
-// Some servers create Unix sockets in their data directory.
-static int on_mknod(const char *path, mode_t mode, dev_t device) {
-  int status = result(mknodat(root, below(path), mode, device));
-  if (status == 0) give_to_caller(path);
-  return status;
-}
-
-static int on_unlink(const char *path) { return result(unlinkat(root, below(path), 0)); }
-static int on_rmdir(const char *path) { return result(unlinkat(root, below(path), AT_REMOVEDIR)); }
-static int on_rename(const char *from, const char *to, unsigned flags) {
-  return result(renameat2(root, below(from), root, below(to), flags));
-}
-static int on_link(const char *from, const char *to) { return result(linkat(root, below(from), root, below(to), 0)); }
-static int on_symlink(const char *content, const char *path) { return result(symlinkat(content, root, below(path))); }
-static int on_readlink(const char *path, char *buffer, size_t size) {
-  ssize_t length = readlinkat(root, below(path), buffer, size - 1);
-  if (length < 0) return -errno;
-  buffer[length] = '\0';
-  return 0;
-}
-static int on_chmod(const char *path, mode_t mode, struct fuse_file_info *info) {
-  (void)info;
-  return result(fchmodat(root, below(path), mode, 0));
-}
-static int on_chown(const char *path, uid_t user, gid_t group, struct fuse_file_info *info) {
-  (void)info;
-  return result(fchownat(root, below(path), user, group, AT_SYMLINK_NOFOLLOW));
-}
-static int on_utimens(const char *path, const struct timespec times[2], struct fuse_file_info *info) {
-  (void)info;
-  return result(utimensat(root, below(path), times, AT_SYMLINK_NOFOLLOW));
-}
-static int on_statfs(const char *path, struct statvfs *state) {
-  (void)path;
-  int status = result(fstatvfs(root, state));
-  if (failure == FULL) state->f_bfree = state->f_bavail = 0;
-  return status;
-}
-
-static void *on_init(struct fuse_conn_info *connection, struct fuse_config *config) {
-  (void)connection;
-  config->use_ino = 1;
-  // The kernel may cache names but not attributes, because a power failure changes file sizes.
-  config->attr_timeout = 0;
-  config->entry_timeout = config->negative_timeout = 1e6;
-  pthread_t thread;
-  pthread_create(&thread, NULL, obey, NULL);
-  // The file system is now mounted.
-  printf("ready\n");
-  fflush(stdout);
-  return NULL;
-}
-
-static const struct fuse_operations operations = {
-    .init = on_init,         .getattr = on_getattr,   .open = on_open,         .create = on_create,
-    .read = on_read,         .write = on_write,       .fsync = on_fsync,       .truncate = on_truncate,
-    .release = on_release,   .readdir = on_readdir,   .mkdir = on_mkdir,       .unlink = on_unlink,
-    .rmdir = on_rmdir,       .rename = on_rename,     .link = on_link,         .symlink = on_symlink,
-    .readlink = on_readlink, .chmod = on_chmod,       .chown = on_chown,       .utimens = on_utimens,
-    .statfs = on_statfs,     .fallocate = on_fallocate, .mknod = on_mknod,
-};
-
-int main(int count, char **argv) {
-  if (count != 3 || (root = open(argv[1], O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0) {
-    fprintf(stderr, "usage: faulty-disk FOLDER MOUNTPOINT\n");
+int main(int count, char **arguments) {
+  if (count != 3 || (launcher = atoi(arguments[1])) <= 0) {
+    fprintf(stderr, "usage: faulty-disk LAUNCHER_PID PATH\n");
     return 2;
   }
+  mount_point = arguments[2];
+  // Every inode that the kernel caches holds a descriptor.
+  struct rlimit files;
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &files);
   umask(0);
-  char *options[] = {argv[0], "-f", "-o", "allow_other,default_permissions", argv[2], NULL};
-  return fuse_main(5, options, &operations, NULL);
+  // A buffer would hide commands from poll.
+  setvbuf(stdin, NULL, _IONBF, 0);
+  setvbuf(stdout, NULL, _IOLBF, 0);
+  open_backing_directory();
+  mount_disk();
+  puts("ready");
+
+  for (;;) {
+    struct pollfd sources[] = {{STDIN_FILENO, POLLIN, 0}, {session == NULL ? -1 : fuse_session_fd(session), POLLIN, 0}};
+    poll(sources, 2, finish_delayed_syncs());
+    if (sources[0].revents != 0) {
+      char line[128];
+      if (fgets(line, sizeof line, stdin) == NULL) return 0;
+      line[strcspn(line, "\n")] = '\0';
+      execute(line);
+    } else if (sources[1].revents != 0) {
+      serve_request();
+    }
+  }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { dropRules, queueRules } from '../../../../../src/cluster/runtime/docker/agent/network.js';
-import type { Drops } from '../../../../../src/cluster/runtime/docker/agent/protocol.js';
+import type { Drops } from '../../../../../src/cluster/network/packet-filter.js';
 
 const statements = (drops: Drops): string[] => dropRules(drops).trimEnd().split('\n');
 

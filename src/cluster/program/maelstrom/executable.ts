@@ -41,7 +41,7 @@ export function splitCommand(command: string): string[] {
 }
 
 /** A resolved program and its arguments. */
-export interface Program {
+export interface Executable {
   /** The absolute path. */
   readonly file: string;
   readonly arguments: readonly string[];
@@ -63,7 +63,7 @@ function isExecutable(path: string): boolean {
  * A path with spaces may be unquoted if there are no arguments.
  * @throws Error that says why the program cannot be run and what to do
  */
-export function findProgram(command: string): Program {
+export function findExecutable(command: string): Executable {
   if (isFile(command) && isExecutable(command)) return { file: resolve(command), arguments: [] };
   const [name = '', ...rest] = splitCommand(command);
   const directories = /[\\/]/.test(name) ? [] : (process.env['PATH'] ?? '').split(delimiter).filter(Boolean);

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Cluster, RequestResult } from '../../../../src/api/cluster.js';
 import type { Body } from '../../../../src/api/message.js';
 import { dist } from '../../../../src/base/compiled-file.js';
-import { createProcessesCluster } from '../../../../src/cluster/runtime/local/processes-cluster.js';
+import { CLUSTER_IMPORTS, createProcessesCluster } from '../../clusters.js';
 import { processTable } from './process-table.js';
 
 const scribe = new URL('../../replica/fixtures/scribe.mjs', import.meta.url);
@@ -187,7 +187,7 @@ describe('a cluster of processes', () => {
   });
 
   test("setClock rejects, because all nodes share this machine's clock", async () => {
-    const { faults } = create();
+    const { faults } = await started();
     await expect(faults.setClock('n1', { offsetMs: 1, driftPpm: 0 })).rejects.toThrow(/cannot set clocks/);
   });
 
@@ -277,13 +277,12 @@ test.each(['exit', 'SIGTERM', 'SIGKILL'])(
   'no node outlives a controller that terminates by %s, not even a paused or looping one',
   async (end) => {
     const script = join(dir, 'controller.mjs');
-    const module = pathToFileURL(join(dist, 'src', 'cluster', 'processes', 'processes-cluster.js')).href;
     writeFileSync(
       script,
-      `import { createProcessesCluster } from ${JSON.stringify(module)};
-     const cluster = createProcessesCluster({
-       target: { name: 'scribe', module: new URL(${JSON.stringify(scribe.href)}) },
-       nodes: ${JSON.stringify(nodes)}, options: {}, dir: ${JSON.stringify(dir)},
+      `${CLUSTER_IMPORTS}
+     const cluster = createRealCluster({
+       runtime: new LocalRuntime(), program: replicaProgram(new URL(${JSON.stringify(scribe.href)}), {}),
+       nodes: ${JSON.stringify(nodes)}, dir: ${JSON.stringify(dir)},
      });
      await cluster.start();
      const pids = await Promise.all(cluster.nodes.map((node) =>

@@ -1,16 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type OpenClient, Refused } from '../../../../src/api/client-functions.js';
 import type { Completion } from '../../../../src/api/client.js';
 import type { Cluster } from '../../../../src/api/cluster.js';
 import type { ServerContext, ServerDefinition } from '../../../../src/api/server.js';
-import { dist } from '../../../../src/base/compiled-file.js';
-import { createServerCluster } from '../../../../src/cluster/program/server/server-cluster.js';
+import { CLUSTER_IMPORTS, createServerCluster } from '../../clusters.js';
 import { processTable } from '../../runtime/local/process-table.js';
 
 /** A server that counts its starts, spawns a child, and responds with both process IDs and the count. */
@@ -44,7 +42,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true });
 });
 
-const command: ServerDefinition['command'] = ({ port, dir: data }) => [
+const command: NonNullable<ServerDefinition['command']> = ({ port, dir: data }) => [
   process.execPath,
   'server.mjs',
   port,
@@ -305,7 +303,7 @@ describe('a server that does not start', () => {
     ...[(): unknown => 'python3 notes.py', () => undefined, () => [], () => ['sh', undefined]].map(
       (command): [string, Partial<ServerDefinition>, RegExp] => [
         `has the command ${JSON.stringify(command())}`,
-        { command: command as ServerDefinition['command'] },
+        { command: command as NonNullable<ServerDefinition['command']> },
         /A server's command must be an array such as \['python3', 'notes\.py', port\], but it is /,
       ],
     ),
@@ -322,6 +320,16 @@ describe('a server that does not start', () => {
     ],
     ['is never ready', { ready: () => false, startTimeoutMs: 1_500 }, /was not ready within 1500 ms/],
     [
+      'has a ready check that keeps throwing',
+      { ready: () => Promise.reject(new Error('HTTP 503')), startTimeoutMs: 4_000 },
+      /was not ready within 4000 ms\. Its ready check last threw: HTTP 503\./,
+    ],
+    [
+      'detaches as a daemon',
+      { command: (context) => ['sh', '-c', '"$@" &', 'sh', ...command(context)] },
+      /exited with code 0 \(A server must stay in the foreground/,
+    ],
+    [
       'cannot be installed',
       { install: ['sh', '-c', 'echo no network; exit 1'] },
       /could not be installed[^]*no network/,
@@ -333,27 +341,79 @@ describe('a server that does not start', () => {
   });
 });
 
-test('no server or child outlives a killed controller, not even a paused one', async () => {
-  const module = (name: string): string =>
-    JSON.stringify(pathToFileURL(join(dist, 'src', 'cluster', 'servers', name)).href);
-  writeFileSync(
-    join(dir, 'controller.mjs'),
-    `import { createServerCluster } from ${module('server-cluster.js')};
-     const cluster = createServerCluster({
-       definition: { command: ({ port, dir }) => [process.execPath, 'server.mjs', port, dir] },
-       client: () => ({}), nodes: ['n1', 'n2'], options: {}, bugs: [], dir: ${JSON.stringify(dir)}, cwd: ${JSON.stringify(dir)},
-     });
-     await cluster.start();
-     await cluster.faults.pause(['n2']);
-     console.log('started');
-     setInterval(() => {}, 1000);`,
-  );
-  const controller = execa('node', [join(dir, 'controller.mjs')], { reject: false, stdout: 'pipe' });
-  await new Promise((resolve) => controller.stdout.once('data', resolve));
-  const left = (): unknown[] =>
-    processTable().filter(({ command: words }) => words.includes(join(dir, 'nodes')));
-  expect(left()).toHaveLength(4);
-  controller.kill('SIGKILL');
-  await controller;
-  await expect.poll(left, { timeout: 3_000 }).toEqual([]);
+/** Commands that put the server out of reach of a signal to its process group. */
+const wrappers = {
+  'a process group': [],
+  'a session of its own': ['setsid', '--fork', '--wait'],
+  'a session of its own, without its environment': ['env', '-i', '/usr/bin/setsid', '--fork', '--wait'],
+  'an orphaned session': ['sh', '-c', 'setsid --fork "$@"; sleep 600', 'sh'],
+};
+
+describe.runIf(process.platform === 'linux').each(Object.entries(wrappers))(
+  'a server in %s',
+  (_, wrapper) => {
+    const left = (): unknown[] =>
+      processTable().filter(({ command: words }) => words.includes(join(dir, 'nodes')));
+
+    test('is paused, shut down, killed and cleaned up with all its processes', async () => {
+      const cluster = create(http, { command: (context) => [...wrapper, ...command(context)] }, ['n1']);
+      const { faults, monitor } = cluster;
+      const crashes: string[] = [];
+      cluster.onCrash((node) => crashes.push(node));
+      await cluster.start();
+      await faults.pause(['n1']);
+      expect(await monitor?.process('n1')).toBe('paused');
+      expect((await invoke(cluster, 'read', 'x', { timeoutMs: 200 })).error).toEqual({ kind: 'timeout' });
+      await faults.resume(['n1']);
+      expect(await monitor?.process('n1')).toBe('running');
+      await faults.kill(['n1'], 'kept');
+      expect([left(), await monitor?.process('n1')]).toEqual([[], 'down']);
+      await faults.restart(['n1']);
+      await faults.shutDown(['n1']);
+      expect(left()).toEqual([]);
+      expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toContain('goodbye');
+      await faults.restart(['n1']);
+      expect((await invoke(cluster, 'read', 'x', { process: 1 })).value).toMatchObject({ starts: 3 });
+      await cluster.stop();
+      expect([left(), crashes]).toEqual([[], []]);
+    });
+
+    test('does not outlive a killed controller, even if it is paused', async () => {
+      writeFileSync(
+        join(dir, 'controller.mjs'),
+        `${CLUSTER_IMPORTS}
+       const command = ({ port, dir }) => [...${JSON.stringify(wrapper)}, process.execPath, 'server.mjs', port, dir];
+       const dir = ${JSON.stringify(dir)};
+       const program = serverProgram({ definition: { command }, client: () => ({}), options: {}, bugs: [], cwd: dir });
+       const cluster = createRealCluster({ runtime: new LocalRuntime(), program, nodes: ['n1', 'n2'], dir });
+       await cluster.start();
+       await cluster.faults.pause(['n2']);
+       console.log('started');
+       setInterval(() => {}, 1000);`,
+      );
+      const controller = execa('node', [join(dir, 'controller.mjs')], { reject: false, stdout: 'pipe' });
+      await new Promise((resolve) => controller.stdout.once('data', resolve));
+      expect(left().length).toBeGreaterThanOrEqual(4);
+      controller.kill('SIGKILL');
+      await controller;
+      await expect.poll(left, { timeout: 20_000 }).toEqual([]);
+    });
+  },
+);
+
+test('an error in the ready check means that the server is not ready yet', async () => {
+  let calls = 0;
+  await create(http, { ready: () => ++calls > 2 || Promise.reject(new Error('503')) }, ['n1']).start();
+  expect(calls).toBe(3);
+});
+
+test('keep leaves the data, but no processes', async () => {
+  const cluster = create(http, {}, ['n1']);
+  await cluster.start();
+  const kept = await cluster.keep?.();
+  await cluster.stop();
+  expect(processTable().filter(({ command: words }) => words.includes(dir))).toEqual([]);
+  expect(readFileSync(join(dir, 'nodes', 'n1', 'data', 'starts'), 'utf8')).toBe('x');
+  await kept?.remove();
+  expect(existsSync(join(dir, 'nodes'))).toBe(false);
 });

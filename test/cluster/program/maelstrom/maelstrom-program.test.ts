@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { RequestResult } from '../../../../src/api/cluster.js';
 import type { Body } from '../../../../src/api/message.js';
-import { createMaelstromCluster } from '../../../../src/cluster/program/maelstrom/maelstrom-cluster.js';
+import { maelstromProgram } from '../../../../src/cluster/program/maelstrom/maelstrom-program.js';
+import { createRealCluster } from '../../../../src/cluster/real/real-cluster.js';
+import { LocalRuntime } from '../../../../src/cluster/runtime/local/local-runtime.js';
 import type { RoutedMessage } from '../../../../src/cluster/program/maelstrom/node-message.js';
 
 const network = {
@@ -41,13 +43,17 @@ async function started(code = puppet) {
   const dir = mkdtempSync(join(tmpdir(), 'splitbrain-maelstrom-'));
   directories.push(dir);
   const routed: RoutedMessage[] = [];
-  const cluster = createMaelstromCluster({
-    program: { file: process.execPath, arguments: ['-e', code] },
-    nodes: ['n0', 'n1'],
+  const options = {
+    executable: { file: process.execPath, arguments: ['-e', code] },
     seed: 'test',
     network,
+    onMessage: (message: RoutedMessage) => routed.push(message),
+  };
+  const cluster = createRealCluster({
+    nodes: ['n0', 'n1'],
     dir,
-    onMessage: (message) => routed.push(message),
+    runtime: new LocalRuntime(),
+    program: (context) => maelstromProgram(options, context),
   });
   clusters.push(cluster);
   const violations: string[] = [];
@@ -128,7 +134,7 @@ test('a paused node responds when it resumes', async () => {
 
 test('start rejects with the tail of the log if a node exits immediately', async () => {
   await expect(started(`console.error('no such thing'); process.exit(7)`)).rejects.toThrow(
-    /Node n\d did not start\. It exited with code 7\.[^]*no such thing/,
+    /Node n\d did not start: it exited with code 7\.[^]*no such thing/,
   );
   await expect(started(`throw new Error('broken')`)).rejects.toThrow(/Error: broken/);
 });

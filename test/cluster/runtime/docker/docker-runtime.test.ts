@@ -1,22 +1,38 @@
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { createDockerCluster } from '../../../../src/cluster/runtime/docker/docker-cluster.js';
+import { createDockerCluster } from '../../clusters.js';
 import { clusterForTests, nodes } from './cluster-for-tests.js';
 import { docker, execIn, inDocker } from './inspect-docker.js';
 import { bodyOf, scribe, send, untilReachable } from './requests.js';
 import { timed } from './timed.js';
 import { describeWithDocker } from './with-docker.js';
 
+/** Returns whether a node can connect to a server on this machine, which stands for everything outside the cluster. */
+async function reachesThisMachine(runId: string): Promise<boolean> {
+  const { IPAM } = await docker.getNetwork(`splitbrain-${runId}`).inspect();
+  const host = IPAM?.Config?.[0]?.Gateway as string;
+  const server = createServer((socket) => socket.destroy()).listen(0, host);
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const dial = `timeout 1 bash -c 'exec 3<>/dev/tcp/${host}/${port}' && echo reached || true`;
+  const printed = await execIn(`splitbrain-${runId}-n1`, ['sh', '-c', dial]);
+  server.close();
+  return printed.includes('reached');
+}
+
 describeWithDocker('a cluster of containers', () => {
   const { cluster, dir, logOf, containerOf } = clusterForTests();
 
   describe('containers', () => {
-    test('start creates a container for each node, and nodes reach each other', async () => {
+    test('start creates two containers and a volume for each node, and nodes reach each other', async () => {
       expect(await inDocker(cluster.runId)).toEqual([
-        ...nodes.map((node) => `/${containerOf(node)}`),
+        ...nodes.flatMap((node) => [`/${containerOf(node)}`, `/${containerOf(node)}-holder`]),
         `splitbrain-${cluster.runId}`,
+        ...nodes.map((node) => `volume ${containerOf(node)}`),
       ]);
       for (const node of nodes) {
         for (const other of nodes)
@@ -24,21 +40,23 @@ describeWithDocker('a cluster of containers', () => {
       }
     });
 
-    test('a container has no capabilities except NET_ADMIN', async () => {
-      for (const node of nodes) {
-        const { HostConfig } = await docker.getContainer(containerOf(node)).inspect();
-        expect(HostConfig).toMatchObject({
-          Privileged: false,
-          CapDrop: ['ALL'],
-          CapAdd: ['NET_ADMIN'],
-          SecurityOpt: ['no-new-privileges'],
-          Binds: null,
-        });
-      }
-      const status = await execIn(containerOf('n1'), ['cat', '/proc/1/status']);
-      // CAP_NET_ADMIN is bit 12.
-      expect(status).toMatch(/^CapEff:\t0{12}1000$/m);
+    test('a replica runs as an unprivileged user, and only its holder has capabilities', async () => {
+      const { pid } = await bodyOf(cluster, 'n1', { type: 'echo' });
+      const status = await execIn(containerOf('n1'), ['cat', `/proc/${String(pid)}/status`]);
+      expect(status).toMatch(/^Uid:\t1000\t/m);
+      expect(status).toMatch(/^CapBnd:\t0+$/m);
       expect(status).toMatch(/^NoNewPrivs:\t1$/m);
+      const { HostConfig } = await docker.getContainer(`${containerOf('n1')}-holder`).inspect();
+      expect(HostConfig).toMatchObject({ Privileged: false, CapDrop: ['ALL'] });
+      expect(HostConfig.CapAdd).not.toContain('SYS_ADMIN');
+      expect(HostConfig.CapAdd).not.toContain('SYS_TIME');
+    });
+
+    test('nodes cannot reach anything outside the cluster', async () => {
+      expect(await docker.getNetwork(`splitbrain-${cluster.runId}`).inspect()).toMatchObject({
+        Internal: true,
+      });
+      expect(await reachesThisMachine(cluster.runId)).toBe(false);
     });
 
     test("logs are streamed to the run's directory", () => {
@@ -155,11 +173,12 @@ describeWithDocker('a cluster of containers', () => {
       expect(await bodyOf(published, 'n1', { type: 'ask', node: 'n2' })).toBeDefined();
       for (const node of few) {
         const { NetworkSettings } = await docker
-          .getContainer(`splitbrain-${published.runId}-${node}`)
+          .getContainer(`splitbrain-${published.runId}-${node}-holder`)
           .inspect();
         const bindings = Object.values(NetworkSettings.Ports).flat();
         expect(bindings.map((binding) => binding?.HostIp)).toEqual(['127.0.0.1']);
       }
+      expect(await reachesThisMachine(published.runId)).toBe(false);
     } finally {
       await published.stop();
     }

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { expect, test } from 'vitest';
-import { splitCommand } from '../../../../src/cluster/program/maelstrom/program.js';
+import { splitCommand } from '../../../../src/cluster/program/maelstrom/executable.js';
 
 test.each([
   ['python3 node.py', ['python3', 'node.py']],

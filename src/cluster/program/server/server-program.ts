@@ -1,0 +1,232 @@
+// Runs the nodes that `server()` defines: programs in any language, which clients call through the target's own
+// functions. operator.ts implements failover and membership changes with the target's hooks.
+
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { execa } from 'execa';
+import type { OpenClient } from '../../../api/client-functions.js';
+import { CLIENTS, type Cluster } from '../../../api/cluster.js';
+import { type NodeAddress, type ServerContext, type ServerDefinition, toArgv } from '../../../api/server.js';
+import { NodeStartError } from '../../real/errors.js';
+import { connectionError, measureRoundTrip } from '../../real/probes.js';
+import type {
+  ClusterContext,
+  ClusterWithoutClients,
+  Command,
+  ContainerNeeds,
+  Exit,
+  Port,
+  Program,
+  Startup,
+} from '../../real/runtime.js';
+import { nodeAddressOf, ServerClients } from '../../real/server-clients.js';
+import { createOperator, type Joins, untilJoined } from './operator.js';
+
+const DEFAULT_START_TIMEOUT_MS = 30_000;
+const POLL_MS = 50;
+
+/** The servers of one run. */
+export interface ServerOptions {
+  readonly definition: ServerDefinition;
+  readonly client: OpenClient;
+  readonly options: ServerContext['options'];
+  readonly bugs: readonly string[];
+  /** All keys that the run uses. Default: none. */
+  readonly keys?: readonly string[];
+  /** The working directory of the commands, unless the definition sets one. */
+  readonly cwd: string;
+  /** An image that overrides the definition's. */
+  readonly image?: string | undefined;
+  /** One of the definition's versions. Default: the first. */
+  readonly version?: string | undefined;
+}
+
+const installations = new WeakMap<ServerDefinition, Promise<void>>();
+
+async function runInstall(command: readonly string[], cwd: string): Promise<void> {
+  const [program, ...args] = toArgv(command);
+  const { failed, all, shortMessage } = await execa(program, args, {
+    cwd,
+    all: true,
+    reject: false,
+    stdin: 'ignore',
+  });
+  if (failed)
+    throw new NodeStartError(`The servers could not be installed. ${shortMessage}\n${all.slice(-4_000)}`);
+}
+
+const quote = (arg: string): string => (/^[^\s"']+$/.test(arg) ? arg : JSON.stringify(arg));
+
+/** Returns a hint for the two most common mistakes in a command. */
+function hintFor({ wasSpawned, code }: Exit, program = ''): string {
+  if (code === 0) return ' (A server must stay in the foreground. Turn off its daemon mode.)';
+  const words = program.split(/\s+/).filter(Boolean);
+  if (wasSpawned || words.length < 2) return '';
+  return ` (Pass the program and each argument separately: [${words.map((word) => `'${word}'`).join(', ')}, …])`;
+}
+
+/** Returns the program of a target's servers. */
+export const serverProgram =
+  (options: ServerOptions) =>
+  (context: ClusterContext): Program =>
+    new ServerProgram(options, context);
+
+class ServerProgram implements Program {
+  readonly ports: readonly Port[];
+  readonly container: ContainerNeeds;
+  readonly startTimeoutMs: number;
+  readonly #options: ServerOptions;
+  readonly #definition: ServerDefinition;
+  readonly #context: ClusterContext;
+  readonly #cwd: string;
+  readonly #joins: Joins = new Map();
+  /** The latest command of each node. */
+  readonly #commands = new Map<string, Command>();
+
+  constructor(options: ServerOptions, context: ClusterContext) {
+    const { definition, image = definition.image, version = definition.versions?.[0] } = options;
+    const { ports = ['main'], dockerfile, packages, dataDir, command } = definition;
+    this.#options = options;
+    this.#definition = definition;
+    this.#context = context;
+    this.#cwd = resolve(definition.cwd ?? options.cwd);
+    this.startTimeoutMs = definition.startTimeoutMs ?? DEFAULT_START_TIMEOUT_MS;
+    this.ports = Array.isArray(ports)
+      ? ports.map((name: string) => ({ name }))
+      : Object.entries(ports).map(([name, number]) => ({ name, number: number as number }));
+    const files = { workDir: this.#cwd, copiesWorkDir: command !== undefined, dataDir };
+    this.container = { image, dockerfile, version, packages, ...files };
+  }
+
+  /** Runs the definition's `install` command, at most once per process. */
+  async prepare(): Promise<void> {
+    const definition = this.#definition;
+    if (!definition.install) return;
+    if (!installations.has(definition))
+      installations.set(definition, runInstall(definition.install, this.#cwd));
+    await installations.get(definition);
+  }
+
+  command(id: string): Command {
+    const definition = this.#definition;
+    const context = this.#innerContextOf(id);
+    // Python would otherwise buffer its output, and log lines would get late timestamps.
+    const env: Record<string, string> = { PYTHONUNBUFFERED: '1' };
+    for (const [name, value] of Object.entries(definition.env?.(context) ?? {})) env[name] = String(value);
+    const args = definition.args?.(context);
+    const command = {
+      ...(definition.command && { argv: toArgv(definition.command(context)), cwd: this.#cwd }),
+      args: args?.length === 0 ? [] : args && toArgv(args, 'args'),
+      env,
+      stopSignal: definition.stopSignal,
+      addsTimestamps: true,
+    };
+    this.#commands.set(id, command);
+    return command;
+  }
+
+  async untilReady(id: string, { listening, signal, explain }: Startup): Promise<void> {
+    const { ready } = this.#definition;
+    await listening;
+    explain('Its ports accept connections, but its ready check has not passed.');
+    for (;;) {
+      try {
+        if (!ready || (await ready(this.#contextOf(id)))) return;
+      } catch (error) {
+        // A server that is still starting resets connections, times out and returns errors.
+        explain(`Its ready check last threw: ${error instanceof Error ? error.message : String(error)}`);
+      }
+      await sleep(POLL_MS, undefined, { signal });
+    }
+  }
+
+  startError(id: string, reason: string, exit: Exit): Error {
+    const { argv, args = [], cwd } = this.#commands.get(id) ?? {};
+    const words = [...(argv ?? []), ...args].map(quote).join(' ');
+    const command = argv
+      ? `Command (in ${cwd}): ${words}`
+      : `Arguments of the image's entrypoint: ${words || 'its own'}`;
+    const tail = this.#context.log(id).tail();
+    const message = `Node ${id} did not start: ${reason}${hintFor(exit, argv?.[0])}.\n${command}\n${tail}`;
+    // Only its output can reveal why an arbitrary program failed.
+    return new NodeStartError(message, /EADDRINUSE|address already in use/i.test(tail));
+  }
+
+  async afterStart(signal: AbortSignal): Promise<void> {
+    const [unjoined] = await untilJoined(this.#joining, signal);
+    if (!unjoined) return;
+    const { node, reason } = unjoined;
+    throw new NodeStartError(`Node ${node} ${reason}.\n${this.#context.log(node).tail()}`);
+  }
+
+  diagnose(_id: string, { description }: Exit, wasReady: boolean): string | undefined {
+    return wasReady ? `it ${description}` : undefined;
+  }
+
+  /** Adds the clients, the `joined` check, and the target's failover and membership hooks. */
+  complete(cluster: ClusterWithoutClients): Cluster {
+    const { client, options } = this.#options;
+    const { nodes, time, stopped } = this.#context;
+    const joining = this.#joining;
+    const operator = createOperator({
+      ...joining,
+      faults: cluster.faults,
+      joins: this.#joins,
+      signal: stopped,
+    });
+    const addresses = (): NodeAddress[] => nodes.map((id) => this.#addressOf(id, CLIENTS));
+    const downSince = (node: string): number | undefined => this.#context.node(node).downSince;
+    const { leader } = this.#definition;
+    const clients = new ServerClients({
+      ...{ open: client, time, options, addresses, downSince },
+      peerAddresses: () => nodes.flatMap((node) => this.#innerContextOf(node).nodes),
+      leader: leader && ((node, call) => leader(this.#contextOf(node), call)),
+    });
+    stopped.addEventListener('abort', () => clients.close());
+    const staysDown = (node: string): boolean =>
+      this.#context.node(node).isDamaged === true && downSince(node) !== undefined;
+    const activeNodes = (): string[] => nodes.filter((node) => !operator.isHeld(node) && !staysDown(node));
+    return {
+      ...cluster,
+      faults: operator.faults,
+      onCrash: (listener) =>
+        cluster.onCrash((node, reason) => {
+          if (!operator.isHeld(node)) listener(node, reason);
+        }),
+      ...(this.#definition.joined && {
+        untilJoined: () => untilJoined({ ...joining, nodes: activeNodes() }, stopped),
+      }),
+      watchLeader: clients.watchLeader,
+      roundTripMs: () => measureRoundTrip(addresses(), connectionError),
+      request: (_client, node, body, timeoutMs, done) => clients.request(node, body, timeoutMs, done),
+    };
+  }
+
+  get #joining(): Parameters<typeof untilJoined>[0] {
+    return {
+      definition: this.#definition,
+      nodes: this.#context.nodes,
+      contextOf: (id) => this.#contextOf(id),
+    };
+  }
+
+  #addressOf(id: string, viewer?: string): NodeAddress {
+    return nodeAddressOf(id, this.#context.network().addresses(id, viewer));
+  }
+
+  /** Returns a node's context as the node itself sees it. */
+  #innerContextOf(id: string): ServerContext {
+    const { options, bugs, keys = [] } = this.#options;
+    const nodes = this.#context.nodes.map((node) => this.#addressOf(node, id));
+    const peers = nodes.filter((node) => node.id !== id).map(({ address }) => address);
+    const joinedIds = this.#joins.get(id);
+    const joins = joinedIds && nodes.filter((node) => joinedIds.includes(node.id));
+    const dir = this.#context.node(id).dataDir;
+    return { ...this.#addressOf(id, id), peers, nodes, dir, options, bugs, keys, ...(joins && { joins }) };
+  }
+
+  /** Returns a node's context for the target's hooks, with an address that this process can reach. */
+  #contextOf(id: string): ServerContext {
+    return { ...this.#innerContextOf(id), ...this.#addressOf(id) };
+  }
+}
