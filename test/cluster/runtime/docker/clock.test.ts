@@ -83,4 +83,18 @@ describeWithDocker('clocks in containers', () => {
     expect((await clockOf('n4')).wall).toEqual(near(40));
     await cluster.faults.setClock('n4', correct);
   });
+
+  test('the monitor reads the skew from a running or paused server, and nothing from one that is down', async () => {
+    const read = async () => cluster.monitor?.clock('n5');
+    await cluster.faults.setClock('n5', { offsetMs: 60_000, driftPpm: 0 });
+    expect(await read()).toEqual(near(60_000, 1_000));
+    await cluster.faults.pause(['n5']);
+    await cluster.faults.setClock('n5', { offsetMs: -60_000, driftPpm: 0 });
+    expect(await read()).toEqual(near(-60_000, 1_000));
+    await expect.poll(() => cluster.monitor?.process('n5'), { timeout: 10_000 }).toBe('paused');
+    await cluster.faults.resume(['n5']);
+    expect((await clockOf('n5')).wall).toEqual(near(-60_000, 1_000));
+    await cluster.faults.kill(['n5'], 'kept');
+    expect(await read()).toBeUndefined();
+  });
 });

@@ -1,6 +1,7 @@
 // Runs one of the C programs of the image (../image), which take commands and respond line by line.
 
 import { spawn } from 'node:child_process';
+import { resolve as resolvePath } from 'node:path';
 import { createInterface } from 'node:readline';
 
 /** Sends a command line to a tool, and resolves with its response line. Responses arrive in the order of the calls. */
@@ -8,6 +9,7 @@ export type ImageTool = (command: string) => Promise<string>;
 
 /**
  * Starts a tool and waits for its first line, which means that it is ready.
+ * @param name the tool's name in the image, or its absolute path
  * @param failure the error message if the program exits, which names what the container lacks
  * @param onEvent receives the lines that start with `!`, which are not responses
  */
@@ -17,7 +19,7 @@ export async function startImageTool(
   failure: string,
   onEvent?: (line: string) => void,
 ): Promise<ImageTool> {
-  const child = spawn(`/usr/local/bin/${name}`, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(resolvePath('/usr/local/bin', name), args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const waiting: { resolve: (line: string) => void; reject: (error: Error) => void }[] = [];
   let hasExited = false;
   createInterface({ input: child.stdout }).on('line', (line) => {
